@@ -37,8 +37,8 @@ export interface StagesRun {
 
 /** A stage mostly waits, so several run at once. */
 const laneCount = 3;
-/** How many times longer the short intervals are when a delay may have caused a failure. */
-const slowPace = 4;
+/** How much longer the short intervals are when a delay may have caused a failure. */
+const repetitionSlackMs = 600;
 
 /** Returns the reports of the stages that have finished. Throws if the tester cannot run. */
 export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
@@ -92,10 +92,10 @@ async function runStage(
   const { id, number, title, about, points, isHidden } = stage;
   const beganWallMs = Date.now();
   const folder = join(run.folder, id);
-  let { tester, finding } = await playStage(stage, run, programs, 1);
+  let { tester, finding } = await playStage(stage, run, programs, 0);
   // A reply that the machine has delayed is a real miss, which the program must count.
   if (finding !== undefined && tester.clock.delayMs > tester.shortestMs / 2) {
-    ({ tester, finding } = await playStage(stage, run, programs, slowPace));
+    ({ tester, finding } = await playStage(stage, run, programs, repetitionSlackMs));
     if (finding !== undefined && tester.clock.lagMs > tester.shortestMs)
       throw new Error(
         `the machine was too busy for stage ${number}: end other programs, and try again`,
@@ -135,19 +135,19 @@ async function runStage(
   };
 }
 
-async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, pace: number) {
+async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, slackMs: number) {
   const play = await loadStage(stage);
   const logsFolder = join(run.folder, stage.id);
   await removeFolder(logsFolder);
   await mkdir(logsFolder, { recursive: true });
   const copies: Partial<Record<NodeRole, BuiltProgram>> = {};
   const programOf = async (role: NodeRole) => {
-    copies[role] ??= await programs.copy(role, `${stage.id}-${pace}`);
+    copies[role] ??= await programs.copy(role, `${stage.id}-${slackMs}`);
     return copies[role];
   };
   // A stage gets the same values alone as among the others.
   const rng = [...stage.id].reduce((sum, one) => Math.imul(sum, 31) + one.charCodeAt(0), run.rng);
-  const tester = new Tester({ ...run, rng: rng | 0, pace, logsFolder, programOf });
+  const tester = new Tester({ ...run, rng: rng | 0, slackMs, logsFolder, programOf });
   let failure: unknown;
   try {
     await play(tester);

@@ -14,31 +14,36 @@ export default async function (t: Tester): Promise<void> {
 
   // Whichever peers are drawn first refuse.
   t.rule('A5', 'Read the answer to your request. After a refusal, draw another peer.');
-  const peers = await t.peers(9);
+  const peers = await t.peers(14);
   const refusing = new Set<unknown>();
   for (const peer of peers) {
     peer.answers.connect = () => {
-      if (refusing.size < 5) refusing.add(peer);
+      if (refusing.size < 12) refusing.add(peer);
       return refusing.has(peer) ? 'New Connect Refused:full' : 'New Connect Accepted';
     };
   }
-  await t.startPeer(await t.seeds(3, peers));
-  const neighbor = await t.until(() => peers.find(({ link }) => link), 'other peers would accept');
+  const livenessMs = t.interval(100);
+  await t.startPeer(await t.seeds(3, peers), { livenessMs });
+  const neighbor = await t.until(
+    () => peers.find(({ link }) => link),
+    'the peer has stopped drawing, although other listed peers would accept',
+  );
+  await t.until(() => peers.filter(({ link }) => link)[1], 'the peer needs two neighbors');
   await neighbor.say(t.gossip());
   for (const peer of peers.filter((one) => refusing.has(one)))
     t.never(
       () => peer.got('gossip')[0] ?? peer.got('liveness-request')[0],
       `${peer.name} has refused`,
     );
-  await t.idle(100);
+  await t.idle(2 * livenessMs);
   await t.stop();
 
   t.rule('A5', 'A list may name dead peers. If a connection fails, draw another peer.');
   const [dead, live] = [await t.peers(t.downNodesMax), await t.peer()];
+  for (const peer of dead) peer.die();
   const seeds = await t.seeds(3, [...dead, live]);
   // A peer that gives up may still draw the live peer first, but not three times.
   for (let start = 0; start < 3; start += 1) {
-    for (const peer of dead) peer.die();
     const { address } = await t.startPeer(seeds);
     const saw = `only ${live.name} is up, at ${live.address}`;
     const find = () => live.got('connect')[0];

@@ -1,45 +1,71 @@
 /** A closed connection counts as misses, and a neighbor that says goodbye is not reported. */
+import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(150);
   t.rule('A10', 'The peer must first send liveness requests.');
   const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs });
-  const c = await t.peer();
-  await t.join(c);
-  const request = `Liveness Request:TIME:${peer.address}`;
-  const count = a.requests.length;
-  await a.expect(request, `${a.name} is a neighbor`, () => a.requests[count]);
-
-  t.rule('A5', 'Forget a neighbor that sends "New Connect Refused" on its link.');
-  await c.say('New Connect Refused:leaving');
+  const [c, d, e] = [await t.peer(), await t.peer(), await t.peer()];
+  for (const one of [c, d, e]) await t.join(one);
+  const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
+  const expectRequest = (one: PlayedNode, index = one.requests.length) =>
+    one.expect(
+      `Liveness Request:TIME:${peer.address}`,
+      `${one.name} is a neighbor`,
+      () => one.requests[index],
+      2 * livenessMs,
+    );
+  const leave = async (one: PlayedNode) => {
+    t.rule('A5', 'Forget a neighbor that sends "New Connect Refused" on its link.', one);
+    await one.say('New Connect Refused:leaving');
+    // One request may be on its way already.
+    const count = one.requests.length + 1;
+    t.never(() => reportOf(one) ?? one.requests[count], `${one.name} has ended the link`);
+  };
+  // What does not work now costs the points of another stage.
+  const early = t.gossip();
+  await b.say(early);
+  await expectRequest(a, a.requests.length + 1);
+  await leave(c);
   c.die();
-  t.never(() => seeds.flatMap((seed) => seed.reportsOf(c))[0], `${c.name} has ended the link`);
+  const [isForwarding, asksGuests] = [e.copies(early)[0], e.requests[0]];
 
-  t.rule('A11', 'Catch the errors of each read and write, and go on with the other neighbors.', b);
+  t.rule('A11', 'Catch the errors of each read and write, and go on with the other neighbors.');
   const before = b.requests.length;
+  // In 2026, each of two dead neighbors would delay the check of the other.
+  if (t.edition !== 2026) {
+    d.link?.reset();
+    d.die();
+  }
   a.die();
   // Only the second write to a closed connection fails.
-  for (let sent = 0; sent < 3; sent += 1) await b.say(t.gossip());
+  for (let sent = 0; sent < 3; sent += 1) {
+    const message = t.gossip();
+    await b.say(message);
+    if (isForwarding) await e.expect(message, `${e.name} is still a neighbor`);
+  }
 
   t.rule('A11', 'Keep a neighbor whose connection has closed, and count one miss per interval.', b);
-  const text = `Dead Node:${a.address}:TIME:${peer.address}`;
-  const report = await t.until(
-    () => seeds.flatMap((seed) => seed.reportsOf(a))[0],
-    `${a.name} is dead`,
-    { from: peer.name, to: 'its seeds', text },
-    5 * livenessMs + t.checkMs,
-  );
+  const expectReport = (one: PlayedNode, find = () => reportOf(one)) => {
+    const text = `Dead Node:${one.address}:TIME:${peer.address}`;
+    const missing = { from: peer.name, to: 'its seeds', text };
+    return t.until(find, `${one.name} is dead`, missing, 5 * livenessMs + t.checkMs);
+  };
+  const first = await expectReport(a, () => reportOf(a) ?? reportOf(d));
   // The requests to B count the intervals. That of the third may come just after the report.
   await t.idle();
-  t.check(
-    b.requests.length - before >= 2,
-    `${a.name} cannot have missed three requests yet`,
-    report,
-  );
+  t.check(b.requests.length - before >= 2, 'three requests cannot have been due yet', first);
+  const namesPort = (await expectReport(a)).text.includes(a.address);
+  if (asksGuests && namesPort && !d.isAlive) await expectReport(d);
 
   t.rule('A11', 'An error on one connection must not end the work on the others.', b);
-  const later = b.requests.length + 1;
-  await b.expect(request, `${b.name} is still a neighbor`, () => b.requests[later], 2 * livenessMs);
-  t.check(!b.hangUp, `${b.name} is still a neighbor`, b.hangUp);
+  await expectRequest(b);
+  await leave(b);
+  if (!asksGuests) return t.idle(2.5 * livenessMs);
+  t.rule('A11', 'Forget a reported neighbor and its misses, so that it can come back.', a);
+  await a.listen();
+  await a.dial();
+  await t.join(a);
+  await expectRequest(a, 2);
 }

@@ -19,12 +19,15 @@ export default async function (t: Tester): Promise<void> {
   };
 
   t.rule('A9', 'Keep one Message List for all connections, and never drop an entry.');
-  const first = t.gossip();
+  const first = t.gossip().replace(/\d+$/, '1');
   forbidCopies(first);
   await pass(first, a, b);
   for (const sender of [a, b, c]) await sender.say(first);
   await t.idle();
-  for (let count = 0; count < 300; count += 1) await pass(t.gossip(), a, b);
+  // On some systems, TCP holds each small write back, so the number depends on the time.
+  const endMs = t.clock.nowMs + 800;
+  for (let count = 0; count < 300 && t.clock.nowMs < endMs; count += 1)
+    await pass(t.gossip(), a, b);
   await a.say(first);
   await t.idle();
 
@@ -32,8 +35,10 @@ export default async function (t: Tester): Promise<void> {
   await pass(first.replace(':', '1:'), a, b);
   await pass(first.replace(':7', ':8'), a, b);
   await pass(`${first}0`, a, b);
-  await pass(`${first}:one`, a, b);
-  await pass(`${first}:two`, a, b);
+  // A peer that forwards no texts loses the points of another stage.
+  const withText = t.gossip(`${'-'.repeat(300)}12`);
+  a.sayNow([withText]);
+  if (await t.happens(() => b.copies(withText)[0])) await pass(withText.replace(/12$/, '21'), a, b);
 
   t.rule('A9', 'Look a hash up and add it under one lock, before you log or forward.');
   for (let count = 0; count < 10; count += 1) {

@@ -1,15 +1,26 @@
 /** Both programs get split lines, glued lines, unknown lines and broken connections. */
+import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 const bufferHint =
   'Keep a buffer of bytes for each connection. Take all complete lines from it, and keep the rest.';
 const unknownHint = 'Ignore a line that has none of the known forms, and read the next one.';
 const brokenHint = 'Catch the errors of each connection, and drop its unfinished line.';
-const unknownLines = ['Extensions:repair', '', 'hello', 'Dead Node:', 'Status:up:since:noon'];
+const unknownLines = [
+  'Extensions:repair',
+  '',
+  'hello',
+  'Dead Node:',
+  'hello:world',
+  'Status:up:since:noon',
+];
 
 export default async function (t: Tester): Promise<void> {
   await testSeed(t);
-  await testPeer(t);
+  await t.stop();
+  await testNeighbors(t);
+  await t.stop();
+  await testAnswers(t);
 }
 
 async function testSeed(t: Tester): Promise<void> {
@@ -23,7 +34,7 @@ async function testSeed(t: Tester): Promise<void> {
   await t.expectList([a, b]);
 
   t.rule(undefined, unknownHint);
-  for (const line of unknownLines) await c.say(line);
+  await c.say(...unknownLines);
   await t.idle();
   t.check(!c.got('addresses')[0], 'none of these lines is a registration', c.got('addresses')[0]);
   t.check(!c.hangUp, 'the connection must stay open', c.hangUp);
@@ -41,72 +52,108 @@ async function testSeed(t: Tester): Promise<void> {
   e.link?.close();
   e.remark('closes its connection before the answers');
   await t.idle(100);
-  await t.expectList([a]);
+  await t.register(await t.peer());
 }
 
-async function testPeer(t: Tester): Promise<void> {
-  await t.stop();
-  t.rule('A8', 'The peer must first forward messages.');
+/** A peer that does not forward yet can still show by its log that it has read a message. */
+function hasRead({ program }: Tester, receiver: PlayedNode, message: string): boolean {
+  const isReceipt = (line: string) => line.includes(`Received ${message} from`);
+  return receiver.copies(message).length > 0 || program.screen.some(isReceipt);
+}
+
+async function expectRead(t: Tester, receiver: PlayedNode, ...messages: string[]): Promise<void> {
+  for (const text of messages) {
+    const missing = { from: t.program.name, to: receiver.name, text };
+    await t.until(() => hasRead(t, receiver, text), 'the peer must read this whole line', missing);
+  }
+}
+
+async function testNeighbors(t: Tester): Promise<void> {
+  t.rule('A8', 'The peer must first forward or log messages.');
   const { a, b } = await t.startLinkedPeer();
-  await t.warmUp(a, b);
-  const expectAll = async (...messages: string[]) => {
-    for (const message of messages) await b.expect(message, `${b.name} must get each whole line`);
+  const isRead = async (sender: PlayedNode, message = t.gossip()) => {
+    await sender.say(message);
+    return t.happens(() => hasRead(t, b, message), 1_000);
   };
+  const pass = async (...messages: string[]) => {
+    await a.say(...messages);
+    await expectRead(t, b, ...messages);
+  };
+  if (!(await isRead(a))) await pass(t.gossip());
 
   t.rule(undefined, bufferHint);
-  const glued = Array.from({ length: 3 + t.random.below(3) }, () => t.gossip());
-  await a.say(...glued);
-  await expectAll(...glued);
+  await pass(...Array.from({ length: 3 + t.random.below(3) }, () => t.gossip()));
   const [whole, split, cut] = [t.gossip(), t.gossip(), 5 + t.random.below(25)];
   await a.sayPiece(`${whole}\n${split.slice(0, cut)}`);
   await b.say(t.gossip());
   await a.sayPiece(split.slice(cut));
   await a.sayPiece('\n');
-  await expectAll(whole, split);
+  await expectRead(t, b, whole, split);
+  await pass(...Array.from({ length: 120 }, () => t.gossip()));
 
-  // A peer that forwards no texts loses the points for that in another stage.
-  const [plain, accented, long] = [t.gossip('é'), t.gossip('é'), t.gossip('x'.repeat(900))];
-  await a.say(plain);
-  if (await t.happens(() => b.copies(plain)[0], 1_000)) {
+  // A peer that reads no texts loses the points of another stage.
+  if (await isRead(a, t.gossip('é'))) {
+    await pass(t.gossip('x').padEnd(1_023, 'x'));
     t.rule(undefined, 'Decode only whole lines, because a piece can end inside a character.');
+    const accented = t.gossip('é');
     const bytes = Buffer.from(`${accented}\n`);
     await a.sayPiece(bytes.subarray(0, -2));
     await a.sayPiece(bytes.subarray(-2));
-    await a.say(long);
-    await expectAll(accented, long);
+    await expectRead(t, b, accented);
   }
 
   t.rule(undefined, unknownHint);
-  for (const line of unknownLines) {
-    await a.say(line);
-    t.never(() => b.copies(line)[0], 'this line is not gossip');
+  await a.say(...unknownLines);
+  for (const line of unknownLines) t.never(() => b.copies(line)[0], 'this line is not gossip');
+  await pass(t.gossip());
+
+  // The same holds for a peer that accepts no neighbors.
+  const [slow, usual, hasty] = [await t.peer(), await t.peer(), await t.peer()];
+  const isAccepting = (await t.join(usual)) && (await isRead(usual));
+  t.rule(
+    undefined,
+    'Read the first line of a connection like all others, and with the same buffer.',
+  );
+  await slow.sayPiece('New Conn');
+  if (isAccepting) {
+    const message = t.gossip();
+    await hasty.say('hello', `New Connect Request From:${hasty.address}`, message);
+    await expectRead(t, b, message);
+    await slow.sayPiece(`ect Request From:${slow.address}\n`);
+    await slow.expect(
+      'New Connect Accepted',
+      'the request is whole now',
+      () => slow.got('accepted')[0],
+    );
   }
-  await t.warmUp(a, b);
 
   t.rule(undefined, brokenHint);
   const stranger = await t.peer();
-  await stranger.sayPiece('New Conn');
-  await t.warmUp(a, b);
+  await stranger.sayPiece('Live');
+  await t.idle();
   stranger.link?.reset();
   stranger.remark('resets its connection');
-  await t.warmUp(a, b);
+  await pass(t.gossip());
+}
 
-  t.rule(undefined, 'Use the same buffer for the answer to your request and for the later lines.');
-  await t.stop();
-  const request = a.request();
-  const seeds = await t.seeds(3);
-  a.answers.connect = ({ link }) => {
-    a.link = link;
-    a.sayNow(['New Connect Accepted', request]);
-    return undefined;
-  };
-  for (const seed of seeds) seed.list = [a];
-  await t.startPeer(seeds);
-  if (!(await t.happens(() => a.link))) return;
-  // Only a peer that answers a later request can be blamed for losing the glued one.
-  await t.idle();
-  await a.say(a.request());
-  if (!(await t.happens(() => a.got('liveness-reply')[0], 200))) return;
-  const reply = `${request.replace('Request', 'Reply')}:${t.program.address}`;
-  await a.expect(reply, 'the line after the acceptance was lost', () => a.got('liveness-reply')[1]);
+async function testAnswers(t: Tester): Promise<void> {
+  t.rule(undefined, 'Read an answer like all other lines, and keep its buffer for the later ones.');
+  const [a, b] = [await t.peer(), await t.peer()];
+  const seeds = await t.seeds(2);
+  for (const node of [a, ...seeds]) node.answers = {};
+  const peer = await t.startPeer(seeds);
+  const list = `${a.address},${peer.address}\n`;
+  for (const _ of seeds) {
+    const seed = await t.happens(() => seeds.find(({ link, received }) => !link && received[0]));
+    if (seed === undefined) break;
+    seed.link = seed.received[0]?.link;
+    for (const piece of [list.slice(0, 7), list.slice(7)]) await seed.sayPiece(piece);
+  }
+  const request = `New Connect Request From:${peer.address}`;
+  a.link = (await a.expect(request, `the list names ${a.name}`, () => a.received[0])).link;
+  await b.say(`New Connect Request From:${b.address}`);
+  const message = t.gossip();
+  await a.sayPiece('New Connect Acc');
+  await a.sayPiece(`epted\n${message}\n`);
+  await expectRead(t, b, message);
 }

@@ -25,18 +25,22 @@ export default async function (t: Tester): Promise<void> {
   );
   await t.startPeer(await t.seeds(3), { gossipMs });
   await t.idle(2.5 * gossipMs);
-  const c = await t.peer();
+  const [c, d, e] = [await t.peer(), await t.peer(), await t.peer()];
   const joinedMs = performance.now();
   await t.join(c);
+  const beganMs = t.clock.nowMs;
   const times = new Set<string>();
   for (let number = 1; number <= 10; number += 1) {
     const line = await expectMessage(c, number);
     t.checkForm(line, 'gossip');
     t.check(/\d+$/.exec(line.text)?.[0] === `${number}`, `this must be message ${number}`, line);
+    t.check(t.clock.nowMs - beganMs < number * gossipMs + 1_500, 'this message is overdue', line);
+    if (number === 2) await t.join(d);
     times.add(line.text.slice(0, line.text.indexOf(':')));
   }
   const last = c.got('gossip')[9];
   t.never(() => c.got('gossip')[10], 'a peer generates only ten messages');
+  await d.expect(`${last?.text}`, `${d.name} has become a neighbor too`);
 
   // No delay can make messages come too early.
   t.rule('A7', 'Wait for one --gossip-interval between two messages. It can be a fraction.');
@@ -47,5 +51,12 @@ export default async function (t: Tester): Promise<void> {
   );
   t.rule('A7', 'Read the clock for each message, and print the seconds with decimals.');
   t.check(times.size > 3, 'each message must have the current time, with decimals', last);
-  await t.idle(2.5 * gossipMs);
+  await t.idle(1.5 * gossipMs);
+
+  t.rule('A7', 'Generate the ten messages only once, whichever neighbors come and go.');
+  for (const one of [c, d]) one.sayNow(['New Connect Refused:leaving']);
+  await t.idle();
+  await t.join(e);
+  t.never(() => e.got('gossip')[0], 'a peer generates only ten messages');
+  await t.idle(1.5 * gossipMs);
 }

@@ -8,10 +8,13 @@ export default async function (t: Tester): Promise<void> {
   const ask = async (asker: PlayedNode, request: string) => {
     const count = asker.got('liveness-reply').length;
     await asker.say(request);
-    const [, time, ...sender] = request.split(':');
-    const right = [sender.join(':'), t.ip].flatMap((echo) =>
-      [t.program.address, t.ip].map((me) => `Liveness Reply:${time}:${echo}:${me}`),
-    );
+    const echo = request.replace('Request', 'Reply');
+    // The assignment's literal reply has no port at all.
+    const right = [
+      `${echo}:${t.program.address}`,
+      `${echo}:${t.ip}`,
+      `${echo.replace(/:\d+$/, '')}:${t.ip}`,
+    ];
     const find = () => asker.got('liveness-reply')[count];
     const reply = await asker.expect(`${right[0]}`, 'the peer must answer', find);
     t.check(right.includes(reply.text), `the reply must be ${right[0]}`, reply);
@@ -27,14 +30,14 @@ export default async function (t: Tester): Promise<void> {
     'Answer on every connection. A seed probes you without a connect request.',
     stranger,
   );
-  await ask(stranger, stranger.request());
+  for (let count = 0; count < 2; count += 1) await ask(stranger, stranger.request());
   await t.stop();
 
   const livenessMs = t.interval(150);
   const linked = await t.startLinkedPeer({ livenessMs });
   const guest = await t.peer();
   const joinedMs = performance.now();
-  await t.join(guest, ':Hearsay/1');
+  await t.join(guest);
   for (const one of [guest, linked.a, linked.b]) {
     t.rule(
       'A10',
@@ -42,14 +45,10 @@ export default async function (t: Tester): Promise<void> {
       one,
     );
     const request = `Liveness Request:TIME:${t.program.address}`;
-    for (let count = 0; count < 3; count += 1) {
-      const line = await one.expect(
-        request,
-        `${one.name} is a neighbor`,
-        () => one.requests[count],
-      );
-      t.checkForm(line, 'liveness-request');
-    }
+    const saw = `${one.name} needs a request in each interval`;
+    const last = await one.expect(request, saw, () => one.requests[2], 3 * livenessMs);
+    for (const line of one.requests) t.checkForm(line, 'liveness-request');
+    t.check(last.text !== one.requests[0]?.text, 'each request must have the current time', last);
   }
   // No delay can make requests come too often.
   t.rule('A10', 'Wait for one --liveness-interval between requests. It can be a fraction.', guest);

@@ -7,13 +7,17 @@ export default async function (t: Tester): Promise<void> {
   t.rule('A13', hint);
   await t.startSeed();
   const [reporter, dead] = [await t.peer(), await t.peer()];
-  for (const peer of [reporter, dead]) await t.register(peer);
+  await t.register(reporter);
+  await t.register(dead);
   for (const peer of [reporter, dead]) await expectLogged(t, `Registered ${peer.address}`);
   dead.die();
-  const sent = reporter.report(dead);
-  if (reporter.hangUp) await reporter.dial();
-  await reporter.say(sent);
-  await expectLogged(t, sent);
+  for (let count = 0; count < 2; count += 1) {
+    await t.idle();
+    if (reporter.hangUp) await reporter.dial();
+    const sent = reporter.report(dead);
+    await reporter.say(sent);
+    await expectLogged(t, sent);
+  }
   await t.stop();
 
   t.rule('A14', hint);
@@ -30,6 +34,10 @@ export default async function (t: Tester): Promise<void> {
     await sender.say(message);
     hashes.add(await expectLogged(t, `Received ${message} from ${sender.address} hash `, 'HASH'));
   }
+  const withText = t.gossip('100%d sure');
+  await a.say(withText);
+  if (await t.happens(() => b.copies(withText)[0], 200))
+    await expectLogged(t, `Received ${withText} from `, '…');
   t.check(hashes.size === 2 && !hashes.has(''), 'different messages must have different hashes');
 
   t.rule('A14', 'Log a message only if it is not yet in the Message List.');
@@ -43,11 +51,13 @@ export default async function (t: Tester): Promise<void> {
 
   t.rule('A14', hint);
   const livenessMs = t.interval(100);
-  const second = await t.startLinkedPeer({ livenessMs });
+  const second = await t.startLinkedPeer({ livenessMs, gossipMs: livenessMs });
   second.a.freeze();
   const reports = () => second.seeds.flatMap((seed) => seed.got('dead-node'));
   const report = await t.happens(() => reports()[0], 10 * livenessMs + t.checkMs);
   if (report !== undefined) await expectLogged(t, report.text);
+  const own = second.peer.log.find((line) => / Received \d\S+ from \S+ hash /.test(line));
+  t.check(!own, `no neighbor has sent gossip, but the log says: ${own}`);
 }
 
 /**
@@ -70,7 +80,7 @@ async function expectLogged(t: Tester, text: string, rest = '', count = 1): Prom
     }
     const entry = entryOf(line);
     t.record(entry);
-    const isNow = (one: string) => Math.abs(Number(one.split(' ')[0]) - Date.now() / 1_000) < 300;
+    const isNow = (one: string) => Math.abs(Number(one.split(' ')[0]) - Date.now() / 1_000) < 30;
     const hasTime = linesOf().filter(isMeant).some(isNow);
     t.check(hasTime, 'the line must begin with the time in seconds since 1970', entry);
     after = line.slice(line.indexOf(text) + text.length).trim();

@@ -6,44 +6,54 @@ export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(150);
   t.rule('A10', 'The peer must first send liveness requests.');
   const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs });
-  const c = await t.peer();
-  await t.join(c);
+  const [c, d] = [await t.peer(), await t.peer()];
+  for (const one of [c, d]) await t.join(one);
   const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
+  const answered = a.requests.length;
+  a.freeze('no longer answers your peer');
+  d.freeze();
+  b.answers['check-request'] = () => undefined;
+  t.rule('A16', 'Wait for the answers of all other neighbors, and go on with your work meanwhile.');
+  let isVouchedFor = true;
+  t.never(() => isVouchedFor && (reportOf(a) ?? a.hangUp), `${b.name} can still reach ${a.name}`);
+  t.never(() => reportOf(b) ?? reportOf(c), 'this neighbor has answered every request');
 
-  const [live, dead, frozen] = [await t.peer(), await t.peer(), await t.peer()];
-  const probeHint = 'Probe the suspect over a new connection, and keep serving the link meanwhile.';
-  const expectCheck = ({ address, isAlive }: PlayedNode) => {
-    const text = `Check Reply:${address}:${isAlive ? 'alive' : 'dead'}`;
-    return b.expect(text, 'the peer must tell the result of its probe', undefined, t.checkMs);
+  const [live, dead] = [await t.peer(), await t.peer()];
+  const expectCheck = (suspect: PlayedNode) => {
+    t.rule('A16', 'Probe every suspect over a new connection, even a neighbor of yours.', suspect);
+    const text = `Check Reply:${suspect.address}:${suspect.isAlive ? 'alive' : 'dead'}`;
+    return c.expect(text, 'the peer must tell the result of its probe', undefined, 1_000);
   };
-  t.rule('A16', probeHint, live, frozen);
   dead.die();
-  frozen.freeze();
-  for (const suspect of [live, dead, frozen]) await b.say(`Check Request:${suspect.address}`);
-  for (const suspect of [live, dead]) await expectCheck(suspect);
+  for (const suspect of [live, dead, d]) await c.say(`Check Request:${suspect.address}`);
 
   t.rule('A16', 'Ask all other neighbors. After one "alive", count the misses from zero.', a);
   const question = `Check Request:${a.address}`;
-  const answered = a.requests.length;
-  let isVouchedFor = true;
-  a.freeze('no longer answers your peer');
-  b.answers['check-request'] = () => undefined;
-  t.never(() => isVouchedFor && (reportOf(a) ?? a.hangUp), `${b.name} can still reach ${a.name}`);
   for (const one of [b, c])
     await one.expect(question, 'the peer must ask before it reports', undefined, 5 * livenessMs);
-  await t.idle();
-  await b.say(`Check Reply:${a.address}:alive`);
-  const missed = a.requests.length - answered;
-  const find = () => b.copies(question)[1];
-  const again = await b.expect(question, `${a.name} still does not answer`, find, 5 * livenessMs);
-  t.check(a.requests.length - answered >= 2 * missed - 1, '"alive" must clear the misses', again);
+  await t.idle(300);
+  const asked = a.requests.length;
+  const checks = b.copies(question).length;
+  b.sayNow([`Check Reply:${a.address}:alive`]);
+  const find = () => b.copies(question)[checks];
+  const again = await b.expect(
+    question,
+    `${a.name} still does not answer`,
+    find,
+    5 * livenessMs + t.checkMs,
+  );
+  const isCleared = a.requests.length - asked >= Math.min(3, asked - answered);
+  t.check(isCleared, '"alive" must set the count back to zero', again);
   isVouchedFor = false;
 
-  t.rule('A16', probeHint, frozen);
-  await expectCheck(frozen);
-  t.rule('A16', 'Wait at most two seconds for the answers, and then report.');
-  b.remark('does not answer this time');
-  const text = `Dead Node:${a.address}:TIME:${peer.address}`;
+  for (const suspect of [live, dead, d]) await expectCheck(suspect);
+  t.rule('A16', 'Wait at most two seconds for the answers about a suspect, and then report it.');
+  const text = `Dead Node:${d.address}:TIME:${peer.address}`;
   const missing = { from: peer.name, to: 'its seeds', text };
-  await t.until(() => reportOf(a), 'no neighbor has said "alive"', missing, t.checkMs + livenessMs);
+  await t.until(
+    () => reportOf(d),
+    `no neighbor has said that ${d.name} is alive`,
+    missing,
+    t.checkMs,
+  );
 }

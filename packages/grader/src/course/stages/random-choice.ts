@@ -6,9 +6,9 @@ import type { Tester } from '../tester/tester.js';
 const listLength = 60;
 const drawsPerStart = 24;
 /**
- * The likeliest right choice is that of the two oldest peers with α = 1.5, about 0.2. So many equal
- * choices have a chance below 1 in a million. With their pauses they span three clock seconds, so
- * that a generator that is seeded with the time passes too.
+ * A correct peer repeats its 6 of 11 seeds with a chance of 1 in 462, and its 24 peers with less
+ * than 1 in 100. So many equal choices practically never happen. With their pauses they span three
+ * seconds of the clock, so that a generator that is seeded with the time passes too.
  */
 const equalChoicesMax = 10;
 const pauseMs = 120;

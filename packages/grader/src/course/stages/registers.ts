@@ -2,7 +2,8 @@
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
-  for (const count of [3 + 2 * t.random.below(3), 4 + 2 * t.random.below(2), 2]) {
+  // Among many seeds, a peer that draws with replacement almost surely draws one twice.
+  for (const count of [3 + 2 * t.random.below(3), 2, 38 + 2 * t.random.below(2)]) {
     const majority = Math.floor(count / 2) + 1;
     const seeds = await t.seeds(count);
     const asked = () => seeds.filter(({ received }) => received.length > 0);
@@ -24,7 +25,7 @@ export default async function (t: Tester): Promise<void> {
       const seed = await t.until(() => asked().find(({ link }) => !link), saw, missing);
       for (const line of seed.received) t.checkForm(line, 'registration');
       seed.link = seed.received[0]?.link;
-      await seed.say(peer.address);
+      seed.sayNow([peer.address]);
     }
     await t.idle(100);
     await t.stop();

@@ -5,7 +5,7 @@ import type { Tester } from '../tester/tester.js';
 export default async function (t: Tester): Promise<void> {
   await t.startSeed();
   const [a, b] = [await t.peer(), await t.peer()];
-  const peers = [a, b, ...(await t.peers(9 + t.random.below(5)))];
+  const peers = [a, b, ...(await t.peers(3 + t.random.below(2)))];
   const register = async (peer: PlayedNode, suffix = '') => {
     const answer = await t.register(peer, suffix);
     const { text, addresses } = answer;
@@ -37,11 +37,11 @@ export default async function (t: Tester): Promise<void> {
   b.link?.close();
   const answer = await t.expectList(peers);
   t.rule('A2', 'Keep the peers in the order of their first registration. A set has no order.');
-  const order = [a, ...peers.slice(2), b].map(({ address }) => address);
-  const listed = answer.addresses.filter((address) => order.includes(address));
-  t.check(
-    listed.join() === order.join(),
-    `the oldest peers must come first: ${order.slice(0, 2)},…`,
-    answer,
-  );
+  const oldestFirst = [a, ...peers.slice(2), b].map(({ address }) => address);
+  t.checkOrder(answer, oldestFirst);
+
+  t.rule('A2', 'Send the whole list in its order, however long it is.');
+  const crowd = await t.peers(70 + t.random.below(15));
+  for (const peer of crowd) await t.register(peer);
+  t.checkOrder(await t.expectList([...peers, ...crowd]), oldestFirst);
 }

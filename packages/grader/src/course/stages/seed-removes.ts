@@ -5,23 +5,33 @@ export default async function (t: Tester): Promise<void> {
   await t.startSeed();
   const [a, b, c, d] = [await t.peer(), await t.peer(), await t.peer(), await t.peer()];
   t.rule('A2', 'The seed must first answer registrations.');
-  for (const peer of t.random.shuffle([a, b, c, d])) await t.register(peer);
-  await t.expectList([a, b, c, d]);
+  const bystanders = await t.peers(3 + t.random.below(2));
+  const all = [b, ...t.random.shuffle([a, c, d]), ...bystanders];
+  for (const peer of all) await t.register(peer);
+  // Only a seed that has the right order now can be blamed for losing it.
+  const before = await t.expectList(all);
+  const hasOrder = before.text.startsWith(all.map(({ address }) => address).join());
 
   t.rule('A12', 'Remove the peer whose IP and port follow "Dead Node:", and no other.');
   b.die();
   if (a.hangUp) await a.dial();
   await a.say(a.report(b));
-  await t.expectList([a, c, d], [b]);
+  const answer = await t.expectList(all.slice(1), [b]);
+  t.rule('A12', 'A removal must leave the other peers in their order.');
+  if (hasOrder) t.checkOrder(answer, before.addresses.slice(1));
 
   t.rule('A12', 'A report may name a peer that is not listed. Compare whole addresses.');
+  const newest = await t.peer();
+  await t.register(newest);
   if (a.hangUp) await a.dial();
   await a.say(a.report(b));
   await a.say(a.report({ address: a.address.slice(0, -1) }));
-  await t.expectList([a, c, d], [b]);
+  await a.say(a.report({ address: `127.0.0.2:${a.port}` }));
+  await t.expectList([...all.slice(1), newest], [b]);
 
   t.rule('A12', 'Read a report from the left, because the number of its last fields varies.');
   c.die();
+  if (a.hangUp) await a.dial();
   await a.say(a.report(c, t.ip));
   await t.expectList([a, d], [c]);
 
@@ -36,4 +46,8 @@ export default async function (t: Tester): Promise<void> {
   await b.dial();
   await t.register(b);
   await t.expectList([a, b], [c, d]);
+  b.die();
+  if (a.hangUp) await a.dial();
+  await a.say(a.report(b));
+  await t.expectList([a], [b]);
 }

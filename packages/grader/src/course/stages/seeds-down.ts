@@ -1,38 +1,43 @@
 /** The peer replaces seeds that are down, waits for a majority, and outlives a seed. */
+import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
-  await withMinorityDown(t);
+  const knowsMajority = await withMinorityDown(t);
   await t.stop();
 
   t.rule('A3', 'Without a majority, try the other seeds again in each liveness interval.');
   const livenessMs = t.interval(100);
-  const seeds = await t.seeds(5);
-  const [first, ...late] = seeds;
-  for (const seed of late) seed.die();
+  const [a, b] = [await t.peer(), await t.peer()];
+  const seeds = await t.seeds(5, [a]);
+  const [first, ...late] = seeds as [PlayedNode, ...PlayedNode[]];
+  first.list = [];
+  for (const seed of seeds) seed.die();
   const peer = await t.startPeer(seeds, { livenessMs });
-  await t.idle(3.5 * livenessMs);
-  for (const seed of late) await seed.listen();
   const missing = { from: peer.name, to: 'a seed', text: peer.address };
-  await t.until(
-    () => late.some(({ link }) => link),
-    'the peer lacks a majority',
-    missing,
-    t.refusalMs,
-  );
+  const retryMs = livenessMs + seeds.length * t.refusalMs;
+  await t.idle(1.5 * livenessMs);
+  await first.listen();
+  await t.until(() => first.link, 'the peer lacks a majority', missing, retryMs);
+  await t.idle(4.5 * livenessMs);
+  for (const seed of late) await seed.listen();
+  const hasEnough = () => late.filter(({ link }) => link)[knowsMajority ? 1 : 0];
+  await t.until(hasEnough, 'the peer lacks a majority', missing, retryMs);
+  t.rule('A3', 'Draw neighbors also from the lists of seeds that you reach late.');
+  const request = `New Connect Request From:${peer.address}`;
+  await a.expect(request, `a seed has listed ${a.name}`, () => a.received[0]);
 
   // Only the seeds that get a report while all are up must get the next one.
-  const [a, b] = [await t.peer(), await t.peer()];
   const dueMs = 5 * livenessMs + t.checkMs;
-  await t.join(a);
   a.freeze();
   const informed = () => late.filter((seed) => seed.reportsOf(a)[0]);
   await t.happens(() => informed()[0], dueMs + 500);
   t.rule('A3', 'Catch the errors on the connection to a seed, and go on with the other seeds.');
-  first?.link?.reset();
-  first?.die();
+  first.link?.reset();
+  first.die();
   await t.join(b);
   b.freeze();
+  if (!(await t.happens(() => b.requests[0]))) return;
   for (const seed of informed()) {
     const text = `Dead Node:${b.address}:TIME:${peer.address}`;
     await seed.expect(
@@ -44,7 +49,8 @@ export default async function (t: Tester): Promise<void> {
   }
 }
 
-async function withMinorityDown(t: Tester): Promise<void> {
+/** Resolves to whether the peer registers with a majority if all seeds are up. */
+async function withMinorityDown(t: Tester): Promise<boolean> {
   t.rule('A3', 'If the connection to a seed fails, take another seed at once.');
   // Of 17 seeds, a peer that gives up draws only the 9 live ones once in 24,310 runs.
   const downCount = Math.min(8, t.downNodesMax);
@@ -63,4 +69,5 @@ async function withMinorityDown(t: Tester): Promise<void> {
     const missing = { from: name, to: 'a seed', text: address };
     await t.until(() => registered()[count], saw, missing, down.length * t.refusalMs);
   }
+  return usual.length > downCount;
 }

@@ -26,6 +26,14 @@ export default async function (t: Tester): Promise<void> {
   for (const seed of others.slice(0, half))
     await seed.expect(`Vote Request:add:${b.address}`, 'the seed must ask for votes');
   await t.expectList([a, b, d], [c]);
+  t.rule('A16', 'Your own vote depends on your own probe, and counts like any other.');
+  const [rejected, carried] = [await t.peer(), await t.peer()];
+  support.set(`add:${rejected.address}`, half);
+  for (const peer of [rejected, carried]) {
+    peer.die('does not listen');
+    await t.register(peer);
+  }
+  await t.expectList([carried], [rejected]);
 
   t.rule('A16', 'Vote by your own probe of the peer, and leave your list unchanged.', a, b, c);
   b.die();

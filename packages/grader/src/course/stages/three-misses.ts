@@ -8,25 +8,25 @@ export default async function (t: Tester): Promise<void> {
   const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs });
   const c = await t.peer();
   await t.join(c, ':Hearsay/1');
-  const expectRequests = (count: number) => {
-    const index = b.requests.length + count - 1;
-    const [text, saw] = [`Liveness Request:TIME:${peer.address}`, `${b.name} is still a neighbor`];
-    return b.expect(text, saw, () => b.requests[index], count * livenessMs);
-  };
   const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
   const checkOf = ({ address }: PlayedNode) =>
     [a, b, c].flatMap((one) => one.copies(`Check Request:${address}`))[0];
 
   t.rule(
     'A11',
-    'Count misses for each neighbor, when the next request is due. A reply clears them.',
+    'Count misses for each neighbor, when the next request is due. A reply in either form clears them.',
     b,
   );
   let asked = 0;
   b.remark('answers only every third request');
   b.answers['liveness-request'] = (line) =>
-    line.link !== b.link || ++asked % 3 === 0 ? b.replyTo(line) : undefined;
-  t.never(() => reportOf(b) ?? checkOf(b) ?? b.hangUp, `${b.name} has never missed three in a row`);
+    line.link !== b.link || ++asked % 3 === 0
+      ? b.replyTo(line, asked % 2 === 0 ? t.ip : b.address)
+      : undefined;
+  t.never(
+    () => b.isAlive && (reportOf(b) ?? checkOf(b) ?? b.hangUp),
+    `${b.name} has never missed three in a row`,
+  );
 
   const expectDeath = async (dead: PlayedNode) => {
     const answered = dead.requests.length;
@@ -34,7 +34,7 @@ export default async function (t: Tester): Promise<void> {
     const text = `Dead Node:${dead.address}:TIME:${peer.address}`;
     const missing = { from: peer.name, to: 'its seeds', text };
     const saw = `${dead.name} does not answer`;
-    const first = await t.until(() => reportOf(dead), saw, missing, 5 * livenessMs + t.checkMs);
+    const first = await t.until(() => reportOf(dead), saw, missing, 5 * livenessMs);
     const missed = dead.requests.length - answered;
     t.check(missed >= 3, `${dead.name} has missed only ${missed} of three requests`, first);
     t.rule('A11', 'Send one report to each of your seeds. Then close and forget the neighbor.');
@@ -64,5 +64,9 @@ export default async function (t: Tester): Promise<void> {
     await expectDeath(c);
   }
   t.rule('A11', 'Go on with the other neighbors after a report.', b);
-  await expectRequests(4);
+  const [text, saw] = [`Liveness Request:TIME:${peer.address}`, `${b.name} is still a neighbor`];
+  const hasJustReplied = () => (asked > 6 && asked % 3 === 0 ? b.requests.at(-1) : undefined);
+  await b.expect(text, saw, hasJustReplied, 6 * livenessMs);
+  b.freeze();
+  await expectDeath(b);
 }

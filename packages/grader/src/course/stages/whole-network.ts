@@ -8,7 +8,8 @@ export default async function (t: Tester): Promise<void> {
   const join = async () => {
     t.rule('A5', 'Find the last line between your own seeds and peers that got no right answer.');
     const peer = await network.startPeer();
-    const isListed = () => network.lines('addresses').some(({ to }) => to === peer.name);
+    const isListed = () =>
+      t.entries.some(({ from, to }) => from.startsWith('seed') && to === peer.name);
     await t.until(isListed, `${peer.name} has got no Peer List`);
     const hasNeighbor = () => network.peers.length === 1 || network.neighborsOf(peer).length > 0;
     await t.until(hasNeighbor, `${peer.name} has found no neighbor`, undefined, t.refusalMs);

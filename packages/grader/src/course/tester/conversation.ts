@@ -8,7 +8,7 @@ import { IdleClock } from './idle-clock.js';
 import { type Demand, type Entry, StageFailure } from './transcript.js';
 
 /** The contract gives a program one second to act on a line. */
-const patienceMs = 2_000;
+const patienceMs = 1_500;
 /** After this idle time, a program has read what was sent. Without /proc, that is only likely. */
 const settleMs = hasProcessTable ? 25 : 80;
 const entriesMax = 20_000;
@@ -22,11 +22,7 @@ export abstract class Conversation {
   /** Each throws if the stage has to end. They run during every wait, and at the end. */
   protected guards: (() => void)[] = [];
 
-  /** @param pace how many times longer than usual the short intervals are. */
-  constructor(
-    readonly pace: number,
-    private readonly signal: AbortSignal,
-  ) {}
+  constructor(private readonly signal: AbortSignal) {}
 
   protected abstract processIds(): number[];
 

@@ -99,8 +99,8 @@ export class PlayedNode {
     return `Liveness Request:${timestamp(Date.now())}:${sender}`;
   }
 
-  replyTo({ text }: { text: string }): string {
-    return `Liveness Reply:${text.slice(text.indexOf(':') + 1)}:${this.address}`;
+  replyTo({ text }: { text: string }, sender = this.address): string {
+    return `Liveness Reply:${text.slice(text.indexOf(':') + 1)}:${sender}`;
   }
 
   report(dead: { address: string }, sender = this.address): string {
@@ -119,8 +119,8 @@ export class PlayedNode {
   }
 
   /** Stops listening and closes all connections, as a killed process does. */
-  die(): void {
-    this.freeze('is down');
+  die(remark = 'is down'): void {
+    this.freeze(remark);
     this.server?.close();
     for (const link of this.links) link.close();
   }

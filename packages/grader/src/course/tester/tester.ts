@@ -23,7 +23,8 @@ import { WholeNetwork } from './whole-network.js';
 export interface TesterOptions {
   readonly edition: Edition;
   readonly rng: number;
-  readonly pace: number;
+  /** By this much, the short intervals are longer than usual. */
+  readonly slackMs: number;
   readonly logsFolder: string;
   readonly supervisor: ProcessSupervisor;
   readonly signal: AbortSignal;
@@ -38,7 +39,7 @@ export interface Intervals {
 
 const longIntervalMs = 600_000;
 /** Where the clock cannot see that a program is still starting, the tester waits longer for it. */
-const startMs = hasProcessTable ? 2_000 : 15_000;
+const startMs = hasProcessTable ? 1_500 : 15_000;
 
 export class Tester extends Conversation {
   readonly ip = ip;
@@ -64,13 +65,13 @@ export class Tester extends Conversation {
   private peerCount = 0;
 
   constructor(private readonly options: TesterOptions) {
-    super(options.pace, options.signal);
+    super(options.signal);
     this.edition = options.edition;
     this.checkMs = options.edition === 2026 ? 2_000 : 0;
     this.random = new Random(options.rng);
     // Ports that are in use must not change the other random values.
     this.ports = new StagePorts(new Random(this.random.below(2 ** 31)));
-    this.gossipCount = this.random.below(9);
+    this.gossipCount = this.random.below(9_000);
   }
 
   /** The program that was started last. */
@@ -82,15 +83,17 @@ export class Tester extends Conversation {
 
   /** A short interval. It is longer when a stage is repeated on a busy machine. */
   interval(durationMs: number): number {
-    this.shortestMs = Math.min(this.shortestMs, durationMs * this.pace);
-    return durationMs * this.pace;
+    this.shortestMs = Math.min(this.shortestMs, durationMs + this.options.slackMs);
+    return durationMs + this.options.slackMs;
   }
 
   /** A new gossip message of a distant peer. */
   gossip(text?: string): string {
     this.gossipCount += 1;
-    const author = `${ip}:${7_000 + this.random.below(1_000)}`;
-    return `${timestamp(Date.now())}:${author}:GOSSIP${this.gossipCount}${text ? `:${text}` : ''}`;
+    // The message is a minute old, so that its time is not that of its receipt.
+    const time = timestamp(Date.now() - 60_000);
+    const author = `${ip}:${7_000 + (this.gossipCount % 1_000)}`;
+    return `${time}:${author}:GOSSIP${1 + (this.gossipCount % 9)}${text ? `:${text}` : ''}`;
   }
 
   /** Plays a peer. The peers are named A, B, C and so on. */
@@ -148,6 +151,7 @@ export class Tester extends Conversation {
       { name: 'your peer', role: 'peer', port, seeds: config },
       intervals,
     );
+    if (!seeds.some(({ isAlive }) => isAlive)) return peer;
     await this.started(() => seeds.some(({ received }) => received.length > 0));
     this.clock.forgetDelays();
     return peer;
@@ -158,7 +162,7 @@ export class Tester extends Conversation {
     const [a, b] = [await this.peer(), await this.peer()];
     const all = await this.seeds(3, [a, b]);
     const peer = await this.startPeer(all, intervals);
-    await this.happens(() => a.link && b.link, 1_500);
+    await this.happens(() => a.link && b.link);
     for (const one of [a, b]) if (one.link === undefined) await this.join(one);
     await this.idle();
     return { peer, a, b, seeds: all };
@@ -167,7 +171,7 @@ export class Tester extends Conversation {
   /** Lets a played peer ask to become a neighbor. Resolves to the acceptance, if one comes. */
   async join(peer: PlayedNode, suffix = ''): Promise<Line | undefined> {
     await peer.say(`New Connect Request From:${peer.address}${suffix}`);
-    return this.happens(() => peer.got('accepted')[0]);
+    return this.happens(() => peer.got('accepted').find(({ link }) => link === peer.link));
   }
 
   /**
@@ -181,22 +185,21 @@ export class Tester extends Conversation {
       sent.push(this.gossip());
       await sender.say(...sent.slice(-1));
       return this.happens(hasArrived, 400);
-    }, 1_500);
+    }, 1_200);
     const missing = { from: this.program.name, to: receiver.name, text: sent.at(-1) ?? '' };
     this.check(hasArrived(), `${receiver.name} must get this message unchanged`, missing);
   }
 
   /** Registers a played peer with the student's seed, and resolves to the answer. */
   async register(peer: PlayedNode, suffix = ''): Promise<Line> {
-    const count = peer.got('addresses').length;
+    const answers = () =>
+      peer.received.filter(
+        ({ kind, link }) => link === peer.link && ['addresses', 'other'].includes(kind),
+      );
+    const count = answers().length;
     await peer.say(peer.address + suffix);
     const otherwise = 'the seed must answer with its Peer List';
-    return peer.expect(
-      'ADDRESS,ADDRESS,…',
-      otherwise,
-      () => peer.got('addresses')[count],
-      this.refusalMs,
-    );
+    return peer.expect('ADDRESS,ADDRESS,…', otherwise, () => answers()[count], this.refusalMs);
   }
 
   /** Lets new peers register until the seed's answer names all of `listed` and none of `absent`. */
@@ -210,13 +213,20 @@ export class Tester extends Conversation {
       answer = await this.register(await this.peer());
       first ??= answer;
       return mistake() === undefined;
-    }, 1_500 + this.refusalMs);
+    }, 1_100 + this.refusalMs);
     const wrong = mistake();
     if (wrong === undefined) return answer as Line;
     // The first answer is the shortest, and stands next to what has caused it.
     const shown = first?.addresses.includes(wrong.address) === has(wrong) ? first : answer;
     const verb = has(wrong) ? 'must not name' : 'lacks';
     return this.fail(`this list ${verb} ${wrong.name}, ${wrong.address}`, shown);
+  }
+
+  /** Demands that a Peer List has these peers in this order. */
+  checkOrder(list: Line, wanted: readonly string[]): void {
+    const listed = [...new Set(list.addresses)].filter((address) => wanted.includes(address));
+    const index = listed.findIndex((address, at) => address !== wanted[at]);
+    this.check(index < 0, `${wanted[index]} is older than ${listed[index]}, and comes first`, list);
   }
 
   /** Demands that a line of the program has exactly one of the contract's forms. */

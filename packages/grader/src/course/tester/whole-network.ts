@@ -56,6 +56,7 @@ export class WholeNetwork {
       this.tester.emit({ kind: 'started', node: name });
     }
     for (const seed of this.seeds) (await this.tester.dial(seed)).close();
+    this.tester.clock.forgetDelays();
   }
 
   async startPeer(): Promise<StudentNode> {

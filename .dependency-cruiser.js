@@ -23,6 +23,7 @@ export const layers = {
     '* history yaml program values judge run grade report course class adapt selftest ' +
     'isolated-process',
   'grader/src/class': 'marks-table start-check uploads saved-grading platforms *',
+  'grader/src/course': 'program-file built-programs tester * stages',
   'grader/src/judge': 'check * checks check-registry',
   'grader/src/program': 'adapters sandbox submission',
   'grader/src/run': 'event-recorder proxy scenario guests *',

@@ -52,7 +52,7 @@ const tools = [
 ];
 const programs = [
   'packages/grader/test/{program/sandbox,program/submission,run,run/proxy}/*.test.ts',
-  'packages/grader/test/{class,selftest/reference}/*.test.ts',
+  'packages/grader/test/{class,course,selftest/reference}/*.test.ts',
   'packages/lab/test/commands/{class-settings,run}.test.ts',
   'packages/grader/test/adapt/find-start.test.ts',
 ];

@@ -16,6 +16,8 @@ const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours))$/;
 /** The fences that tests run only in one document. */
 const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/learn/getting-started.md': ['sh lesson', 'text typed'],
+  'docs/learn/check-your-program.md': ['sh course'],
+  'docs/guides/course.md': ['sh course', 'yaml course.yaml', 'yaml +course.yaml', 'js emoji.mjs'],
   'README.md': ['sh installed'],
   'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs', 'js service.mjs'],
   'docs/guides/members-topics-queries.md': ['sh daily'],

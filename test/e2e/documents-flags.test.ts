@@ -21,6 +21,7 @@ async function helpText([program, ...words]: readonly string[], flag = '--help')
 const peerCommands = ['peer keygen', 'peer search', 'peer get'];
 const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave', 'forget'];
 const mapCommands = ['get', 'set', 'delete', 'list', 'watch'].map((part) => `map ${part}`);
+const courseCommands = ['init', 'test', 'kit'].map((part) => `course ${part}`);
 
 const labCommands = [
   ...['start', 'watch', 'graph', 'soak'],
@@ -32,7 +33,10 @@ const labCommands = [
 const programs = await Promise.all(
   [
     ...[
-      ...[...controlCommands, ...mapCommands, 'map'].map((part) => ['hearsay', ...part.split(' ')]),
+      ...[...controlCommands, ...mapCommands, 'map', ...courseCommands, 'course'].map((part) => [
+        'hearsay',
+        ...part.split(' '),
+      ]),
       ['hearsay', 'mesh'],
       ['hearsay', 'secret'],
       ['hearsay'],
@@ -87,6 +91,10 @@ ${rowsOf(['seed', 'peer', 'hearsay mesh', 'hearsay secret', ...peerCommands])}
 ## Talking to a running peer
 
 ${rowsOf([...controlCommands, ...mapCommands].map((part) => `hearsay ${part}`))}
+
+## The course
+
+${rowsOf(courseCommands.map((part) => `hearsay ${part}`))}
 
 ## The lab
 

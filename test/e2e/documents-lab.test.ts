@@ -40,14 +40,6 @@ interface Recipe {
 
 const recipes: readonly Recipe[] = [
   {
-    // A student has no adapter yet. The lab waits until the program reports a killed peer.
-    command: / adapt \.\.\/mine /,
-    prepare: (project) => {
-      rmSync(join(project, '../mine/adapter.yaml'));
-      replaceIn(join(project, '../mine/peer.py'), 'default=13', 'default=1');
-    },
-  },
-  {
     command: / grade \.\.\/mine /,
     check: (_, stdout) => expect(stdout).toMatch(/ 100 +0 +0 +of 100 points\n(.+\n)*report: /),
   },

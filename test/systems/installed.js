@@ -148,3 +148,10 @@ test('the lab plays a scenario, and names one that this system cannot play as sk
   assert.match(printed, /^PASS {2}killed-peer/m);
   assert.match(printed, isWindows ? /^SKIP {2}stopped-peer/m : /^PASS {2}stopped-peer/m);
 });
+
+test("a course's starter passes stage 1, and shows what stage 2 is missing", async () => {
+  await outputOf(hearsay('course init mine --language javascript'));
+  const tester = hearsay('course test mine');
+  assert.deepEqual(await tester.closed, [1, null], tester.printed);
+  assert.match(tester.printed, /^✓ 1 .*\n✗ 2 (.*\n)+.*← missing/);
+});

@@ -2,6 +2,7 @@
  * Builds a student's seed and peer, each in a copy of the folder and only when a stage needs it. A
  * peer that does not compile therefore costs no stage of the seed.
  */
+
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
@@ -11,6 +12,7 @@ import { resolveInterpreter } from '../program/sandbox/environment.js';
 import { machineFaultIn, memoryKills } from '../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { runOneShotCommand } from '../program/sandbox/sandboxed-program.js';
+import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
 import { copySubmission } from '../program/submission/submission-files.js';
 import { type ProgramFile, programFileName } from './program-file.js';
 
@@ -32,6 +34,7 @@ export class BuildFailure extends Error {
 }
 
 export class BuiltPrograms {
+  readonly sources: ProjectFiles;
   private readonly builds = new Map<NodeRole, Promise<BuiltProgram>>();
 
   constructor(
@@ -40,7 +43,9 @@ export class BuiltPrograms {
     private readonly workFolder: string,
     private readonly supervisor: ProcessSupervisor,
     private readonly signal: AbortSignal,
-  ) {}
+  ) {
+    this.sources = readProject(submission);
+  }
 
   /** A new copy of the built program, so that no stage sees the files of another. */
   async copy(role: NodeRole, name: string): Promise<BuiltProgram> {

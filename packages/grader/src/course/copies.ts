@@ -5,7 +5,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { readProject } from '../program/submission/project-text.js';
+import {
+  isDescription,
+  type ProjectFiles,
+  readProject,
+} from '../program/submission/project-text.js';
 import { notOwnWork } from '../run/outcome.js';
 import { fingerprintsOf } from './fingerprints.js';
 import type { Entry } from './tester/transcript.js';
@@ -29,13 +33,26 @@ export function copyWarnings(submission: string): string[] {
   return [`${notOwnWork}: it is a copy of a solution of Hearsay, with ${copied.join(' and ')}`];
 }
 
+/** A command or an import that starts a node of Hearsay. */
+const startPattern =
+  /\bhearsay(\.js)?["',\s]+(seed|peer)\b|(from|require|import)[\s(]+["']hearsay["']|packages.(seed|peer).bin/;
+const commentPattern = /"""[\s\S]*?"""|\/\*[\s\S]*?\*\/|(#|\/\/).*/g;
+
 /**
- * However a program starts Hearsay, a Hearsay node shows itself by its first log record or by its
- * offer of extensions. A program that only passes the tester's own line on is not meant.
+ * A program may hide how it starts Hearsay. The node then still shows itself by its first log
+ * record, or by an offer of extensions that is no copy of the tester's line.
  */
-export function hearsayWarnings(screen: readonly string[], entries: readonly Entry[]): string[] {
+export function hearsayWarnings(
+  files: ProjectFiles,
+  screen: readonly string[],
+  entries: readonly Entry[],
+): string[] {
+  const sources = [...files].filter(
+    ([path, text]) => startPattern.test(text) && !isDescription(path) && !path.endsWith('.txt'),
+  );
   const offer = entries.find(({ kind }) => kind === 'extensions');
   const isHearsay =
+    sources.some(([, text]) => startPattern.test(text.replace(commentPattern, ''))) ||
     screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line)) ||
     /^(your|peer) /.test(offer?.from ?? '');
   return isHearsay ? [`${notOwnWork}: it starts Hearsay's own seed or peer`] : [];

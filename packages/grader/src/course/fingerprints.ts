@@ -1,6 +1,6 @@
 /**
- * Fingerprints of source code, which survive new names, comments, texts and layout. The build stores
- * those of Hearsay's solutions, so that an autograder can recognize a solution without having it.
+ * Fingerprints of source code, which survive new names, comments, texts and layout. The build
+ * stores those of Hearsay's solutions, so that an autograder recognizes one without having it.
  */
 import { createHash } from 'node:crypto';
 

@@ -1,4 +1,4 @@
-/** Reads `program.yaml`, in which a student says how the seed and the peer are built and started. */
+/** Reads `program.yaml`, which says how a student's seed and peer are built and started. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, success } from '@hearsay/common/result';

@@ -121,6 +121,7 @@ async function runStage(
     outcomes: [outcome],
     notes: [isHidden ? `This hidden stage ran with --rng ${run.rng}.` : repetition],
     warnings: hearsayWarnings(
+      programs.sources,
       tester.programs.flatMap(({ screen }) => screen),
       tester.entries,
     ),

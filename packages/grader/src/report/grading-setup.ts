@@ -57,6 +57,7 @@ export function gradeAndWrite(
   notGraded = startProblem(reports, rubric.scenarios, program),
 ) {
   const grade = gradeOf(name, rubric, reports, correctionsOf(corrections, name), notGraded);
-  const view = gradeView(grade, { adapter: program.adapter, scenarios: rubric.scenarios });
+  const { adapter } = program;
+  const view = gradeView(grade, adapter && { adapter, scenarios: rubric.scenarios });
   return { grade, view, page: writeGrade(view, folder) };
 }

@@ -21,7 +21,7 @@ import { studentText } from './student-text.js';
 
 /** The program and the scenarios of a report. */
 export interface PlayedProgram {
-  readonly adapter: Adapter | undefined;
+  readonly adapter: Adapter;
   readonly scenarios: readonly NamedScenario[];
 }
 

@@ -124,8 +124,9 @@ function overviewOf(segments: Content, sums: Content, reports: readonly Scenario
   const time = reports.length > 0 && `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC, `;
   const count = pluralize(reports.length, reports.some(isStage) ? 'stage' : 'scenario');
   const text = `${count} in ${formatSeconds(durationOf(reports))}`;
+  const conditions = conditionsOf(reports).join(' ');
   return html`<nav class="bar" aria-label="All parts">${segments}</nav>
-<p class="sums">${sums} <span class="soft">${time}${text}. ${conditionsOf(reports).join(' ')}</span></p>
+<p class="sums">${sums} <span class="soft">${time}${text}. ${conditions}</span></p>
 ${warningsOf(reports).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`)}
 ${faultBoxes(reports)}`;
 }

@@ -43,7 +43,9 @@ export const kitCommand = command(program, async (values, cli) => {
   const stages = course.stages.map(({ code, about, ...stage }) => stage);
   const width = Math.max(...stages.map(({ id }) => id.length));
   const row = (number: unknown, id: string, points: unknown, title: string) =>
-    `${`${number}`.padStart(5)}  ${id.padEnd(width)}  ${`${points}`.padStart(6)}  ${printable(title)}`;
+    [`${number}`.padStart(5), id.padEnd(width), `${points}`.padStart(6), printable(title)].join(
+      '  ',
+    );
   cli.print([
     cli.style.colors.dim(row('stage', 'id', 'points', 'title')),
     ...stages.map((one) =>

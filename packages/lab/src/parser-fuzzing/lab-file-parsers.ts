@@ -1,10 +1,13 @@
 /** The parsers of the files that staff write for the lab, and of those that it has stored. */
+import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { withLastSettings } from '@hearsay/grader/class/class-settings';
 import { fillWorksheet, readWorksheet } from '@hearsay/grader/class/platforms/moodle-grades';
 import { loadReports, loadSavedGrading } from '@hearsay/grader/class/saved-grading';
 import { readShards } from '@hearsay/grader/class/shard-file';
+import { loadProgramFile } from '@hearsay/grader/course/program-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
+import { loadCourse } from '@hearsay/grader/grade/course-file';
 import { loadRubric, type Rubric } from '@hearsay/grader/grade/rubric';
 import { parseAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import { parseScenario } from '@hearsay/grader/run/scenario/load-scenarios';
@@ -66,6 +69,20 @@ export const labFileParsers: readonly Parser[] = [
       'title: T\nscenarios: .\nitems:\n' +
         '  - { id: a, item: A, formerly: [B], points: 2, shown-by: [s/listens] }\n',
     ],
+  },
+  {
+    name: 'course',
+    isCostly: true,
+    accepts: (text) => loadCourse(scratchFile('course.yaml', text)).ok,
+    allowedCharacters: yamlCharacters,
+    samples: ['title: A course on networks\nedition: 2025\npoints: { logs: 2 }\nhidden: [logs]\n'],
+  },
+  {
+    name: 'program',
+    isCostly: true,
+    accepts: (text) => loadProgramFile(dirname(scratchFile('program.yaml', text))).ok,
+    allowedCharacters: yamlCharacters,
+    samples: ['seed: { build: make "a b", run: ./seed }\npeer:\n  run: python3 peer.py\n'],
   },
   {
     name: 'corrections',

@@ -13,6 +13,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'common/src/options/node-options.ts parseNetworkName': oneValue,
   'grader/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
   'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',
+  'grader/src/course/copies.ts copyWarnings': 'it parses a file that the build has written',
   'grader/src/grade/shipped-names.ts readShippedItems': 'reads the rubrics that come with the lab',
   'grader/src/selftest/submission-selftest.ts loadKnownSubmissions':
     "reads the self-test's own files",

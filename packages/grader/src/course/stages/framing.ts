@@ -7,7 +7,7 @@ const bufferHint =
 const unknownHint = 'Ignore a line that has none of the known forms, and read the next one.';
 const brokenHint = 'Catch the errors of each connection, and drop its unfinished line.';
 const unknownLines = [
-  'Extensions:repair',
+  'Extensions:none',
   '',
   'hello',
   'Dead Node:',
@@ -143,12 +143,15 @@ async function testAnswers(t: Tester): Promise<void> {
   for (const node of [a, ...seeds]) node.answers = {};
   const peer = await t.startPeer(seeds);
   const list = `${a.address},${peer.address}\n`;
-  for (const _ of seeds) {
-    const seed = await t.happens(() => seeds.find(({ link, received }) => !link && received[0]));
-    if (seed === undefined) break;
-    seed.link = seed.received[0]?.link;
+  // A peer may register again, so each line gets an answer.
+  const nextAsked = () => [a, ...seeds].find(({ received }) => received[0]);
+  for (let count = 0; count < 10; count += 1) {
+    const seed = await t.happens(nextAsked);
+    if (seed === undefined || seed === a) break;
+    seed.link = seed.received.shift()?.link;
     for (const piece of [list.slice(0, 7), list.slice(7)]) await seed.sayPiece(piece);
   }
+  for (const seed of seeds) seed.answerFromNowOn(list.trim());
   const request = `New Connect Request From:${peer.address}`;
   a.link = (await a.expect(request, `the list names ${a.name}`, () => a.received[0])).link;
   await b.say(`New Connect Request From:${b.address}`);

@@ -20,12 +20,11 @@ export default async function (t: Tester): Promise<void> {
     t.rule('A3', 'Keep the connections to the seeds, because the reports will need them.');
     t.never(() => seeds.find(({ hangUp }) => hangUp)?.hangUp, 'the connection must stay open');
     t.rule('A3', 'Register with n / 2 + 1 different seeds, where the division rounds down.');
+    for (const seed of seeds) seed.answerFromNowOn(peer.address);
     for (let done = 0; done < majority; done += 1) {
       const saw = `the peer has registered with ${done} of ${count} seeds, and needs ${majority}`;
-      const seed = await t.until(() => asked().find(({ link }) => !link), saw, missing);
-      for (const line of seed.received) t.checkForm(line, 'registration');
-      seed.link = seed.received[0]?.link;
-      seed.sayNow([peer.address]);
+      const seed = await t.until(() => asked()[done], saw, missing);
+      for (const line of seed.received.slice(0, 1)) t.checkForm(line, 'registration');
     }
     await t.idle(100);
     await t.stop();

@@ -12,7 +12,8 @@ export default async function (t: Tester): Promise<void> {
   for (const [index, seed] of others.entries()) {
     seed.answers['vote-request'] = ({ text }) => {
       const motion = text.slice('Vote Request:'.length);
-      return `Vote Reply:${motion}:${index < (support.get(motion) ?? others.length) ? 'yes' : 'no'}`;
+      const agrees = index < (support.get(motion) ?? others.length);
+      return `Vote Reply:${motion}:${agrees ? 'yes' : 'no'}`;
     };
   }
   await t.startSeed(others);

@@ -89,6 +89,12 @@ export class PlayedNode {
     this.link?.write(piece);
   }
 
+  /** Lets a seed that has been silent answer the waiting registrations, and all later ones. */
+  answerFromNowOn(list: string): void {
+    this.answers.addresses = () => list;
+    for (const line of this.got('addresses')) this.answer(line);
+  }
+
   /** Opens a new connection to the program, which becomes `link`. */
   async dial(): Promise<void> {
     this.link = this.adopt(await this.tester.dial(this.tester.program));
@@ -174,6 +180,11 @@ export class PlayedNode {
     if (!tester.record(line)) return link.close();
     this.received.push(line);
     this.onLine(line);
+    this.answer(line);
+  }
+
+  private answer(line: Line): void {
+    const { kind, link } = line;
     const answer = this.isAlive ? this.answers[kind]?.(line) : undefined;
     if (answer === undefined) return;
     if (kind === 'addresses' || kindOf(answer) === 'accepted') this.link = link;

@@ -63,6 +63,7 @@ export function excerpt(entries: readonly Entry[], failure: StageFailure): strin
     return `${headOf(entry).padEnd(width)}   ${visible(text)}${note ? `   (${note})` : ''}`;
   });
   const missing = marked !== undefined && index < 0 ? 'missing: ' : '';
-  const mark = `← ${missing}${escapeControlCharacters(message)}${demand.rule ? ` (rule ${demand.rule})` : ''}`;
+  const rule = demand.rule ? ` (rule ${demand.rule})` : '';
+  const mark = `← ${missing}${escapeControlCharacters(message)}${rule}`;
   return marked === undefined ? [...lines, mark] : lines.with(-1, `${lines.at(-1)}   ${mark}`);
 }

@@ -1,14 +1,12 @@
 /** The autograder archive for Gradescope. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
-import {
-  type ArchiveFile,
-  autograderFiles,
-  packagesFor,
-} from '../../../src/class/platforms/gradescope-archive.js';
+import { autograderFiles, packagesFor } from '../../../src/class/platforms/gradescope-archive.js';
+import type { ArchiveFile } from '../../../src/class/platforms/package-parts.js';
 import { loadRubric } from '../../../src/grade/rubric.js';
 import { loadAdapter } from '../../../src/program/adapters/load-adapter.js';
 import { folderWith } from '../temporary-folder.js';

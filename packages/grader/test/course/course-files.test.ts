@@ -1,0 +1,76 @@
+/** Course files, the handout, and the search for copies. */
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { expect, type TestContext, test } from 'vitest';
+import { copyWarnings } from '../../src/course/copies.js';
+import { loadProgramFile, starterFolder } from '../../src/course/program-file.js';
+import { handoutOf } from '../../src/course/student-files.js';
+import { editions } from '../../src/grade/course-file.js';
+import { sumOf } from '../../src/grade/grade.js';
+import { loadRubric } from '../../src/grade/rubric.js';
+import { courseOf, solutionWith } from './solution.js';
+
+function rubricOf(context: TestContext, content: string | Buffer) {
+  const file = join(solutionWith(context), 'ours.yaml');
+  writeFileSync(file, content);
+  return loadRubric(file);
+}
+
+test.each(editions)('the handout of %i has only its own rules, on two pages', (edition) => {
+  const course = courseOf(edition);
+  const [contract = ''] = handoutOf(course).split('## The stages');
+  expect(contract.includes('Vote Request')).toBe(edition === 2026);
+  expect(contract.includes('A6')).toBe(edition === 2025);
+  expect(contract.match(/\S*\w\S*/g)?.length).toBeLessThan(1_150);
+  expect(sumOf(course.stages, ({ points }) => points)).toBe(edition === 2026 ? 120 : 100);
+});
+
+test('a course file from Windows sets the points, and puts hidden stages last', (context) => {
+  const text = '\ufeffedition: "2024"\r\npoints:\r\n  framing: 1.5\r\nhidden:\r\n- framing\r\n';
+  const rubric = rubricOf(context, Buffer.from(text, 'utf16le'));
+  expect(rubric.ok && rubric.value.items.at(-1)).toMatchObject({ id: 'framing', points: 1.5 });
+  expect(rubric.ok && rubric.value.course?.edition).toBe(2024);
+});
+
+test.for([
+  ['edition: 2023', 1, '2025'],
+  ['edition: 2025\nhidden: [framming]', 2, '`framing`'],
+  ['edition: 2025\npoints: { seeds-vote: 3 }', 2, 'seeds-vote'],
+  ['edition: 2025\nversion: 2', 2, '1'],
+  ['edition: 2025\nstages: [{ id: a, file: a.mjs, title: A, about: B, points: 1 }]', 2, 'a.mjs'],
+] as const)('the course file %j is refused at its line', ([text, line, named], context) => {
+  expect(rubricOf(context, text)).toMatchObject({
+    error: [{ line, fix: expect.stringContaining(named) }],
+  });
+});
+
+test("a submission without program.yaml gets its starter's commands", (context) => {
+  const folder = solutionWith(context);
+  rmSync(join(folder, 'program.yaml'));
+  expect(loadProgramFile(folder)).toMatchObject({
+    value: { peer: { run: ['python3', 'peer.py'] } },
+  });
+});
+
+test('a copy is found in spite of new names, comments and layout', (context) => {
+  const folder = solutionWith(
+    context,
+    ['peer.py', 'neighbor', 'friend'],
+    ['peer.py', 'link', 'c'],
+    ['peer.py', ':\n', ':  # mine\n\n'],
+    ['peer.py', '    ', '\t'],
+  );
+  rmSync(join(folder, 'seed.py'));
+  expect(copyWarnings(folder)).toEqual([expect.stringContaining('course/solution/peer.py')]);
+  expect(copyWarnings(join(projectFolder, 'packages/lab/reference'))).toHaveLength(1);
+});
+
+test('the starter and independent programs are no copies', () => {
+  const samples = join(projectFolder, 'packages/lab/submissions');
+  const folders = [
+    starterFolder('python'),
+    ...readdirSync(samples).map((name) => join(samples, name)),
+  ];
+  expect(folders.flatMap(copyWarnings)).toEqual([]);
+});

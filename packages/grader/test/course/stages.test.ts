@@ -1,0 +1,139 @@
+/** The stages against the course's solution, and against right and wrong changes to it. */
+
+import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
+import { expect, test } from 'vitest';
+import { stageLines } from '../../src/course/stage-lines.js';
+import { defects } from './defects.js';
+import { courseOf, failuresOf, play, solutionWith, withVotes } from './solution.js';
+
+test('the solution passes every stage of 2026', async (context) => {
+  expect(failuresOf(await play(solutionWith(context, withVotes), undefined, 2026))).toEqual({});
+});
+
+test('literal forms, CRLF, all seeds and the weakest power law pass every stage', async (context) => {
+  const folder = solutionWith(
+    context,
+    ['peer.py', '{ME}:GOSSIP', '127.0.0.1:'],
+    ['peer.py', '}:{ME}"', '}:127.0.0.1"'],
+    ['node.py', 'text.encode() + b"\\n"', 'text.encode() + b"\\r\\n"'],
+    [
+      'peer.py',
+      '            if len(seeds) >= MAJORITY:\n    ',
+      '        if len(seeds) >= MAJORITY:\n',
+    ],
+    ['peer.py', '1 / position', 'position ** -0.5'],
+  );
+  expect(failuresOf(await play(folder))).toEqual({});
+});
+
+test('only 2024 allows a report without the port, and only 2025 demands a power law', async (context) => {
+  const folder = solutionWith(
+    context,
+    ['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1'],
+    ['peer.py', '1 / position', '1'],
+  );
+  const ids = ['three-misses', 'random-choice'];
+  expect(failuresOf(await play(folder, ids, 2024))).toEqual({});
+  expect(Object.keys(failuresOf(await play(folder, ids, 2025)))).toEqual(ids);
+});
+
+test('every stage has a defect that it must find', () => {
+  expect(new Set(defects.map(([id]) => id))).toEqual(
+    new Set(courseOf(2026).stages.map(({ id }) => id)),
+  );
+});
+
+test.for(defects)(
+  'the stage %s fails a program that %s',
+  async ([id, , rule, ...change], context) => {
+    const hasVotes = rule === 'A16';
+    const folder = solutionWith(context, change, ...(hasVotes ? [withVotes] : []));
+    const [report] = await play(folder, [id], hasVotes ? 2026 : 2025);
+    expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: rule || undefined }]);
+  },
+);
+
+test('four unrelated mistakes cost their own stages, and no later one', async (context) => {
+  const folder = solutionWith(
+    context,
+    ['seed.py', 'peers.append(peer)', 'peers.insert(0, peer)'],
+    ['node.py', 'len(SEEDS) // 2 + 1', '(len(SEEDS) + 1) // 2'],
+    ['peer.py', 'background(generate)', ''],
+    ['peer.py', 'link is not sender', 'True'],
+  );
+  const failures = failuresOf(await play(folder));
+  expect(Object.keys(failures)).toEqual(['seed-lists', 'registers', 'generates', 'forwards']);
+  expect(failures.forwards?.join('\n')).toMatch(
+    /^A → your peer +(\S+)\n(.*\n)*your peer → A +\1 +← .*A8\)$/,
+  );
+});
+
+test.for([
+  ['a missing line end', 'b""', /your seed → A .*no \\n at the end/],
+  ['invisible characters', 'b"\\x1b\\0 \\n"', /\\u\{1b\}\\u\{0\}\\u\{20\} +←/],
+] as const)('a failure shows %s', async ([, end, shown], context) => {
+  const folder = solutionWith(context, [
+    'node.py',
+    'text.encode() + b"\\n"',
+    `text.encode() + ${end}`,
+  ]);
+  expect(failuresOf(await play(folder, ['seed-lists']))['seed-lists']?.join('\n')).toMatch(shown);
+});
+
+test("a failure begins with the program's own error and its place", async (context) => {
+  const reports = await play(solutionWith(context, ['seed.py', 'peers.append', 'pears.append']), [
+    'seed-lists',
+  ]);
+  const style = terminalStyleOf({}, {});
+  const lines = reports.flatMap((report) => stageLines(report, courseOf(2025), style));
+  expect(lines[1]).toMatch(/seed\.py:\d+: NameError/);
+});
+
+test('time in which a program computes does not count against it', async (context) => {
+  const work = 'import time\nend = time.time() + 2.5\nwhile time.time() < end: pass\npeers: list';
+  expect(
+    failuresOf(
+      await play(solutionWith(context, ['seed.py', 'peers: list', work]), ['seed-listens']),
+    ),
+  ).toEqual({});
+});
+
+test('a program that floods the tester fails', async (context) => {
+  const folder = solutionWith(context, [
+    'peer.py',
+    '    link.send(line)',
+    '    while True: link.send(line)',
+  ]);
+  expect(Object.keys(failuresOf(await play(folder, ['forwards'])))).toEqual(['forwards']);
+});
+
+test('a peer that does not build costs no stage of the seed', async (context) => {
+  const folder = solutionWith(context, [
+    'program.yaml',
+    'peer:\n',
+    'peer:\n  build: python3 missing.py\n',
+  ]);
+  expect(failuresOf(await play(folder, ['seed-listens', 'registers']))).toEqual({
+    registers: expect.arrayContaining([expect.stringMatching(/can't open file .*missing\.py/)]),
+  });
+});
+
+test('an interpreter that the machine lacks is an error, and no failure', async (context) => {
+  const folder = solutionWith(context, ['program.yaml', 'python3', 'no-such-language']);
+  await expect(play(folder)).rejects.toThrow('no-such-language');
+});
+
+test('the random seed decides the messages', async (context) => {
+  const folder = solutionWith(context, ['peer.py', 'link.send(line)', 'pass']);
+  const firstMessage = async (rng: number) =>
+    /:\d+:GOSSIP\d/.exec(
+      `${failuresOf(await play(folder, ['forwards'], 2025, rng)).forwards?.filter((line) => line.startsWith('A'))}`,
+    )?.[0];
+  const [first, again, other] = [
+    await firstMessage(5),
+    await firstMessage(5),
+    await firstMessage(6),
+  ];
+  expect(again).toBe(first);
+  expect(other).not.toBe(first);
+});

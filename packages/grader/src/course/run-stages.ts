@@ -3,6 +3,7 @@
  * that grades, pages and class tools need no second format. A stage passes or fails. If the tester
  * itself cannot work, there is an error and no report.
  */
+
 import { setMaxListeners } from 'node:events';
 import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { system } from '@hearsay/runtime/system/system';
 import type { Edition, Stage } from '../grade/course-file.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { hasProcessTable } from '../program/sandbox/process-table.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { formatProblem } from '../yaml/problem.js';
@@ -35,8 +37,10 @@ export interface StagesRun {
   readonly onFinish: (report: ScenarioReport) => void;
 }
 
-/** A stage mostly waits, so several run at once. */
-const laneCount = 3;
+/** A stage mostly waits, so several run at once if the clock can see how they delay each other. */
+const laneCount = hasProcessTable ? 3 : 1;
+/** It takes as long as all others together, so it gets a lane of its own if all have to run. */
+const longestStage = 'whole-network';
 /** How much longer the short intervals are when a delay may have caused a failure. */
 const repetitionSlackMs = 600;
 
@@ -52,20 +56,26 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
   const workFolder = await realpath(await mkdtemp(join(tmpdir(), 'hearsay-course-')));
   const programs = new BuiltPrograms(submission, file.value, workFolder, supervisor, signal);
   const waiting = [...stages];
-  const started: Promise<ScenarioReport>[] = [];
-  const startNext = (): void => {
-    const stage = waiting.shift();
-    if (stage === undefined || signal.aborted) return;
+  const started = new Map<Stage, Promise<ScenarioReport>>();
+  const start = (index = 0): void => {
+    const [stage] = signal.aborted ? [] : waiting.splice(index, 1);
+    if (stage === undefined) return;
     const report = runStage(stage, { ...run, signal }, programs);
-    started.push(report);
-    report.then(startNext, () => {}); // The loop below throws the error.
+    started.set(stage, report);
+    report.then(
+      () => start(),
+      () => {},
+    ); // The loop below throws the error.
   };
-  for (let lane = 0; lane < laneCount; lane += 1) startNext();
+  for (let lane = 0; lane < laneCount; lane += 1) start();
+  const longest = waiting.findIndex(({ id }) => id === longestStage);
+  if (longest >= 0 && laneCount > 1 && !run.stopsAtFailure) start(longest);
   const reports: ScenarioReport[] = [];
   try {
-    // The loop also visits the stages that start meanwhile.
-    for (const running of started) {
-      const report = await running;
+    for (const stage of stages) {
+      // The end of an earlier stage has started this one, unless the run was interrupted.
+      const report = await started.get(stage);
+      if (report === undefined) break;
       reports.push(report);
       run.onFinish(report);
       if (run.stopsAtFailure && !hasPassed(report)) break;
@@ -74,7 +84,7 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
     if (!run.signal.aborted) throw error;
   } finally {
     ending.abort();
-    await Promise.allSettled(started);
+    await Promise.allSettled(started.values());
     await removeFolder(workFolder);
   }
   return reports;

@@ -192,10 +192,12 @@ test('old logs in a submission are no evidence, whatever their names', async () 
   const options = { folder: submissions, out, adapterFile: undefined, scenarios: [] };
   const [found] = findSubmissions(submissions, out);
   const prepared = found && (await prepareSubmission(found, options));
-  if (!prepared?.runnable.ok) throw new Error('it cannot be run');
+  if (!prepared?.runnable.ok || !prepared.runnable.value.adapter)
+    throw new Error('it cannot be run');
   const folder = join(fixture.folder, 'node');
   await createNodeFolder({
     ...prepared.runnable.value,
+    adapter: prepared.runnable.value.adapter,
     folder,
     values: { ip: '127.0.0.1', port: '6001' },
     seeds: [],

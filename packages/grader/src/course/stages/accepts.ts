@@ -28,7 +28,6 @@ export default async function (t: Tester): Promise<void> {
     () => peers.find(({ link }) => link),
     'the peer has stopped drawing, although other listed peers would accept',
   );
-  await t.until(() => peers.filter(({ link }) => link)[1], 'the peer needs two neighbors');
   await neighbor.say(t.gossip());
   for (const peer of peers.filter((one) => refusing.has(one)))
     t.never(

@@ -37,9 +37,18 @@ export default async function (t: Tester): Promise<void> {
 
   t.rule('A5', 'Stop drawing when two, three or four peers have accepted.');
   const peers = await t.peers(7 + t.random.below(5));
-  await t.startPeer(await t.seeds(3, peers));
+  const listing = await t.seeds(3, peers);
   const requests = () => t.entries.filter(({ kind }) => kind === 'connect');
-  t.never(() => requests()[4], 'four peers have accepted already');
-  await t.until(() => peers.filter(({ link }) => link)[1], 'the peer needs at least two neighbors');
-  await t.idle(200);
+  // A peer that draws the number of its neighbors has to draw it often enough to show a wrong one.
+  const counts = new Set<number>();
+  for (let start = 0; start < (counts.size > 1 ? 25 : 5); start += 1) {
+    await t.startPeer(listing);
+    t.never(() => requests()[4], 'four peers have accepted already');
+    await t.until(
+      () => peers.filter(({ link }) => link)[1],
+      'the peer needs at least two neighbors',
+    );
+    await t.idle(start === 0 ? 200 : undefined);
+    counts.add(requests().length);
+  }
 }

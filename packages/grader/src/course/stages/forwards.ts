@@ -6,8 +6,6 @@ export default async function (t: Tester): Promise<void> {
   const { a, b } = await t.startLinkedPeer();
   const guests = await t.peers(1 + t.random.below(2));
   for (const guest of guests) await t.join(guest);
-  const stranger = await t.peer();
-  await stranger.say(stranger.request());
   const neighbors = [a, b, ...guests];
   for (const other of neighbors.slice(1)) await t.warmUp(a, other);
   await t.warmUp(b, a);
@@ -18,6 +16,7 @@ export default async function (t: Tester): Promise<void> {
     t.gossip().replace(':', '120000:'),
     t.gossip().replace(/\d\d:/, ':').replace(/\d+$/, '10'),
     t.gossip(`at 12:${10 + t.random.below(50)}, 100%s of  the café `),
+    t.gossip('', 60_000),
     t.gossip('Liveness Request:Dead Node:Hearsay/1'),
   ];
   for (const [index, message] of messages.entries()) {
@@ -29,6 +28,4 @@ export default async function (t: Tester): Promise<void> {
     t.rule('A8', 'Skip the connection on which the message came. The author is another peer.');
     t.never(() => sender.copies(message)[0], `${sender.name} sent this message`);
   }
-  t.rule('A8', 'A connection belongs to a neighbor only after a connect request.');
-  t.never(() => stranger.got('gossip')[0], `${stranger.name} is no neighbor`);
 }

@@ -138,25 +138,38 @@ async function testNeighbors(t: Tester): Promise<void> {
 
 async function testAnswers(t: Tester): Promise<void> {
   t.rule(undefined, 'Read an answer like all other lines, and keep its buffer for the later ones.');
-  const [a, b] = [await t.peer(), await t.peer()];
-  const seeds = await t.seeds(2);
-  for (const node of [a, ...seeds]) node.answers = {};
-  const peer = await t.startPeer(seeds);
-  const list = `${a.address},${peer.address}\n`;
-  // A peer may register again, so each line gets an answer.
-  const nextAsked = () => [a, ...seeds].find(({ received }) => received[0]);
-  for (let count = 0; count < 10; count += 1) {
-    const seed = await t.happens(nextAsked);
-    if (seed === undefined || seed === a) break;
-    seed.link = seed.received.shift()?.link;
-    for (const piece of [list.slice(0, 7), list.slice(7)]) await seed.sayPiece(piece);
+  const [b, listed, seeds] = [await t.peer(), await t.peers(99), await t.seeds(2)];
+  for (const seed of seeds) seed.answers = {};
+  // The first peer that is drawn answers later, and in pieces.
+  let drawn: PlayedNode | undefined;
+  for (const one of listed) {
+    one.answers.connect = () => {
+      drawn ??= one;
+      return drawn === one ? undefined : 'New Connect Accepted';
+    };
   }
-  for (const seed of seeds) seed.answerFromNowOn(list.trim());
-  const request = `New Connect Request From:${peer.address}`;
-  a.link = (await a.expect(request, `the list names ${a.name}`, () => a.received[0])).link;
+  const peer = await t.startPeer(seeds);
+  const list = [...listed, peer].map(({ address }) => address).join();
+  // A peer may register again, so each line gets an answer.
+  for (let count = 0; count < 10; count += 1) {
+    const seed = await t.happens(() => drawn ?? seeds.find(({ received }) => received[0]));
+    if (seed === undefined || seed === drawn) break;
+    seed.link = seed.received.shift()?.link;
+    for (const piece of [list.slice(0, 7), `${list.slice(7)}\n`]) await seed.sayPiece(piece);
+  }
+  for (const seed of seeds) seed.answerFromNowOn(list);
+  const request = {
+    from: peer.name,
+    to: 'a peer',
+    text: `New Connect Request From:${peer.address}`,
+  };
+  const a = drawn ?? t.fail('the peer must read a list of 100 peers that comes in pieces', request);
+  a.link = a.received[0]?.link;
   await b.say(`New Connect Request From:${b.address}`);
   const message = t.gossip();
   await a.sayPiece('New Connect Acc');
   await a.sayPiece(`epted\n${message}\n`);
   await expectRead(t, b, message);
+  const logged = peer.screen.find((line) => line.includes(`Peer List ${list.slice(0, 100)}`));
+  t.check(!logged || logged.includes(list.slice(0, -20)), 'the peer has cut a long Peer List off');
 }

@@ -31,6 +31,12 @@ export default async function (t: Tester): Promise<void> {
     stranger,
   );
   for (let count = 0; count < 2; count += 1) await ask(stranger, stranger.request());
+  t.rule('A5', 'A connection belongs to a neighbor only after a connect request.', stranger);
+  await a.say(t.gossip());
+  t.never(
+    () => stranger.got('accepted')[0] ?? stranger.got('gossip')[0],
+    `${stranger.name} is no neighbor`,
+  );
   await t.stop();
 
   const livenessMs = t.interval(150);

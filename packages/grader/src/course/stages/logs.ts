@@ -34,7 +34,8 @@ export default async function (t: Tester): Promise<void> {
     await sender.say(message);
     hashes.add(await expectLogged(t, `Received ${message} from ${sender.address} hash `, 'HASH'));
   }
-  const withText = t.gossip('100%d sure');
+  // The time of this message is not that of its receipt.
+  const withText = t.gossip('100%d sure', 60_000);
   await a.say(withText);
   if (await t.happens(() => b.copies(withText)[0], 200))
     await expectLogged(t, `Received ${withText} from `, '…');
@@ -82,7 +83,7 @@ async function expectLogged(t: Tester, text: string, rest = '', count = 1): Prom
     t.record(entry);
     const isNow = (one: string) => Math.abs(Number(one.split(' ')[0]) - Date.now() / 1_000) < 30;
     const hasTime = linesOf().filter(isMeant).some(isNow);
-    t.check(hasTime, 'the line must begin with the time in seconds since 1970', entry);
+    t.check(hasTime, 'the line must begin with the current time in seconds since 1970', entry);
     after = line.slice(line.indexOf(text) + text.length).trim();
   }
   return after;

@@ -1,13 +1,16 @@
 /** A network of the student's programs delivers messages before and after a death. */
 import type { StudentNode } from '../tester/student-node.js';
-import type { Tester } from '../tester/tester.js';
+import type { Intervals, Tester } from '../tester/tester.js';
+
+/** This is longer than the timeouts that programs usually set for a connect, and then forget. */
+const quietMs = 5_600;
 
 export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(400);
-  const network = t.network({ gossipMs: livenessMs, livenessMs });
-  const join = async () => {
+  const network = t.network();
+  const join = async (intervals: Intervals = { gossipMs: livenessMs, livenessMs }) => {
     t.rule('A5', 'Find the last line between your own seeds and peers that got no right answer.');
-    const peer = await network.startPeer();
+    const peer = await network.startPeer(intervals);
     const isListed = () =>
       t.entries.some(({ from, to }) => from.startsWith('seed') && to === peer.name);
     await t.until(isListed, `${peer.name} has got no Peer List`);
@@ -16,29 +19,58 @@ export default async function (t: Tester): Promise<void> {
     await t.idle(100);
     return peer;
   };
-  await network.startSeeds(3);
-  for (let count = 5 + t.random.below(2); count > 0; count -= 1) await join();
-
-  // The peer with the most neighbors dies, and the one with the fewest gets the tester's messages.
-  const degreeOf = (peer: StudentNode) => network.neighborsOf(peer).length;
-  const byDegree = network.peers.toSorted((a, b) => degreeOf(b) - degreeOf(a));
-  const victim = byDegree[0] as StudentNode;
-  const send = await network.visit(byDegree.at(-1) as StudentNode);
-  const expectDelivery = async () => {
-    t.rule('A6', 'Look in the replay for the peer at which the message stops.');
+  /** Sends messages until each of these peers has got one, or has passed one on. */
+  const expectSpread = async (
+    send: (text: string) => void,
+    peers: StudentNode[],
+    end: 'to' | 'from',
+  ) => {
     const sent = new Set<string>();
-    const hasOne = (name: string) =>
-      network.lines('gossip').some(({ to, text }) => to === name && sent.has(text));
-    const unreached = () =>
-      network.peers.find(({ name, isStopped }) => !isStopped && !hasOne(name));
+    const lines = () => network.lines('gossip').filter(({ text }) => sent.has(text));
+    const unreached = () => peers.find(({ name }) => !lines().some((line) => line[end] === name));
     await t.retry(() => {
       const message = t.gossip();
       sent.add(message);
       send(message);
       return t.happens(() => !unreached(), 500);
     });
-    const missing = { from: 'a neighbor', to: `${unreached()?.name}`, text: `${[...sent].at(-1)}` };
-    t.check(!unreached(), `no message reaches ${unreached()?.name}`, missing);
+    const missing = {
+      from: 'a neighbor',
+      to: 'a neighbor',
+      [end]: unreached()?.name,
+      text: `${[...sent].at(-1)}`,
+    };
+    t.check(!unreached(), 'the message must pass through the whole network', missing);
+  };
+
+  // The first two peers have such long intervals that their connections stay quiet.
+  await network.startSeeds(3);
+  const [first, second] = [await join({}), await join({})];
+  const [toFirst, toSecond] = [await network.visit(first), await network.visit(second)];
+  t.rule('A8', 'The peer must first forward messages.');
+  await expectSpread(toFirst, [second], 'from');
+  t.rule(
+    undefined,
+    'Remove the timeout from a socket that you keep. Silence does not end a connection.',
+  );
+  t.record({ from: 'the network', text: 'is quiet for six seconds' });
+  const count = t.events.length;
+  const hangUp = await t.happens(
+    () => t.events.slice(count).find((event) => event.kind === 'hung-up'),
+    quietMs,
+  );
+  t.check(!hangUp, `${hangUp?.from} has closed its quiet connection to ${hangUp?.to}`);
+  await expectSpread(toFirst, [second], 'from');
+  await expectSpread(toSecond, [first], 'from');
+
+  t.clock.forgetDelays();
+  for (let left = 3 + t.random.below(2); left > 0; left -= 1) await join();
+  const degreeOf = (peer: StudentNode) => network.neighborsOf(peer).length;
+  const victim = network.peers.toSorted((a, b) => degreeOf(b) - degreeOf(a))[0] as StudentNode;
+  const expectDelivery = () => {
+    t.rule('A6', 'Look in the replay for the peer at which the message stops.');
+    const live = network.peers.filter(({ isStopped }) => !isStopped);
+    return expectSpread(victim === first ? toSecond : toFirst, live, 'to');
   };
   await expectDelivery();
 

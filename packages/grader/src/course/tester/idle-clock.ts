@@ -10,8 +10,8 @@ import { isRunnable, readProcess } from '../../program/sandbox/process-table.js'
 const tickMs = 10;
 /** Busy time counts a little, so that every wait ends. */
 const busyShare = 0.1;
-/** A process that has computed for so long is spinning, and the clock no longer waits for it. */
-const spinningCpuSeconds = 3;
+/** A process that computes so long without a rest is spinning, and no longer stops the clock. */
+const spinningCpuSeconds = { starting: 5, running: 0.4 };
 
 export class IdleClock {
   nowMs = 0;
@@ -19,6 +19,9 @@ export class IdleClock {
   lagMs = 0;
   /** The longest time for which the programs or the tester could not react. */
   delayMs = 0;
+  isStarting = false;
+  /** The processor time that each busy process had used when it became busy. */
+  private readonly busySince = new Map<number, number>();
   private busyMs = 0;
   private lastTickMs = performance.now();
   private readonly events = new EventEmitter().setMaxListeners(0);
@@ -37,6 +40,7 @@ export class IdleClock {
 
   /** The time that a program needs for its start delays no reply. */
   forgetDelays(): void {
+    this.busySince.clear();
     [this.busyMs, this.delayMs, this.lagMs] = [0, 0, 0];
   }
 
@@ -44,12 +48,21 @@ export class IdleClock {
     clearInterval(this.timer);
   }
 
+  private isWorking(pid: number): boolean {
+    if (!isRunnable(pid)) {
+      this.busySince.delete(pid);
+      return false;
+    }
+    const seconds = readProcess(pid)?.cpuSeconds ?? 0;
+    const since = this.busySince.get(pid) ?? seconds;
+    this.busySince.set(pid, since);
+    return seconds - since < spinningCpuSeconds[this.isStarting ? 'starting' : 'running'];
+  }
+
   private tick(): void {
     const elapsedMs = performance.now() - this.lastTickMs;
     this.lastTickMs += elapsedMs;
-    const isBusy = this.processIds().some(
-      (pid) => isRunnable(pid) && (readProcess(pid)?.cpuSeconds ?? 0) < spinningCpuSeconds,
-    );
+    const isBusy = this.processIds().filter((pid) => this.isWorking(pid)).length > 0;
     this.nowMs += Math.min(elapsedMs, 2 * tickMs) * (isBusy ? busyShare : 1);
     this.lagMs = Math.max(this.lagMs, elapsedMs);
     this.delayMs = Math.max(this.delayMs, this.busyMs + elapsedMs);

@@ -47,7 +47,7 @@ export class Tester extends Conversation {
   /** How long the contract lets a peer wait for its neighbors' checks. */
   readonly checkMs: number;
   /** How long a program needs on this system to find that a node is down. */
-  readonly refusalMs = system.refusalMs;
+  readonly refusalMs: number = system.refusalMs;
   /** How many nodes a stage can take down without a long wait. */
   readonly downNodesMax = system.refusalMs > 0 ? 1 : 50;
   readonly random: Random;
@@ -88,10 +88,9 @@ export class Tester extends Conversation {
   }
 
   /** A new gossip message of a distant peer. */
-  gossip(text?: string): string {
+  gossip(text = '', ageMs = 0): string {
     this.gossipCount += 1;
-    // The message is a minute old, so that its time is not that of its receipt.
-    const time = timestamp(Date.now() - 60_000);
+    const time = timestamp(Date.now() - ageMs);
     const author = `${ip}:${7_000 + (this.gossipCount % 1_000)}`;
     return `${time}:${author}:GOSSIP${1 + (this.gossipCount % 9)}${text ? `:${text}` : ''}`;
   }
@@ -237,17 +236,19 @@ export class Tester extends Conversation {
   }
 
   /** A network in which all seeds and peers are the student's. */
-  network(intervals: Intervals): WholeNetwork {
-    return new WholeNetwork(this, intervals);
+  network(): WholeNetwork {
+    return new WholeNetwork(this);
   }
 
   /** Waits for the first sign of a program, but does not demand it. */
   async started(hasSpoken: () => boolean): Promise<void> {
     await this.happens(hasSpoken, startMs);
+    this.clock.isStarting = false;
   }
 
   async dial({ name, port, address }: StudentNode): Promise<Link> {
     const link = await this.retry(() => Link.dial(port), startMs);
+    this.clock.isStarting = false;
     return link ?? this.fail(`${name} does not listen at ${address}`);
   }
 
@@ -266,6 +267,7 @@ export class Tester extends Conversation {
       this.emit(event),
     );
     this.programs.push(node);
+    this.clock.isStarting = true;
     this.record({ from: node.name, text: `starts at ${node.address}` });
     return node;
   }

@@ -3,10 +3,12 @@
  * where the tester relays and records its lines. Like a NAT, the relay exchanges a node's own
  * address for its public one in what the node sends, and does the reverse in what it receives.
  */
+
 import type { Server, Socket } from 'node:net';
 import type { WireMessage } from '../../history/run-event.js';
 import { Link } from './link.js';
 import { addressesIn, addressPattern, ip, type Kind, kindOf, lacksDeadPort } from './messages.js';
+import type { PlayedNode } from './played-node.js';
 import type { StudentNode } from './student-node.js';
 import type { Intervals, Tester } from './tester.js';
 import { type Entry, visible } from './transcript.js';
@@ -28,12 +30,10 @@ export class WholeNetwork {
   readonly seeds: StudentNode[] = [];
   readonly peers: StudentNode[] = [];
   private readonly places: Place[] = [];
+  private played: PlayedNode | undefined;
   private connectionCount = 0;
 
-  constructor(
-    private readonly tester: Tester,
-    private readonly intervals: Intervals,
-  ) {}
+  constructor(private readonly tester: Tester) {}
 
   /** The relayed lines of one kind, with each node's own address in them. */
   lines(kind: Kind): Entry[] {
@@ -59,10 +59,10 @@ export class WholeNetwork {
     this.tester.clock.forgetDelays();
   }
 
-  async startPeer(): Promise<StudentNode> {
+  async startPeer(intervals: Intervals): Promise<StudentNode> {
     const { name, port } = await this.addPlace(`peer ${this.peers.length + 1}`);
     const seeds = this.places.slice(0, this.seeds.length).map((one) => one.publicAddress);
-    const peer = await this.tester.launch({ name, role: 'peer', port, seeds }, this.intervals);
+    const peer = await this.tester.launch({ name, role: 'peer', port, seeds }, intervals);
     this.tester.emit({ kind: 'started', node: name });
     this.peers.push(peer);
     await this.tester.started(() => this.lines('addresses').some(({ from }) => from === name));
@@ -78,7 +78,9 @@ export class WholeNetwork {
 
   /** Makes the tester a neighbor of a peer. The result sends that peer a line. */
   async visit(peer: StudentNode): Promise<(text: string) => void> {
-    const played = await this.tester.peer();
+    if (this.played === undefined) this.tester.emit({ kind: 'started', node: guest });
+    this.played ??= await this.tester.peer();
+    const { played } = this;
     const link = await this.tester.dial(peer);
     const connection = ++this.connectionCount;
     const send = (text: string): void => {
@@ -89,7 +91,6 @@ export class WholeNetwork {
       this.record(connection, peer.name, guest, text);
       if (kindOf(text) === 'liveness-request') send(played.replyTo({ text }));
     };
-    this.tester.emit({ kind: 'started', node: guest });
     send(`New Connect Request From:${played.address}`);
     await this.tester.happens(() => this.neighborsOf(peer).includes(guest));
     return send;
@@ -127,8 +128,10 @@ export class WholeNetwork {
     inner.onLine = (text) => pass(text, target, dialer, outer);
     const hangUp = (from = unknown, to = unknown): void => {
       for (const link of [inner, outer]) link.close();
+      // The probes of seeds come and go, and say nothing about the network.
       const isOver = this.peers.every(({ isStopped }) => isStopped);
-      if (!isOver) this.tester.emit({ kind: 'hung-up', connection, from, to });
+      if (!isOver && this.peers.some(({ name }) => name === dialer?.name))
+        this.tester.emit({ kind: 'hung-up', connection, from, to });
     };
     outer.onHangUp = () => hangUp(dialer?.name, target.name);
     inner.onHangUp = () => hangUp(target.name, dialer?.name);

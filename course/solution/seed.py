@@ -26,10 +26,10 @@ def is_agreed(motion: str, peer: str) -> bool:
 
 
 def register(link: Link, peer: str) -> None:
-    log("seed", f"Registered {peer}")
     is_welcome = is_agreed("add", peer)
     with lock:
         if is_welcome and peer not in peers:
+            log("seed", f"Registered {peer}")
             peers.append(peer)
         link.send(",".join(peers if peer in peers else peers + [peer]))
 

@@ -63,6 +63,8 @@ test('init adds what is missing, and overwrites nothing', async () => {
   expect(read('solution/ASSIGNMENT.md')).toContain('Vote Request');
   await type('hearsay course test solution --stage 20', 2);
   await type('hearsay course test', 2);
+  // Without a course file, the lab does not grade this program by another edition.
+  await type('hearsay lab grade solution', 2);
 });
 
 test('--watch runs the failed stage first when a file is saved', async () => {
@@ -120,8 +122,11 @@ test('a lecturer makes a kit, grades a class, corrects a mark and adds a stage',
   expect(marks()).toMatch(/^starter,.*,5,0,1,$/m);
 
   await follow(/Add/);
-  writeFileSync(at('emoji.mjs'), 'export default (t) => t.noSuchStep();');
-  await type('hearsay course test solution --course course.yaml --stage emoji', 2);
+  for (const mistake of ['t.noSuchStep()', 't.until(() => false)', '(']) {
+    writeFileSync(at('emoji.mjs'), `export default (t) => { ${mistake} };`);
+    await type('hearsay course test solution --stage emoji', 2);
+  }
+  await type('hearsay lab gradescope', 2);
 });
 
 test("a course's autograder gives points, and no score if the tester cannot run", async () => {
@@ -132,7 +137,10 @@ test("a course's autograder gives points, and no score if the tester cannot run"
   const script = read('autograder/source/run_autograder');
   writeFileSync(at('run'), script.replaceAll('/autograder', at('autograder')));
   const results = async () => JSON.parse(await type('bash run >&2; cat autograder/results/*'));
-  expect(await results()).toMatchObject({ score: 3, tests: { length: 17 } });
+  expect(await results()).toMatchObject({
+    score: 3,
+    tests: { length: 17, 16: { visibility: 'after_published' } },
+  });
   writeFileSync(at('autograder/submission/program.yaml'), 'seed: { run: no-such-language }');
   const { score, output } = await results();
   expect([score, output]).toEqual([undefined, expect.stringContaining('no-such-language')]);

@@ -12,6 +12,7 @@ import { resolveInterpreter } from '../program/sandbox/environment.js';
 import { machineFaultIn, memoryKills } from '../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { runOneShotCommand } from '../program/sandbox/sandboxed-program.js';
+import { filesIn } from '../program/submission/program-folder.js';
 import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
 import { copySubmission } from '../program/submission/submission-files.js';
 import { type ProgramFile, programFileName } from './program-file.js';
@@ -62,7 +63,13 @@ export class BuiltPrograms {
     if (build !== undefined) {
       // The same file then builds on the student's Windows and on the Linux of staff.
       const libraries = /^(gcc|g\+\+|clang)/.test(build[0] ?? '') ? system.socketLibraries : [];
-      const command = [...(await this.resolve(build)), ...libraries];
+      const command = [
+        ...(await this.resolve(
+          build.flatMap((word) => expanded(word, folder)),
+          folder,
+        )),
+        ...libraries,
+      ];
       const killsBefore = memoryKills();
       const options = { command, folder, limits: courseLimits, output: `${folder}.output.txt` };
       const printed = await runOneShotCommand(options, this.supervisor, this.signal);
@@ -73,7 +80,7 @@ export class BuiltPrograms {
         throw new BuildFailure(`the build failed: ${build.join(' ')}`, printed.split('\n'));
       }
     }
-    return { folder, command: await this.resolve(run) };
+    return { folder, command: await this.resolve(run, folder) };
   }
 
   private async copyOf(source: string, name: string): Promise<string> {
@@ -84,12 +91,26 @@ export class BuiltPrograms {
   }
 
   /** A compiler or an interpreter that this machine lacks is not the student's fault. */
-  private async resolve([word = '', ...rest]: readonly string[]): Promise<string[]> {
+  private async resolve(
+    [word = '', ...rest]: readonly string[],
+    folder: string,
+  ): Promise<string[]> {
     const name = /^py(thon)?$/.test(word) && !isInstalled(word) ? 'python3' : word;
     const program = await resolveInterpreter(name, this.submission);
     if (/[/\\]/.test(program) || isInstalled(program)) return [program, ...rest];
+    if (filesIn(folder).includes(word)) return [`./${word}`, ...rest];
     throw new Error(`this machine has no \`${word}\`: install it, or correct ${programFileName}`);
   }
+}
+
+/** The files that a word such as `src/*.java` stands for, or else the word itself. */
+function expanded(word: string, folder: string): string[] {
+  const [, path = '', start = '', end] = /^([^*]*\/)?([^*/]*)\*([^*/]*)$/.exec(word) ?? [];
+  if (end === undefined) return [word];
+  const names = filesIn(join(folder, path)).filter(
+    (one) => one.startsWith(start) && one.endsWith(end),
+  );
+  return names.length > 0 ? names.map((name) => path + name) : [word];
 }
 
 function isInstalled(program: string): boolean {

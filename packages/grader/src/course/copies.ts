@@ -27,10 +27,10 @@ export function copyWarnings(submission: string): string[] {
   const own = new Set(sources.flatMap(([, text]) => fingerprintsOf(text)));
   const copied = Object.entries(solutions).flatMap(([file, prints]) => {
     const share = prints.filter((print) => own.has(print)).length / prints.length;
-    return share < copiedShare ? [] : `${Math.round(100 * share)} % of ${file}`;
+    return share < copiedShare ? [] : file;
   });
   if (copied.length === 0) return [];
-  return [`${notOwnWork}: it is a copy of a solution of Hearsay, with ${copied.join(' and ')}`];
+  return [`${notOwnWork}: it is largely a copy of Hearsay's ${copied.join(' and ')}`];
 }
 
 /** A command or an import that starts a node of Hearsay. */

@@ -18,6 +18,7 @@ import { runStages, type StagesRun } from './run-stages.js';
  */
 export async function testFolder(
   run: Omit<StagesRun, 'folder' | 'supervisor'>,
+  onUnsaved: (why: string) => void = () => {},
 ): Promise<Result<ScenarioReport[], string>> {
   const supervisor = new ProcessSupervisor();
   let folder: string | undefined;
@@ -27,8 +28,12 @@ export async function testFolder(
     if (run.signal.aborted) return success(reports);
     writeNetworkPage({ submission: basename(resolve(run.submission)), reports }, folder);
     const kept = join(run.submission, testReportFolder);
-    await removeFolder(kept);
-    await cp(folder, kept, { recursive: true });
+    try {
+      await removeFolder(kept);
+      await cp(folder, kept, { recursive: true });
+    } catch (error) {
+      onUnsaved(`the logs were not saved (${(error as Error).message}): make ${kept} writable`);
+    }
     return success(reports);
   } catch (error) {
     return failure((error as Error).message);

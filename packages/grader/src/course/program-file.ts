@@ -5,7 +5,7 @@ import { failure, success } from '@hearsay/common/result';
 import { z } from 'zod';
 import { courseFolder } from '../grade/course-file.js';
 import { splitShellWords } from '../program/adapters/shell-words.js';
-import { findFolderWith } from '../program/submission/program-folder.js';
+import { filesBelow, findFolderWith } from '../program/submission/program-folder.js';
 import { type Checked, wholeFileProblem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 
@@ -52,7 +52,8 @@ export async function findCourseFolder(root: string): Promise<string> {
 
 /** Whether a submission says that it was written for the course's contract. */
 export async function followsContract(root: string): Promise<boolean> {
-  return (await findFolderWith(root, [programFileName])) !== undefined;
+  const folder = await findFolderWith(root, [programFileName]);
+  return folder !== undefined && loadProgramFile(folder).ok;
 }
 
 /** A student who has handed in only the starter's source files gets the starter's commands. */
@@ -61,7 +62,11 @@ export function loadProgramFile(folder: string): Checked<ProgramFile> {
   const own = join(folder, programFileName);
   const file = existsSync(own) ? own : language && join(starterFolder(language), programFileName);
   if (file === undefined) {
-    const fix = 'there is no such file: put it beside the programs, as ASSIGNMENT.md describes';
+    const others = filesBelow(folder).filter((path) => path.endsWith(`/${programFileName}`));
+    const fix =
+      others.length > 0
+        ? `it is not clear which is meant (${others.slice(0, 3).join(', ')}): submit one program's folder`
+        : 'there is no such file: put it beside the programs, as ASSIGNMENT.md describes';
     return failure([wholeFileProblem(programFileName, fix)]);
   }
   const document = readYamlFile(file, programSchema);

@@ -8,6 +8,7 @@ import { setMaxListeners } from 'node:events';
 import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { system } from '@hearsay/runtime/system/system';
@@ -21,7 +22,7 @@ import { BuildFailure, type BuiltProgram, BuiltPrograms } from './built-programs
 import { hearsayWarnings } from './copies.js';
 import { loadProgramFile } from './program-file.js';
 import { Tester } from './tester/tester.js';
-import { type Entry, excerpt, StageFailure } from './tester/transcript.js';
+import { type Entry, excerpt, StageFailure, summary } from './tester/transcript.js';
 
 export interface StagesRun {
   readonly submission: string;
@@ -43,6 +44,7 @@ const laneCount = hasProcessTable ? 3 : 1;
 const longestStage = 'whole-network';
 /** How much longer the short intervals are when a delay may have caused a failure. */
 const repetitionSlackMs = 600;
+const stageMinutesMax = 10;
 
 /** Returns the reports of the stages that have finished. Throws if the tester cannot run. */
 export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
@@ -122,7 +124,7 @@ async function runStage(
     evidence: [],
     ...finding,
   };
-  const repetition = `hearsay course test --stage ${number} --rng ${run.rng} repeats this stage.`;
+  const repetition = `hearsay course test --stage ${id} --rng ${run.rng} repeats this stage.`;
   const limited = system.hasUnixTools ? 'limits' : 'none';
   return {
     id,
@@ -161,7 +163,8 @@ async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, 
   const tester = new Tester({ ...run, rng: rng | 0, slackMs, logsFolder, programOf });
   let failure: unknown;
   try {
-    await play(tester);
+    await Promise.race([play(tester), overdue(run.signal)]);
+    if (tester.waitCount > 0) throw new Error('one of its steps lacks `await`');
     await tester.idle();
   } catch (error) {
     failure = error ?? 'it threw no error object';
@@ -172,6 +175,14 @@ async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, 
     tester,
     finding: failure === undefined ? undefined : findingOf(failure, entries, stage),
   };
+}
+
+/** Gives up on a stage that is stuck. Any other stage ends by itself soon after the run does. */
+async function overdue(signal: AbortSignal): Promise<never> {
+  await elapsed(stageMinutesMax * 60_000, undefined, { signal }).catch(() =>
+    elapsed(3_000, undefined, { ref: false }),
+  );
+  throw new Error(`it has not ended after ${stageMinutesMax} minutes`);
 }
 
 /** Throws if the code is no stage. */
@@ -189,7 +200,7 @@ export async function loadStage({ id, code }: Stage): Promise<(tester: Tester) =
 function findingOf(failure: unknown, entries: readonly Entry[], { id }: Stage): Partial<Outcome> {
   if (failure instanceof StageFailure) {
     const { rule, hint } = failure.demand;
-    return { saw: failure.message, rule, hint, conversation: excerpt(entries, failure) };
+    return { saw: summary(entries, failure), rule, hint, conversation: excerpt(entries, failure) };
   }
   if (failure instanceof BuildFailure) {
     const conversation = [...failure.printed, `← ${failure.message}`].map(escapeControlCharacters);

@@ -2,8 +2,10 @@
  * Reads a course file, which chooses the edition, the points and the hidden stages, and may add
  * stages of its own. A course file can stand wherever a rubric can.
  */
+
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { randomSeedMax } from '@hearsay/common/options/node-options';
 import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import { decodeText } from '@hearsay/runtime/files/text-file';
@@ -28,7 +30,7 @@ export function stageModule(id: string): string {
 
 const text = z.string().min(1);
 const points = z.number().min(0).max(pointsMax);
-const editionFix = `write \`edition:\` with one of ${editions.join(', ')}`;
+const editionFix = `write one of ${editions.join(', ')}`;
 const edition = z.preprocess(Number, z.literal(editions, editionFix));
 const stageKeys = {
   id: z.string().regex(/^[a-z][a-z\d-]*$/, 'use small letters, digits and hyphens'),
@@ -42,6 +44,7 @@ const courseSchema = z.strictObject({
   title: text.default('A gossip network'),
   edition,
   points: z.record(z.string(), points).nullish(),
+  rng: z.int().min(0).max(randomSeedMax).optional(),
   hidden: z.array(text).nullish(),
   stages: z.array(z.strictObject({ ...stageKeys, file: text })).nullish(),
 });
@@ -61,6 +64,8 @@ export interface Stage {
 export interface Course {
   readonly title: string;
   readonly edition: Edition;
+  /** The random seed for grades. */
+  readonly rng: number | undefined;
   readonly stages: readonly Stage[];
 }
 
@@ -114,7 +119,7 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
     .sort((a, b) => Number(a.isHidden) - Number(b.isHidden))
     .map((stage, index) => ({ ...stage, number: index + 1 }));
   if (problems.length > 0) return failure(problems);
-  return success({ title: value.title, edition: year, stages });
+  return success({ title: value.title, edition: year, rng: value.rng, stages });
 }
 
 /** What determines how the stages run. Points, titles and the order do not. */

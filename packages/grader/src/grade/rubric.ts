@@ -69,6 +69,8 @@ export interface RubricItem {
   readonly formerly?: readonly string[] | undefined;
   /** The id of the item that this one was a part of, when that item had an earlier title. */
   readonly splitFrom?: string | undefined;
+  /** Whether it is a hidden stage of a course. */
+  readonly isHidden?: boolean;
   /** The title. */
   readonly item: string;
   readonly points: number;
@@ -120,7 +122,8 @@ function loadCourseRubric(file: string): Checked<Rubric> {
   const loaded = loadCourse(file);
   if (!loaded.ok) return loaded;
   const course = loaded.value;
-  const items = course.stages.map(({ id, title, points }) => ({
+  const items = course.stages.map(({ id, title, points, isHidden }) => ({
+    isHidden,
     id,
     item: title,
     points,

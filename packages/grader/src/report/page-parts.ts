@@ -76,9 +76,13 @@ export function findingRows(
   const lines = evidence.map((event, index) => eventBlock(event, linkOf?.(index)));
   return html`<dt>expected</dt><dd>${expected}</dd>
 <dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
-${conversation && html`<dt>evidence</dt><dd><pre>${linesOf(conversation)}</pre></dd>`}
+${conversation && html`<dt>evidence</dt><dd>${conversationBlock(conversation)}</dd>`}
 ${hint && html`<dt>hint</dt><dd>${hint}</dd>`}
 ${lines.length > 0 && html`<dt>evidence</dt><dd><ol class="log">${lines}</ol></dd>`}`;
+}
+
+function conversationBlock(lines: readonly string[]): Markup {
+  return html`<pre>${linesOf([...lines.slice(0, -1), ''])}<b>${lines.at(-1)}</b></pre>`;
 }
 
 function eventBlock(event: RunEvent, link: string | undefined): Markup {

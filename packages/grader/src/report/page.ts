@@ -149,7 +149,7 @@ function itemBlock(
     const brief = (rest: Markup) => html`<p class="outcome">${expected} ${rest}</p>`;
     if (outcome.verdict === 'pass')
       return brief(html`<span class="soft">${truncate(saw, sawCharactersMax)}</span>`);
-    const finding = JSON.stringify([outcome.verdict, saw, evidence]);
+    const finding = JSON.stringify([outcome.verdict, saw, evidence, outcome.conversation]);
     const place = shownAt.get(finding);
     if (place !== undefined) return place !== id && brief(html`<a href="#${place}">See above.</a>`);
     shownAt.set(finding, id);

@@ -65,6 +65,7 @@ function testOf(item: ItemView) {
     ...(!isOpen && { max_score: points, status }),
     output: fullExplanation,
     ...visibleText,
+    ...(item.isHidden && { visibility: 'after_published' }),
     tags: [...(isOpen ? ['open'] : []), ...(points === 0 ? ['advice'] : [])],
   };
 }

@@ -14,6 +14,9 @@ import { referenceFolder } from '../selftest/reference/reference-network.js';
 import { ClassFixture, timeoutMs } from './class-fixture.js';
 import { zipOf } from './zip.js';
 
+/** The submissions are copies of the reference solution. */
+const onlyCopyNote = expect.stringMatching(/^[^·]*lab\/reference\/peer\.py$/);
+
 test(
   'a class is graded one by one; what is done stays done, and corrections count at once',
   async () => {
@@ -104,7 +107,7 @@ test(
     });
     expect(fixture.gradedStudents).toEqual(['Ann']);
     expect([...rows.values()].map(({ note }) => note)).toEqual([
-      ...[undefined, 'not graded yet', 'not graded yet'],
+      ...[onlyCopyNote, 'not graded yet', 'not graded yet'],
     ]);
     expect(readdirSync(join(fixture.out, 'running'))).toEqual([]);
     expect(existsSync(join(fixture.out, 'reports/Bo/report.html'))).toBe(false);
@@ -137,7 +140,7 @@ test(
     await fixture.grade({ isDraft: true });
     expect(fixture.gradedStudents).toEqual([]);
     const final = await fixture.grade();
-    expect([fixture.gradedStudents, final.get('Ann')?.note]).toEqual([['Ann'], undefined]);
+    expect([fixture.gradedStudents, final.get('Ann')?.note]).toEqual([['Ann'], onlyCopyNote]);
   },
   timeoutMs,
 );

@@ -37,6 +37,20 @@ test('only 2024 allows a report without the port, and only 2025 demands a power 
   expect(Object.keys(failuresOf(await play(folder, ids, 2025)))).toEqual(ids);
 });
 
+test('a peer may be slow, probe before it connects, and log more', async (context) => {
+  const folder = solutionWith(
+    context,
+    ['program.yaml', 'peer:\n', 'peer:\n  build: python3 -m py_compile *.py\n'],
+    ['peer.py', 'del union[peer]', 'del union[peer]; probe(peer) and time.sleep(0.15)'],
+    [
+      'peer.py',
+      '    if digest in',
+      '    log("peer", f"Debug Received {line} here")\n    if digest in',
+    ],
+  );
+  expect(failuresOf(await play(folder, ['connects', 'accepts', 'logs']))).toEqual({});
+});
+
 test('every stage has a defect that it must find', () => {
   expect(new Set(defects.map(([id]) => id))).toEqual(
     new Set(courseOf(2026).stages.map(({ id }) => id)),

@@ -10,7 +10,12 @@ import { loadProgramFile, programFileName } from '@hearsay/grader/course/program
 import { hasPassed } from '@hearsay/grader/course/run-stages';
 import { stageLines } from '@hearsay/grader/course/stage-lines';
 import { handoutName } from '@hearsay/grader/course/student-files';
-import type { Course, Stage } from '@hearsay/grader/grade/course-file';
+import {
+  type Course,
+  courseFileName,
+  isCourseFile,
+  type Stage,
+} from '@hearsay/grader/grade/course-file';
 import { testReportFolder } from '@hearsay/grader/program/submission/submission-files';
 import { warningsOf } from '@hearsay/grader/report/grade-view';
 import { networkPageName } from '@hearsay/grader/report/network-page';
@@ -48,17 +53,22 @@ export const testCommand = command(program, async (values, cli) => {
     const fix = `go to your program's folder, or begin with: ${courseCommand('init mine')}`;
     throw new UsageError(`there is no ${join(submission, programFileName)}: ${fix}`);
   }
-  const course = chosenCourse(values, submission);
-  const chosen = chosenStages(course, values.stage);
   const interrupt = cli.catchInterrupt();
   let failed: Stage | undefined;
 
   const test = async (signal: AbortSignal): Promise<number> => {
+    // The course file of staff comes before that in a submission.
+    const course = chosenCourse(values, isCourseFile(courseFileName) ? '' : submission);
+    const chosen = chosenStages(course, values.stage);
     const rng = values.rng ?? randomInt(100_000);
-    const stages = chosen.toSorted((a, b) => Number(b === failed) - Number(a === failed));
+    const stages = chosen.toSorted(
+      (a, b) => Number(b.id === failed?.id) - Number(a.id === failed?.id),
+    );
     const onFinish = (report: ScenarioReport) => cli.print(stageLines(report, course, cli.style));
     const run = { ...course, stages, submission, rng, signal, onFinish };
-    const reports = await testFolder({ ...run, stopsAtFailure: !values.all });
+    const reports = await testFolder({ ...run, stopsAtFailure: !values.all }, (why) =>
+      cli.tell(why),
+    );
     if (!reports.ok) cli.tell(reports.error);
     if (!reports.ok || signal.aborted) return 2;
     failed = chosen.find(({ id }) => reports.value.some((one) => one.id === id && !hasPassed(one)));
@@ -71,7 +81,7 @@ export const testCommand = command(program, async (values, cli) => {
     // A save during a run makes its results stale, so it ends that run.
     const stale = new AbortController();
     const saved = nextSave(submission, interrupt).then(() => stale.abort());
-    await test(stale.signal);
+    await test(stale.signal).catch((error: Error) => cli.tell(error.message));
     cli.note(stale.signal.aborted ? [''] : ['Save a file to test again. Ctrl-C ends.', '']);
     await saved;
   }

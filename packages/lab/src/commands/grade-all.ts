@@ -25,6 +25,7 @@ import {
   type StudentSubmission,
 } from '@hearsay/grader/class/uploads/find-submissions';
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
+import { defaultCourseFile } from '@hearsay/grader/grade/course-file';
 import { findStudent, unknownStudentFix } from '@hearsay/grader/grade/student-lookup';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
@@ -35,6 +36,7 @@ import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import {
   adapterOption,
   correctionsOption,
+  gradingRngOption,
   impliedCourse,
   isFolder,
   processesOption,
@@ -91,14 +93,14 @@ const program = {
     moodle: moodleOption,
     shard: shardOption,
     processesMax: processesOption,
-    rng: rngOption,
+    rng: gradingRngOption,
     json: jsonOption,
   },
 };
 
 /** Exits with 0 if every submission has a grade, and with 1 if not. */
 export const gradeAllCommand = labCommand(program, async (values, cli) => {
-  const { shard, moodle, again = '', processesMax, rng } = values;
+  const { shard, moodle, again = '', processesMax } = values;
   const [given = ''] = cli.args;
   const folder = resolve(given);
   if (!isFolder(folder)) {
@@ -121,8 +123,10 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
   const uploads = submissions.flatMap((one) => one.uploads.map(({ path }) => path));
   // A class that has been graded by the default rubric keeps it.
   const isSettled = files.rubric !== undefined || existsSync(join(out, 'reports'));
-  const course = isSettled ? undefined : await impliedCourse(files.adapter, uploads);
-  const rubric = files.rubric ?? course ?? rubricOption.fallback;
+  const wasImplied =
+    values.rubric === undefined && resolve(files.rubric ?? '') === defaultCourseFile;
+  const course = isSettled && !wasImplied ? undefined : await impliedCourse(files.adapter, uploads);
+  const rubric = course ?? files.rubric ?? rubricOption.fallback;
   const setup = loaded(loadGradingSetup(rubric, files.corrections, correctable));
   refuseAdapter(setup.rubric, values.adapter);
   if (course !== undefined) cli.print([`grading by the course "${setup.rubric.title}"`]);
@@ -154,7 +158,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     }
     cli.atEnd(lock.value);
     keepFirstMarks(out);
-    saveSettings({ ...files, rubric: files.rubric ?? course }, out, folder);
+    saveSettings({ ...files, rubric: course ?? files.rubric }, out, folder);
 
     const rows = await gradeClass({
       folder,
@@ -165,7 +169,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
       part: shard && { shard, students: submissions.map(({ student }) => student) },
       adapterFile: files.adapter && resolve(files.adapter),
       processesMax,
-      rng,
+      rng: values.rng ?? setup.rubric.course?.rng ?? rngOption.fallback,
       signal,
       mustRunAgain: (student) => isAll || student === chosen,
       progress,

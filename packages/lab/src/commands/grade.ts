@@ -30,6 +30,7 @@ import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import {
   adapterOption,
   correctionsOption,
+  gradingRngOption,
   impliedCourse,
   loadSubmission,
   processesOption,
@@ -63,14 +64,14 @@ const program = {
     }),
     runs: runsOption,
     processesMax: processesOption,
-    rng: rngOption,
+    rng: gradingRngOption,
     json: jsonOption,
   },
 };
 
 /** Exits with 0 if there is a grade, whatever it is, and with 1 if not. */
 export const gradeCommand = labCommand(program, async (values, cli) => {
-  const { quick, processesMax, rng } = values;
+  const { quick, processesMax } = values;
   const [given = ''] = cli.args;
   const root = submissionFolder(given);
   const name = basename(root);
@@ -82,6 +83,7 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   const fullSetup = loaded(loadGradingSetup(rubricFile, values.corrections, correctable));
   cli.note(fullSetup.warnings.map(formatProblem));
   const { course } = fullSetup.rubric;
+  const rng = values.rng ?? course?.rng ?? rngOption.fallback;
   refuseAdapter(fullSetup.rubric, values.adapter);
   const opened = course
     ? { submission: await findCourseFolder(root), adapter: undefined }

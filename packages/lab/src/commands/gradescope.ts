@@ -10,6 +10,7 @@ import {
   scenariosWithClassic,
 } from '@hearsay/grader/class/platforms/gradescope-archive';
 import type { ArchiveFile } from '@hearsay/grader/class/platforms/package-parts';
+import { loadStage } from '@hearsay/grader/course/run-stages';
 import { rulingsKey } from '@hearsay/grader/grade/corrections';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
@@ -65,6 +66,7 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
     ? { file: adapterFile, value: loaded(loadAdapter(adapterFile)) }
     : undefined;
   try {
+    for (const stage of rubric.course?.stages ?? []) await loadStage(stage);
     await writeArchive(autograderFiles({ rubricFile, rubric, adapter, packages, rulings }), out);
   } catch (error) {
     throw new UsageError(`the archive cannot be written: ${(error as Error).message}`);
@@ -74,7 +76,7 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
     cli.print([`it has ${pluralize(rulings.size, 'ruling')} on items that do not apply`]);
   cli.note(contentsWarning(scenariosWithClassic(rubric)));
   if (rubric.course?.stages.some(({ isHidden }) => isHidden))
-    cli.note(['It also has the hidden stages, and its results show them to the student.']);
+    cli.note(['It also has the hidden stages, whose results only Gradescope holds back.']);
   return 0;
 });
 

@@ -4,8 +4,13 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { count, described, file, flag, option, unset } from '@hearsay/common/options/builders';
 import { path } from '@hearsay/common/options/parsers';
-import { followsContract } from '@hearsay/grader/course/program-file';
-import { courseFileName, defaultCourseFile, isCourseFile } from '@hearsay/grader/grade/course-file';
+import { findCourseFolder, followsContract } from '@hearsay/grader/course/program-file';
+import {
+  courseFileName,
+  defaultCourseFile,
+  isCourseFile,
+  loadCourse,
+} from '@hearsay/grader/grade/course-file';
 import type { Rubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import {
@@ -16,7 +21,7 @@ import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { typedPath } from '@hearsay/runtime/system/command-line';
-import { loaded } from './lab-command.js';
+import { loaded, rngOption } from './lab-command.js';
 
 const shippedPattern = /^(scenarios|adapters|rubrics|course|packages[/\\]lab)([/\\]|$)/;
 
@@ -71,7 +76,15 @@ export async function impliedCourse(
   const [hasAdapter, hasContract] = [await some(ownAdapterFile), await some(followsContract)];
   if (hasContract ? existsSync(courseFileName) : !hasAdapter && isCourseFile(courseFileName))
     return courseFileName;
-  return hasContract && !hasAdapter ? defaultCourseFile : undefined;
+  if (!hasContract || hasAdapter) return undefined;
+  const { edition } = loaded(loadCourse(defaultCourseFile));
+  for (const folder of submissions) {
+    const own = loadCourse(join(await findCourseFolder(folder), courseFileName));
+    if (!own.ok || own.value.edition === edition) continue;
+    const fix = `write your \`edition\` into ${courseFileName}, or name a file with --rubric`;
+    throw new UsageError(`a submission was written for the edition ${own.value.edition}: ${fix}`);
+  }
+  return defaultCourseFile;
 }
 
 export function refuseAdapter({ course }: Rubric, adapter: string | undefined): void {
@@ -85,6 +98,10 @@ export function correctionsOption(defaultText: string) {
 
 export const quickOption = flag('--quick', {
   help: 'a draft: failures are not confirmed by a second run',
+});
+
+export const gradingRngOption = option('--rng N', unset("the course's, or 1"), rngOption.parse, {
+  help: rngOption.help,
 });
 
 export const runsOption = file('--runs-dir DIR', 'runs', {

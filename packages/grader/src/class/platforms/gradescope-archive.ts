@@ -97,9 +97,12 @@ await import('./lab.js');
 /** The rubric may lie anywhere, so it is stored together with its scenarios. */
 function courseFiles({ rubricFile, rubric, adapter }: AutograderParts): ArchiveFile[] {
   if (rubric.course !== undefined) {
-    const { title, edition, stages } = rubric.course;
+    const { title, edition, rng, stages } = rubric.course;
     const hidden = stages.flatMap(({ id, isHidden }) => (isHidden ? id : []));
-    const file = textFile(`${courseFolder}/rubric.yaml`, stringify({ title, edition, hidden }));
+    const file = textFile(
+      `${courseFolder}/rubric.yaml`,
+      stringify({ title, edition, rng, hidden }),
+    );
     return [file, ...stageFiles(stages)];
   }
   const document = parseDocument(readFileSync(rubricFile, 'utf8'));

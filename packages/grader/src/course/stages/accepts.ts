@@ -31,7 +31,9 @@ export default async function (t: Tester): Promise<void> {
   await neighbor.say(t.gossip());
   for (const peer of peers.filter((one) => refusing.has(one)))
     t.never(
-      () => peer.got('gossip')[0] ?? peer.got('liveness-request')[0],
+      () =>
+        peer.got('gossip')[0] ??
+        peer.got('liveness-request').find(({ link }) => link === peer.greeting?.link),
       `${peer.name} has refused`,
     );
   await t.idle(2 * livenessMs);

@@ -19,9 +19,7 @@ export default async function (t: Tester): Promise<void> {
   const leave = async (one: PlayedNode) => {
     t.rule('A5', 'Forget a neighbor that sends "New Connect Refused" on its link.', one);
     await one.say('New Connect Refused:leaving');
-    // One request may be on its way already.
-    const count = one.requests.length + 1;
-    t.never(() => reportOf(one) ?? one.requests[count], `${one.name} has ended the link`);
+    t.never(() => reportOf(one), `${one.name} has ended the link`);
   };
   // What does not work now costs the points of another stage.
   const early = t.gossip();
@@ -62,7 +60,12 @@ export default async function (t: Tester): Promise<void> {
   t.rule('A11', 'An error on one connection must not end the work on the others.', b);
   await expectRequest(b);
   await leave(b);
-  if (!asksGuests) return t.idle(2.5 * livenessMs);
+  const isLeftAlone = await t.retry(async () => {
+    const count = b.requests.length;
+    return !(await t.happens(() => b.requests[count], 2 * livenessMs));
+  });
+  t.check(isLeftAlone, `${b.name} has ended the link`, b.requests.at(-1));
+  if (!asksGuests) return;
   t.rule('A11', 'Forget a reported neighbor and its misses, so that it can come back.', a);
   await a.listen();
   await a.dial();

@@ -6,7 +6,7 @@ export default async function (t: Tester): Promise<void> {
   const expectRequest = async (peer: PlayedNode) => {
     const request = `New Connect Request From:${t.program.address}`;
     const saw = `a seed has listed ${peer.name}, ${peer.address}`;
-    t.checkForm(await peer.expect(request, saw, () => peer.received[0]), 'connect');
+    t.checkForm(await peer.expect(request, saw, () => peer.greeting), 'connect');
   };
   const [a, b] = [await t.peer(), await t.peer()];
 
@@ -22,7 +22,7 @@ export default async function (t: Tester): Promise<void> {
   }
   await t.startPeer(seeds);
   await expectRequest(a);
-  await t.happens(() => b.received[0], 1_000);
+  await t.happens(() => b.greeting, 1_000);
   if (seeds.filter(({ link }) => link).length > 1) await expectRequest(b);
   t.rule('A5', 'Keep the connection to a neighbor, and use it for all messages.');
   t.never(() => a.hangUp ?? b.hangUp, 'the connection must stay open');

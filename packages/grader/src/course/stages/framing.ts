@@ -164,7 +164,7 @@ async function testAnswers(t: Tester): Promise<void> {
     text: `New Connect Request From:${peer.address}`,
   };
   const a = drawn ?? t.fail('the peer must read a list of 100 peers that comes in pieces', request);
-  a.link = a.received[0]?.link;
+  a.link = a.greeting?.link;
   await b.say(`New Connect Request From:${b.address}`);
   const message = t.gossip();
   await a.sayPiece('New Connect Acc');

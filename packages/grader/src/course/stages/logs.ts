@@ -46,7 +46,9 @@ export default async function (t: Tester): Promise<void> {
   for (const message of [twice, twice, later]) await a.say(message);
   await expectLogged(t, `Received ${later} `, '…');
   // A peer that also forwards the copy loses the points of another stage.
-  const count = peer.log.filter((line) => line.includes(` Received ${twice} `)).length;
+  const count = peer.log.filter((line) =>
+    line.replace(/^\S+ /, '').startsWith(`Received ${twice} from ${a.address} hash `),
+  ).length;
   t.check(count === 1 || b.copies(twice)[1], `the peer has logged ${twice} ${count} times`);
   await t.stop();
 
@@ -57,7 +59,7 @@ export default async function (t: Tester): Promise<void> {
   const reports = () => second.seeds.flatMap((seed) => seed.got('dead-node'));
   const report = await t.happens(() => reports()[0], 10 * livenessMs + t.checkMs);
   if (report !== undefined) await expectLogged(t, report.text);
-  const own = second.peer.log.find((line) => / Received \d\S+ from \S+ hash /.test(line));
+  const own = second.peer.log.find((line) => /^\S+ Received \d\S+ from \S+ hash /.test(line));
   t.check(!own, `no neighbor has sent gossip, but the log says: ${own}`);
 }
 

@@ -11,7 +11,7 @@ export default async function (t: Tester): Promise<void> {
   const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
   const answered = a.requests.length;
   a.freeze('no longer answers your peer');
-  d.freeze();
+  d.freeze('answers no liveness request');
   b.answers['check-request'] = () => undefined;
   t.rule('A16', 'Wait for the answers of all other neighbors, and go on with your work meanwhile.');
   let isVouchedFor = true;
@@ -45,15 +45,20 @@ export default async function (t: Tester): Promise<void> {
   const isCleared = a.requests.length - asked >= Math.min(3, asked - answered);
   t.check(isCleared, '"alive" must set the count back to zero', again);
   isVouchedFor = false;
+  await t.idle();
+  for (const one of [b, d])
+    if (one.copies(question)[checks]) one.sayNow([`Check Reply:${a.address}:dead`]);
 
   for (const suspect of [live, dead, d]) await expectCheck(suspect);
   t.rule('A16', 'Wait at most two seconds for the answers about a suspect, and then report it.');
-  const text = `Dead Node:${d.address}:TIME:${peer.address}`;
-  const missing = { from: peer.name, to: 'its seeds', text };
-  await t.until(
-    () => reportOf(d),
-    `no neighbor has said that ${d.name} is alive`,
-    missing,
-    t.checkMs,
-  );
+  for (const one of [a, d]) {
+    const text = `Dead Node:${one.address}:TIME:${peer.address}`;
+    const missing = { from: peer.name, to: 'its seeds', text };
+    await t.until(
+      () => reportOf(one),
+      `the last check of ${one.name} had no "alive"`,
+      missing,
+      t.checkMs,
+    );
+  }
 }

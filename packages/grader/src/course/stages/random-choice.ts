@@ -34,6 +34,8 @@ export default async function (t: Tester): Promise<void> {
   const seedChoices: PlayedNode[][] = [];
   const peerChoices: PlayedNode[][] = [];
   let logOdds = 0;
+  // A peer that stops after refusals needs more starts, and loses the points of another stage.
+  let givesUp = false;
 
   for (let starts = 1; starts <= startsMax; starts += 1) {
     await t.stop();
@@ -42,8 +44,9 @@ export default async function (t: Tester): Promise<void> {
     await t.startPeer(seeds);
     await t.until(() => drawn[0], 'the peer has sent no connect request');
     for (let count = 1; count < drawsPerStart; count += 1)
-      if (!(await t.happens(() => drawn[count], 60))) break;
+      if (!(await t.happens(() => drawn[count], givesUp ? 60 : undefined))) break;
     await t.idle();
+    givesUp = drawn.length < drawsPerStart;
     const draws = drawn.slice(0, drawsPerStart);
     const isRepeated = peerChoices.slice(-1).some((last) => !differ([last, draws]));
     seedChoices.push(seeds.filter(({ link }) => link));

@@ -25,7 +25,7 @@ export default async function (t: Tester): Promise<void> {
   await t.until(hasEnough, 'the peer lacks a majority', missing, retryMs);
   t.rule('A3', 'Draw neighbors also from the lists of seeds that you reach late.');
   const request = `New Connect Request From:${peer.address}`;
-  await a.expect(request, `a seed has listed ${a.name}`, () => a.received[0]);
+  await a.expect(request, `a seed has listed ${a.name}`, () => a.greeting);
 
   // Only the seeds that get a report while all are up must get the next one.
   const dueMs = 5 * livenessMs + t.checkMs;

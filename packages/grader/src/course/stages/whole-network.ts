@@ -85,16 +85,20 @@ export default async function (t: Tester): Promise<void> {
   const dueMs = 5 * livenessMs + t.checkMs;
   await t.until(() => network.lines('dead-node')[0], `${victim.name} is dead`, missing, dueMs);
 
-  // A seed has one second to act on a report.
-  await t.idle(100);
-  const informed = network.lines('dead-node').map(({ to }) => to);
-  await t.idle(1_000 + t.refusalMs);
-  const newcomer = await join();
-  t.rule('A12', 'Check that your seed understands the reports of your own peer.');
-  const stale = network
-    .lines('addresses')
-    .filter(({ from, to }) => to === newcomer.name && informed.includes(from))
-    .find(({ text }) => text.includes(victim.address));
-  t.check(!stale, `this list must not name ${victim.name}, ${victim.address}`, stale);
+  await t.idle(livenessMs);
+  await join();
   await expectDelivery();
+
+  t.rule('A12', 'Check that your seed understands the reports of your own peer.');
+  for (const seed of network.seeds) {
+    const isInformed = network.lines('dead-node').some(({ to }) => to === seed.name);
+    let list = await network.listOf(seed);
+    const isStale = () => isInformed && list.text.includes(victim.address);
+    // The seed may first probe the peer, or hold a vote.
+    if (isStale()) {
+      await t.idle(1_500 + t.refusalMs);
+      list = await network.listOf(seed);
+    }
+    t.check(!isStale(), `this list must not name ${victim.name}, ${victim.address}`, list);
+  }
 }

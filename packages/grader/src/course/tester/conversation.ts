@@ -19,6 +19,10 @@ export abstract class Conversation {
   readonly clock = new IdleClock(() => this.processIds());
   readonly entries: Entry[] = [];
   demand: Demand = { rule: undefined, hint: 'Read "Start" in the contract.', watched: [] };
+  /** When the program last turned to a new node. Each such step gets the whole patience. */
+  progressMs = 0;
+  /** A wait that outlasts its stage shows a forgotten `await`. */
+  waitCount = 0;
   /** Each throws if the stage has to end. They run during every wait, and at the end. */
   protected guards: (() => void)[] = [];
 
@@ -54,15 +58,31 @@ export abstract class Conversation {
     });
   }
 
+  /** Runs a stage's callback. If it throws, the stage's current wait throws instead. */
+  contain(callback: () => void): void {
+    try {
+      callback();
+    } catch (error) {
+      this.guards.push(() => {
+        throw error;
+      });
+    }
+  }
+
   /** Waits until `find` returns something. Resolves to undefined if it does not. */
   async happens<T>(find: () => T | Falsy, withinMs = patienceMs): Promise<T | undefined> {
-    const endMs = this.clock.nowMs + withinMs;
-    for (;;) {
-      this.runGuards();
-      const found = find();
-      if (found) return found;
-      if (this.clock.nowMs >= endMs) return undefined;
-      await this.clock.changed();
+    const beganMs = this.clock.nowMs;
+    this.waitCount += 1;
+    try {
+      for (;;) {
+        this.runGuards();
+        const found = find();
+        if (found) return found;
+        if (this.clock.nowMs >= Math.max(beganMs, this.progressMs) + withinMs) return undefined;
+        await this.clock.changed();
+      }
+    } finally {
+      this.waitCount -= 1;
     }
   }
 

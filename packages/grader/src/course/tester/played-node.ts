@@ -56,6 +56,11 @@ export class PlayedNode {
     return this.got('dead-node').filter(({ addresses }) => addresses[0] === address);
   }
 
+  /** The line that is meant as a registration or a connect request. A probe may precede it. */
+  get greeting(): Line | undefined {
+    return this.received.find(({ kind }) => kind !== 'liveness-request');
+  }
+
   /** The liveness requests on `link`. Probes over other connections do not count. */
   get requests(): Line[] {
     return this.got('liveness-request').filter(({ link }) => link === this.link);
@@ -161,7 +166,7 @@ export class PlayedNode {
 
   private adopt(link: Link): Link {
     this.links.push(link);
-    link.onLine = (text) => this.receive(text, link);
+    link.onLine = (text) => this.tester.contain(() => this.receive(text, link));
     link.onHangUp = () => {
       if (link !== this.link) return;
       this.hangUp = { from: this.tester.program.name, text: `closes its link to ${this.name}` };
@@ -178,7 +183,7 @@ export class PlayedNode {
     const addresses = isVague ? [tester.lastVictim?.address ?? ip] : addressesIn(text);
     const line = { from: tester.program.name, to: this.name, text, kind, link, addresses };
     if (!tester.record(line)) return link.close();
-    this.received.push(line);
+    if (this.received.push(line) === 1) tester.progressMs = tester.clock.nowMs;
     this.onLine(line);
     this.answer(line);
   }

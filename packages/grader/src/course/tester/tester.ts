@@ -263,6 +263,7 @@ export class Tester extends Conversation {
     ];
     const flags = start.role === 'peer' ? timing.map(String) : [];
     const built = await programOf(start.role);
+    this.options.signal.throwIfAborted();
     const node = new StudentNode({ ...start, flags }, built, logsFolder, supervisor, (event) =>
       this.emit(event),
     );

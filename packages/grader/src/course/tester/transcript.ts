@@ -43,6 +43,13 @@ export function visible(text: string): string {
   return truncate(text, charactersMax).replace(invisible, escapeCharacter) || '(an empty line)';
 }
 
+/** A failure as one sentence, for places that do not show the conversation. */
+export function summary(entries: readonly Entry[], { marked, message }: StageFailure): string {
+  if (marked?.to === undefined) return message;
+  const fault = entries.includes(marked) ? 'wrong' : 'missing';
+  return `${message}: a line from ${marked.from} to ${marked.to} is ${fault}`;
+}
+
 /** The last lines before a failure. An arrow marks the wrong or missing line. */
 export function excerpt(entries: readonly Entry[], failure: StageFailure): string[] {
   const { marked, demand, message } = failure;

@@ -78,21 +78,36 @@ export class WholeNetwork {
 
   /** Makes the tester a neighbor of a peer. The result sends that peer a line. */
   async visit(peer: StudentNode): Promise<(text: string) => void> {
+    const send = await this.connectGuest(peer, 'New Connect Request From:');
+    await this.tester.happens(() => this.neighborsOf(peer).includes(guest));
+    return send;
+  }
+
+  /** Registers the tester with a seed, and resolves to the answer. */
+  async listOf(seed: StudentNode): Promise<Entry> {
+    const answers = () =>
+      this.tester.entries.filter(({ from, to }) => from === seed.name && to === guest);
+    const count = answers().length;
+    await this.connectGuest(seed, '');
+    return this.tester.until(() => answers()[count], `${seed.name} has sent no Peer List`);
+  }
+
+  /** The first line is the title and the guest's address. */
+  private async connectGuest(node: StudentNode, title: string): Promise<(text: string) => void> {
     if (this.played === undefined) this.tester.emit({ kind: 'started', node: guest });
     this.played ??= await this.tester.peer();
     const { played } = this;
-    const link = await this.tester.dial(peer);
+    const link = await this.tester.dial(node);
     const connection = ++this.connectionCount;
     const send = (text: string): void => {
-      this.record(connection, guest, peer.name, text);
+      this.record(connection, guest, node.name, text);
       link.write(`${text}\n`);
     };
     link.onLine = (text) => {
-      this.record(connection, peer.name, guest, text);
+      this.record(connection, node.name, guest, text);
       if (kindOf(text) === 'liveness-request') send(played.replyTo({ text }));
     };
-    send(`New Connect Request From:${played.address}`);
-    await this.tester.happens(() => this.neighborsOf(peer).includes(guest));
+    send(title + played.address);
     return send;
   }
 

@@ -65,7 +65,7 @@ export function loadProgramFile(folder: string): Checked<ProgramFile> {
     const others = filesBelow(folder).filter((path) => path.endsWith(`/${programFileName}`));
     const fix =
       others.length > 0
-        ? `it is not clear which is meant (${others.slice(0, 3).join(', ')}): submit one program's folder`
+        ? `found ${others.slice(0, 3).join(' and ')}: submit only the folder of one program`
         : 'there is no such file: put it beside the programs, as ASSIGNMENT.md describes';
     return failure([wholeFileProblem(programFileName, fix)]);
   }

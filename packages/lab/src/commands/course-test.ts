@@ -24,6 +24,7 @@ import { hasReplay, type ScenarioReport } from '@hearsay/grader/run/outcome';
 import { type Cli, command, jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { chosenCourse, courseCommand, courseOptions } from './course-options.js';
+import { isWholePackage } from './package-kind.js';
 
 const program = {
   name: 'course test',
@@ -57,8 +58,9 @@ export const testCommand = command(program, async (values, cli) => {
   let failed: Stage | undefined;
 
   const test = async (signal: AbortSignal): Promise<number> => {
-    // The course file of staff comes before that in a submission.
-    const course = chosenCourse(values, isCourseFile(courseFileName) ? '' : submission);
+    // The course file of staff comes before that in a submission. A kit cannot read it.
+    const isStaff = isWholePackage && isCourseFile(courseFileName);
+    const course = chosenCourse(values, isStaff ? '' : submission);
     const chosen = chosenStages(course, values.stage);
     const rng = values.rng ?? randomInt(100_000);
     const stages = chosen.toSorted(

@@ -64,10 +64,11 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
     if (stage === undefined) return;
     const report = runStage(stage, { ...run, signal }, programs);
     started.set(stage, report);
+    // The loop below throws the error.
     report.then(
       () => start(),
       () => {},
-    ); // The loop below throws the error.
+    );
   };
   for (let lane = 0; lane < laneCount; lane += 1) start();
   const longest = waiting.findIndex(({ id }) => id === longestStage);

@@ -56,9 +56,9 @@ export const rubricOption = shippedOption(
 );
 
 export function rubricOrCourseOption(describe = (text: string) => text) {
-  const defaultText = describe(`${courseFileName} if it exists, or ${rubricOption.fallbackText}`);
+  const defaultText = describe(rubricOption.fallbackText);
   return option('--rubric FILE', unset(defaultText), parseShipped, {
-    help: 'course file, or rubric with the requirements and their points',
+    help: `rubric or course file; without adapters, ./${courseFileName} is found by itself`,
   });
 }
 
@@ -100,8 +100,8 @@ export const quickOption = flag('--quick', {
   help: 'a draft: failures are not confirmed by a second run',
 });
 
-export const gradingRngOption = option('--rng N', unset("the course's, or 1"), rngOption.parse, {
-  help: rngOption.help,
+export const gradingRngOption = option('--rng N', unset(rngOption.fallbackText), rngOption.parse, {
+  help: `${rngOption.help}; a course file can set it too`,
 });
 
 export const runsOption = file('--runs-dir DIR', 'runs', {

@@ -28,6 +28,7 @@ export default async function (t: Tester): Promise<void> {
   const endMs = t.clock.nowMs + 800;
   for (let count = 0; count < 300 && t.clock.nowMs < endMs; count += 1)
     await pass(t.gossip(), a, b);
+  t.clock.forgetDelays();
   await a.say(first);
   await t.idle();
 

@@ -11,7 +11,7 @@ const drawsPerStart = 24;
  * seconds of the clock, so that a generator that is seeded with the time passes too.
  */
 const equalChoicesMax = 10;
-const pauseMs = 120;
+const pauseMs = 200;
 /**
  * Wald's sequential test compares the weakest allowed preference with none, and stops at odds of
  * 100,000 to 1. By Ville's inequality, the chance of a false accusation is at most the inverse.

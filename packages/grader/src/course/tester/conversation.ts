@@ -115,6 +115,6 @@ export abstract class Conversation {
   protected runGuards(): void {
     this.signal.throwIfAborted();
     for (const guard of this.guards) guard();
-    this.check(this.entries.length < entriesMax, 'your program sends or connects without end');
+    this.check(this.entries.length < entriesMax, 'your program sends lines without end');
   }
 }

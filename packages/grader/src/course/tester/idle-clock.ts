@@ -38,7 +38,7 @@ export class IdleClock {
     this.events.emit('change');
   }
 
-  /** The time that a program needs for its start delays no reply. */
+  /** Call this after work that has delayed no reply, such as a program's start. */
   forgetDelays(): void {
     this.busySince.clear();
     [this.busyMs, this.delayMs, this.lagMs] = [0, 0, 0];

@@ -38,7 +38,7 @@
 - id: framing
   title: Split, glued and unknown lines
   points: 5
-  about: Your seed and your peer get lines in pieces, several at once, and unknown ones ("Messages").
+  about: Your seed and your peer get lines in pieces, several at once, and unknown ones, while other nodes connect ("Messages").
 - id: liveness
   title: A peer asks for and answers liveness
   points: 6

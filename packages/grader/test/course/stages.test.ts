@@ -27,9 +27,15 @@ test('literal forms, CRLF, all seeds and the weakest power law pass every stage'
 });
 
 test('only 2024 allows a report without the port, and only 2025 demands a power law', async (context) => {
+  const search = 'if "Dead" in line: peers[:] = [peer for peer in peers if probe(peer)]';
   const folder = solutionWith(
     context,
     ['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1'],
+    [
+      'seed.py',
+      '    for line in link.lines:\n',
+      `    for line in link.lines:\n        ${search}\n`,
+    ],
     ['peer.py', '1 / position', '1'],
   );
   const ids = ['three-misses', 'random-choice'];
@@ -37,10 +43,21 @@ test('only 2024 allows a report without the port, and only 2025 demands a power 
   expect(Object.keys(failuresOf(await play(folder, ids, 2025)))).toEqual(ids);
 });
 
+test('a report without the port fails if the seed cannot find the dead peer', async (context) => {
+  const folder = solutionWith(context, ['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1']);
+  const [report] = await play(folder, ['three-misses'], 2024);
+  expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: 'A12' }]);
+});
+
 test('a peer may be slow, probe before it connects, and log more', async (context) => {
   const folder = solutionWith(
     context,
     ['program.yaml', 'peer:\n', 'peer:\n  build: python3 -m py_compile *.py\n'],
+    [
+      'seed.py',
+      '        link.send(","',
+      '        else: log("seed", f"Registered {peer}")\n        link.send(","',
+    ],
     ['peer.py', 'del union[peer]', 'del union[peer]; probe(peer) and time.sleep(0.15)'],
     [
       'peer.py',

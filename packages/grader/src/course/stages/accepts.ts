@@ -2,7 +2,7 @@
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
-  t.rule('A5', 'Accept connections all the time. A request may end with ":Hearsay/1".');
+  t.rule('A5', 'Accept at least eight neighbors. A request may end with ":Hearsay/1".');
   await t.startPeer(await t.seeds(3));
   for (const [index, peer] of (await t.peers(8)).entries()) {
     await peer.say(`New Connect Request From:${peer.address}${index === 1 ? ':Hearsay/1' : ''}`);
@@ -13,7 +13,7 @@ export default async function (t: Tester): Promise<void> {
   await t.stop();
 
   // Whichever peers are drawn first refuse.
-  t.rule('A5', 'Read the answer to your request. After a refusal, draw another peer.');
+  t.rule('A5', 'Send nothing more until a peer accepts. After a refusal, draw another peer.');
   const peers = await t.peers(14);
   const refusing = new Set<unknown>();
   for (const peer of peers) {
@@ -39,16 +39,24 @@ export default async function (t: Tester): Promise<void> {
   await t.idle(2 * livenessMs);
   await t.stop();
 
-  t.rule('A5', 'A list may name dead peers. If a connection fails, draw another peer.');
+  t.rule('A5', 'A list may name dead peers. If a connection fails or ends, draw another.');
   const [dead, live] = [await t.peers(t.downNodesMax), await t.peer()];
   for (const peer of dead) peer.die();
-  const seeds = await t.seeds(3, [...dead, live]);
+  const dying = await t.peers(Math.min(8, t.downNodesMax));
+  for (const peer of dying) peer.onLine = () => peer.die('dies before it answers');
+  const seeds = await t.seeds(3, [...dying, ...dead, live]);
   // A peer that gives up may still draw the live peer first, but not three times.
   for (let start = 0; start < 3; start += 1) {
     const { address } = await t.startPeer(seeds);
     const saw = `only ${live.name} is up, at ${live.address}`;
     const find = () => live.got('connect')[0];
-    await live.expect(`New Connect Request From:${address}`, saw, find, dead.length * t.refusalMs);
+    await live.expect(
+      `New Connect Request From:${address}`,
+      saw,
+      find,
+      (dead.length + dying.length) * t.refusalMs,
+    );
+    t.never(() => seeds.flatMap((seed) => seed.got('dead-node'))[0], 'this peer was no neighbor');
     await t.stop();
   }
 }

@@ -45,15 +45,18 @@ export default async function (t: Tester): Promise<void> {
   }
 
   t.rule('A11', 'Keep a neighbor whose connection has closed, and count one miss per interval.', b);
-  const expectReport = (one: PlayedNode, find = () => reportOf(one)) => {
+  const expectReport = async (one: PlayedNode) => {
     const text = `Dead Node:${one.address}:TIME:${peer.address}`;
     const missing = { from: peer.name, to: 'its seeds', text };
-    return t.until(find, `${one.name} is dead`, missing, 5 * livenessMs + t.checkMs);
+    const dueMs = 5 * livenessMs + t.checkMs;
+    const report = await t.until(() => reportOf(one), `${one.name} is dead`, missing, dueMs);
+    // The requests to B count the intervals. That of the last may come just after the report.
+    const graceMs = livenessMs / 3;
+    await t.idle(graceMs);
+    const due = b.requests.slice(before).filter(({ atMs }) => atMs <= report.atMs + graceMs);
+    t.check(due.length >= 2, 'three requests cannot have been due yet', report);
+    return report;
   };
-  const first = await expectReport(a, () => reportOf(a) ?? reportOf(d));
-  // The requests to B count the intervals. That of the third may come just after the report.
-  await t.idle();
-  t.check(b.requests.length - before >= 2, 'three requests cannot have been due yet', first);
   const namesPort = (await expectReport(a)).text.includes(a.address);
   if (asksGuests && namesPort && !d.isAlive) await expectReport(d);
 

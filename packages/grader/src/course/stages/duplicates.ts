@@ -18,7 +18,7 @@ export default async function (t: Tester): Promise<void> {
     await to.expect(message, 'this message is new');
   };
 
-  t.rule('A9', 'Keep one Message List for all connections, and never drop an entry.');
+  t.rule('A9', 'Keep the hashes of whole lines in one list for all links, and never drop one.');
   const first = t.gossip().replace(/\d+$/, '1');
   forbidCopies(first);
   await pass(first, a, b);

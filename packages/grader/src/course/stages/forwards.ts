@@ -21,7 +21,7 @@ export default async function (t: Tester): Promise<void> {
   ];
   for (const [index, message] of messages.entries()) {
     const sender = neighbors[index % neighbors.length] ?? a;
-    t.rule('A8', 'Forward gossip in every form, and do not rebuild or trim the line.');
+    t.rule('A8', 'Forward each new line, whatever its form, number and age. Do not trim it.');
     await sender.say(message);
     for (const other of neighbors.filter((one) => one !== sender))
       await other.expect(message, `${other.name} must get this message unchanged`);

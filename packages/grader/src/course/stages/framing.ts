@@ -4,7 +4,7 @@ import type { Tester } from '../tester/tester.js';
 
 const bufferHint =
   'Keep a buffer of bytes for each connection. Take all complete lines from it, and keep the rest.';
-const unknownHint = 'Ignore a line that has none of the known forms, and read the next one.';
+const unknownHint = 'Ignore a line that is unknown or lacks a field, and read the next one.';
 const brokenHint = 'Catch the errors of each connection, and drop its unfinished line.';
 const unknownLines = [
   'Extensions:none',
@@ -13,6 +13,10 @@ const unknownLines = [
   'Dead Node:',
   'hello:world',
   'Status:up:since:noon',
+  'Dead Node:127.0.0.1:None:1798316301.828:127.0.0.1',
+  'Liveness Request',
+  'Liveness Reply:',
+  'New Connect Request',
 ];
 
 export default async function (t: Tester): Promise<void> {
@@ -38,9 +42,11 @@ async function testSeed(t: Tester): Promise<void> {
   await t.idle();
   t.check(!c.got('addresses')[0], 'none of these lines is a registration', c.got('addresses')[0]);
   t.check(!c.hangUp, 'the connection must stay open', c.hangUp);
+  await t.register(c);
   t.rule(undefined, bufferHint);
-  await c.say('hello', c.address);
-  await t.expectList([c]);
+  const hasty = await t.peer();
+  await hasty.say('hello', hasty.address);
+  await t.expectList([c, hasty]);
 
   t.rule(undefined, brokenHint);
   const [d, e] = [await t.peer(), await t.peer()];
@@ -70,7 +76,7 @@ async function expectRead(t: Tester, receiver: PlayedNode, ...messages: string[]
 
 async function testNeighbors(t: Tester): Promise<void> {
   t.rule('A8', 'The peer must first forward or log messages.');
-  const { a, b } = await t.startLinkedPeer();
+  const { a, b, seeds } = await t.startLinkedPeer();
   const isRead = async (sender: PlayedNode, message = t.gossip()) => {
     await sender.say(message);
     return t.happens(() => hasRead(t, b, message), 1_000);
@@ -105,35 +111,65 @@ async function testNeighbors(t: Tester): Promise<void> {
   t.rule(undefined, unknownHint);
   await a.say(...unknownLines);
   for (const line of unknownLines) t.never(() => b.copies(line)[0], 'this line is not gossip');
+  for (const seed of seeds.filter(({ link }) => link?.isOpen)) {
+    seed.sayNow(['hello']);
+    t.never(() => seed.hangUp, 'the connection must stay open');
+  }
   await pass(t.gossip());
 
   // The same holds for a peer that accepts no neighbors.
-  const [slow, usual, hasty] = [await t.peer(), await t.peer(), await t.peer()];
-  const isAccepting = (await t.join(usual)) && (await isRead(usual));
-  t.rule(
-    undefined,
-    'Read the first line of a connection like all others, and with the same buffer.',
-  );
-  await slow.sayPiece('New Conn');
-  if (isAccepting) {
-    const message = t.gossip();
-    await hasty.say('hello', `New Connect Request From:${hasty.address}`, message);
-    await expectRead(t, b, message);
-    await slow.sayPiece(`ect Request From:${slow.address}\n`);
-    await slow.expect(
-      'New Connect Accepted',
-      'the request is whole now',
-      () => slow.got('accepted')[0],
-    );
-  }
+  const usual = await t.peer();
+  if ((await t.join(usual)) && (await isRead(usual))) await testNewcomers(t, a, b);
+}
 
-  t.rule(undefined, brokenHint);
-  const stranger = await t.peer();
-  await stranger.sayPiece('Live');
+async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<void> {
+  const requestOf = ({ address }: PlayedNode) => `New Connect Request From:${address}`;
+  // A peer that is full too early loses the points of another stage.
+  const expectAnswer = (one: PlayedNode) =>
+    one.expect('New Connect Accepted', 'this request is whole', () => one.greeting);
+  const [slow, hasty, odd] = [await t.peer(), await t.peer(), await t.peer()];
+
+  t.rule(undefined, 'Read the first line of a connection with the same buffer as all others.');
+  const message = t.gossip();
+  await hasty.say(requestOf(hasty), message);
+  await expectRead(t, b, message);
+
+  t.rule(undefined, `${brokenHint} It may end before its first line.`);
+  await odd.dial();
+  odd.link?.close();
+  odd.remark('connects, and closes without a line');
+  await odd.dial();
+  await odd.sayPiece('Live');
   await t.idle();
-  stranger.link?.reset();
-  stranger.remark('resets its connection');
-  await pass(t.gossip());
+  odd.link?.reset();
+  odd.remark('resets its connection');
+  await odd.dial();
+  await odd.say('hello', 'hello:world');
+  await t.idle();
+  t.rule(undefined, 'Accept only a connect request. Ignore other first lines, and keep reading.');
+  t.check(!odd.got('accepted')[0], `${odd.name} has not asked`, odd.got('accepted')[0]);
+  t.check(!odd.hangUp, 'the connection must stay open', odd.hangUp);
+
+  t.rule(undefined, 'Do not read in the loop that accepts: a slow or broken connection stops it.');
+  await slow.sayPiece(requestOf(slow).slice(0, 8));
+  await odd.say(requestOf(odd));
+  await expectAnswer(odd);
+  t.rule(undefined, bufferHint);
+  await slow.sayPiece(`${requestOf(slow).slice(8)}\n`);
+  await expectAnswer(slow);
+
+  t.rule(undefined, 'Neighbors can join while you forward. Guard their list with a lock.');
+  for (const guest of await t.peers(2)) {
+    await guest.dial();
+    await t.idle();
+    const messages = Array.from({ length: 200 }, () => t.gossip());
+    a.sayNow(messages);
+    guest.sayNow([requestOf(guest)]);
+    await expectRead(t, b, ...messages);
+    // A log shows the receipt even if the forwarding was cut short.
+    if (b.copies(message)[0])
+      for (const text of messages) await b.expect(text, `${b.name} must get every message`);
+  }
 }
 
 async function testAnswers(t: Tester): Promise<void> {

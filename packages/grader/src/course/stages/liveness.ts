@@ -21,7 +21,7 @@ export default async function (t: Tester): Promise<void> {
     t.check(reply.link === asker.link, 'the reply must use the connection of the request', reply);
     t.never(() => b.copies(request)[0], 'a liveness request is not gossip');
   };
-  t.rule('A10', 'Repeat the text after "Liveness Request:" as it is, and add your address.', a);
+  t.rule('A10', 'Answer every request. Repeat its text as it is, and add your address.', a);
   await ask(a, a.request().replace(/\.\d+/, `.${t.random.below(10_000)}00`));
   await ask(a, a.request(t.ip));
   const stranger = await t.peer();
@@ -37,6 +37,16 @@ export default async function (t: Tester): Promise<void> {
     () => stranger.got('accepted')[0] ?? stranger.got('gossip')[0],
     `${stranger.name} is no neighbor`,
   );
+  t.rule('A10', 'Answer a stranger also if you have no room for another neighbor.', stranger);
+  for (const one of await t.peers(6)) if (!(await t.join(one))) break;
+  await stranger.dial();
+  await ask(stranger, stranger.request());
+
+  t.rule('A10', 'Serve connections while you register. A seed may probe you before it answers.');
+  const seeds = await t.seeds(1);
+  for (const seed of seeds) seed.answers = {};
+  await t.startPeer(seeds);
+  await ask(stranger, stranger.request());
   await t.stop();
 
   const livenessMs = t.interval(150);

@@ -46,6 +46,8 @@ export default async function (t: Tester): Promise<void> {
   await b.dial();
   await t.register(b);
   await t.expectList([a, b], [c, d]);
+  // A seed that closes all connections loses the points of another stage.
+  t.check(!b.hangUp || newest.hangUp, 'the connection must stay open', b.hangUp);
   b.die();
   if (a.hangUp) await a.dial();
   await a.say(a.report(b));

@@ -13,13 +13,16 @@ export default async function (t: Tester): Promise<void> {
   const [first, ...late] = seeds as [PlayedNode, ...PlayedNode[]];
   first.list = [];
   for (const seed of seeds) seed.die();
-  const peer = await t.startPeer(seeds, { livenessMs });
+  const peer = await t.startPeer(seeds, { livenessMs, gossipMs: livenessMs });
   const missing = { from: peer.name, to: 'a seed', text: peer.address };
   const retryMs = livenessMs + seeds.length * t.refusalMs;
   await t.idle(1.5 * livenessMs);
   await first.listen();
   await t.until(() => first.link, 'the peer lacks a majority', missing, retryMs);
+  const guest = await t.peer();
+  await t.join(guest);
   await t.idle(4.5 * livenessMs);
+  const hasGossiped = await t.happens(() => guest.got('gossip')[0], 1_000);
   for (const seed of late) await seed.listen();
   const hasEnough = () => late.filter(({ link }) => link)[knowsMajority ? 1 : 0];
   await t.until(hasEnough, 'the peer lacks a majority', missing, retryMs);
@@ -32,6 +35,10 @@ export default async function (t: Tester): Promise<void> {
   a.freeze();
   const informed = () => late.filter((seed) => seed.reportsOf(a)[0]);
   await t.happens(() => informed()[0], dueMs + 500);
+  // A peer that never generates messages loses the points of another stage.
+  t.rule('A7', 'Serve your neighbors also while you wait for a majority of the seeds.', guest);
+  const [message] = guest.got('gossip');
+  t.check(hasGossiped || !message, `${guest.name} needed this before the seeds were up`, message);
   t.rule('A3', 'Catch the errors on the connection to a seed, and go on with the other seeds.');
   first.link?.reset();
   first.die();
@@ -62,12 +69,23 @@ async function withMinorityDown(t: Tester): Promise<boolean> {
   const usual = registered().slice(0, downCount + 1);
   await t.stop();
   const down = usual.slice(0, downCount);
+  const expectMajority = async () => {
+    const { name, address } = await t.startPeer(seeds);
+    const saw = `the peer needs ${downCount + 1} of ${seeds.length} seeds, and enough are up`;
+    for (let count = 0; count < Math.max(1, usual.length); count += 1) {
+      const missing = { from: name, to: 'a seed', text: address };
+      await t.until(() => registered()[count], saw, missing, down.length * t.refusalMs);
+    }
+    await t.stop();
+  };
   for (const seed of down) seed.die();
-  const { name, address } = await t.startPeer(seeds);
-  const saw = `the peer needs ${downCount + 1} of ${seeds.length} seeds, and enough are up`;
-  for (let count = 0; count < Math.max(1, usual.length); count += 1) {
-    const missing = { from: name, to: 'a seed', text: address };
-    await t.until(() => registered()[count], saw, missing, down.length * t.refusalMs);
+  await expectMajority();
+
+  t.rule('A3', 'A seed that closes the connection without a Peer List is down. Take another.');
+  for (const seed of down) {
+    await seed.listen();
+    seed.onLine = () => seed.die('dies before it answers');
   }
+  await expectMajority();
   return usual.length > downCount;
 }

@@ -69,4 +69,19 @@ export default async function (t: Tester): Promise<void> {
   await b.expect(text, saw, hasJustReplied, 6 * livenessMs);
   b.freeze();
   await expectDeath(b);
+  if (!reportOf(b)?.text.includes(b.address)) await testSearch(t);
+}
+
+/** In 2024, a report may lack the dead peer's port, but only if the seed can then find the peer. */
+async function testSearch(t: Tester): Promise<void> {
+  await t.startSeed();
+  t.rule('A12', 'Report the port too, or let the seed remove each peer that gives it no reply.');
+  const [reporter, frozen, other] = [await t.peer(), await t.peer(), await t.peer()];
+  for (const one of [other, frozen, reporter]) await t.register(one);
+  frozen.freeze();
+  if (reporter.hangUp) await reporter.dial();
+  await reporter.say(reporter.report({ address: t.ip }, t.ip));
+  // The contract lets the seed wait for three seconds for an answer on a new connection.
+  await t.idle(3_000);
+  await t.expectList([other, reporter], [frozen]);
 }

@@ -12,6 +12,8 @@ import type { Entry } from './transcript.js';
 export interface Line extends Entry {
   readonly kind: Kind;
   readonly link: Link;
+  /** When the line arrived, on the tester's clock. */
+  readonly atMs: number;
   /** The addresses in the line. In a report, the first is that of the dead peer. */
   readonly addresses: readonly string[];
 }
@@ -181,9 +183,10 @@ export class PlayedNode {
     // All peers share one IP, so a report without a port is taken to mean the latest death.
     const isVague = kind === 'dead-node' && lacksDeadPort(text);
     const addresses = isVague ? [tester.lastVictim?.address ?? ip] : addressesIn(text);
-    const line = { from: tester.program.name, to: this.name, text, kind, link, addresses };
+    const atMs = tester.clock.nowMs;
+    const line = { from: tester.program.name, to: this.name, text, kind, link, atMs, addresses };
     if (!tester.record(line)) return link.close();
-    if (this.received.push(line) === 1) tester.progressMs = tester.clock.nowMs;
+    if (this.received.push(line) === 1) tester.progressMs = atMs;
     this.onLine(line);
     this.answer(line);
   }

@@ -76,4 +76,4 @@
 - id: whole-network
   title: A whole network survives a death
   points: 5
-  about: Your own seeds and peers form a network, which is quiet for six seconds. The best-connected peer is killed, and a new one joins (A6, A11, A12).
+  about: Your own seeds and peers form a network, which is quiet for six seconds. The best-connected peer is killed, and a new one joins (A8, A11, A12).

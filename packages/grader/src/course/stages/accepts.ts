@@ -45,18 +45,22 @@ export default async function (t: Tester): Promise<void> {
   const dying = await t.peers(Math.min(8, t.downNodesMax));
   for (const peer of dying) peer.onLine = () => peer.die('dies before it answers');
   const seeds = await t.seeds(3, [...dying, ...dead, live]);
+  const dueMs = (dead.length + dying.length) * t.refusalMs;
+  const reports = () => seeds.flatMap((seed) => seed.got('dead-node'));
   // A peer that gives up may still draw the live peer first, but not three times.
   for (let start = 0; start < 3; start += 1) {
-    const { address } = await t.startPeer(seeds);
+    const { address } = await t.startPeer(seeds, { livenessMs });
+    t.never(
+      () => reports().find(({ text }) => !text.includes(live.address)),
+      'a peer that was no neighbor is not reported',
+    );
     const saw = `only ${live.name} is up, at ${live.address}`;
-    const find = () => live.got('connect')[0];
     await live.expect(
       `New Connect Request From:${address}`,
       saw,
-      find,
-      (dead.length + dying.length) * t.refusalMs,
+      () => live.got('connect')[0],
+      dueMs,
     );
-    t.never(() => seeds.flatMap((seed) => seed.got('dead-node'))[0], 'this peer was no neighbor');
-    await t.stop();
   }
+  await t.idle(5 * livenessMs);
 }

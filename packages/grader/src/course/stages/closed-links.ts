@@ -5,7 +5,7 @@ import type { Tester } from '../tester/tester.js';
 export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(150);
   t.rule('A10', 'The peer must first send liveness requests.');
-  const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs });
+  const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs, gossipMs: livenessMs });
   const [c, d, e] = [await t.peer(), await t.peer(), await t.peer()];
   for (const one of [c, d, e]) await t.join(one);
   const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
@@ -22,12 +22,15 @@ export default async function (t: Tester): Promise<void> {
     t.never(() => reportOf(one), `${one.name} has ended the link`);
   };
   // What does not work now costs the points of another stage.
+  const visitor = await t.peer();
+  await visitor.say(visitor.request());
   const early = t.gossip();
   await b.say(early);
   await expectRequest(a, a.requests.length + 1);
   await leave(c);
   c.die();
   const [isForwarding, asksGuests] = [e.copies(early)[0], e.requests[0]];
+  const handlesStrangers = visitor.received.length === 1 && visitor.got('liveness-reply')[0];
 
   t.rule('A11', 'Catch the errors of each read and write, and go on with the other neighbors.');
   const before = b.requests.length;
@@ -37,11 +40,22 @@ export default async function (t: Tester): Promise<void> {
     d.die();
   }
   a.die();
+  const own = () => b.got('gossip').filter(({ text }) => text !== early);
+  const generated = own();
   // Only the second write to a closed connection fails.
   for (let sent = 0; sent < 3; sent += 1) {
     const message = t.gossip();
     await b.say(message);
     if (isForwarding) await e.expect(message, `${e.name} is still a neighbor`);
+  }
+
+  t.rule('A5', 'Never write to a socket that you have closed. The next one gets its number.');
+  for (const stranger of handlesStrangers ? await t.peers(3) : []) {
+    await stranger.say(stranger.request());
+    t.never(
+      () => stranger.requests[0] ?? stranger.got('gossip')[0],
+      `${stranger.name} is no neighbor`,
+    );
   }
 
   t.rule('A11', 'Keep a neighbor whose connection has closed, and count one miss per interval.', b);
@@ -62,6 +76,11 @@ export default async function (t: Tester): Promise<void> {
 
   t.rule('A11', 'An error on one connection must not end the work on the others.', b);
   await expectRequest(b);
+  const hadMessagesLeft = /\D[1-6]$/.test(generated.at(-1)?.text ?? '');
+  if (hadMessagesLeft) {
+    const saw = 'the peer must go on with its ten messages';
+    await b.expect(`TIME:${peer.address}:GOSSIPn`, saw, () => own()[generated.length + 2]);
+  }
   await leave(b);
   const isLeftAlone = await t.retry(async () => {
     const count = b.requests.length;

@@ -11,7 +11,7 @@ export default async function (t: Tester): Promise<void> {
   const [a, b] = [await t.peer(), await t.peer()];
 
   // The first seed that is asked knows only A, and the others know only B.
-  t.rule('A4', 'Merge the lists of all your seeds, and send the chosen peers a connect request.');
+  t.rule('A4', 'Merge the lists of all your seeds, and send the connect requests at once.');
   const seeds = await t.seeds(3);
   let first: PlayedNode | undefined;
   for (const seed of seeds) {

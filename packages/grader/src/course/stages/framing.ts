@@ -111,7 +111,7 @@ async function testNeighbors(t: Tester): Promise<void> {
   t.rule(undefined, unknownHint);
   await a.say(...unknownLines);
   for (const line of unknownLines) t.never(() => b.copies(line)[0], 'this line is not gossip');
-  for (const seed of seeds.filter(({ link }) => link?.isOpen)) {
+  for (const seed of seeds.filter(({ link, hangUp }) => link?.isOpen && !hangUp)) {
     seed.sayNow(['hello']);
     t.never(() => seed.hangUp, 'the connection must stay open');
   }
@@ -124,7 +124,7 @@ async function testNeighbors(t: Tester): Promise<void> {
 
 async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<void> {
   const requestOf = ({ address }: PlayedNode) => `New Connect Request From:${address}`;
-  // A peer that is full too early loses the points of another stage.
+  // A refusal is an answer too, because the peer may be full.
   const expectAnswer = (one: PlayedNode) =>
     one.expect('New Connect Accepted', 'this request is whole', () => one.greeting);
   const [slow, hasty, odd] = [await t.peer(), await t.peer(), await t.peer()];
@@ -134,32 +134,8 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
   await hasty.say(requestOf(hasty), message);
   await expectRead(t, b, message);
 
-  t.rule(undefined, `${brokenHint} It may end before its first line.`);
-  await odd.dial();
-  odd.link?.close();
-  odd.remark('connects, and closes without a line');
-  await odd.dial();
-  await odd.sayPiece('Live');
-  await t.idle();
-  odd.link?.reset();
-  odd.remark('resets its connection');
-  await odd.dial();
-  await odd.say('hello', 'hello:world');
-  await t.idle();
-  t.rule(undefined, 'Accept only a connect request. Ignore other first lines, and keep reading.');
-  t.check(!odd.got('accepted')[0], `${odd.name} has not asked`, odd.got('accepted')[0]);
-  t.check(!odd.hangUp, 'the connection must stay open', odd.hangUp);
-
-  t.rule(undefined, 'Do not read in the loop that accepts: a slow or broken connection stops it.');
-  await slow.sayPiece(requestOf(slow).slice(0, 8));
-  await odd.say(requestOf(odd));
-  await expectAnswer(odd);
-  t.rule(undefined, bufferHint);
-  await slow.sayPiece(`${requestOf(slow).slice(8)}\n`);
-  await expectAnswer(slow);
-
   t.rule(undefined, 'Neighbors can join while you forward. Guard their list with a lock.');
-  for (const guest of await t.peers(2)) {
+  for (const guest of await t.peers(3)) {
     await guest.dial();
     await t.idle();
     const messages = Array.from({ length: 200 }, () => t.gossip());
@@ -170,6 +146,32 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
     if (b.copies(message)[0])
       for (const text of messages) await b.expect(text, `${b.name} must get every message`);
   }
+
+  t.rule(undefined, 'Accept only a connect request. Ignore other first lines, and keep reading.');
+  await odd.say('hello', 'hello:world', odd.replyTo({ text: odd.request(t.program.address) }));
+  await t.idle();
+  t.check(!odd.got('accepted')[0], `${odd.name} has not asked`, odd.got('accepted')[0]);
+  await odd.say(requestOf(odd));
+  await expectAnswer(odd);
+
+  t.rule(undefined, 'Catch the errors of each new connection, and do not read where you accept.');
+  const [broken, next] = [await t.peer(), await t.peer()];
+  await broken.dial();
+  broken.link?.close();
+  broken.remark('connects, and closes without a line');
+  for (const piece of ['Live', `New Connect Request From:${t.ip}\n`]) {
+    await broken.dial();
+    await broken.sayPiece(piece);
+    await t.idle();
+    broken.link?.reset();
+    broken.remark('resets its connection');
+  }
+  await slow.sayPiece(requestOf(slow).slice(0, 8));
+  await next.say(requestOf(next));
+  await expectAnswer(next);
+  t.rule(undefined, bufferHint);
+  await slow.sayPiece(`${requestOf(slow).slice(8)}\n`);
+  await expectAnswer(slow);
 }
 
 async function testAnswers(t: Tester): Promise<void> {

@@ -39,10 +39,15 @@ export default async function (t: Tester): Promise<void> {
   );
   t.rule('A10', 'Answer a stranger also if you have no room for another neighbor.', stranger);
   for (const one of await t.peers(6)) if (!(await t.join(one))) break;
+  await t.idle();
   await stranger.dial();
   await ask(stranger, stranger.request());
 
-  t.rule('A10', 'Serve connections while you register. A seed may probe you before it answers.');
+  t.rule(
+    'A10',
+    'Serve connections while you register. A seed may probe you before it answers.',
+    stranger,
+  );
   const seeds = await t.seeds(1);
   for (const seed of seeds) seed.answers = {};
   await t.startPeer(seeds);

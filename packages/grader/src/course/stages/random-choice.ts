@@ -23,6 +23,8 @@ const startsMax = 80;
 export default async function (t: Tester): Promise<void> {
   const peers = await t.peers(listLength);
   const seeds = await t.seeds(11, peers);
+  // If the peer's own place in a sorted list varied, fixed draws would look random.
+  t.ports.beginRange();
   let drawn: PlayedNode[] = [];
   // Refusals make one process draw many times.
   for (const peer of peers) {

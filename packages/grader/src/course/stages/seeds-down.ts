@@ -22,7 +22,9 @@ export default async function (t: Tester): Promise<void> {
   const guest = await t.peer();
   await t.join(guest);
   await t.idle(4.5 * livenessMs);
-  const hasGossiped = await t.happens(() => guest.got('gossip')[0], 1_000);
+  const services = () => [guest.got('gossip')[0], guest.requests[0]];
+  await t.happens(() => services().every(Boolean), 1_000);
+  const early = services();
   for (const seed of late) await seed.listen();
   const hasEnough = () => late.filter(({ link }) => link)[knowsMajority ? 1 : 0];
   await t.until(hasEnough, 'the peer lacks a majority', missing, retryMs);
@@ -35,24 +37,27 @@ export default async function (t: Tester): Promise<void> {
   a.freeze();
   const informed = () => late.filter((seed) => seed.reportsOf(a)[0]);
   await t.happens(() => informed()[0], dueMs + 500);
-  // A peer that never generates messages loses the points of another stage.
-  t.rule('A7', 'Serve your neighbors also while you wait for a majority of the seeds.', guest);
-  const [message] = guest.got('gossip');
-  t.check(hasGossiped || !message, `${guest.name} needed this before the seeds were up`, message);
+  // A peer that never sends such a line loses the points of another stage.
+  t.rule('A3', 'Serve your neighbors also while you wait for a majority of the seeds.', guest);
+  const overdue = services().find((line) => line && !early.includes(line));
+  t.check(!overdue, `${guest.name} needed this before the seeds were up`, overdue);
   t.rule('A3', 'Catch the errors on the connection to a seed, and go on with the other seeds.');
   first.link?.reset();
   first.die();
   await t.join(b);
-  b.freeze();
   if (!(await t.happens(() => b.requests[0]))) return;
-  for (const seed of informed()) {
-    const text = `Dead Node:${b.address}:TIME:${peer.address}`;
-    await seed.expect(
-      text,
-      `${seed.name} is still connected`,
-      () => seed.reportsOf(b)[0],
-      dueMs + t.refusalMs,
-    );
+  // Only the second write to a closed connection raises SIGPIPE.
+  for (const dead of [b, guest].filter(({ requests }) => requests.length > 0)) {
+    dead.freeze();
+    for (const seed of informed()) {
+      const text = `Dead Node:${dead.address}:TIME:${peer.address}`;
+      await seed.expect(
+        text,
+        `${seed.name} is still connected`,
+        () => seed.reportsOf(dead)[0],
+        dueMs + t.refusalMs,
+      );
+    }
   }
 }
 

@@ -36,8 +36,12 @@ export default async function (t: Tester): Promise<void> {
     const saw = `${dead.name} does not answer`;
     const first = await t.until(() => reportOf(dead), saw, missing, 5 * livenessMs);
     const missed = dead.requests.length - answered;
-    t.check(missed >= 3, `${dead.name} has missed only ${missed} of three requests`, first);
-    t.rule('A11', 'Send one report to each of your seeds. Then close and forget the neighbor.');
+    t.check(
+      missed >= 3,
+      `${dead.name} has missed only ${missed} of three requests on its link`,
+      first,
+    );
+    t.rule('A11', 'Send one report to each of your seeds. Shut the link down, and forget it.');
     for (const seed of seeds.filter(({ link }) => link?.isOpen)) {
       const find = () => seed.reportsOf(dead)[0];
       t.checkForm(

@@ -68,7 +68,7 @@ export default async function (t: Tester): Promise<void> {
   const degreeOf = (peer: StudentNode) => network.neighborsOf(peer).length;
   const victim = network.peers.toSorted((a, b) => degreeOf(b) - degreeOf(a))[0] as StudentNode;
   const expectDelivery = () => {
-    t.rule('A6', 'Look in the replay for the peer at which the message stops.');
+    t.rule('A8', 'Look in the replay for the peer at which the message stops.');
     const live = network.peers.filter(({ isStopped }) => !isStopped);
     return expectSpread(victim === first ? toSecond : toFirst, live, 'to');
   };

@@ -12,7 +12,7 @@ import type { Entry } from './transcript.js';
 export interface Line extends Entry {
   readonly kind: Kind;
   readonly link: Link;
-  /** When the line arrived, on the tester's clock. */
+  /** When the line arrived, in real time, which a busy program does not stretch. */
   readonly atMs: number;
   /** The addresses in the line. In a report, the first is that of the dead peer. */
   readonly addresses: readonly string[];
@@ -83,7 +83,7 @@ export class PlayedNode {
 
   sayNow(texts: readonly string[], link = this.link): void {
     for (const [index, text] of texts.entries())
-      this.recordOwn(text, index > 0 ? 'in one piece with the line above' : '');
+      this.recordOwn(text, index > 0 ? 'in one piece with the line above' : '', link);
     link?.write(texts.map((text) => `${text}\n`).join(''));
   }
 
@@ -161,9 +161,16 @@ export class PlayedNode {
     }
   }
 
-  private recordOwn(text: string, note: string): void {
+  private recordOwn(text: string, remark: string, link = this.link): void {
     const to = this.tester.program.name;
+    const note = [this.nameOf(link), remark].filter(Boolean).join(', ');
     this.tester.record({ from: this.name, to, text, kind: kindOf(text), note });
+  }
+
+  /** Tells a node's later connections from its first one, which needs no name. */
+  private nameOf(link: Link | undefined): string {
+    const index = link === undefined ? 0 : this.links.indexOf(link);
+    return index > 0 ? `connection ${index + 1}` : '';
   }
 
   private adopt(link: Link): Link {
@@ -183,10 +190,10 @@ export class PlayedNode {
     // All peers share one IP, so a report without a port is taken to mean the latest death.
     const isVague = kind === 'dead-node' && lacksDeadPort(text);
     const addresses = isVague ? [tester.lastVictim?.address ?? ip] : addressesIn(text);
-    const atMs = tester.clock.nowMs;
-    const line = { from: tester.program.name, to: this.name, text, kind, link, atMs, addresses };
+    const entry = { from: tester.program.name, to: this.name, text, note: this.nameOf(link) };
+    const line = { ...entry, kind, link, atMs: performance.now(), addresses };
     if (!tester.record(line)) return link.close();
-    if (this.received.push(line) === 1) tester.progressMs = atMs;
+    if (this.received.push(line) === 1) tester.progressMs = tester.clock.nowMs;
     this.onLine(line);
     this.answer(line);
   }

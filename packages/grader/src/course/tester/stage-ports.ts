@@ -29,6 +29,11 @@ export class StagePorts {
     }
   }
 
+  /** The next ports come from a range that has none of the earlier ones. */
+  beginRange(): void {
+    this.unused = [];
+  }
+
   async listen(port: number, onConnection: (socket: Socket) => void): Promise<Server> {
     const server = createServer(onConnection).listen(port, ip);
     server.maxConnections = connectionsMax;

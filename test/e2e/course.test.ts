@@ -54,6 +54,16 @@ test.for([
   },
 );
 
+test("the tester says so if it passes over a submission's course file", async () => {
+  const { session, at } = user();
+  writeFileSync(at('course.yaml'), 'edition: 2024\n');
+  writeFileSync(at('solution/course.yaml'), 'edition: 2026\n');
+  const command = 'hearsay course test solution --stage 1 --json';
+  const { stdout, transcript } = await session.run(command, session.folder);
+  expect(JSON.parse(stdout).edition).toBe(2024);
+  expect(transcript).toContain('solution/course.yaml');
+});
+
 test('init adds what is missing, and overwrites nothing', async () => {
   const { type, read } = user();
   const before = read('solution/seed.py');

@@ -1,7 +1,7 @@
 /** `course test`: runs the stages against the program in a student's folder. */
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { count, file, flag, unset } from '@hearsay/common/options/builders';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -61,6 +61,11 @@ export const testCommand = command(program, async (values, cli) => {
     // The course file of staff comes before that in a submission. A kit cannot read it.
     const isStaff = isWholePackage && isCourseFile(courseFileName);
     const course = chosenCourse(values, isStaff ? '' : submission);
+    const own = join(submission, courseFileName);
+    if (isStaff && !values.course && existsSync(own) && relative('', submission) !== '')
+      cli.tell(
+        `using ./${courseFileName}, edition ${course.edition}, instead of ${own}: --course chooses the file`,
+      );
     const chosen = chosenStages(course, values.stage);
     const rng = values.rng ?? randomInt(100_000);
     const stages = chosen.toSorted(

@@ -5,7 +5,7 @@ export default async function (t: Tester): Promise<void> {
   t.rule('A5', 'Accept at least eight neighbors. A request may end with ":Hearsay/1".');
   await t.startPeer(await t.seeds(3));
   for (const [index, peer] of (await t.peers(8)).entries()) {
-    await peer.say(`New Connect Request From:${peer.address}${index === 1 ? ':Hearsay/1' : ''}`);
+    await peer.say(peer.connectRequest(index === 1 ? ':Hearsay/1' : ''));
     t.never(() => peer.got('refused')[0], 'the peer has fewer than eight neighbors');
     await peer.expect('New Connect Accepted', 'the peer must accept this request');
     t.never(() => peer.hangUp, 'the connection must stay open');

@@ -123,7 +123,6 @@ async function testNeighbors(t: Tester): Promise<void> {
 }
 
 async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<void> {
-  const requestOf = ({ address }: PlayedNode) => `New Connect Request From:${address}`;
   // A refusal is an answer too, because the peer may be full.
   const expectAnswer = (one: PlayedNode) =>
     one.expect('New Connect Accepted', 'this request is whole', () => one.greeting);
@@ -131,7 +130,7 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
 
   t.rule(undefined, 'Read the first line of a connection with the same buffer as all others.');
   const message = t.gossip();
-  await hasty.say(requestOf(hasty), message);
+  await hasty.say(hasty.connectRequest(), message);
   await expectRead(t, b, message);
 
   t.rule(undefined, 'Neighbors can join while you forward. Guard their list with a lock.');
@@ -140,7 +139,7 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
     await t.idle();
     const messages = Array.from({ length: 200 }, () => t.gossip());
     a.sayNow(messages);
-    guest.sayNow([requestOf(guest)]);
+    guest.sayNow([guest.connectRequest()]);
     await expectRead(t, b, ...messages);
     // A log shows the receipt even if the forwarding was cut short.
     if (b.copies(message)[0])
@@ -151,7 +150,7 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
   await odd.say('hello', 'hello:world', odd.replyTo({ text: odd.request(t.program.address) }));
   await t.idle();
   t.check(!odd.got('accepted')[0], `${odd.name} has not asked`, odd.got('accepted')[0]);
-  await odd.say(requestOf(odd));
+  await odd.say(odd.connectRequest());
   await expectAnswer(odd);
 
   t.rule(undefined, 'Catch the errors of each new connection, and do not read where you accept.');
@@ -166,11 +165,11 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
     broken.link?.reset();
     broken.remark('resets its connection');
   }
-  await slow.sayPiece(requestOf(slow).slice(0, 8));
-  await next.say(requestOf(next));
+  await slow.sayPiece(slow.connectRequest().slice(0, 8));
+  await next.say(next.connectRequest());
   await expectAnswer(next);
   t.rule(undefined, bufferHint);
-  await slow.sayPiece(`${requestOf(slow).slice(8)}\n`);
+  await slow.sayPiece(`${slow.connectRequest().slice(8)}\n`);
   await expectAnswer(slow);
 }
 
@@ -203,7 +202,7 @@ async function testAnswers(t: Tester): Promise<void> {
   };
   const a = drawn ?? t.fail('the peer must read a list of 100 peers that comes in pieces', request);
   a.link = a.greeting?.link;
-  await b.say(`New Connect Request From:${b.address}`);
+  await b.say(b.connectRequest());
   const message = t.gossip();
   await a.sayPiece('New Connect Acc');
   await a.sayPiece(`epted\n${message}\n`);

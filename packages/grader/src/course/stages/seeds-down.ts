@@ -4,7 +4,6 @@ import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
   const knowsMajority = await withMinorityDown(t);
-  await t.stop();
 
   t.rule('A3', 'Without a majority, try the other seeds again in each liveness interval.');
   const livenessMs = t.interval(100);

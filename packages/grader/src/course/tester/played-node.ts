@@ -108,6 +108,10 @@ export class PlayedNode {
     this.hangUp = undefined;
   }
 
+  connectRequest(suffix = ''): string {
+    return `New Connect Request From:${this.address}${suffix}`;
+  }
+
   request(sender = this.address): string {
     return `Liveness Request:${timestamp(Date.now())}:${sender}`;
   }

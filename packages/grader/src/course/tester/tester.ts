@@ -169,7 +169,7 @@ export class Tester extends Conversation {
 
   /** Lets a played peer ask to become a neighbor. Resolves to the acceptance, if one comes. */
   async join(peer: PlayedNode, suffix = ''): Promise<Line | undefined> {
-    await peer.say(`New Connect Request From:${peer.address}${suffix}`);
+    await peer.say(peer.connectRequest(suffix));
     return this.happens(() => peer.got('accepted').find(({ link }) => link === peer.link));
   }
 

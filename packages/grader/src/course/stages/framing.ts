@@ -125,7 +125,11 @@ async function testNeighbors(t: Tester): Promise<void> {
 async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<void> {
   // A refusal is an answer too, because the peer may be full.
   const expectAnswer = (one: PlayedNode) =>
-    one.expect('New Connect Accepted', 'this request is whole', () => one.greeting);
+    one.expect(
+      'New Connect Accepted',
+      'this request is whole',
+      () => one.got('accepted')[0] ?? one.got('refused')[0],
+    );
   const [slow, hasty, odd] = [await t.peer(), await t.peer(), await t.peer()];
 
   t.rule(undefined, 'Read the first line of a connection with the same buffer as all others.');
@@ -168,6 +172,9 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
   await slow.sayPiece(slow.connectRequest().slice(0, 8));
   await next.say(next.connectRequest());
   await expectAnswer(next);
+  const later = t.gossip();
+  await a.say(later);
+  await expectRead(t, b, later);
   t.rule(undefined, bufferHint);
   await slow.sayPiece(`${slow.connectRequest().slice(8)}\n`);
   await expectAnswer(slow);

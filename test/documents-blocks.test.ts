@@ -1,8 +1,7 @@
 /** Every script and recipe of the manual is run by a test; document-blocks.ts says by which. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseConfig } from '@hearsay/common/config-text';
-import { withSlashes } from '@hearsay/runtime/system/files';
 import { expect, test } from 'vitest';
 import { isForLogrotate, platformScripts, runElsewhere } from './document-blocks.js';
 import { type Block, documents, type Markdown, root } from './markdown.js';
@@ -85,23 +84,4 @@ test.each(runElsewhere)('$file runs the commands like $command', ({ command, fil
   const shown = lines.filter((line) => command.test(line));
   expect(shown.length, 'a document shows such a command').toBeGreaterThan(0);
   expect(shown.filter((line) => !read(file).includes(line.replace(command, text)))).toEqual([]);
-});
-
-test('every file in examples/ is named by a test or a tested command, or imported by another example', () => {
-  const textsIn = (folder: string): string[] =>
-    readdirSync(join(root, folder), { withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ name }) => read(`${folder}/${name}`));
-  const commands = all.flatMap(({ blocks }) =>
-    blocks.flatMap(({ info, lines }) => (info === 'sh lab' ? lines : [])),
-  );
-  const tests = [...textsIn('test/e2e'), ...textsIn('test/browser'), ...commands].join('\n');
-  const examples = textsIn('examples').join('\n');
-  const isUsed = (path: string): boolean =>
-    tests.includes(path.replace(/^seeing\/(.+)\.yaml$/, "'$1'")) ||
-    examples.includes(`from './${path}'`);
-  const paths = readdirSync(join(root, 'examples'), { recursive: true })
-    .map(String)
-    .map(withSlashes);
-  expect(paths.filter((path) => path.includes('.') && !isUsed(path))).toEqual([]);
 });

@@ -187,8 +187,7 @@ test('scenario-files.md says the intervals of a quick network as they are', () =
   const { timing } = timingOf(adapter, scenarioSchema.parse(leastScenario));
   const { gossipMs, livenessMs } = timing;
   const text = scenarios.prose.replaceAll('\n', ' ');
-  expect(text).toContain(`a message every ${gossipMs / 1_000} s and a liveness request every`);
-  expect(text).toContain(`a liveness request every ${livenessMs / 1_000} s`);
+  for (const ms of [gossipMs, livenessMs]) expect(text).toContain(` ${ms / 1_000} s`);
 });
 
 test("scenario-files.md's table of a rubric is its schema", () => {

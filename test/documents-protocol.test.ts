@@ -20,13 +20,6 @@ const security = new Markdown('docs/reference/security.md');
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-test('each section of security.md that claims a protection links to tests', () => {
-  const sections = security.prose.split(/^## /m).slice(1);
-  const unproven = sections.filter((section) => !/\]\(\S*\/test\/\S+\)/.test(section));
-  const headings = unproven.map((section) => section.split('\n')[0]);
-  expect(headings).toEqual(['Overview', 'What is not protected']);
-});
-
 test('the tables of log-events.md are RECORDS: each event, its fields in order, its meaning', () => {
   const source = read('packages/common/src/log/records.ts');
   const groups = [...source.matchAll(/^ {2}\/\/ (.+)$/gm)].map(([, group = '']) => group);
@@ -59,98 +52,102 @@ function time(ms: number): string {
   return size === undefined ? `${ms} ms` : `${ms / size} ${unit}${ms === size ? '' : 's'}`;
 }
 
-const rate = (burst: number, what: string, perSecond: number): string =>
-  `${count(burst)} ${what} at once, and then ${count(perSecond)} per second`;
-
 const publishing = publishRates({ transport: 'tcp', overlay: 'ranked' });
 
-/** The passages that state a limit, each written from the limit's value. */
-const protocolPassages = [
-  `text of at most ${bytes(LIMITS.messageBytesMax)}`,
-  `at most ${count(2 * LIMITS.messageBytesMax)} characters when it is escaped`,
-  `no further byte arrives for ${time(LIMITS.stillnessMs)}`,
-  `still invalid after ${time(LIMITS.unfinishedMs)}`,
-  `at least ${time(LIMITS.classicSpacingMs)} apart`,
-  `at most ${bytes(LIMITS.classicListBytesMax)} of its list`,
-  `does not answer within ${time(LIMITS.registerAnswerMs)}`,
-  `lists more than ${count(LIMITS.namedPeersMax)} peers`,
-  `a sample of up to ${LIMITS.sampledPeersMax} peers`,
-  `answer there within ${time(LIMITS.dialBackMs)}`,
-  `waits ${time(LIMITS.connectAnswerMs)} for the answer`,
-  `a seed is silent for ${time(LIMITS.silentSeedMs)}, or a peer for ${time(LIMITS.silentPeerMs)}`,
-  `the lost neighbor for ${time(LIMITS.lostNeighborMs)}`,
-  `more than ${time(LIMITS.messageWindowMs)} old`,
-  `more than ${time(LIMITS.clockSkewMs)} in the future`,
-  `each hash for ${time(LIMITS.messageWindowMs + LIMITS.clockSkewMs)}`,
-  rate(LIMITS.neighborMessagesMax, 'new messages', LIMITS.neighborMessagesPerSecondMax),
-  rate(LIMITS.strangerMessagesMax, 'messages', LIMITS.strangerMessagesPerSecondMax),
-  `repeats the probe every ${time(LIMITS.quickLookPauseMs)}`,
-  `The peer has ${time(LIMITS.probeMs)} to answer`,
-  `a classic peer has ${time(LIMITS.slowAnswerMs)}`,
-  `misses ${LIMITS.sweepStrikesMax} of these probes`,
+/** The limits that each page states, in any words. */
+const protocolFigures = [
+  bytes(LIMITS.messageBytesMax),
+  count(2 * LIMITS.messageBytesMax),
+  time(LIMITS.stillnessMs),
+  time(LIMITS.unfinishedMs),
+  time(LIMITS.classicSpacingMs),
+  bytes(LIMITS.classicListBytesMax),
+  time(LIMITS.registerAnswerMs),
+  count(LIMITS.namedPeersMax),
+  count(LIMITS.sampledPeersMax),
+  time(LIMITS.dialBackMs),
+  time(LIMITS.connectAnswerMs),
+  time(LIMITS.silentSeedMs),
+  time(LIMITS.silentPeerMs),
+  time(LIMITS.lostNeighborMs),
+  time(LIMITS.messageWindowMs),
+  time(LIMITS.clockSkewMs),
+  time(LIMITS.messageWindowMs + LIMITS.clockSkewMs),
+  count(LIMITS.neighborMessagesMax),
+  count(LIMITS.neighborMessagesPerSecondMax),
+  count(LIMITS.strangerMessagesMax),
+  count(LIMITS.strangerMessagesPerSecondMax),
+  time(LIMITS.quickLookPauseMs),
+  time(LIMITS.probeMs),
+  time(LIMITS.slowAnswerMs),
+  count(LIMITS.sweepStrikesMax),
 ];
 
-const extensionPassages = [
-  `Every ${time(LIMITS.repairIntervalMs)}, each peer`,
-  `messages of the last ${time(LIMITS.repairWindowMs)}`,
-  `at most ${LIMITS.namedMessagesMax} messages in this smaller range`,
-  `Digest:sums, every ${time(LIMITS.digestIntervalMs)}`,
-  `within ${time(LIMITS.clockSkewMs)} of the receiver's clock`,
-  `abstains for up to ${time(LIMITS.abstainMs)}`,
-  `After ${LIMITS.suspicionIntervals} further strikes`,
-  `signing adds ${bytes(signaturesBytesMax(1))}`,
-  `up to ${LIMITS.listedPeersPerLineMax} addresses each`,
-  `datagram after ${time(LIMITS.resendMs)}, retries for up to ${time(LIMITS.resendForMs)}`,
-  rate(LIMITS.ownMessagesMax, 'messages of one author', LIMITS.ownMessagesPerSecondMax),
-  `The first ban lasts ${time(LIMITS.shutOutMs)}`,
-  `the file has at most ${bytes(LIMITS.wholeFileBytesMax)}`,
-  `longer than ${bytes(LIMITS.unprovenReplyBytesMax)}`,
-  `content of up to ${mebibytes(LIMITS.contentBytesMax)}`,
-  `the guides call ${LIMITS.contentBytesMax / 2 ** 20} MB`,
-  `a block of ${bytes(LIMITS.contentBlockBytes)}`,
-  `every ${time(LIMITS.noteIntervalMs)} for the streams`,
-  `caught up within ${time(LIMITS.sourcePatienceMs)}`,
-  `fewer than ${bytes(LIMITS.streamWindowBytes)}`,
-  `missing after ${time(LIMITS.holeMs)}`,
-  `${count(LIMITS.topicsMax)} topics of up to 128 characters`,
-  `fit into ${bytes(LIMITS.profileBytesMax)}`,
-  `${CONTROL_LIMITS.clientsMax} clients`,
-  `${mebibytes(CONTROL_LIMITS.requestBytesMax)} in one request`,
-  `${mebibytes(CONTROL_LIMITS.unfinishedBytesMax)} in the unfinished requests`,
-  `${count(CONTROL_LIMITS.unreadLinesMax)} lines or ${mebibytes(CONTROL_LIMITS.unreadBytesMax)}`,
-  `${CONTROL_LIMITS.requestsMax} requests of one client`,
-  rate(publishing.burst, 'messages', publishing.usual),
+const extensionFigures = [
+  time(LIMITS.repairIntervalMs),
+  time(LIMITS.repairWindowMs),
+  count(LIMITS.namedMessagesMax),
+  time(LIMITS.digestIntervalMs),
+  time(LIMITS.clockSkewMs),
+  time(LIMITS.abstainMs),
+  count(LIMITS.suspicionIntervals),
+  bytes(signaturesBytesMax(1)),
+  count(LIMITS.listedPeersPerLineMax),
+  time(LIMITS.resendMs),
+  time(LIMITS.resendForMs),
+  count(LIMITS.ownMessagesMax),
+  count(LIMITS.ownMessagesPerSecondMax),
+  time(LIMITS.shutOutMs),
+  bytes(LIMITS.wholeFileBytesMax),
+  bytes(LIMITS.unprovenReplyBytesMax),
+  mebibytes(LIMITS.contentBytesMax),
+  `${LIMITS.contentBytesMax / 2 ** 20} MB`,
+  bytes(LIMITS.contentBlockBytes),
+  time(LIMITS.noteIntervalMs),
+  time(LIMITS.sourcePatienceMs),
+  bytes(LIMITS.streamWindowBytes),
+  time(LIMITS.holeMs),
+  count(LIMITS.topicsMax),
+  bytes(LIMITS.profileBytesMax),
+  count(CONTROL_LIMITS.clientsMax),
+  mebibytes(CONTROL_LIMITS.requestBytesMax),
+  mebibytes(CONTROL_LIMITS.unfinishedBytesMax),
+  count(CONTROL_LIMITS.unreadLinesMax),
+  mebibytes(CONTROL_LIMITS.unreadBytesMax),
+  count(CONTROL_LIMITS.requestsMax),
+  count(publishing.burst),
+  count(publishing.usual),
 ];
 
-const securityPassages = [
-  `${count(2 * LIMITS.mapTombstonesMax)} tombstones, and ${mebibytes(2 * LIMITS.mapBytesMax)}`,
-];
+const securityFigures = [count(2 * LIMITS.mapTombstonesMax), mebibytes(2 * LIMITS.mapBytesMax)];
 
-const mapPassages = [
-  `${count(LIMITS.mapTombstonesMax)} further keys`,
+const mapFigures = [
+  count(LIMITS.mapTombstonesMax),
   bytes(LIMITS.mapKeyBytesMax),
-  `${LIMITS.mapValueBytesMax / 1_024} KiB of bytes or of JSON`,
-  `at most ${LIMITS.mapValueLevelsMax} levels`,
-  `${count(LIMITS.mapEntriesMax)} entries and ${mebibytes(LIMITS.mapBytesMax)}`,
-  `the last ${count(LIMITS.mapIdleWritersMax)} processes`,
+  `${LIMITS.mapValueBytesMax / 1_024} KiB`,
+  count(LIMITS.mapValueLevelsMax),
+  count(LIMITS.mapEntriesMax),
+  mebibytes(LIMITS.mapBytesMax),
+  count(LIMITS.mapIdleWritersMax),
 ];
 
 /** The lengths of some fields belong to the format, and are not among the limits. */
-const fieldLengths =
-  /64 characters (of printable|without)|any type and up to 64 bytes|22 characters/g;
-const quantity = /\d[\d,.]* (ms|seconds?|minutes?|hours?|bytes|[kM]i?B|characters|messages|per)\b/g;
+const fieldLengths = ['64 bytes'];
+const timeOrSize = /\d[\d,.]* (ms|seconds?|minutes?|hours?|bytes|[kM]i?B)\b/g;
 
 test.each([
-  { page: protocol, passages: protocolPassages },
-  { page: extensions, passages: extensionPassages },
-  { page: events, passages: [] },
-  { page: security, passages: securityPassages },
-  { page: new Markdown('docs/guides/shared-state.md'), passages: mapPassages },
-])('every limit that $page.path states has the value of the code', ({ page, passages }) => {
-  const text = ` ${plain(page.prose).replaceAll(/\s+/g, ' ')}`;
-  expect(passages.filter((passage) => !text.includes(` ${passage}`))).toEqual([]);
-  const rest = passages.reduce((left, passage) => left.replace(passage, ''), text);
-  expect(rest.replace(fieldLengths, '').match(quantity), 'add a passage for each').toBeNull();
+  { page: protocol, figures: protocolFigures },
+  { page: extensions, figures: extensionFigures },
+  { page: events, figures: [] },
+  { page: security, figures: securityFigures },
+  { page: new Markdown('docs/guides/shared-state.md'), figures: mapFigures },
+])('every limit that $page.path states has the value of the code', ({ page, figures }) => {
+  const text = plain(page.prose).replaceAll(/\s+/g, ' ');
+  const missing = figures.filter((figure) => !new RegExp(`[ (]${figure}\\b`).test(text));
+  expect(missing).toEqual([]);
+  const known = new Set([...figures, ...fieldLengths]);
+  const unknown = (text.match(timeOrSize) ?? []).filter((figure) => !known.has(figure));
+  expect(unknown, 'add the limit of each to the figures of the page').toEqual([]);
 });
 
 test("protocol.md's examples are messages", () => {

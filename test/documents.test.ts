@@ -16,24 +16,29 @@ import { codeIn, documents, Markdown, root } from './markdown.js';
 
 const all = documents();
 
-test.each(all)('every link in $path leads somewhere', (document) => {
-  const broken = document.links.filter((link) => {
-    if (/^https?:/.test(link)) return false;
-    const [file = '', anchor] = link.split('#');
-    const path = file === '' ? document.path : document.resolve(file);
-    if (!existsSync(join(root, path))) return true;
-    return anchor !== undefined && !new Markdown(path).anchors.includes(anchor);
-  });
+function isBroken(document: Markdown, link: string): boolean {
+  if (/^https?:/.test(link)) return false;
+  const [file = '', anchor] = link.split('#');
+  const path = file === '' ? document.path : document.resolve(file);
+  if (!existsSync(join(root, path))) return true;
+  return anchor !== undefined && !new Markdown(path).anchors.includes(anchor);
+}
+
+test('every link in the manual leads somewhere', () => {
+  const broken = all.flatMap((page) =>
+    page.links.filter((link) => isBroken(page, link)).map((link) => `${page.path}: ${link}`),
+  );
   expect(broken).toEqual([]);
 });
 
-test.each(all)('every npm script that $path names is one of package.json', (document) => {
+test('every npm script that the manual names is one of package.json', () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const text = [document.prose, ...document.blocks.flatMap(({ lines }) => lines)].join('\n');
-  const named = [...text.matchAll(/\bnpm run ([a-z]+(?:[:-][a-z]+)*)/g)].map(
-    (match) => match[1] as string,
+  const unknown = all.flatMap(({ path }) =>
+    [...readFileSync(join(root, path), 'utf8').matchAll(/\bnpm run ([a-z]+(?:[:-][a-z]+)*)/g)]
+      .filter(([, name = '']) => !Object.hasOwn(scripts, name))
+      .map(([command]) => `${path}: ${command}`),
   );
-  expect(named.filter((name) => !Object.hasOwn(scripts, name))).toEqual([]);
+  expect(unknown).toEqual([]);
 });
 
 test('npm run check does the steps of .ci/run, but for those of a fresh clone', () => {
@@ -78,20 +83,22 @@ const logLines = all.flatMap(({ path, blocks }) =>
     .map((line) => ({ path, line })),
 );
 
-test('the manual shows log lines', () => {
+test('every log line in the manual parses, and its message could be in it', () => {
   expect(logLines.length).toBeGreaterThan(5);
-});
-
-test.each(logLines)('a log line in $path parses, and its message could be in it', ({ line }) => {
-  const parsed = parseLogLine(line.replaceAll('…', ''));
-  expect(parsed).toMatchObject({ ok: true });
-  if (!parsed.ok) return;
-  const { record, wallMs } = parsed.value;
-  if (!('hash' in record && 'message' in record)) return;
-  expect(createHash('sha256').update(record.message).digest('hex')).toContain(record.hash);
-  const sentAt = record.event === 'gossip-received' ? record.sentAt : undefined;
-  const sentMs =
-    sentAt === undefined ? Number(record.message.split(':')[0]) * 1_000 : parseLocalTime(sentAt, 0);
-  expect(wallMs).toBeGreaterThanOrEqual(sentMs);
-  expect(wallMs - sentMs).toBeLessThan(LIMITS.messageWindowMs);
+  for (const { path, line } of logLines) {
+    const place = `${path}: ${line}`;
+    const parsed = parseLogLine(line.replaceAll('…', ''));
+    expect(parsed, place).toMatchObject({ ok: true });
+    if (!parsed.ok) continue;
+    const { record, wallMs } = parsed.value;
+    if (!('hash' in record && 'message' in record)) continue;
+    expect(createHash('sha256').update(record.message).digest('hex'), place).toContain(record.hash);
+    const sentAt = record.event === 'gossip-received' ? record.sentAt : undefined;
+    const sentMs =
+      sentAt === undefined
+        ? Number(record.message.split(':')[0]) * 1_000
+        : parseLocalTime(sentAt, 0);
+    expect(wallMs, place).toBeGreaterThanOrEqual(sentMs);
+    expect(wallMs - sentMs, place).toBeLessThan(LIMITS.messageWindowMs);
+  }
 });

@@ -19,8 +19,6 @@ export interface Block {
   readonly lines: readonly string[];
   /** The heading above it. */
   readonly section: string;
-  /** The paragraph that follows it, as one line. */
-  readonly after: string;
 }
 
 /** A table: the texts of its cells, row by row. */
@@ -45,13 +43,9 @@ export class Markdown {
     for (let at = 0; at < fences.length; at += 2) {
       const [open, close] = fences.slice(at, at + 2) as [number, number];
       const info = (lines[open] as string).slice(3).trim();
-      const rest = lines.slice(close + 1);
-      const begin = rest.findIndex((line) => line !== '');
-      const length = rest.slice(begin).indexOf('');
-      const after = rest.slice(begin, length < 0 ? undefined : begin + length).join(' ');
       const section = this.proseLines.slice(0, open).findLast((line) => /^#+ /.test(line)) ?? '';
       const content = lines.slice(open + 1, close);
-      this.blocks.push({ line: open + 2, info, lines: content, section, after });
+      this.blocks.push({ line: open + 2, info, lines: content, section });
       this.proseLines.fill('', open, close + 1);
     }
     this.prose = this.proseLines.join('\n');

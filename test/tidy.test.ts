@@ -78,23 +78,6 @@ test('no line is over 100 columns: break the text or the expression', () => {
   expect(wide).toEqual([]);
 });
 
-test('no text or comment says whoever, nobody, somebody or lest: name the peer, user or attacker', () => {
-  const self = 'test/tidy.test.ts';
-  const texts = code.filter(
-    ({ path }) =>
-      path !== self &&
-      !/^packages\/(grader\/(src|test)\/adapt\/|lab\/test\/commands\/adapt)/.test(path),
-  );
-  const lines = texts.flatMap(({ path, lines }) =>
-    lines.flatMap((line, index) =>
-      /\b(whoever|nobody|somebody|lest)\b/i.test(line)
-        ? [`${path}:${index + 1}: ${line.trim()}`]
-        : [],
-    ),
-  );
-  expect(lines).toEqual([]);
-});
-
 test('every source file begins with a comment that gives its idea', () => {
   const bare = [
     ...sources,

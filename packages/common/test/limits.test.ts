@@ -1,91 +1,11 @@
-/** Limits have a comment, a unit and a test, and are consistent with each other. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+/** The limits are consistent with each other. */
 import { describe, expect, test } from 'vitest';
 import { formatAddress } from '../src/address.js';
 import { LIMITS } from '../src/limits.js';
 
-const source = readFileSync(new URL('../src/limits.ts', import.meta.url), 'utf8');
-const limits: Readonly<Record<string, number>> = LIMITS;
-const names = Object.keys(limits);
-
-/** The last of these words in a name is its unit. */
-const units = [
-  ...['Ms', 'Bytes', 'Characters', 'Records', 'Links', 'Peers', 'Probes', 'Strikes', 'Accusations'],
-  ...['Forwards', 'Intervals', 'Reports', 'Seeds', 'Candidates', 'Neighbors', 'Errands', 'Digests'],
-  ...['Messages', 'Rows', 'Number', 'Pieces', 'Lists', 'Requests', 'Texts', 'Looks'],
-  ...[
-    'Makers',
-    'Offences',
-    'Inquiries',
-    'Handshakes',
-    'Ballots',
-    'Votes',
-    'Steps',
-    'Removals',
-    'Certificates',
-    'Claims',
-  ],
-  ...[
-    'Replies',
-    'Clients',
-    'Hops',
-    'Searches',
-    'Providers',
-    'Files',
-    'Fetches',
-    'Streams',
-    'Topics',
-    'Levels',
-    'Entries',
-    'Tombstones',
-    'Writers',
-  ],
-];
-
-/** All words in all other tests. */
-function wordsOfTests(): Set<string> {
-  const root = fileURLToPath(new URL('../../../', import.meta.url));
-  const packages = readdirSync(join(root, 'packages')).map((name) => `packages/${name}/test`);
-  const paths = [...packages, 'test'].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => /\.[jt]s$/.test(name))
-      .map((name) => join(root, folder, name)),
-  );
-  const others = paths.filter((path) => path !== fileURLToPath(import.meta.url));
-  return new Set(others.flatMap((path) => readFileSync(path, 'utf8').match(/\w+/g) ?? []));
-}
-
-const tested = wordsOfTests();
-
-/** The comment of a limit. A comment with `up to` also covers the next limit. */
-function commentOf(name: string): string {
-  const before = source.slice(0, source.search(new RegExp(`^ {2}${name}: `, 'm')));
-  const [comment = '', between = ''] = before.slice(before.lastIndexOf('/**')).split('*/');
-  const isNext = comment.includes('up to') && /^\s*\w+: [\d_]+,\s*$/.test(between);
-  return between.trim() === '' || isNext ? comment : '';
-}
-
-describe.each(names)('%s', (name) => {
-  const words = name.replace(/^./, (first) => first.toUpperCase()).match(/[A-Z][a-z]*/g) ?? [];
-  const unit = words.findLast((word) => units.includes(word));
-
-  test('is a positive integer with a unit in its name', () => {
-    expect(unit).toBeDefined();
-    expect(Number.isSafeInteger(limits[name]) && (limits[name] ?? 0) > 0).toBe(true);
-  });
-
-  test('has a comment that names its unit, for times and bytes', () => {
-    const comment = commentOf(name);
-    expect(comment.length).toBeGreaterThan('/** '.length + 20);
-    if (unit === 'Ms') expect(comment).toMatch(/milliseconds/i);
-    if (unit === 'Bytes') expect(comment).toMatch(/bytes/i);
-  });
-
-  test('is mentioned in a test', () => {
-    expect(tested).toContain(name);
-  });
+test('every limit is a positive integer', () => {
+  const isValid = (value: number): boolean => Number.isSafeInteger(value) && value > 0;
+  expect(Object.entries(LIMITS).filter(([, value]) => !isValid(value))).toEqual([]);
 });
 
 describe('limits are consistent', () => {

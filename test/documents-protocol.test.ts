@@ -52,7 +52,12 @@ function time(ms: number): string {
   return size === undefined ? `${ms} ms` : `${ms / size} ${unit}${ms === size ? '' : 's'}`;
 }
 
-const publishing = publishRates({ transport: 'tcp', overlay: 'ranked' });
+test('the table of publishing rates has the rates of the code', () => {
+  const [table] = new Markdown('docs/guides/library.md').tablesBelow('Publishing rates');
+  const [udp, , , mesh, seeds] = table?.rows.map(([, rate]) => rate?.split(' ').at(-1)) ?? [];
+  const rates = ([{ transport: 'udp' }, { overlay: 'mesh' }, {}] as const).map(publishRates);
+  expect([udp, mesh, seeds]).toEqual(rates.map(({ usual }) => count(usual)));
+});
 
 /** The limits that each page states, in any words. */
 const protocolFigures = [
@@ -115,8 +120,6 @@ const extensionFigures = [
   count(CONTROL_LIMITS.unreadLinesMax),
   mebibytes(CONTROL_LIMITS.unreadBytesMax),
   count(CONTROL_LIMITS.requestsMax),
-  count(publishing.burst),
-  count(publishing.usual),
 ];
 
 const securityFigures = [count(2 * LIMITS.mapTombstonesMax), mebibytes(2 * LIMITS.mapBytesMax)];

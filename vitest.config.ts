@@ -9,6 +9,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
+import { SkippedTests } from './test/skipped-tests.js';
 
 const packages = fileURLToPath(new URL('./packages/', import.meta.url));
 
@@ -90,9 +91,13 @@ function project(name: string, test: TestUserConfig) {
   };
 }
 
+/** .ci/run sets this, and fails if the file lists a test whose skip was not asked for. */
+const skippedFile = process.env.SKIPPED_TESTS_FILE;
+
 export default defineConfig({
   test: {
     globalSetup: 'test/compile.ts',
+    ...(skippedFile && { reporters: ['default', new SkippedTests(skippedFile)] }),
     // Some tests only wait. By default, Vitest would use one of two processors.
     maxWorkers: Math.ceil(1.5 * availableParallelism()),
     projects: [
@@ -107,7 +112,7 @@ export default defineConfig({
         include: [
           'packages/{runtime,cluster,grader,lab}/test/**/*.test.ts',
           'packages/simulator/test/conformance/**/*.test.ts',
-          'test/{prepare,browser/pages,browser/review}.test.ts',
+          'test/{ci,prepare,browser/pages,browser/review}.test.ts',
         ],
         exclude: [...tools, ...programs],
         testTimeout: 30_000,

@@ -34,10 +34,10 @@ export const runElsewhere: readonly { command: RegExp; file: string; text: strin
   // These would remove the packages that the test uses, run it in itself, or need root.
   { command: /^npm ci$/, file: 'scripts/prepare.js', text: "['ci'," },
   { command: /^npm link$/, file: 'test/e2e/package.test.ts', text: ' npm link`' },
-  { command: /^npm test$/, file: '.ci/run', text: 'npm run test:all' },
-  { command: /^apt-get install (.+)$/, file: '.ci/run', text: 'install_packages $1' },
+  { command: /^npm test$/, file: '.ci/check', text: 'npm run test:all' },
+  { command: /^apt-get install (.+)$/, file: '.ci/parts', text: 'install_packages $1' },
   // These take minutes, or an hour. CI limits the longest with `--only` or `--quick`.
-  { command: /^hearsay lab selftest (.+)$/, file: '.ci/run', text: 'selftest -- $1' },
+  { command: /^hearsay lab selftest (.+)$/, file: '.ci/check', text: 'selftest -- $1' },
   { command: /^npm run bench$/, file: 'test/e2e/bench.test.ts', text: '--quick --json' },
   // The tests of the lab run every study of this list, and e2e/study.test.ts the command.
   {

@@ -16,7 +16,7 @@ test('the table of Node versions in CONTRIBUTING.md agrees with CI and package.j
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const [tested, , tooOld] = contributing.tablesBelow('Supported systems')[0]?.rows ?? [];
   const majorsIn = (text = '') => new Set(text.match(/(?<![.\d])\d+/g));
-  const [, ofCi = ''] = /^node_versions=\((.+)\)$/m.exec(read('.ci/run')) ?? [];
+  const [, ofCi = ''] = /^node_versions=\((.+)\)$/m.exec(read('.ci/parts')) ?? [];
   expect(majorsIn(tested?.[0])).toEqual(majorsIn(ofCi));
   expect(tested?.[0]?.split(' ')[0]).toBe(ofCi.split(' ')[0]);
   expect(tooOld?.[0]?.replace('before ', '>=')).toBe(JSON.parse(read('package.json')).engines.node);

@@ -41,15 +41,6 @@ test('every npm script that the manual names is one of package.json', () => {
   expect(unknown).toEqual([]);
 });
 
-test('npm run check does the steps of .ci/run, but for those of a fresh clone', () => {
-  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const ci = readFileSync(join(root, '.ci/run'), 'utf8');
-  const steps = [...ci.matchAll(/^ *step '.+' (npm .+)$/gm)].map((match) => match[1] as string);
-  const checks = steps.filter((step) => !/^npm (start|ci)\b/.test(step));
-  // CI runs some steps in the background, so their order differs.
-  expect(scripts.check.split(' && ').toSorted()).toEqual(checks.toSorted());
-});
-
 test("every command of a peer's terminal that getting-started.md names exists", () => {
   const { prose } = new Markdown('docs/learn/getting-started.md');
   const named = codeIn(prose).filter((text) => /^\/[a-z]+$/.test(text));

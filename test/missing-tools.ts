@@ -1,4 +1,4 @@
-/** Tests that need more than Node are skipped where that is missing, but never in CI. */
+/** Tests that need more than Node are skipped where that is missing. .ci/run then fails. */
 import { spawnSync } from 'node:child_process';
 import type { TestContext } from 'vitest';
 
@@ -8,9 +8,7 @@ export function whyMissing(...programs: string[]): string | undefined {
   return missing && `${missing} is not installed`;
 }
 
-/** Does nothing without a reason. .ci/run sets TOOLS_INSTALLED when it has installed all tools. */
-export function skipOrFail(context: TestContext, reason: string | undefined): void {
-  if (reason === undefined) return;
-  if (process.env.TOOLS_INSTALLED) throw new Error(`${reason}, but TOOLS_INSTALLED is set`);
-  context.skip(reason);
+/** Does nothing without a reason. */
+export function skipFor(context: TestContext, reason: string | undefined): void {
+  context.skip(reason !== undefined, reason);
 }

@@ -9,6 +9,7 @@ import { rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../markdown.js';
+import { skipFor } from '../missing-tools.js';
 import { pollUntil } from './classic-harness.js';
 import { Session } from './documents-harness.js';
 
@@ -76,7 +77,7 @@ describe('a quick run of all benchmarks', () => {
     expect(rowsWith(own, { setup: 'fanout' }).map((row) => row.burstFaults)).toEqual([0, 0, 0]);
   });
 
-  test.each(all)('has plausible figures for every trial of %s', (name, benchmark) => {
+  test.for(all)('has plausible figures for every trial of %s', ([name, benchmark], context) => {
     const { rows = [], leftOut = [] } = results.find((one) => one.name === name) ?? {};
     const trials = benchmark.points('quick');
     const lacking = trials.filter((trial) => missingRequirementOf(trial) !== undefined);
@@ -90,6 +91,7 @@ describe('a quick run of all benchmarks', () => {
         title,
       ).toEqual([]);
     }
+    skipFor(context, lacking[0] && `a rival is not installed: ${missingRequirementOf(lacking[0])}`);
     const measured = Object.keys(benchmark.columns).filter((column) => {
       return rows.some((row) => row[column] !== null);
     });

@@ -12,7 +12,7 @@ import { readQuestions } from '@hearsay/grader/class/review/questions';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { expect, onTestFinished, test } from 'vitest';
 import { Markdown, root } from '../markdown.js';
-import { skipOrFail, whyMissing } from '../missing-tools.js';
+import { skipFor, whyMissing } from '../missing-tools.js';
 import { Session } from './documents-harness.js';
 
 const patiently = { timeout: 60_000 };
@@ -45,7 +45,7 @@ test.for([
 ] as const)(
   'the starter in %s builds, and passes only stage 1',
   async ([language, tool], context) => {
-    skipOrFail(context, whyMissing(tool));
+    skipFor(context, whyMissing(tool));
     const { type } = user();
     await type(`hearsay course init "my földer" --language ${language}`);
     const result = JSON.parse(await type('hearsay course test "my földer" --all --json', 1));

@@ -7,7 +7,7 @@ import type { Gap } from '@hearsay/common/api';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { expect, onTestFailed, type TestContext, test } from 'vitest';
 import { root } from '../markdown.js';
-import { skipOrFail } from '../missing-tools.js';
+import { skipFor } from '../missing-tools.js';
 import { type Host, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
 
 const patiently = { timeout: 90_000, interval: 100 };
@@ -88,7 +88,7 @@ class Member {
 
 /** Starts a member for each rate, on the machines 11, 12 and so on. */
 async function startCluster(context: TestContext, rates: readonly number[], more: object = {}) {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const lan = await Lan.create();
   const connect = rates.map((_, index) => `${ipAt(11 + index)}:7000`);
   const common = { secret: newSecret(), port: 7000, connect, ...more };

@@ -22,7 +22,7 @@ import { Service } from 'kubernetes-models/v1/Service';
 import { afterAll, expect, type TestContext, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { Markdown, root } from '../markdown.js';
-import { skipOrFail, whyMissing } from '../missing-tools.js';
+import { skipFor, whyMissing } from '../missing-tools.js';
 import { Container, stop } from './containers.js';
 import { type Host, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
 
@@ -72,7 +72,7 @@ async function buildImage(host: Host): Promise<void> {
 }
 
 async function lanWithImage(context: TestContext): Promise<Lan> {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const lan = await Lan.create();
   imageBuilt ??= buildImage(await lan.addHost(2));
   await imageBuilt;
@@ -107,9 +107,7 @@ test("the Dockerfile passes a linter, and its command is the guide's", () => {
 });
 
 test('Docker Compose accepts the compose file', (context) => {
-  const missing = whyMissing('docker-compose');
-  // It comes from conda-forge, which CI may lack, so this test may skip there too.
-  context.skip(missing !== undefined, missing);
+  skipFor(context, whyMissing('docker-compose'));
   const cwd = join(root, 'examples/deploy');
   const check = spawnSync('docker-compose', ['config', '--quiet'], { cwd, encoding: 'utf8' });
   expect(check).toMatchObject({ status: 0, stderr: '' });
@@ -217,7 +215,7 @@ test('the pods of the manifest answer their probes, and keep their names in a ro
 });
 
 test('systemd accepts the unit, and its command runs as a user without an account', async (context) => {
-  skipOrFail(context, whyMissing('systemd-analyze'));
+  skipFor(context, whyMissing('systemd-analyze'));
   const lan = await lanWithImage(context);
   expect(commandsIn(unit)[0]).toBe(
     `npm install --global --prefix /usr/local hearsay-${version}.tgz`,

@@ -129,28 +129,29 @@ describe('the commands', () => {
     const output = fenced[fenced.findIndex((block) => block.place === place) + 1];
     return commands.map((command) => ({ command, shapes: output?.lines.map(shapeOf) ?? [] }));
   });
-  test.runIf(searches.length > 0)('those for logs print what is shown below them', async () => {
-    const network = new DocumentNetwork();
-    try {
-      await network.begin();
-      await network.killOnePeer();
-      for (const { command, shapes } of searches) {
-        const needsJson = command.startsWith('jq ');
-        const folder = needsJson ? network.jsonFolder() : network.folder;
-        const { exit, stdout, transcript } = await network.run(command, folder);
-        // Not every machine has jq.
-        if (needsJson && exit === 127) continue;
-        expect(exit, transcript).toBe(0);
-        const lines = stdout.trim().split('\n');
-        const odd = lines.filter(
-          (line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)),
-        );
-        expect(odd, transcript).toEqual([]);
+  if (searches.length > 0)
+    test('those for logs print what is shown below them', async () => {
+      const network = new DocumentNetwork();
+      try {
+        await network.begin();
+        await network.killOnePeer();
+        for (const { command, shapes } of searches) {
+          const needsJson = command.startsWith('jq ');
+          const folder = needsJson ? network.jsonFolder() : network.folder;
+          const { exit, stdout, transcript } = await network.run(command, folder);
+          // Not every machine has jq.
+          if (needsJson && exit === 127) continue;
+          expect(exit, transcript).toBe(0);
+          const lines = stdout.trim().split('\n');
+          const odd = lines.filter(
+            (line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)),
+          );
+          expect(odd, transcript).toEqual([]);
+        }
+      } finally {
+        await network.end();
       }
-    } finally {
-      await network.end();
-    }
-  });
+    });
 
   const hasLogrotate = spawnSync('sh', ['-c', 'command -v logrotate']).status === 0;
   const rotations = fenced.filter((block) => isForLogrotate(block) && tried.test(block.place));
@@ -188,15 +189,16 @@ describe('the commands', () => {
   });
 
   const sharesFiles = tried.test('docs/guides/file-sharing.md');
-  test.runIf(sharesFiles)('the client in guides/file-sharing.md gets a file whole', async () => {
-    await withSharingPeer(async (session) => {
-      const { exit, stdout, stderr } = await session.run(
-        'node examples/fetch-file.js numbers.txt 6001',
-      );
-      expect(exit, stderr).toBe(0);
-      expect(stdout).toBe(readFileSync(join(session.folder, 'my-files/numbers.txt'), 'utf8'));
+  if (sharesFiles)
+    test('the client in guides/file-sharing.md gets a file whole', async () => {
+      await withSharingPeer(async (session) => {
+        const { exit, stdout, stderr } = await session.run(
+          'node examples/fetch-file.js numbers.txt 6001',
+        );
+        expect(exit, stderr).toBe(0);
+        expect(stdout).toBe(readFileSync(join(session.folder, 'my-files/numbers.txt'), 'utf8'));
+      });
     });
-  });
 
   test.each(blocksThat('nc'))('%s is refused as a false report', async (_, block) => {
     const network = new DocumentNetwork();

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { skipOrFail } from '../missing-tools.js';
+import { skipFor } from '../missing-tools.js';
 import { type Host, hearsay, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
 
 const patiently = { timeout: 60_000, interval: 100 };
@@ -29,7 +29,7 @@ async function logged(node: Program, event: Parameters<Program['records']>[0]) {
 }
 
 test('members with the same command line follow records that appear late and change', async (context) => {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const lan = await Lan.create();
   const [a, b, c] = [await lan.addHost(11), await lan.addHost(12), await lan.addHost(13)];
   const [first, second] = [startMember(a), startMember(b)];
@@ -61,7 +61,7 @@ test('members with the same command line follow records that appear late and cha
 });
 
 test('a closed seed waits for its own name, and its peer follows it to a new IP', async (context) => {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const lan = await Lan.create();
   const [a, b, c] = [await lan.addHost(11), await lan.addHost(12), await lan.addHost(13)];
   const config = ['--config', join(lan.folder, 'config.txt'), ...json];
@@ -83,7 +83,7 @@ test('a closed seed waits for its own name, and its peer follows it to a new IP'
 });
 
 test('a member whose machine gets another IP warns, and moves there by itself', async (context) => {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const lan = await Lan.create();
   const [a, b] = [await lan.addHost(11), await lan.addHost(12)];
   lan.point('web', 11, 12);

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
 import { scratchFolder } from '../../packages/runtime/test/scratch.js';
 import { Markdown, root } from '../markdown.js';
-import { skipOrFail } from '../missing-tools.js';
+import { skipFor } from '../missing-tools.js';
 import { freePort } from '../ports.js';
 import { Lan, whyNoHosts } from './hosts.js';
 
@@ -87,7 +87,7 @@ test('the service of library.md joins by name, invalidates both ways, and leaves
 });
 
 test('the same program on three hosts finds the others by name, and becomes ready', async (context) => {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const folder = project(`
     const secret = '${randomBytes(32).toString('hex')}';
     const peer = await createPeer({ profile: 'lan', secret, connect: ['web:7000'], port: 7000 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { scratchFolder } from '../../packages/runtime/test/scratch.js';
 import { Markdown, root } from '../markdown.js';
-import { skipOrFail, whyMissing } from '../missing-tools.js';
+import { skipFor, whyMissing } from '../missing-tools.js';
 import { freePort } from '../ports.js';
 
 const patiently = { timeout: 60_000, interval: 50 };
@@ -23,7 +23,7 @@ async function textAt(port: number, path: string): Promise<string> {
 }
 
 test('Prometheus scrapes a seed and a peer, and accepts the alerts of the manual', async (context) => {
-  skipOrFail(context, whyMissing('prometheus', 'promtool'));
+  skipFor(context, whyMissing('prometheus', 'promtool'));
   const folder = scratchFolder();
   const ports = { seed: await freePort(), peer: await freePort() };
   const ownPort = await freePort();

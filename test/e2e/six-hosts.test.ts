@@ -14,7 +14,7 @@ import { socketPath } from '@hearsay/runtime/control/socket-files';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { expect, onTestFailed, onTestFinished, test, vi } from 'vitest';
 import { Markdown } from '../markdown.js';
-import { skipOrFail } from '../missing-tools.js';
+import { skipFor } from '../missing-tools.js';
 import { type Host, hearsay, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
 
 const [commandLine = ''] = new Markdown('docs/guides/production.md').blocks
@@ -298,7 +298,7 @@ async function expectOutsidersGotNothing(cluster: Cluster): Promise<void> {
 }
 
 test('six hosts start, move, rotate their secret and heal a split, and outsiders get nothing', async (context) => {
-  skipOrFail(context, whyNoHosts());
+  skipFor(context, whyNoHosts());
   const rng = Number(process.env.RNG ?? 1);
   const cluster = new Cluster(await Lan.create(), new Random(rng));
   onTestFailed(() => {

@@ -260,13 +260,23 @@ describe('a folder that cannot be shared', () => {
     );
   });
 
-  // Root can read everything.
-  test.runIf(isUnix && process.getuid?.() !== 0)('is refused if it is not readable', () => {
-    chmodSync(join(dir, 'sub'), 0);
-    expect(refusal(join(dir, 'sub'))).toContain('it cannot be read (EACCES): name another');
-    chmodSync(join(dir, 'a.txt'), 0);
-    expect([textOf('a.txt'), textOf('a.txt')]).toEqual([undefined, undefined]);
-    expect(warnings).toEqual([expect.stringContaining('a.txt, and it cannot be read (EACCES)')]);
-    chmodSync(join(dir, 'sub'), 0o755);
+  test.runIf(isUnix)('is refused if it is not readable, and so is a file', () => {
+    const module = new URL('../../dist/files/shared-folder.js', import.meta.url);
+    // Root can read everything, so a child process tries it as another user.
+    const program = `import { openSharedFolder } from '${module}';
+      if (process.getuid() === 0) process.setuid(65534);
+      console.log(openSharedFolder('sub', console.log).error);
+      const store = openSharedFolder('.', console.log).value;
+      console.log(store.read('a.txt', 0, 5), store.read('a.txt', 0, 5));`;
+    for (const name of ['..', '.']) chmodSync(join(dir, name), 0o755);
+    for (const name of ['sub', 'a.txt']) chmodSync(join(dir, name), 0);
+    onTestFinished(() => chmodSync(join(dir, 'sub'), 0o755));
+    const words = ['--input-type=module', '-e', program];
+    const printed = execFileSync(process.execPath, words, { cwd: dir, env: {}, encoding: 'utf8' });
+    expect(printed.trim().split('\n')).toEqual([
+      expect.stringContaining('it cannot be read (EACCES): name another'),
+      expect.stringContaining('a.txt, and it cannot be read (EACCES)'),
+      'undefined undefined',
+    ]);
   });
 });

@@ -10,6 +10,7 @@
  * - `sh lab`: with the files that the document shows as `yaml NAME` (e2e/documents-lab.test.ts)
  * - `sh yours`: the same, with stand-ins for the files and the machine of the reader
  * - `sh lesson`, `text typed`: the steps of the first lesson (e2e/getting-started.test.ts)
+ * - `sh terminals`, and the course and the program of README.md (e2e/documents-readme.test.ts)
  * - `sh course`: as a student or a lecturer, with the files of the page (e2e/course.test.ts)
  * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts, programs and maps)
  * - `js NAME`: as two processes that use the library (e2e/library.test.ts)

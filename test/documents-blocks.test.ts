@@ -17,7 +17,7 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/learn/getting-started.md': ['sh lesson', 'text typed'],
   'docs/learn/check-your-program.md': ['sh course'],
   'docs/guides/course.md': ['sh course', 'yaml course.yaml', 'yaml +course.yaml', 'js emoji.mjs'],
-  'README.md': ['sh installed'],
+  'README.md': ['sh installed', 'sh terminals', 'sh course', 'js hello.mjs'],
   'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs', 'js service.mjs'],
   'docs/guides/members-topics-queries.md': ['sh daily'],
   'docs/guides/shared-state.md': ['ts', 'sh daily'],

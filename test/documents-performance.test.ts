@@ -22,10 +22,15 @@ function fileOf(name: string, ending: 'json' | 'svg'): string {
   return join(root, `docs/benchmarks/${name}.${ending}`);
 }
 
-const all = Object.entries(benchmarks).map(([name, benchmark]) => {
-  const saved: SavedResults = JSON.parse(readFileSync(fileOf(name, 'json'), 'utf8'));
-  return { name, benchmark, saved, machine: saved.machine.split(', ') };
-});
+/** The manual shows the benchmarks that help a user to decide something. */
+const shown = ['pubsub', 'maps', 'encryption', 'processes', 'detection', 'rest'];
+
+const all = Object.entries(benchmarks)
+  .filter(([name]) => shown.includes(name))
+  .map(([name, benchmark]) => {
+    const saved: SavedResults = JSON.parse(readFileSync(fileOf(name, 'json'), 'utf8'));
+    return { name, benchmark, saved, machine: saved.machine.split(', ') };
+  });
 
 /** Whether all benchmarks share this fact about the machine, which the page then states once. */
 const isShared = (fact: string) => all.every(({ machine }) => machine.includes(fact));
@@ -47,20 +52,17 @@ test('README.md has the figures of the benchmark pubsub: npm run figures', async
     'Hearsay with a secret (TLS)': 'hearsay with secret',
     Redis: 'redis',
     NATS: 'nats',
-    'bare TCP sockets (the upper limit)': 'sockets',
   }).map(([name, system]) => {
     const point = { setup: 'fanout', system, content: 'text' };
     const delayMs = numberAt(pubsubRows, 'delayMs', point, 2);
-    return [name, roughlyAt(pubsubRows, 'perS', point), `${delayMs} ms`];
+    const rates = ['text', 'bytes'].map((content) =>
+      roughlyAt(pubsubRows, 'perS', { ...point, content }).replace('?', 'not measured'),
+    );
+    return [name, ...rates, `${delayMs} ms`, `${numberAt(pubsubRows, 'burstMs', point)} ms`];
   });
-  const network = ['Hearsay', 'gossipsub'].map((name) => {
-    const point = { setup: 'network', system: name.toLowerCase() };
-    const largeMs = numberAt(pubsubRows, 'largeMs', point);
-    const copies = numberAt(pubsubRows, 'copies', point, 2);
-    return [name, roughlyAt(pubsubRows, 'perCpuS', point), copies, `${largeMs} ms`];
-  });
-  const page = withRows(readFileSync(readme, 'utf8'), 'one publisher, four subscribers', fanout);
-  await expect(withRows(page, '50 processes', network)).toMatchFileSnapshot(readme);
+
+  const page = withRows(readFileSync(readme, 'utf8'), 'system', fanout);
+  await expect(page).toMatchFileSnapshot(readme);
 });
 
 test('performance.md has the headline and the origin of each benchmark: npm run figures', async () => {
@@ -84,20 +86,7 @@ test('performance.md has the headline and the origin of each benchmark: npm run 
     const result = evaluateGoal(goal, pubsubRows);
     return [goal.name, boundOf(goal), measuredText(result), verdictOf(result).toLowerCase()];
   });
-  const frozenAt = (column: string, decimals = 1) =>
-    numberAt(pubsubRows, column, { setup: 'frozen' }, decimals);
-  const frozen = [
-    ['published', `${frozenAt('publishedMb')} MB`],
-    ['growth of heap and buffers, after a garbage collection', `${frozenAt('liveMb')} MB`],
-    ['growth of resident memory', `${frozenAt('residentMb')} MB`],
-    [
-      'messages per second at the other subscribers',
-      roughlyAt(pubsubRows, 'perS', { setup: 'frozen' }),
-    ],
-    ['messages that `gap` events reported', frozenAt('inGaps', 0)],
-  ];
-  page = withRows(withRows(page, 'goal', goals), 'publisher with a frozen subscriber', frozen);
-  await expect(page).toMatchFileSnapshot(path);
+  await expect(withRows(page, 'goal', goals)).toMatchFileSnapshot(path);
 });
 
 test.each(all)(

@@ -14,7 +14,8 @@ import { root } from './markdown.js';
 import { withSection } from './measured-sections.js';
 
 const path = join(root, 'docs/reference/studies.md');
-const all = Object.entries(studies);
+/** The manual leaves out two studies that vary only the size of the network. */
+const all = Object.entries(studies).filter(([name]) => !['spread', 'seeds'].includes(name));
 
 /** The rows of a study's table; none of its texts has a comma. */
 function rowsOf(name: string): Row[] {
@@ -57,7 +58,7 @@ test('studies.md has the answer of each study: npm run figures', async () => {
 });
 
 test('columns.csv explains every column of every study', async () => {
-  const rows = all.flatMap(([name, { columns }]) =>
+  const rows = Object.entries(studies).flatMap(([name, { columns }]) =>
     Object.entries(columns).map(([column, { title, isShare }]) => {
       return [name, column, isShare ? `${title} (a share from 0 to 1)` : title];
     }),

@@ -18,7 +18,7 @@ async function helpText([program, ...words]: readonly string[], flag = '--help')
   return stdout;
 }
 
-const peerCommands = ['peer keygen', 'peer search', 'peer get'];
+const peerCommands = ['keygen', 'search', 'get'];
 const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave', 'forget'];
 const mapCommands = ['get', 'set', 'delete', 'list', 'watch'].map((part) => `map ${part}`);
 const courseCommands = ['init', 'test', 'kit'].map((part) => `course ${part}`);
@@ -41,9 +41,7 @@ const programs = await Promise.all(
       ['hearsay', 'secret'],
       ['hearsay'],
       ['seed'],
-      ['peer', 'keygen'],
-      ['peer', 'search'],
-      ['peer', 'get'],
+      ...peerCommands.map((part) => ['peer', part]),
       ['peer'],
       ['bench'],
     ],
@@ -59,49 +57,37 @@ function flagsOf(help: string): string[] {
   return flags.filter((flag) => flag !== '--help' && flag !== '--version') as string[];
 }
 
-/** A row for each command: how it is typed, and the first sentence of its help. */
-function rowsOf(commands: readonly string[]): string {
-  const rows = commands.map((command) => {
-    const help = programs.find(({ words }) => words.join(' ') === command)?.help ?? '';
-    const summary = help
-      .split('\n\n')[1]
-      ?.replaceAll('\n', ' ')
-      .split(/(?<=\.) /)[0];
-    const typed =
-      command === 'bench' ? 'npm run bench' : command.replace(/^(hearsay )?/, 'hearsay ');
-    return `| \`${typed}\` | ${summary} |`;
-  });
-  return ['| command | what it does |', '| --- | --- |', ...rows].join('\n');
+/** The commands that a program's help lists. */
+function commandsOf(program: string): string {
+  const help = programs.find(({ words }) => words.join(' ') === program)?.help ?? '';
+  const [, list = ''] = /\nCommands:\n(.*?)\n\n/s.exec(help) ?? [];
+  const names = list.match(/(?<=^ {2})[a-z-]+/gm) ?? [];
+  if (names.length === 0) throw new Error(`the help of ${program} lists no commands`);
+  return inCodeFont(names);
+}
+
+function inCodeFont(names: readonly string[]): string {
+  return names.map((name) => `\`${name}\``).join(', ');
 }
 
 const commandsPage = `# Commands
 
-This page lists all commands. Add \`-h\` to a command for its common options, or \`--help\` for all.
+Every command explains itself. Add \`-h\` for its common options, or \`--help\` for all.
+
+| after | commands |
+| --- | --- |
+| \`hearsay\` | ${commandsOf('hearsay')} |
+| \`hearsay peer\` | ${inCodeFont(peerCommands)} |
+| \`hearsay map\` | ${commandsOf('hearsay map')} |
+| \`hearsay course\` | ${commandsOf('hearsay course')} |
+| \`hearsay lab\` | ${commandsOf('lab')} |
 
 - Times are written \`500ms\`, \`5s\` or \`2m\`. A number without a unit means seconds.
 - Every option has an environment variable. For example, \`HEARSAY_LOG_DIR\` sets \`--log-dir\`. If
   both are given, the option wins. An empty variable counts as not set. Only \`hearsay peer\` reads
   \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`.
 - With npm, options follow two dashes, as in \`npm start -- --peers 8\`.
-
-## Running nodes
-
-${rowsOf(['seed', 'peer', 'hearsay mesh', 'hearsay secret', ...peerCommands])}
-
-## Talking to a running peer
-
-${rowsOf([...controlCommands, ...mapCommands].map((part) => `hearsay ${part}`))}
-
-## The course
-
-${rowsOf(courseCommands.map((part) => `hearsay ${part}`))}
-
-## The lab
-
-The lab is the tool that tests, grades and simulates networks. \`npm start\` and \`hearsay start\`
-both run \`hearsay lab start\`.
-
-${rowsOf([...labCommands.map((part) => `lab ${part}`), 'bench'])}
+- \`npm start\` and \`hearsay start\` both run \`hearsay lab start\`.
 `;
 
 test('commands.md lists every command; `npm run cli-docs` rewrites it', async () => {

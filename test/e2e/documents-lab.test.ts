@@ -97,10 +97,10 @@ const recipes: readonly Recipe[] = [
   {
     // It accepts only the results of a full run.
     command: /^npm run figures$/,
-    prepare: (project) => replaceIn(join(project, 'docs/benchmarks/parts.json'), 'quick', 'full'),
+    prepare: (project) => replaceIn(join(project, 'docs/benchmarks/maps.json'), 'quick', 'full'),
     check: (read) => {
-      const { date } = JSON.parse(read('docs/benchmarks/parts.json'));
-      expect(read('docs/reference/performance.md')).toContain(`parts.ts): 1 round, ${date}`);
+      const { date } = JSON.parse(read('docs/benchmarks/maps.json'));
+      expect(read('docs/reference/performance.md')).toContain(`maps.ts): 1 round, ${date}`);
     },
   },
 ];

@@ -1,6 +1,6 @@
 /**
- * All benchmarks, in the order of docs/reference/performance.md. Each has the same name as its file
- * in questions/, by which the process of a trial finds it.
+ * All benchmarks. Each has the same name as its file in questions/, by which the process of a trial
+ * finds it.
  *
  * To compare another system, wrap it as a `System` in systems/, and add it to the table of systems
  * in the benchmark's file. If it must be installed, also name it in installed.ts.

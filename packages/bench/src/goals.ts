@@ -9,6 +9,9 @@ import type { Row } from '@hearsay/studies/study';
 /** The column with the number of the round. */
 export const roundColumn = 'round';
 
+/** Two systems whose figures differ by less than this share are equally fast. */
+const noiseShare = 0.05;
+
 export interface Goal {
   /** What is measured, in words. */
   readonly name: string;
@@ -19,6 +22,8 @@ export interface Goal {
   readonly wanted?: number;
   /** Whether every round must meet the goal; otherwise their median must. */
   readonly isForEachRound?: boolean;
+  /** Whether the figure is a ratio to a rival that Hearsay must beat, so that 1 is a tie. */
+  readonly canTie?: boolean;
   /** Whether its trials run only in the first round. */
   readonly isMeasuredOnce?: boolean;
   /** Computes the figure from the rows of one round. It is NaN if something was not measured. */
@@ -33,6 +38,8 @@ export interface GoalResult {
     | { readonly median: number; readonly low: number; readonly high: number }
     | undefined;
   readonly isMet: boolean;
+  /** Hearsay's lead is only noise, or the rival has won a round. A tie does not meet a goal. */
+  readonly isTie: boolean;
 }
 
 /**
@@ -42,16 +49,16 @@ export function evaluateGoal(goal: Goal, rows: readonly Row[]): GoalResult {
   const rounds = groupsOf(rows, [roundColumn]);
   const figures = rounds.map((round) => goal.of(round)).filter((figure) => !Number.isNaN(figure));
   const median = medianOf(figures);
-  if (median === null) return { goal, figure: undefined, isMet: false };
+  if (median === null) return { goal, figure: undefined, isMet: false, isTie: false };
   const { must, isForEachRound } = goal;
   const isGood = (figure: number) =>
     'atLeast' in must ? figure >= must.atLeast : figure <= must.atMost;
   const isMet = isForEachRound === true ? figures.every(isGood) : isGood(median);
-  return {
-    goal,
-    figure: { median, low: Math.min(...figures), high: Math.max(...figures) },
-    isMet: isMet && figures.length === (goal.isMeasuredOnce ? 1 : rounds.length),
-  };
+  const figure = { median, low: Math.min(...figures), high: Math.max(...figures) };
+  const isComplete = figures.length === (goal.isMeasuredOnce ? 1 : rounds.length);
+  const isClose = Math.abs(median - 1) < noiseShare || !figures.every(isGood);
+  const isTie = goal.canTie === true && isMet && isComplete && isClose;
+  return { goal, figure, isMet: isMet && isComplete && !isTie, isTie };
 }
 
 /** The figure of a goal that is the value of a column at one point. */

@@ -67,13 +67,14 @@ export function goalLines(
   return formatTable(judgements, table, 'rounds', columns, (text, name, row) => {
     if (row < 0) return colors.dim(text);
     if (name !== 'verdict') return text;
-    const { figure, isMet } = judgements[row] as GoalResult;
-    return colors[figure === undefined ? 'yellow' : isMet ? 'green' : 'red'](text);
+    const { figure, isMet, isTie } = judgements[row] as GoalResult;
+    return colors[figure === undefined || isTie ? 'yellow' : isMet ? 'green' : 'red'](text);
   });
 }
 
-export function verdictOf({ figure, isMet }: GoalResult): string {
-  return !figure ? '????' : isMet ? 'MET' : 'MISSED';
+export function verdictOf({ figure, isMet, isTie }: GoalResult): string {
+  if (figure === undefined) return '????';
+  return isTie ? 'TIE' : isMet ? 'MET' : 'MISSED';
 }
 
 export function boundOf({ must, wanted, unit }: GoalResult['goal']): string {

@@ -1,5 +1,6 @@
 /** Goals are compared with the measured figures. */
 import { evaluateGoal, type Goal, ratioOf } from '@hearsay/bench/goals';
+import { verdictOf } from '@hearsay/bench/report';
 import { expect, test } from 'vitest';
 
 /** The rates of two systems in three rounds; the machine was slow in the second. */
@@ -43,4 +44,20 @@ test('a goal for each round is missed if one round misses it', () => {
   const isMet = (atLeast: number) =>
     evaluateGoal({ ...goalOf({ atLeast }), isForEachRound: true }, rows).isMet;
   expect([isMet(6), isMet(6.1)]).toEqual([true, false]);
+});
+
+test.each([
+  [[1.06], 'MET'],
+  [[1.04], 'TIE'],
+  [[1], 'TIE'],
+  [[0.99], 'MISSED'],
+  [[1.3, 0.9, 1.2], 'TIE'],
+  [[0.7, 1.1], 'MISSED'],
+])('rounds with the ratios %j to a rival have the verdict %s', (ratios, verdict) => {
+  const rounds = ratios.flatMap((pace, round) => [
+    { round, system: 'ours', pace },
+    { round, system: 'theirs', pace: 1 },
+  ]);
+  const result = evaluateGoal({ ...goalOf({ atLeast: 1 }), canTie: true }, rounds);
+  expect([verdictOf(result), result.isMet]).toEqual([verdict, verdict === 'MET']);
 });

@@ -39,15 +39,16 @@ describe.each([
   });
 });
 
-/** Rows in which Hearsay meets every goal exactly at its limit, except for a change. */
+/** Rows in which Hearsay just meets every goal, except for a change. */
 function rowsAfter(where: Row, change: Row): Row[] {
-  const common = { perS: 100, delayMs: 1, largeMs: 500, copies: 1.3, round: 1 };
-  const memory = { publishedMb: 50, retentionMb: 16, liveMb: 16 };
+  const common = { perS: 100, delayMs: 1, largeMs: 500, perCpuS: 20, copies: 1.3, round: 1 };
+  const slower = { perS: 94, delayMs: 1.06, largeMs: 530, perCpuS: 1 };
+  const memory = { publishedMb: 50, retentionMb: 16, liveMb: 16, residentMb: 16 };
   const faults = { burstFaults: 0, lost: 0, inGaps: 0, disordered: 0 };
   return pubsub.points('full').map((point) => {
-    const perCpuS = point.system === 'gossipsub' ? 1 : 20;
+    const rival = !point.system.startsWith('hearsay') && slower;
     const isChanged = rowsWith([point], where).length > 0;
-    return { ...point, ...common, ...memory, ...faults, perCpuS, ...(isChanged && change) };
+    return { ...point, ...common, ...memory, ...faults, ...rival, ...(isChanged && change) };
   });
 }
 
@@ -62,11 +63,13 @@ test.each<[Row, Row, string[]]>([
   [{ system: 'hearsay', content: 'text' }, { inGaps: 1 }, ['text', 'delay']],
   [{ system: 'hearsay with secret' }, { burstFaults: 1 }, ['burst']],
   [network, { disordered: 1 }, ['copies', 'CPU second', '1 MB']],
-  [network, { copies: 1.31, perCpuS: 19, largeMs: 501 }, ['copies', 'CPU second', '1 MB']],
+  [network, { copies: 1.31, perCpuS: 19, largeMs: 600 }, ['copies', 'CPU second', '1 MB']],
+  [network, { largeMs: 528 }, ['1 MB']],
   [{ system: 'gossipsub' }, { disordered: 5 }, []],
   [{ setup: 'frozen' }, { inGaps: 1_000 }, []],
-  [{ setup: 'frozen' }, { liveMb: 17 }, ['memory']],
-  [{ setup: 'frozen' }, { publishedMb: 15, liveMb: 1 }, ['memory']],
+  [{ setup: 'frozen' }, { liveMb: 17 }, ['heap']],
+  [{ setup: 'frozen' }, { residentMb: 17 }, ['resident']],
+  [{ setup: 'frozen' }, { publishedMb: 15, liveMb: 1 }, ['heap', 'resident']],
   [{ setup: 'frozen' }, { lost: 1 }, ['without a gap']],
 ])('if %o has %o, the goals that are not met are %o', (where, change, names) => {
   const rows = rowsAfter(where, change);

@@ -85,11 +85,13 @@ export const encryption: Benchmark<{ system: SystemName }> = {
     {
       name: 'deliveries per CPU second: hearsay against gossipsub, both signed',
       must: { atLeast: 1 },
+      canTie: true,
       ...ratioOf('deliveriesPerCpuS', ...bothSigned),
     },
     {
       name: 'time to all, median: hearsay against gossipsub, both signed',
       must: { atMost: 1 },
+      canTie: true,
       ...ratioOf('toAllP50Ms', ...bothSigned),
     },
   ],

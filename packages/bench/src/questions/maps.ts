@@ -66,8 +66,7 @@ export const maps: Benchmark<{ setup: string }> = {
         `A change reaches 50 members of a mesh in ${times(mesh)}, and with seeds in ` +
         `${times(seeds)}. A newcomer has 100,000 keys after ${at('joinMs')} ms and ` +
         `${at('joinKb')} kB. After a partition in which 100 keys changed, ${at('returnKb')} kB ` +
-        `travel. An idle member reads ${at('idleBytes')} bytes per second with that map, and ` +
-        `${at('unusedBytes')} without maps.`,
+        'travel.',
       panels: [{ rows: bars, x: 'name', y: 'ms' }],
     };
   },

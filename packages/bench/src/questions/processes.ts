@@ -67,7 +67,7 @@ const systems = {
 };
 
 export const processes: Benchmark<{ system: keyof typeof systems; nodes: number }> = {
-  question: 'Throughput of 50 processes',
+  question: 'Typed gossip lines among 50 processes',
   setting:
     'Processes with default settings on loopback; they take turns to send at a fixed rate for 30 ' +
     's. Hearsay runs three seeds as well.',
@@ -103,7 +103,7 @@ export const processes: Benchmark<{ system: keyof typeof systems; nodes: number 
     const panel = { rows: shown, x: 'rate', series: 'system', isLogX: true };
     return {
       answer:
-        `At ${slow} messages per second, a message reaches ${formatNumber(nodes)} processes in ` +
+        `At ${slow} typed lines per second, a line reaches ${formatNumber(nodes)} processes in ` +
         `${soon('hearsay')} ms (serf: ${soon('serf')} ms). The highest tested rate at which ` +
         `Hearsay loses nothing and keeps the median delay under 1 s is ${most('hearsay')} per ` +
         `second (serf: ${most('serf')}). At ${formatNumber(peak.rate)} per second, Hearsay makes ` +

@@ -92,10 +92,10 @@ export const pubsub: Benchmark<Point> = {
     return {
       answer:
         'The number of texts per second that reach four subscribers is ' +
-        `${compare('perS', text, brokers)}, and a single text takes ` +
-        `${compare('delayMs', text, brokers, 2)}. Among 50 processes, the number of deliveries ` +
-        `per CPU second is ${compare('perCpuS', among, ['gossipsub'])}, and 1 MB reaches all in ` +
-        `${compare('largeMs', among, ['gossipsub'], 0)}.` +
+        `${compare('perS', text, brokers)}. For bytes it is ${compare('perS', bytes, brokers)}. ` +
+        `A single text takes ${compare('delayMs', text, brokers, 2)}, and an unawaited burst ` +
+        `takes ${compare('burstMs', text, brokers, 0)}. Among 50 processes, the number of ` +
+        `deliveries per CPU second is ${compare('perCpuS', among, ['gossipsub'])}.` +
         (isSound ? '' : ' Hearsay lost or reordered messages in these trials.'),
       panels: [
         { title: 'Four subscribers under load', rows: named, x: 'name', y: 'perS' },
@@ -127,16 +127,8 @@ export const pubsub: Benchmark<Point> = {
       const title = `50 processes, ${name}: against gossipsub`;
       return goalOf(title, must, column, among('hearsay'), [among('gossipsub')]);
     }),
-    {
-      name: "one frozen subscriber: growth of the publisher's memory",
-      unit: ' MB',
-      must: { atMost: retentionMb },
-      // A load that does not fill the retention says nothing about the bound.
-      of: (rows) => {
-        const at = (column: string) => medianAt(rows, column, oneFrozen);
-        return at('publishedMb') < at('retentionMb') ? Number.NaN : at('liveMb');
-      },
-    },
+    memoryGoal('heap and buffers', 'liveMb'),
+    memoryGoal('resident memory', 'residentMb'),
     {
       name: 'one frozen subscriber: lost without a gap, or out of order',
       unit: '',
@@ -146,6 +138,19 @@ export const pubsub: Benchmark<Point> = {
     },
   ],
 };
+
+function memoryGoal(kind: string, column: string): Goal {
+  return {
+    name: `one frozen subscriber: growth of the publisher's ${kind}`,
+    unit: ' MB',
+    must: { atMost: retentionMb },
+    // A load that does not fill the retention says nothing about the bound.
+    of: (rows) => {
+      const at = (name: string) => medianAt(rows, name, oneFrozen);
+      return at('publishedMb') < at('retentionMb') ? Number.NaN : at(column);
+    },
+  };
+}
 
 function isFaultless(rows: readonly Row[], point: Point): boolean {
   return rowsWith(rows, point).every((row) => !row.lost && !row.inGaps && !row.disordered);
@@ -162,6 +167,7 @@ function goalOf(name: string, must: Goal['must'], column: string, own: Point, ot
     name,
     must,
     unit: others === undefined ? '' : '×',
+    canTie: others !== undefined && Object.values(must).includes(1),
     isMeasuredOnce: own.setup === 'network',
     of,
   };

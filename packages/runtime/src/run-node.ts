@@ -21,6 +21,7 @@ import { colorsFor } from './cli/colors.js';
 import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './cli/terminal.js';
 import type { ControlSocket } from './control/listen-for-control.js';
 import { type LogFormat, NodeLog } from './log/node-log.js';
+import { NodeMover } from './node-mover.js';
 import { bindHttp, bindPorts, type NodeSetup } from './node-setup.js';
 import { hasTerminal, isStartedByNpm, onParentExit } from './process/parent-process.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
@@ -78,8 +79,7 @@ class NodeRun {
   private prompt: Prompt | undefined;
   private control: ControlSocket | undefined;
   private isEnding = false;
-  private isMoving = false;
-  private hasLostAddress = false;
+  private readonly mover: NodeMover | undefined;
   private httpUrl: string | undefined;
   private isCrashing = false;
   private isTerminalClosed = false;
@@ -90,6 +90,7 @@ class NodeRun {
   ) {
     // Seeds have no commands.
     this.hasUser = setup.role === 'peer' && isInteractive(process.stdin);
+    this.mover = options.move && this.moverFor(options.move);
   }
 
   async start(): Promise<void> {
@@ -123,8 +124,7 @@ class NodeRun {
     const record = (one: LogRecord) => {
       for (const logged of filter?.linesFor(one, performance.now()) ?? [one]) log.record(logged);
       if (httpUrl !== undefined) monitor?.record(one);
-      if (one.event === 'address-restored') this.hasLostAddress = false;
-      if (one.event === 'address-lost' && !this.hasLostAddress) void this.moveWhenPossible();
+      this.mover?.notice(one);
     };
     new SocketRuntime(listening, {
       credentials,
@@ -137,7 +137,7 @@ class NodeRun {
       },
       print: (lines) => this.print(lines),
       onExit: () => {
-        if (!this.isMoving) void this.end();
+        if (!this.mover?.isMoving) void this.end();
       },
     });
     if (this.isEnding) return;
@@ -145,28 +145,19 @@ class NodeRun {
     if (httpUrl !== undefined) record({ event: 'http-listening', url: httpUrl });
   }
 
-  /** The node ends and starts again in this process, unless its IP returns first. */
-  private async moveWhenPossible(): Promise<void> {
-    const { move } = this.options;
-    this.hasLostAddress = true;
-    if (move === undefined) return;
-    do {
-      await elapsed(this.setup.limits.refreshFewMs);
-      if (!this.hasLostAddress) return;
-    } while (!(await move.isPossible(this.node as Node)));
-    if (this.isEnding || !this.hasLostAddress) return;
-    this.isMoving = true;
-    this.node?.stopping('address-lost');
-    this.node = undefined;
-    this.control?.close();
-    this.runtime?.destroy();
-    this.setup.close?.();
-    await this.flushOutput();
-    this.setup = await orExit(this.setup.role, move.setUp());
-    this.isMoving = false;
-    this.hasLostAddress = false;
-    await this.startNode();
-    await this.openControl();
+  private moverFor(move: NonNullable<RunOptions['move']>): NodeMover {
+    const canMove = async () => (await move.isPossible(this.node as Node)) && !this.isEnding;
+    const leave = async () => {
+      this.node?.stopping('address-lost');
+      this.node = undefined;
+      this.control?.close();
+      this.runtime?.destroy();
+      this.setup.close?.();
+      await this.flushOutput();
+      this.setup = await orExit(this.setup.role, move.setUp());
+    };
+    const startAgain = () => this.startNode().then(() => this.openControl());
+    return new NodeMover({ canMove, leave, startAgain }, this.setup.limits.refreshFewMs);
   }
 
   private async openControl(): Promise<void> {

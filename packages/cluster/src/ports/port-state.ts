@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import type { Address } from '@hearsay/common/address';
 import { readProc } from '@hearsay/runtime/system/files';
+import { socketsInProc } from '@hearsay/runtime/system/socket-table';
 
 /**
  * `not-here`: the IP does not belong to this machine. `not-allowed`: the port needs more rights.
@@ -37,7 +38,5 @@ export async function portState(address: Address): Promise<PortState> {
  * the set is empty.
  */
 export function connectionPorts(): Set<number> {
-  const table = readProc('net/tcp');
-  const portOf = (line: string) => Number.parseInt(/:\s\w+:(\w+)\s/.exec(line)?.[1] ?? '0', 16);
-  return new Set(table.split('\n').slice(1).map(portOf));
+  return new Set(socketsInProc(readProc('net/tcp'), 'tcp').map(({ port }) => port));
 }

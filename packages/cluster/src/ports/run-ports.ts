@@ -33,6 +33,12 @@ export function ownIpsFor(names: readonly string[]): Map<string, string> {
   return new Map(names.map((name, index) => [name, ipOf(index)]));
 }
 
+/** The last IP of a run if this machine lacks it. By default, macOS has only 127.0.0.1. */
+export async function missingIpOf(ownIps: ReadonlyMap<string, string>) {
+  const ip = [...ownIps.values()].at(-1) ?? labIp;
+  return (await portState({ ip, port: 0 })) === 'not-here' ? ip : undefined;
+}
+
 /** The lock ports come first, then the slots. */
 export interface PortRange {
   readonly from: number;
@@ -110,8 +116,8 @@ export class RunPorts {
   ): Promise<Result<RunPorts, string>> {
     const range = portRanges[digits];
     const ips = ownIps ? ownIpsFor(names) : new Map<string, string>();
-    const ip = [...ips.values()].at(-1) ?? labIp;
-    if ((await portState({ ip, port: 0 })) === 'not-here')
+    const ip = await missingIpOf(ips);
+    if (ip !== undefined)
       return failure(`Each node needs a loopback IP, but ${ip} does not belong to this machine.`);
     const places = slotsIn(range) - slotsFor(names.length) + 1;
     if (places < 1) return failure(`There are not enough ports for ${names.length} nodes.`);

@@ -10,6 +10,7 @@ import type { Random } from '../random.js';
 import { type DialFailure, type HandshakeFailure, isAdmissionFailure } from '../reasons.js';
 import type { Result } from '../result.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
+import { proveKeysAgain } from './key-proofs.js';
 import { LocalHealth } from './local-health.js';
 import { Lookups } from './lookups.js';
 import { NetworkGate } from './network-gate.js';
@@ -147,8 +148,8 @@ export abstract class BaseNode implements Node {
     this.scheduleWake();
   }
 
-  trustReduced(unproven?: ReadonlySet<Fingerprint>): void {
-    this.connections.proveKeysAgain(unproven);
+  trustReduced(unproven: ReadonlySet<Fingerprint>): void {
+    proveKeysAgain({ connections: this.connections, timers: this.timers }, this.limits, unproven);
     this.scheduleWake();
   }
 

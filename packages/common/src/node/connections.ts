@@ -8,7 +8,7 @@
  * are bounded.
  */
 
-import { type Address, addressOf, formatAddress, isWildcardIp, type NodeId } from '../address.js';
+import { type Address, formatAddress, isWildcardIp, type NodeId } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import { decode, encode } from '../protocol/codec.js';
@@ -304,22 +304,15 @@ export class Connections {
     this.removeAndNotify(connection, reason);
   }
 
-  /** Opens and closes a connection to each connected node, so that both keys are admitted anew. */
-  proveKeysAgain(unproven?: ReadonlySet<Fingerprint>): void {
+  /** The addresses of the connected nodes that have one of these keys. */
+  nodesWithKeys(keys: ReadonlySet<Fingerprint>): NodeId[] {
     const connections = [...this.all.values()].filter(
-      ({ fingerprint }) =>
-        unproven === undefined || (fingerprint !== undefined && unproven.has(fingerprint)),
+      ({ fingerprint }) => fingerprint !== undefined && keys.has(fingerprint),
     );
     const ids = connections.flatMap(
       ({ direction, from, handler }) => handler.nodeId ?? (direction === 'out' ? from : []),
     );
-    const handler: ConnectionHandler = {
-      opened: (connection) => this.close(connection),
-      messageReceived: () => {},
-      closed: () => {},
-    };
-    const chosen = [...new Set(ids)].slice(0, this.limits.probesMax);
-    for (const id of chosen) this.dial(addressOf(id), handler);
+    return [...new Set(ids)];
   }
 
   drained(id: ConnectionId): void {

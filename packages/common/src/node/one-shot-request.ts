@@ -6,9 +6,13 @@
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { CloseReason, RequestFailure } from '../reasons.js';
-import type { NodeContext } from './base-node.js';
-import type { Connection, ConnectionHandler } from './connections.js';
-import type { Timer } from './timers.js';
+import type { Connection, ConnectionHandler, Connections } from './connections.js';
+import type { Timer, Timers } from './timers.js';
+
+export interface RequestContext {
+  readonly connections: Connections;
+  readonly timers: Timers;
+}
 
 /** Exactly one outcome is reported. Without `isAnswer`, `sent` is all that can be known. */
 export type OneShotRequestOutcome =
@@ -54,7 +58,7 @@ export class OneShotRequest implements ConnectionHandler {
   private lineEndTimer: Timer | undefined;
 
   constructor(
-    private readonly context: Pick<NodeContext, 'connections' | 'timers'>,
+    private readonly context: RequestContext,
     private readonly options: OneShotRequestOptions,
     private readonly onDone: (outcome: OneShotRequestOutcome) => void,
   ) {

@@ -84,9 +84,9 @@ export interface Node {
   /**
    * A secret or a certificate authority was removed. The runtime soon closes the connections that
    * it had admitted, unless the same key is admitted again over a new connection.
-   * @param unproven the keys that still need this; all keys by default.
+   * @param unproven the keys that still need this.
    */
-  trustReduced(unproven?: ReadonlySet<Fingerprint>): void;
+  trustReduced(unproven: ReadonlySet<Fingerprint>): void;
   /** The time requested with `wakeAt` has come. */
   wake(): void;
   /**

@@ -2,8 +2,7 @@
  * What the lab cannot test on Windows or macOS. It is named as skipped and stays open, so that a
  * program never loses points for the system on which it was checked.
  */
-import { portState } from '@hearsay/cluster/ports/port-state';
-import { ownIpsFor } from '@hearsay/cluster/ports/run-ports';
+import { missingIpOf, ownIpsFor } from '@hearsay/cluster/ports/run-ports';
 import { canListSockets } from '@hearsay/runtime/system/socket-table';
 import { system } from '@hearsay/runtime/system/system';
 import type { Adapter } from '../program/adapters/adapter.js';
@@ -27,8 +26,7 @@ export async function reasonToSkip(adapter: Adapter, scenario: Scenario, runsPin
     return skippedBecause('does not tell the lab which port a program has chosen');
   if (!system.hasUnixTools && runsPing && steps.some(({ kill }) => kill))
     return skippedBecause('answers the `ping` command even for a killed node');
-  const [ip = ''] = ownIpsFor(['any node']).values();
-  if (needsOwnIps(adapter) && (await portState({ ip, port: 0 })) === 'not-here')
+  if (needsOwnIps(adapter) && (await missingIpOf(ownIpsFor(['any node']))))
     return skippedBecause('has no loopback IP for each node');
   return undefined;
 }

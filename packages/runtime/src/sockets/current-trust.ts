@@ -1,16 +1,10 @@
-/**
- * The secrets or authorities that a running node trusts, and the connections that each admitted.
- *
- * A connection that was admitted with a removed secret may belong to a node that has the new secret
- * too. So the node first opens another connection to each connected node. A key that is admitted
- * there keeps all its connections, and the connections of the other keys are closed.
- */
+/** The secrets or authorities that a node trusts, and the connections that each admitted. */
 import type { KeyObject } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
+import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { Admission, Trust } from '../keys/admission.js';
 
 export interface TrustEvents {
@@ -23,11 +17,6 @@ interface AdmittedKey {
   /** What has admitted the key most recently. */
   trust: Trust;
 }
-
-/** A key gets several rounds to be admitted again, because a dial can fail on a busy machine. */
-const proofRounds = 3;
-/** Milliseconds of one round: the time that a dial may take. */
-const proofRoundMs = LIMITS.dialMs;
 
 export class CurrentTrust {
   private contexts = new Map<Trust, SecureContext>();
@@ -87,19 +76,19 @@ export class CurrentTrust {
     this.use(trusts);
     this.events.record({ event: 'trust-changed', file, trusted: this.authorities.size });
     clearTimeout(this.proofTimer);
-    this.proveKeys(proofRounds);
-  }
-
-  private proveKeys(roundsLeft: number): void {
-    const unproven = new Map([...this.keys].filter(([, { trust }]) => !this.isCurrent(trust)));
-    if (unproven.size === 0) return;
-    if (roundsLeft > 0) {
-      this.proofTimer = setTimeout(() => this.proveKeys(roundsLeft - 1), proofRoundMs);
-      return this.events.trustReduced(new Set(unproven.keys()));
-    }
-    const sockets = [...unproven.values()].flatMap((key) => [...key.sockets]);
-    for (const socket of sockets) socket.destroy();
-    this.events.record({ event: 'trust-ended', connections: sockets.length });
+    const unproven = () => [...this.keys].filter(([, { trust }]) => !this.isCurrent(trust));
+    awaitProofs({
+      unprovenKeys: () => new Set(unproven().map(([fingerprint]) => fingerprint)),
+      requestProofs: (keys) => this.events.trustReduced(keys),
+      disconnectUnproven: () => {
+        const sockets = unproven().flatMap(([, key]) => [...key.sockets]);
+        for (const socket of sockets) socket.destroy();
+        this.events.record({ event: 'trust-ended', connections: sockets.length });
+      },
+      after: (delayMs, nextRound) => {
+        this.proofTimer = setTimeout(nextRound, delayMs);
+      },
+    });
   }
 
   isCurrent({ authorities }: Trust): boolean {

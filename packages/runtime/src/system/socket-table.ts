@@ -48,23 +48,26 @@ function askNetstat(): Promise<ListedSocket[]> {
 export function addressInProc(text: string): Address {
   const [hex = '', port = ''] = text.split(':');
   const bytes = Buffer.from(hex, 'hex').swap32();
-  const groups = bytes.toString('hex').match(/.{4}/g) ?? [];
-  const ip = bytes.length === 4 ? bytes.join('.') : (parseIp(groups.join(':')) ?? '::');
+  const groups = () => bytes.toString('hex').match(/.{4}/g) ?? [];
+  const ip = bytes.length === 4 ? bytes.join('.') : (parseIp(groups().join(':')) ?? '::');
   return { ip, port: Number.parseInt(port, 16) };
 }
 
-/** Wine's netstat leaves out listening sockets, but its drive Z: has the tables of Linux. */
-async function askProc(): Promise<ListedSocket[]> {
-  const read = (name: string) =>
-    attempt(() => readFileSync(`${isWindows ? 'Z:' : ''}/proc/net/${name}`, 'latin1')) ?? '';
-  return (['tcp', 'udp'] as const).flatMap((type) => {
-    const lines = (read(type) + read(`${type}6`)).matchAll(/: (\w+:\w{4}) \w+:(\w{4}) /g);
-    return [...lines].map(([, own = '', remotePort = '']) => ({
+export function socketsInProc(table: string, type: ListedSocket['type']): ListedSocket[] {
+  return [...table.matchAll(/: (\w+:\w{4}) \w+:(\w{4}) /g)].map(
+    ([, own = '', remotePort = '']) => ({
       type,
       ...addressInProc(own),
       remotePort: Number.parseInt(remotePort, 16),
-    }));
-  });
+    }),
+  );
+}
+
+/** Wine's netstat leaves out listening sockets, but its drive Z: has the tables of Linux. */
+async function askProc(type: ListedSocket['type']): Promise<ListedSocket[]> {
+  const read = (name: string) =>
+    attempt(() => readFileSync(`${isWindows ? 'Z:' : ''}/proc/net/${name}`, 'latin1')) ?? '';
+  return socketsInProc(read(type) + read(`${type}6`), type);
 }
 
 /** The first source that shows a socket which this process opens as a test. */
@@ -75,7 +78,7 @@ async function findSource() {
   const own = server.address() as AddressInfo;
   try {
     for (const ask of [askNetstat, askProc])
-      if ((await ask()).some(({ port }) => port === own.port)) return ask;
+      if ((await ask('tcp')).some(({ port }) => port === own.port)) return ask;
     return undefined;
   } finally {
     server.close();
@@ -92,6 +95,6 @@ export async function canListSockets(): Promise<boolean> {
 /** Connections that have just been closed are included. */
 export async function listSockets(type: ListedSocket['type']): Promise<ListedSocket[]> {
   source ??= findSource();
-  const all = (await (await source)?.()) ?? [];
+  const all = (await (await source)?.(type)) ?? [];
   return all.filter((socket) => socket.type === type);
 }

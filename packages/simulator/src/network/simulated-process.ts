@@ -7,8 +7,8 @@
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import { LIMITS } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
+import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { ConnectionId, Node, Runtime } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import { ProcessClock } from './process-clock.js';
@@ -30,9 +30,6 @@ export interface SimulatedProcessOptions {
   /** The labels of its secrets, if its network is closed. */
   readonly secrets?: readonly string[] | undefined;
 }
-
-/** Attempts for a key to be admitted again after a secret was removed, as on sockets. */
-const proofRounds = 3;
 
 export type Recorder = (entry: LogEntry) => void;
 
@@ -143,22 +140,28 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   changeSecrets(labels: readonly string[]): void {
     const { trust, network } = this;
     if (trust === undefined) throw new Error(`${this.id} was started without a secret`);
-    const proveKeys = (roundsLeft: number): void => {
-      const sockets = trust.unproven(this.sockets.values());
-      if (trust.labels !== labels || sockets.length === 0) return;
-      if (roundsLeft > 0) {
-        const next = () => this.inbox.receive(() => proveKeys(roundsLeft - 1));
-        network.clock.after(LIMITS.dialMs, next);
-        const keys = sockets.flatMap(({ counterpart }) => counterpart?.owner.fingerprint ?? []);
-        return this.node.trustReduced(new Set(keys));
-      }
-      for (const socket of sockets) socket.disconnect(true);
-      this.record({ event: 'trust-ended', connections: sockets.length });
-    };
+    // A later change ends the rounds of this one.
+    const unproven = () =>
+      trust.labels !== labels
+        ? []
+        : [...this.sockets.values()].filter(
+            ({ isOpening, counterpart }) =>
+              !isOpening && trust.isUnproven(counterpart?.owner.fingerprint),
+          );
     this.run(() => {
       trust.labels = labels;
       this.record({ event: 'trust-changed', file: 'simulated', trusted: labels.length });
-      proveKeys(proofRounds);
+      awaitProofs({
+        unprovenKeys: () =>
+          new Set(unproven().flatMap(({ counterpart }) => counterpart?.owner.fingerprint ?? [])),
+        requestProofs: (keys) => this.node.trustReduced(keys),
+        disconnectUnproven: () => {
+          const sockets = unproven();
+          for (const socket of sockets) socket.disconnect(true);
+          this.record({ event: 'trust-ended', connections: sockets.length });
+        },
+        after: (delayMs, next) => network.clock.after(delayMs, () => this.inbox.receive(next)),
+      });
     });
   }
 

@@ -7,7 +7,6 @@
  * included, goes through one queue, so nothing overtakes earlier bytes.
  */
 import type { Address, NodeId } from '@hearsay/common/address';
-import type { Fingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
@@ -15,18 +14,14 @@ import type { Segment, Signal } from './delivery-queue.js';
 import type { SendDirection } from './link-model.js';
 import type { ProcessInbox } from './process-inbox.js';
 import type { SimulatedNetwork } from './simulated-network.js';
-import type { SimulatedTrust } from './simulated-trust.js';
+import type { HandshakeSide } from './simulated-trust.js';
 import type { CoalescingSocket } from './write-coalescer.js';
 
 /** A simulated process, or the owner of raw clients. */
-export interface SocketOwner {
+export interface SocketOwner extends HandshakeSide {
   /** Cuts apply to this address. */
   readonly id: NodeId;
   readonly address: Address;
-  /** The fingerprint that the other side sees; without it the connection is not encrypted. */
-  readonly fingerprint: Fingerprint | undefined;
-  /** Given in a closed network. */
-  readonly trust?: SimulatedTrust | undefined;
   /** Identifies the process in the delivery queue. */
   readonly queueIndex: number;
   /** All events reach the process through this. */

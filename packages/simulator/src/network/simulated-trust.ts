@@ -4,7 +4,6 @@
  */
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { AdmissionFailure } from '@hearsay/common/reasons';
-import type { SimulatedSocket, SocketOwner } from './simulated-socket.js';
 
 export class SimulatedTrust {
   /** The label that has admitted each key most recently. */
@@ -12,13 +11,18 @@ export class SimulatedTrust {
 
   constructor(public labels: readonly string[]) {}
 
-  /** The connections whose key was last admitted with a label that has since been removed. */
-  unproven(sockets: Iterable<SimulatedSocket>): SimulatedSocket[] {
-    return [...sockets].filter(({ isOpening, counterpart }) => {
-      const label = this.admittedBy.get(counterpart?.owner.fingerprint);
-      return !isOpening && label !== undefined && !this.labels.includes(label);
-    });
+  /** Whether a key was last admitted with a label that has since been removed. */
+  isUnproven(key: Fingerprint | undefined): boolean {
+    const label = this.admittedBy.get(key);
+    return label !== undefined && !this.labels.includes(label);
   }
+}
+
+export interface HandshakeSide {
+  /** The fingerprint that the other side sees; without it the connection is not encrypted. */
+  readonly fingerprint: Fingerprint | undefined;
+  /** Given in a closed network. */
+  readonly trust?: SimulatedTrust | undefined;
 }
 
 /**
@@ -28,8 +32,8 @@ export class SimulatedTrust {
  * @returns the reason that each side gets, if they are not admitted.
  */
 export function shakeHands(
-  dialer: SocketOwner,
-  listener: SocketOwner,
+  dialer: HandshakeSide,
+  listener: HandshakeSide,
 ): Record<'dialer' | 'listener', AdmissionFailure> | undefined {
   if (dialer.trust === undefined) return { dialer: 'needs-secret', listener: 'no-secret' };
   if (listener.trust === undefined) return { dialer: 'no-secret', listener: 'needs-secret' };

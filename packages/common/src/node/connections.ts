@@ -105,7 +105,7 @@ export class Connection {
 
 export class Connections {
   private readonly all = new Map<ConnectionId, Connection>();
-  private readonly evictionPolicy: EvictionPolicy;
+  private readonly evictionPolicy: EvictionPolicy<Connection>;
   private readonly silenceTimer: Timer;
   /** Bytes in all send queues together. */
   private queuedBytes = 0;

@@ -3,16 +3,20 @@
  * silent. Unidentified connections are evicted first, the longest silent one before the others.
  */
 import type { Limits } from '../limits.js';
-import type { Connection } from './connections.js';
 
 /** Evicted in this order: never sent anything, sent something, retained by the node. */
 export type EvictionClass = 'neverSent' | 'unidentified' | 'retained';
+
+interface Evictable {
+  readonly lastActiveMs: number;
+  evictionClass: EvictionClass;
+}
 
 /**
  * Unidentified connections are ordered by last activity. Retained connections carry most traffic
  * and are rarely evicted, so they are not reordered: their longest silent one is searched for.
  */
-export class EvictionPolicy {
+export class EvictionPolicy<Connection extends Evictable> {
   private readonly byClass: Record<EvictionClass, Set<Connection>> = {
     neverSent: new Set(),
     unidentified: new Set(),

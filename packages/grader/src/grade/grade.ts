@@ -46,6 +46,9 @@ export interface Grade {
   readonly notGraded?: readonly string[];
 }
 
+/** The sums of a grade; the rest is lost. */
+export type Totals = Pick<Grade, 'earned' | 'open' | 'possible'>;
+
 /**
  * Calculates the grade.
  *

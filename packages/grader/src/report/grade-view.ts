@@ -16,6 +16,7 @@ import {
   PointCosts,
   type Points,
   sumOf,
+  type Totals,
 } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { protectionTexts, type ScenarioReport } from '../run/outcome.js';
@@ -51,9 +52,6 @@ export interface ItemView extends GradedItem, Points {
   /** The same, with the expectations that were met. */
   readonly fullExplanation: string;
 }
-
-/** The sums of a grade; the rest is lost. */
-export type Totals = Pick<Grade, 'earned' | 'open' | 'possible'>;
 
 /** The whole grade. */
 export interface GradeView extends Grade, Points {

@@ -6,11 +6,10 @@
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
-import { formatPoints } from '../grade/grade.js';
+import { formatPoints, type Totals } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { eventTextOf, linesOf, sawCharactersMax, truncate } from './event-text.js';
-import type { Totals } from './grade-view.js';
 import { style } from './page-style.js';
 import { errorGroups, errorsTitle, missingLines } from './program-faults.js';
 

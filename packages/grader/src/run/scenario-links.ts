@@ -1,9 +1,10 @@
 /** Carries out the steps that cut, slow and heal links, and throws a `StepError` if it cannot. */
 import type { NodeName } from '../history/run-event.js';
+import type { Adapter } from '../program/adapters/adapter.js';
+import type { EventRecorder } from './event-recorder.js';
 import type { LinkChange } from './proxy/link-conditions.js';
 import type { ProxyNetwork } from './proxy/proxy-network.js';
 import { StepError } from './scenario/scenario.js';
-import type { ScenarioNetworkOptions } from './scenario-network.js';
 
 type Groups = readonly [readonly NodeName[], readonly NodeName[]];
 
@@ -12,7 +13,7 @@ export class ScenarioLinks {
   private cuts: (readonly [NodeName, NodeName])[] = [];
 
   constructor(
-    private readonly run: Pick<ScenarioNetworkOptions, 'adapter' | 'seeds' | 'recorder'>,
+    private readonly run: { adapter: Adapter; seeds: readonly NodeName[]; recorder: EventRecorder },
     private readonly network: ProxyNetwork,
   ) {}
 

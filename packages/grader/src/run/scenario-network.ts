@@ -15,7 +15,6 @@ import { groupBy } from '@hearsay/common/group-by';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import { type NodeName, roleOf, type WireEvent, type WirePiece } from '../history/run-event.js';
-import type { Timing } from '../history/run-history.js';
 import { formatNames } from '../judge/check-helpers.js';
 import { classicProgram } from '../program/adapters/load-adapter.js';
 import { LogReader } from '../program/adapters/log-reader.js';
@@ -33,22 +32,23 @@ import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
 import { ScenarioLinks } from './scenario-links.js';
-import { needsOwnIps, proxyModeFor, StartupValues } from './startup-addresses.js';
+import {
+  needsOwnIps,
+  proxyModeFor,
+  type StartupOptions,
+  StartupValues,
+} from './startup-addresses.js';
 
-export interface ScenarioNetworkOptions extends ProgramRun {
+export interface ScenarioNetworkOptions extends ProgramRun, StartupOptions {
   readonly recorder: EventRecorder;
-  readonly seeds: readonly NodeName[];
   readonly peers: readonly NodeName[];
   readonly guests: readonly NodeName[];
   /** Whether the lab plays the seeds. */
   readonly guestSeeds: boolean;
-  /** Initial neighbors; empty if the programs find them on their own. */
-  readonly links: readonly (readonly [NodeName, NodeName])[];
   /** Peers that run the classic program for graphs, which is not judged. */
   readonly classic: readonly NodeName[];
   /** Files that peers share from the start. */
   readonly files: readonly ScenarioFile[];
-  readonly timing: Timing;
   readonly codec: MessageCodec;
   readonly random: Random;
   /** It is called with all data between the nodes. */

@@ -8,8 +8,8 @@ import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { type PlaceholderValues, usesPlaceholder } from '../program/adapters/placeholders.js';
-import type { ProxyNetwork, ProxyOptions } from './proxy/proxy-network.js';
-import type { ScenarioNetworkOptions } from './scenario-network.js';
+import type { ProxyOptions } from './proxy/proxy-context.js';
+import type { ProxyNetwork } from './proxy/proxy-network.js';
 
 /** How the proxy has to treat the traffic of a program. */
 export function proxyModeFor(adapter: Adapter) {
@@ -77,12 +77,20 @@ export function nodePlaceholders(
   };
 }
 
+export interface StartupOptions {
+  readonly adapter: Adapter;
+  readonly seeds: readonly NodeName[];
+  /** Initial neighbors; empty if the programs find them on their own. */
+  readonly links: readonly (readonly [NodeName, NodeName])[];
+  readonly timing: Timing;
+}
+
 /** Works out what the nodes of a run are told, which depends on how they reach each other. */
 export class StartupValues {
   readonly knownNodes: KnownNodes;
 
   constructor(
-    private readonly run: Pick<ScenarioNetworkOptions, 'adapter' | 'timing' | 'seeds' | 'links'>,
+    private readonly run: StartupOptions,
     private readonly proxy: ProxyNetwork,
   ) {
     this.knownNodes = new KnownNodes(run.links);

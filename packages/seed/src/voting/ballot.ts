@@ -18,12 +18,14 @@ import type { Timer } from '@hearsay/common/node/timers';
 import {
   isListing,
   type PeerKind,
+  type SignedStatement,
   type Statement,
   statementText,
 } from '@hearsay/common/protocol/voting-message';
-import type { ProbeOutcome, ProbeTarget } from '../membership/prober.js';
+import type { ProbeOutcome, Prober, ProbeTarget } from '../membership/prober.js';
+import type { Certificates } from './certificates.js';
 import type { HealthCheck } from './health-check.js';
-import type { Voting } from './voting.js';
+import type { Voters } from './voters.js';
 
 interface Vote {
   readonly statement: Statement;
@@ -63,6 +65,16 @@ const transitions: Record<Phase, Partial<Record<Trigger, Phase>>> = {
   'resting, awaiting health': { resume: 'awaiting health', checked: 'resting' },
 };
 
+/** What all ballots of a seed share, and where their results go. */
+interface BallotOwner {
+  readonly certificates: Certificates;
+  readonly voters: Voters;
+  readonly prober: Prober<Ballot>;
+  readonly health: HealthCheck;
+  adopt(certificate: SignedStatement): void;
+  ballotClosed(ballot: Ballot): void;
+}
+
 export class Ballot implements ProbeTarget {
   readonly address: Address;
   readonly accusations = [];
@@ -89,7 +101,7 @@ export class Ballot implements ProbeTarget {
 
   constructor(
     private readonly context: NodeContext,
-    private readonly voting: Voting,
+    private readonly voting: BallotOwner,
     readonly id: NodeId,
     public kind: PeerKind,
   ) {

@@ -21,7 +21,7 @@ import {
 import type { CloseReason } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { SeedContext } from '../membership/membership.js';
-import type { Voting } from './voting.js';
+import type { Certificates } from './certificates.js';
 
 const absences = {
   classic: 'it does not answer: a classic seed, which never votes, or a stopped one',
@@ -39,6 +39,13 @@ const absences = {
 export function keyRefusal(by: string, ifLost: string): RecordOf<'own-key-refused'> {
   const restore = "restore this seed's data file, or give its old key with --key and --cert";
   return { event: 'own-key-refused', by, remedy: `${restore}. If the key is lost, ${ifLost}` };
+}
+
+/** The results of past rounds, and the ways in which another seed causes new ones. */
+export interface Rounds {
+  readonly certificates: Certificates;
+  renew(peer: NodeId, requester: VoterLink): void;
+  repeatOpenRounds(): void;
 }
 
 export class VoterLink implements ConnectionHandler {
@@ -60,7 +67,8 @@ export class VoterLink implements ConnectionHandler {
   constructor(
     private readonly context: SeedContext,
     private readonly seed: SeedAddress,
-    private readonly voting: Voting,
+    private readonly voting: Rounds,
+    private readonly voters: { linkChanged(link: VoterLink, absence: string | undefined): void },
   ) {
     const { timers, limits } = context;
     this.key = context.store?.data.get('voter', this.id);
@@ -163,7 +171,7 @@ export class VoterLink implements ConnectionHandler {
     this.key = key;
     this.isVoting = true;
     this.absence = undefined;
-    this.voting.voters.linkChanged(this, undefined);
+    this.voters.linkChanged(this, undefined);
     this.sendDigest();
   }
 
@@ -231,6 +239,6 @@ export class VoterLink implements ConnectionHandler {
     this.isVoting = false;
     if (reason === this.absence) return;
     this.absence = reason;
-    this.voting.voters.linkChanged(this, reason);
+    this.voters.linkChanged(this, reason);
   }
 }

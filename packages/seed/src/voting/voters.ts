@@ -5,8 +5,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { SignedText, Signer } from '@hearsay/common/signatures';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { SeedContext } from '../membership/membership.js';
-import { VoterLink } from './voter-link.js';
-import type { Voting } from './voting.js';
+import { type Rounds, VoterLink } from './voter-link.js';
 
 export interface VotingOptions {
   /** Signs this seed's votes. With TLS, it uses the key of the node. */
@@ -30,12 +29,12 @@ export class Voters {
   constructor(
     private readonly context: SeedContext,
     { signer, seedCount }: VotingOptions,
-    private readonly voting: Voting,
+    private readonly voting: Rounds,
   ) {
     this.signer = signer;
     this.needed = Math.floor(seedCount / 2) + 1;
     this.selfId = formatAddress(context.self);
-    this.links = context.otherSeeds.map((seed) => new VoterLink(context, seed, voting));
+    this.links = context.otherSeeds.map((seed) => new VoterLink(context, seed, voting, this));
     this.refreshRate = new TokenBucket(2 * seedCount, 1);
     this.refreshTimer = context.timers.create((nowMs) => {
       this.refreshRate.take(nowMs);

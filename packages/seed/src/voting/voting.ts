@@ -21,15 +21,18 @@ import {
   type VotingAnswer,
 } from '@hearsay/common/protocol/voting-message';
 import { readSigned } from '@hearsay/common/signatures';
-import type { SeedContext } from '../membership/membership.js';
+import type { Membership, SeedContext } from '../membership/membership.js';
 import { type ProbeOutcome, Prober } from '../membership/prober.js';
 import type { RegisteredPeer } from '../membership/registered-peer.js';
 import { Ballot } from './ballot.js';
 import { Certificates } from './certificates.js';
 import { HealthCheck } from './health-check.js';
-import type { MajorityMembership } from './majority-membership.js';
 import type { VoterLink } from './voter-link.js';
 import { Voters, type VotingOptions } from './voters.js';
+
+interface CertifiedMembers extends Pick<Membership, 'list'> {
+  apply(certificate: SignedStatement): void;
+}
 
 export class Voting {
   readonly certificates: Certificates;
@@ -44,7 +47,7 @@ export class Voting {
   constructor(
     private readonly context: SeedContext,
     private readonly options: VotingOptions,
-    private readonly members: MajorityMembership,
+    private readonly members: CertifiedMembers,
   ) {
     this.readSigned = options.readSigned ?? readSigned;
     this.certificates = new Certificates(context);

@@ -10,12 +10,13 @@ import type { Address, NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
-import type { Segment, Signal } from './delivery-queue.js';
-import type { SendDirection } from './link-model.js';
+import type { Cuts } from './cuts.js';
+import type { DeliveryQueue, Segment, Signal } from './delivery-queue.js';
+import type { LinkModel, NetworkOptions, SendDirection } from './link-model.js';
 import type { ProcessInbox } from './process-inbox.js';
-import type { SimulatedNetwork } from './simulated-network.js';
 import type { HandshakeSide } from './simulated-trust.js';
-import type { CoalescingSocket } from './write-coalescer.js';
+import type { VirtualClock } from './virtual-clock.js';
+import type { CoalescingSocket, WriteCoalescer } from './write-coalescer.js';
 
 /** A simulated process, or the owner of raw clients. */
 export interface SocketOwner extends HandshakeSide {
@@ -43,6 +44,22 @@ export type StreamTap = (from: SimulatedSocket, bytes: Uint8Array) => void;
 /** Sees that something between two nodes will arrive late; virtual time in ms. */
 export type DelayTap = (one: NodeId, other: NodeId, arrivalMs: number) => void;
 
+/** The parts of the network that carry a socket's segments. */
+interface SocketNetwork {
+  readonly options: NetworkOptions;
+  readonly clock: VirtualClock;
+  readonly linkModel: LinkModel;
+  readonly cuts: Cuts;
+  readonly deliveryQueue: DeliveryQueue;
+  readonly coalescer: WriteCoalescer<SimulatedSocket>;
+  readonly streamTap: StreamTap | undefined;
+  readonly delayTap: DelayTap | undefined;
+  coalesce(socket: SimulatedSocket, bytes: Uint8Array): void;
+  isListening(owner: SocketOwner): boolean;
+  isPoweredOff(owner: SocketOwner): boolean;
+  isLate(arrivalMs: number): boolean;
+}
+
 /**
  * One end of a connection. In a large network most of the time goes into loading objects into the
  * processor's caches. So a socket rarely reads the other end, and the fields that each message
@@ -51,7 +68,7 @@ export type DelayTap = (one: NodeId, other: NodeId, arrivalMs: number) => void;
 export class SimulatedSocket implements SendDirection, CoalescingSocket {
   readonly id: ConnectionId;
   readonly owner: SocketOwner;
-  private readonly network: SimulatedNetwork;
+  private readonly network: SocketNetwork;
   private state: 'opening' | 'open' | 'closed' = 'opening';
   private hasSentEnd = false;
   private isReleased = false;
@@ -78,7 +95,7 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
   readonly remote: Address;
 
   constructor(
-    network: SimulatedNetwork,
+    network: SocketNetwork,
     id: ConnectionId,
     holder: SocketOwner,
     direction: 'in' | 'out',

@@ -1,6 +1,6 @@
 /** A network of the student's programs delivers messages before and after a death. */
-import type { StudentNode } from '../tester/student-node.js';
-import type { Intervals, Tester } from '../tester/tester.js';
+import type { Intervals, StudentNode } from '../tester/student-node.js';
+import type { Tester } from '../tester/tester.js';
 
 /** This is longer than the timeouts that programs usually set for a connect, and then forget. */
 const quietMs = 5_600;

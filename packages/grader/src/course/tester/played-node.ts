@@ -3,9 +3,11 @@
  * answers until the stage changes them. It says nothing else by itself.
  */
 import type { Server } from 'node:net';
+import type { Conversation } from './conversation.js';
 import { Link } from './link.js';
 import { addressesIn, ip, type Kind, kindOf, lacksDeadPort, timestamp } from './messages.js';
-import type { Tester } from './tester.js';
+import type { StagePorts } from './stage-ports.js';
+import type { StudentNode } from './student-node.js';
 import type { Entry } from './transcript.js';
 
 /** A line that the program has sent to a played node. */
@@ -16,6 +18,14 @@ export interface Line extends Entry {
   readonly atMs: number;
   /** The addresses in the line. In a report, the first is that of the dead peer. */
   readonly addresses: readonly string[];
+}
+
+/** What a played node needs of the tester. */
+export interface NodeTester extends Conversation {
+  readonly program: StudentNode;
+  readonly ports: StagePorts;
+  lastVictim: PlayedNode | undefined;
+  dial(node: StudentNode): Promise<Link>;
 }
 
 export class PlayedNode {
@@ -38,7 +48,7 @@ export class PlayedNode {
   constructor(
     readonly name: string,
     readonly port: number,
-    private readonly tester: Tester,
+    private readonly tester: NodeTester,
   ) {
     this.address = `${ip}:${port}`;
   }

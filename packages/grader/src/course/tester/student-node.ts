@@ -16,6 +16,12 @@ import { ErrorReader } from '../../run/error-reader.js';
 import { type BuiltProgram, courseLimits } from '../built-programs.js';
 import { ip } from './messages.js';
 
+/** An interval that a stage does not set is so long that it never ends. */
+export interface Intervals {
+  readonly gossipMs?: number;
+  readonly livenessMs?: number;
+}
+
 export interface NodeStart {
   readonly name: string;
   readonly role: NodeRole;

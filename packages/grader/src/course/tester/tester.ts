@@ -17,7 +17,7 @@ import { Link } from './link.js';
 import { type Form, formProblem, ip, timestamp } from './messages.js';
 import { type Line, PlayedNode } from './played-node.js';
 import { StagePorts } from './stage-ports.js';
-import { type NodeStart, StudentNode } from './student-node.js';
+import { type Intervals, type NodeStart, StudentNode } from './student-node.js';
 import { WholeNetwork } from './whole-network.js';
 
 export interface TesterOptions {
@@ -29,12 +29,6 @@ export interface TesterOptions {
   readonly supervisor: ProcessSupervisor;
   readonly signal: AbortSignal;
   programOf(role: NodeRole): Promise<BuiltProgram>;
-}
-
-/** An interval that a stage does not set is so long that it never ends. */
-export interface Intervals {
-  readonly gossipMs?: number;
-  readonly livenessMs?: number;
 }
 
 const longIntervalMs = 600_000;

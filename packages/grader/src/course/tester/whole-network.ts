@@ -5,12 +5,11 @@
  */
 
 import type { Server, Socket } from 'node:net';
-import type { WireMessage } from '../../history/run-event.js';
+import type { LabEvent, WireEvent, WireMessage } from '../../history/run-event.js';
 import { Link } from './link.js';
 import { addressesIn, addressPattern, ip, type Kind, kindOf, lacksDeadPort } from './messages.js';
-import type { PlayedNode } from './played-node.js';
-import type { StudentNode } from './student-node.js';
-import type { Intervals, Tester } from './tester.js';
+import type { NodeTester, PlayedNode } from './played-node.js';
+import type { Intervals, NodeStart, StudentNode } from './student-node.js';
 import { type Entry, visible } from './transcript.js';
 
 interface Place {
@@ -26,6 +25,13 @@ const guest = 'guest 1';
 /** The sender of a connection that has not named itself. */
 const unknown = 'a node';
 
+interface NetworkTester extends NodeTester {
+  launch(start: Omit<NodeStart, 'flags'>, intervals?: Intervals): Promise<StudentNode>;
+  started(hasSpoken: () => boolean): Promise<void>;
+  peer(): Promise<PlayedNode>;
+  emit(event: LabEvent | WireEvent): void;
+}
+
 export class WholeNetwork {
   readonly seeds: StudentNode[] = [];
   readonly peers: StudentNode[] = [];
@@ -33,7 +39,7 @@ export class WholeNetwork {
   private played: PlayedNode | undefined;
   private connectionCount = 0;
 
-  constructor(private readonly tester: Tester) {}
+  constructor(private readonly tester: NetworkTester) {}
 
   /** The relayed lines of one kind, with each node's own address in them. */
   lines(kind: Kind): Entry[] {

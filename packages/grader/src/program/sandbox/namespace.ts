@@ -14,9 +14,9 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { system } from '@hearsay/runtime/system/system';
 import { brakeLibrary } from './brake.js';
 import { isolatedEntry } from './isolated-entry.js';
-import type { ProcessSupervisor, Usage } from './process-supervisor.js';
+import type { ProcessSupervisor, SandboxCommand, Usage } from './process-supervisor.js';
 import { connectTo } from './remote-calls.js';
-import { type OneShotCommand, runOneShotCommand } from './sandboxed-program.js';
+import { runOneShotCommand } from './sandboxed-program.js';
 
 /** The functions that run a submission's programs. isolated-process.ts loads them. */
 export type TaskName = 'runScenario' | 'runStages' | 'findStart' | 'watchProgram';
@@ -85,7 +85,7 @@ async function runInChild<Value>(
   const call = connectTo(child, {
     ...callbacks,
     folderFor: builds?.folderFor.bind(builds),
-    runOutside: (command: OneShotCommand) => runOneShotCommand(command, supervisor, ended.signal),
+    runOutside: (command: SandboxCommand) => runOneShotCommand(command, supervisor, ended.signal),
     reportUsage: (usage: Usage) => void Object.assign(adopted.usage, usage),
   });
   const endedEarly = exited.then(async ([code, signalName]) => {

@@ -13,9 +13,21 @@ import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
 import { hasProcessTable, lowerPriority, setSessionPriority } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
-import type { OneShotCommand } from './sandboxed-program.js';
 import { nextPoll } from './shared-timer.js';
 import { Watchdog } from './watchdog.js';
+
+export interface SandboxCommand {
+  /** Words, with all placeholders filled in. */
+  readonly command: readonly string[];
+  /** Working directory; data written there counts towards the disk limit. */
+  readonly folder: string;
+  readonly limits: Limits;
+  /**
+   * File that receives its output, preferably outside its folder, where it would count towards the
+   * limit.
+   */
+  readonly output: string;
+}
 
 export interface SupervisedNode {
   /** Data written below it counts towards the disk limit. */
@@ -95,7 +107,7 @@ export class ProcessSupervisor {
   private lastDiskCheckMs = 0;
 
   /** @param runOutside is given in a namespace, and runs a command with the machine's network. */
-  constructor(readonly runOutside?: (command: OneShotCommand) => Promise<string | undefined>) {}
+  constructor(readonly runOutside?: (command: SandboxCommand) => Promise<string | undefined>) {}
 
   /** Includes another process of the lab in `usage`, and kills its group if this one dies. */
   adopt(group: number): { usage: Usage; release(): void } {

@@ -14,25 +14,15 @@ import { system } from '@hearsay/runtime/system/system';
 import type { CpuLoad } from '../../history/run-event.js';
 import type { ProgramConfig } from '../adapters/adapter.js';
 import { programEnvironment } from './environment.js';
-import { diskLimitText, type Limits, withLimits } from './limits.js';
+import { diskLimitText, withLimits } from './limits.js';
 import { type OutputPipe, openOutputPipe } from './output-pipe.js';
 import { type OutputLine, OutputRecorder } from './output-recorder.js';
-import type { ProcessSupervisor, SupervisedNode } from './process-supervisor.js';
+import type { ProcessSupervisor, SandboxCommand, SupervisedNode } from './process-supervisor.js';
 
-export interface SandboxedProgramOptions {
-  /** Words, with all placeholders filled in. */
-  readonly command: readonly string[];
-  /** Working directory; data written there counts towards the disk limit. */
-  readonly folder: string;
+export interface SandboxedProgramOptions extends SandboxCommand {
   /** The complete environment (`programEnvironment`). */
   readonly environment: Readonly<Record<string, string>>;
   readonly answers: ProgramConfig['answers'];
-  readonly limits: Limits;
-  /**
-   * File that receives its output, preferably outside its folder, where it would count towards the
-   * limit.
-   */
-  readonly output: string;
 }
 
 export interface ProgramCallbacks extends Partial<Omit<SupervisedNode, 'folder' | 'limits'>> {
@@ -199,8 +189,6 @@ const commandTimeoutMs = 120_000;
 /** The first lines of output contain the cause of an error. */
 const linesMax = 12;
 
-export type OneShotCommand = Omit<SandboxedProgramOptions, 'answers' | 'environment'>;
-
 /**
  * Runs a command to completion, such as a compiler or a key generator. It may download modules, so
  * it does not run in a namespace.
@@ -211,7 +199,7 @@ export type OneShotCommand = Omit<SandboxedProgramOptions, 'answers' | 'environm
  * @param signal kills the command.
  */
 export async function runOneShotCommand(
-  command: OneShotCommand,
+  command: SandboxCommand,
   supervisor: ProcessSupervisor,
   signal?: AbortSignal,
 ): Promise<string | undefined> {

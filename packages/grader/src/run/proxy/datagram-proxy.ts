@@ -18,7 +18,7 @@ import {
 import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import { type FileMessageSummary, type NodeName, noConnection } from '../../history/run-event.js';
 import { excerptOf } from '../../program/adapters/message-splitter.js';
-import type { ProxyNetwork } from './proxy-network.js';
+import type { ProxyContext } from './proxy-context.js';
 
 /** Beyond this limit, the oldest reply port is closed. Most are used only once. */
 const replyPortsMax = 128;
@@ -30,6 +30,13 @@ interface DatagramRoute {
   readonly to: NodeName;
   /** Receiving address, if it is not the node's own. */
   readonly deliverTo?: Address;
+}
+
+interface DatagramEndpoints extends ProxyContext {
+  datagramsFor(
+    client: NodeName,
+    target: NodeName,
+  ): DatagramSocket | Promise<DatagramSocket | undefined>;
 }
 
 export class DatagramProxy {
@@ -46,7 +53,7 @@ export class DatagramProxy {
    */
   private readonly activeNodes = new Set<NodeName>();
 
-  constructor(private readonly proxy: ProxyNetwork) {
+  constructor(private readonly proxy: DatagramEndpoints) {
     this.fileMessages = new FileMessageReader((address) => proxy.nameOf(address));
   }
 

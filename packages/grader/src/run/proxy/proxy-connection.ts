@@ -15,7 +15,7 @@ import type { ParsedMessage } from '../../program/adapters/message-codec.js';
 import type { CompleteMessage } from '../../program/adapters/message-splitter.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import { connectTo, dialUntilHeard, readFirstPiece } from './dial.js';
-import type { ProxyNetwork } from './proxy-network.js';
+import type { ProxyContext } from './proxy-context.js';
 import {
   ProxyStream,
   resetConnection,
@@ -42,6 +42,20 @@ const exitDelayMs = 1_000;
 /** More is a flood, whose messages are not written apart. */
 const unframedBytesMax = 512;
 
+/** It has accepted the connection, and holds the endpoints of all nodes. */
+interface ConnectionOwner extends ProxyContext {
+  addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address>;
+  watchAddresses(writer: NodeName, piece: string): void;
+  assumeListening(name: NodeName): Promise<void>;
+  withEndpointPort<T>(
+    client: NodeName,
+    target: NodeName,
+    use: (port?: number) => Promise<T>,
+  ): Promise<T>;
+  onHalfClosed(connection: ProxyConnection): void;
+  onClosed(connection: ProxyConnection): void;
+}
+
 export class ProxyConnection {
   private targetSocket: Socket | undefined;
   private isClosed = false;
@@ -57,7 +71,7 @@ export class ProxyConnection {
     public dialer: NodeName | undefined,
     readonly target: NodeName,
     private readonly dialerSocket: Socket,
-    private readonly proxy: ProxyNetwork,
+    private readonly proxy: ConnectionOwner,
   ) {
     this.isIdentified = dialer !== undefined;
     this.dialerFallbackName = formatEndpoint(

@@ -11,21 +11,17 @@
  */
 
 import type { Socket } from 'node:net';
-import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Random } from '@hearsay/common/random';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
-import { type NodeName, roleOf, type WireEvent, type WirePiece } from '../../history/run-event.js';
+import { type NodeName, roleOf } from '../../history/run-event.js';
 import { textsIn } from '../../program/adapters/envelope.js';
-import type { Direction, MessageCodec } from '../../program/adapters/message-codec.js';
-import { type CompleteMessage, MessageSplitter } from '../../program/adapters/message-splitter.js';
 import { findAddresses } from '../../program/adapters/partial-address.js';
 import { DatagramProxy } from './datagram-proxy.js';
-import { type LinkChange, LinkConditions } from './link-conditions.js';
-import { NodeDirectory } from './node-directory.js';
+import type { LinkChange } from './link-conditions.js';
 import { ProxyConnection } from './proxy-connection.js';
+import { ProxyContext, type ProxyOptions } from './proxy-context.js';
 import { ProxyEndpoint } from './proxy-endpoint.js';
 import { resetConnection } from './proxy-stream.js';
 
@@ -52,32 +48,7 @@ const filesShareMax = 0.8;
  */
 const halfClosedMax = Math.min(2_000, Math.floor((0.25 * filesMax) / filesPerConnection));
 
-export interface ProxyOptions {
-  readonly ports: RunPorts;
-  readonly codec: MessageCodec;
-  readonly random: Random;
-  report(event: WireEvent): void;
-  /** It is called with all data, before it is split into messages. */
-  onPiece?(piece: WirePiece): void;
-  /** Whether the machine is so busy that the lab may read late. */
-  isOverloaded?(): boolean;
-  /** Whether UDP is forwarded too. */
-  readonly hasDatagrams?: boolean;
-  /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */
-  readonly hasSharedEndpoints?: boolean;
-  /**
-   * Whether gossip keeps its author's own address. With translated addresses, one message has
-   * another hash at each peer, and peers that compare hashes would send it to each other again.
-   */
-  readonly keepsGossip?: boolean;
-  /** Whether connections are forwarded without being read. This needs shared endpoints. */
-  readonly isOpaque?: boolean;
-  /** Whether nodes are told each other's own addresses, so that they connect directly. */
-  readonly isBypassed?: boolean;
-}
-
-/** As a directory, it also knows the address of each node and of each endpoint. */
-export class ProxyNetwork extends NodeDirectory {
+export class ProxyNetwork extends ProxyContext {
   /** The number of connections of all runs in this process. */
   private static openConnections = 0;
   /** Beyond the limit, the oldest half-closed connection of all runs is closed. */
@@ -88,13 +59,9 @@ export class ProxyNetwork extends NodeDirectory {
   /** Why connections may have failed though the programs did nothing wrong. */
   machineFault: string | undefined;
 
-  readonly conditions: LinkConditions;
   private readonly endpoints = new Map<string, EndpointEntry>();
   private readonly connections = new Set<ProxyConnection>();
 
-  readonly notListening = new Set<NodeName>();
-  /** The nodes that the lab has suspended. */
-  readonly frozen = new Set<NodeName>();
   /** Whether the lab still assumes that a node listens, since it has begun to dial. */
   private readonly isAssumed = new Map<NodeName, boolean>();
   /** Nodes that only the seeds can connect to. */
@@ -103,32 +70,13 @@ export class ProxyNetwork extends NodeDirectory {
   private readonly clientsByPort = new Map<number, NodeName | undefined>();
   /** How the lab may have changed what the programs did, as a sentence. */
   disturbance: string | undefined;
-  /** The first message that a peer sent to a seed, without its digits. */
-  registrationShape: string | undefined;
   private connectionCount = 0;
-  /** Whether all traffic could be read and translated so far. */
-  wireComplete: boolean;
   /** This is undefined if the nodes use no UDP. */
   private readonly datagramProxy: DatagramProxy | undefined;
-  /** It is called with each message, by the name of its sender. */
-  onMessage: (from: NodeName, message: CompleteMessage) => void = () => undefined;
-  /** It is called with all data, like that of the options. */
-  onPiece: (piece: WirePiece) => void = () => undefined;
-  /** The node that a reader is told of in place of the one that the writer has named. */
-  substitute: ((writer: NodeName, reader: NodeName, named: NodeName) => NodeName) | undefined;
-  /** How long a piece is held back, to be written together with the next such piece. */
-  holdMs: ((from: NodeName, to: NodeName, text: string) => number) | undefined;
 
-  constructor(readonly options: ProxyOptions) {
-    super(options.ports.ips);
-    this.conditions = new LinkConditions(options.random);
-    this.wireComplete = !options.isOpaque && !options.isBypassed;
+  constructor(options: ProxyOptions) {
+    super(options);
     if (options.hasDatagrams) this.datagramProxy = new DatagramProxy(this);
-  }
-
-  /** Makes a parser for one direction of a connection; undefined if the traffic is not read. */
-  splitterFor(direction: Direction): MessageSplitter | undefined {
-    return this.options.isOpaque ? undefined : new MessageSplitter(this.options.codec, direction);
   }
 
   /** One side of a connection has finished sending; the other may never close. */

@@ -8,7 +8,8 @@ import { expect, vi } from 'vitest';
 import type { NodeName, WireEvent } from '../../../src/history/run-event.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
-import { ProxyNetwork, type ProxyOptions } from '../../../src/run/proxy/proxy-network.js';
+import type { ProxyOptions } from '../../../src/run/proxy/proxy-context.js';
+import { ProxyNetwork } from '../../../src/run/proxy/proxy-network.js';
 
 /** One end of a connection, with the data it has received. */
 export class TestConnection {

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { afterAll, beforeAll, beforeEach } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { readJson, root } from './harness.js';
 
 export interface Message {
@@ -48,6 +48,21 @@ export interface Library {
 const require = createRequire(import.meta.url);
 
 export const todaysLibrary: Library = require('hearsay');
+
+/** A node logs these events for what it cannot understand or accept, and for a ban. */
+const complaints = ['dropped', 'dropped-more', 'gossip-refused', 'message-refused', 'shut-out'];
+
+/** Give `logger` to a node, and call `expectNoComplaint` when the node has closed. */
+export function watchedLog() {
+  const records: { event: string }[] = [];
+  const log = (_: string, { record }: { record?: { event: string } }) =>
+    record && records.push(record);
+  const expectNoComplaint = () => {
+    expect(records.map(({ event }) => event)).toContain('stopped');
+    expect(records.filter(({ event }) => complaints.includes(event))).toEqual([]);
+  };
+  return { logger: { info: log, warn: log, debug: log }, expectNoComplaint };
+}
 
 /** Builds a release before the tests of a file. Only a missing commit lets them be skipped. */
 export function releasedLibrary(release: string): Library {

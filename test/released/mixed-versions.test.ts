@@ -1,24 +1,28 @@
 /**
- * Real peers of e2d085bd, which has no numbered streams, share a network with today's peers. All
- * peers get every message once, and today's peers get those of today's authors in order.
+ * Real peers of a release share a network with today's peers. All peers get every message once, and
+ * no peer drops or bans anything. e2d085bd has no numbered streams, so it does not keep the order.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type TestContext, test } from 'vitest';
 import { patiently, root } from './harness.js';
-import { type Peer, releasedLibrary, todaysLibrary } from './libraries.js';
+import { type Peer, releasedLibrary, todaysLibrary, watchedLog } from './libraries.js';
 
-const oldLibrary = releasedLibrary('e2d085bd');
+const libraries = {
+  old: releasedLibrary('e2d085bd'),
+  recent: releasedLibrary('29134f90'),
+  new: todaysLibrary,
+};
 
-type Version = 'old' | 'new';
+type Version = keyof typeof libraries;
 type Kind = 'plain' | 'topic' | 'bytes' | 'large';
 
 const allKinds: readonly Kind[] = ['large', 'plain', 'bytes', 'topic', 'bytes', 'plain', 'topic'];
 
 interface Setup {
   readonly transport: 'tcp' | 'tls';
-  /** Of today's peers. The release has no profiles. */
+  /** e2d085bd has no profiles. */
   readonly profile: 'course' | 'lan';
   readonly shape: 'line' | 'mesh';
 }
@@ -46,15 +50,17 @@ class Network {
     const isMesh = shape === 'mesh';
     const previous = this.nodes.at(-1)?.peer.address;
     const link = previous ? { [isMesh ? 'connect' : 'neighbors']: [previous] } : { noSeeds: true };
-    const peer = await (version === 'new' ? todaysLibrary : oldLibrary).createPeer({
+    const { logger, expectNoComplaint } = watchedLog();
+    const peer = await libraries[version].createPeer({
+      logger,
       host: '127.0.0.1',
       transport,
       overlay: isMesh ? 'mesh' : 'ranked',
       ...link,
-      ...(version === 'new' && { profile }),
+      ...(version !== 'old' && { profile, logEvents: 'all' }),
       ...options,
     });
-    this.context.onTestFinished(() => peer.close());
+    this.context.onTestFinished(() => peer.close().then(expectNoComplaint));
     const node: Node = { version, peer, published: [], received: [], gaps: [] };
     peer.on('message', ({ text }) => node.received.push(text.trimEnd()));
     peer.on('gap', (gap) => node.gaps.push(gap));
@@ -64,7 +70,7 @@ class Network {
     return node;
   }
 
-  /** The release promises a topic's messages only to subscribers that the author knows. */
+  /** e2d085bd promises a topic's messages only to subscribers that the author knows. */
   async untilAllAreKnown(): Promise<void> {
     for (const { peer } of this.nodes)
       await this.context.expect
@@ -92,10 +98,10 @@ class Network {
     await expect
       .poll(() => this.nodes.map(({ received }) => received.toSorted()), patiently)
       .toEqual(this.nodes.map((node) => owedTo(node).sort()));
-    const todays = this.nodes.filter(({ version }) => version === 'new');
-    for (const node of todays) {
+    const ordered = this.nodes.filter(({ version }) => version !== 'old');
+    for (const node of ordered) {
       expect(node.gaps).toEqual([]);
-      for (const { published } of todays.filter((author) => author !== node))
+      for (const { published } of ordered.filter((author) => author !== node))
         expect(node.received.filter((text) => published.includes(text))).toEqual(published);
     }
   }
@@ -108,6 +114,10 @@ const networks: readonly (Setup & { versions: string })[] = [
   { shape: 'line', versions: 'old new new old', transport: 'tls', profile: 'course' },
   { shape: 'mesh', versions: 'old new old new', transport: 'tcp', profile: 'lan' },
   { shape: 'mesh', versions: 'new new old', transport: 'tls', profile: 'course' },
+  { shape: 'line', versions: 'new recent new', transport: 'tcp', profile: 'course' },
+  { shape: 'line', versions: 'recent new new recent', transport: 'tls', profile: 'course' },
+  { shape: 'line', versions: 'old new recent new', transport: 'tcp', profile: 'lan' },
+  { shape: 'mesh', versions: 'recent new old new', transport: 'tls', profile: 'lan' },
 ];
 
 test.concurrent.for(networks)(

@@ -1,28 +1,38 @@
-/** Real nodes of 29134f90 share a closed network with today's, as during a rolling upgrade. */
+/**
+ * Real nodes of 29134f90 share a network with today's, as during a rolling upgrade. In every test,
+ * no node may drop a frame or ban another node.
+ */
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { copyOf, patiently, readLines } from './harness.js';
-import { type Peer, releasedLibrary, todaysLibrary } from './libraries.js';
+import { type Peer, releasedLibrary, todaysLibrary, watchedLog } from './libraries.js';
 
 const release = '29134f90';
 const libraries = { old: releasedLibrary(release), new: todaysLibrary };
 type Version = keyof typeof libraries;
+type Security = 'a secret' | 'open TLS' | 'plain TCP';
 
 const slowly = { timeout: '30s' };
 
 /** Old nodes have only the second secret of the file that today's nodes read. */
-function optionsOf(version: Version): object {
+function optionsOf(version: Version, security: Security): object {
+  const { logger, expectNoComplaint } = watchedLog();
+  onTestFinished(expectNoComplaint);
+  const common = { host: '127.0.0.1', logger };
+  if (security !== 'a secret')
+    return { ...common, transport: security === 'open TLS' ? 'tls' : 'tcp' };
   const secretFile = join(copyOf(release, 'closed'), 'public-test.secret');
   chmodSync(secretFile, 0o600);
   const secret = version === 'new' ? { secretFile } : { secret: readLines(secretFile)[1] };
-  return { host: '127.0.0.1', network: 'shop', ...secret };
+  return { ...common, network: 'shop', ...secret };
 }
 
-async function start(version: Version, name: string, options: object = {}) {
+async function startPeer(security: Security, version: Version, name: string, options: object = {}) {
   const peer = await libraries[version].createPeer({
-    ...optionsOf(version),
+    ...optionsOf(version, security),
     profile: 'lan',
+    logEvents: 'all',
     name,
     topics: ['news'],
     ...options,
@@ -41,10 +51,16 @@ function untilListed(peer: Peer, member: object): Promise<void> {
     .toContainEqual(expect.objectContaining(member));
 }
 
-describe.each<[Version, Version]>([
-  ['old', 'new'],
-  ['new', 'old'],
-])('%s nodes, joined by one %s peer,', (ours, theirs) => {
+describe.each<[Version, Security, Version]>([
+  ['old', 'a secret', 'new'],
+  ['new', 'a secret', 'old'],
+  ['old', 'open TLS', 'new'],
+  ['new', 'open TLS', 'old'],
+  ['old', 'plain TCP', 'new'],
+  ['new', 'plain TCP', 'old'],
+])('%s nodes with %s, joined by one %s peer,', (ours, security, theirs) => {
+  const start = startPeer.bind(undefined, security);
+
   async function joinedTo(first: Peer, options: object = { connect: [first.address] }) {
     const second = await start(theirs, 'second', options);
     await untilListed(first, { name: 'second', status: 'alive' });
@@ -53,7 +69,7 @@ describe.each<[Version, Version]>([
   }
 
   test('meet it through a seed, and see its tags and its departure', async () => {
-    const seed = await libraries[ours].createSeed({ ...optionsOf(ours), port: 0 });
+    const seed = await libraries[ours].createSeed({ ...optionsOf(ours, security), port: 0 });
     onTestFinished(() => seed.close());
     const first = await start(ours, 'first', { seeds: [seed.address] });
     const second = await joinedTo(first, { seeds: [seed.address] });

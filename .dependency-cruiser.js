@@ -5,13 +5,17 @@
  * itself and those before it. `*` stands for all files and folders that its row does not name.
  */
 export const layers = {
-  '': 'common runtime seed peer simulator library web cluster studies grader lab bench *',
+  '': 'common runtime seed service peer simulator library web cluster studies grader lab bench *',
   'common/src': '* protocol log options node',
   'runtime/src': 'version system process files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
+  'service/src':
+    'wire * link members queries streams topics maps compat service agent control handlers cli',
+  'service/src/wire': 'compat *',
   'peer/src':
-    '* trust settings context neighbors discovery gossip liveness udp files streams maps ' +
-    'agent control handlers console peer monitoring start-peer cli',
+    '* trust settings context neighbors discovery gossip liveness variants console ' +
+    'peer-options peer prepare-peer with-service cli',
+  'peer/src/variants': 'seedless mesh udp files *',
   'simulator/src':
     '* network plans simulator cluster faults properties workloads testing ' +
     'simulation-run metrics-collector run-outcome threads fuzz',
@@ -49,6 +53,13 @@ const rules = Object.entries(layers).flatMap(([folder, row]) => {
 export default {
   forbidden: [
     ...rules,
+    {
+      name: 'the peer reaches into the service',
+      comment: 'Use the interface in packages/common/src/node/service.ts.',
+      severity: 'error',
+      from: { path: '^packages/peer/src/(?!with-service/|cli/(setup|run-peer)\\.)' },
+      to: { path: '^packages/service/' },
+    },
     {
       name: 'files that load each other',
       severity: 'error',

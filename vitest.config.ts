@@ -103,7 +103,7 @@ export default defineConfig({
     projects: [
       project('core', {
         ...shared,
-        include: ['packages/{common,seed,peer,simulator}/test/**/*.test.ts'],
+        include: ['packages/{common,seed,service,peer,simulator}/test/**/*.test.ts'],
         exclude: [...large, 'packages/simulator/test/conformance/**'],
       }),
       project('large', { ...shared, include: large }),

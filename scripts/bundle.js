@@ -32,7 +32,7 @@ const bundles = [
     course: 'lab/course-main',
     worker: 'simulator/threads/worker',
     'isolated-process': 'grader/isolated-process',
-    'peer-control': 'peer/cli/control-main',
+    'peer-control': 'service/cli/control-main',
     'peer-get': 'peer/cli/get',
     'peer-search': 'peer/cli/search',
     'peer-keygen': 'peer/cli/keygen',

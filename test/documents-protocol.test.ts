@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { fieldsOf, isEventName, RECORDS } from '@hearsay/common/log/records';
 import { peerStoreHeader } from '@hearsay/common/node/peer-store';
-import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { signaturesBytesMax } from '@hearsay/common/protocol/voting-message';
-import { publishRates } from '@hearsay/peer/agent/publish-queue';
-import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
 import { seedDataHeader } from '@hearsay/seed/store/seed-data';
+import { CONTROL_LIMITS } from '@hearsay/service/control/protocol';
+import { publishRates } from '@hearsay/service/topics/publish-rate';
+import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown, plain, root } from './markdown.js';
 

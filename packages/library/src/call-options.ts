@@ -2,10 +2,10 @@
 
 import { LIMITS } from '@hearsay/common/limits';
 import { duration, integer } from '@hearsay/common/options/parsers';
+import { tagsProblem } from '@hearsay/common/options/profile';
 import type { Result } from '@hearsay/common/result';
-import type * as agent from '@hearsay/peer/agent/types';
-import { ControlError } from '@hearsay/peer/cli/control-client';
-import { tagsProblem } from '@hearsay/peer/settings/profile';
+import { ControlError } from '@hearsay/service/cli/control-client';
+import type * as agent from '@hearsay/service/types';
 import type { Environment } from './environment.js';
 import {
   ConfigError,

@@ -1,11 +1,11 @@
 /** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a control socket. */
 import { isObject } from '@hearsay/common/json';
+import { tagsProblem } from '@hearsay/common/options/profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { publishRefusal, withoutRemoved } from '@hearsay/peer/agent/checks';
-import type { AgentEvent } from '@hearsay/peer/agent/types';
-import { connectControl } from '@hearsay/peer/cli/connect-control';
-import { bodyOf, type ControlClient, ControlError } from '@hearsay/peer/cli/control-client';
-import { tagsProblem } from '@hearsay/peer/settings/profile';
+import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
+import { connectControl } from '@hearsay/service/cli/connect-control';
+import { bodyOf, type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
+import type { AgentEvent } from '@hearsay/service/types';
 import { errorOf, readAskOptions, readPublishOptions, readRequest } from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import { refuseOption } from './node-options.js';

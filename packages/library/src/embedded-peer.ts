@@ -2,20 +2,21 @@
  * The {@link api.Peer} that `createPeer` returns. It turns the callbacks of the agent into promises
  * and events, and runs the code of the program outside of the peer's own calls.
  */
+
 import { inspect } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { bytesIn } from '@hearsay/common/protocol/map-delta';
 import { failure, type Result, success } from '@hearsay/common/result';
-import type { Maps } from '@hearsay/peer/agent/maps';
-import { isLive } from '@hearsay/peer/agent/member-entry';
-import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
-import { mapFileOf } from '@hearsay/peer/cli/map-store';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
-import { joinMs, PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
-import type { Peer } from '@hearsay/peer/peer';
+import { joinMs, PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
+import { mapFileOf } from '@hearsay/service/cli/map-store';
+import type { Maps } from '@hearsay/service/maps/maps';
+import { isLive } from '@hearsay/service/members/member-entry';
+import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/service/types';
+import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
   errorOf,
   orThrow,
@@ -48,7 +49,7 @@ const backlogBytesMax = 8_000_000;
 
 const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 
-export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements api.Peer {
+export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> implements api.Peer {
   readonly #values: EmbeddedPeerValues;
   readonly #queue: MessageQueue;
   readonly #monitor = new PeerMonitor();
@@ -104,8 +105,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
             finish = done;
             if (early !== undefined) done(early);
           }, mayOvertake);
-    // Programs without the profile `lan` may exit as soon as the call resolves.
-    if (options.topic !== undefined && this.#values.preset !== 'lan')
+    if (options.topic !== undefined && this.node.context.settings.yieldsAfterEachMessage)
       await new Promise<void>((done) => this.environment.defer(done));
     if (result.sentTo === 0 && this.mayWarn('alone'))
       this.warn('published without a neighbor, so the message may be lost: see ready({ members })');
@@ -394,10 +394,9 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     if (this.#queue.hasReaders || !isTaken) this.#queue.push(message);
     for (const handler of handlers ?? []) handler(message as api.TopicMessage);
     this.emit('message', message);
-    // A loop needs its turn, and so does a program that waits with `once`. Older programs, which
-    // lack the profile `lan`, may rely on a turn after each message.
+    // A loop needs its turn, and so does a program that waits with `once`.
     const isAwaited = this.#queue.hasReaders || this.listenerCount('message') !== listenerCount;
-    this.inbox.goesOn = !isAwaited && this.#values.preset === 'lan';
+    this.inbox.goesOn = !isAwaited && !this.node.context.settings.yieldsAfterEachMessage;
   }
 
   #emitGap(gap: api.Gap): void {
@@ -407,7 +406,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   protected handleRecord(record: LogRecord): void {
     if (record.event === 'neighbor') {
       this.notify(() => {
-        if (!this.closed) this.node.agent.lookUp(record.neighbor);
+        if (!this.closed) this.node.lookUp(record.neighbor);
         this.emit('neighbor', { address: record.neighbor });
       });
     } else if (record.event === 'neighbor-lost') {
@@ -420,7 +419,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
 
   // Joining and leaving
 
-  protected override async onStarted(running: RunningNode<Peer>): Promise<void> {
+  protected override async onStarted(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
     agent.listen((event) => this.#handleEvent(event), true);
     const { control, connect, neighbors } = this.#values;
@@ -432,7 +431,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       if (this.closed) this.#controlSocket?.close();
     }
     await this.environment.waitUntil(() => this.closed || agent.hasJoined, joinMs);
-    await this.environment.waitUntil(() => this.closed || agent.isListed, dialBackMs);
+    await this.environment.waitUntil(() => this.closed || running.node.isListed, dialBackMs);
     const isAlone = agent.neighbors().length === 0 && this.#monitor.whyNotReady() !== undefined;
     if (isAlone && connect.length + neighbors.length > 0) {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';
@@ -440,7 +439,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     }
   }
 
-  protected override async onClosing(running: RunningNode<Peer>): Promise<void> {
+  protected override async onClosing(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
     agent.refuseWaiting(closedError('publish()'));
     if (!agent.isSent)
@@ -450,13 +449,13 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     if (!running.hasExited && this.#maps?.hasOnlyCopy)
       this.warn('no other member has the last changes of the maps: keep them with `dataDir`', true);
     if (!running.hasExited) {
-      agent.flush();
+      running.node.flushGossip();
       // After the goodbye, a neighbor refuses the datagrams that are still on their way.
-      await this.environment.waitUntil(() => agent.isAcknowledged, acknowledgeMs);
+      await this.environment.waitUntil(() => running.node.isAcknowledged, acknowledgeMs);
     }
     if (!running.hasExited) {
       agent.leave();
-      await this.environment.waitUntil(() => !agent.hasConnections, LIMITS.leaveMs);
+      await this.environment.waitUntil(() => !running.node.hasConnections, LIMITS.leaveMs);
     }
     this.#controlSocket?.close();
   }

@@ -2,9 +2,9 @@
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
-import type { serveControl } from '@hearsay/peer/cli/serve-control';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { bindHttp, NodeSetup } from '@hearsay/runtime/node-setup';
+import type { serveControl } from '@hearsay/service/cli/serve-control';
 
 export interface Environment {
   machine(warn: Machine['warn'], signal: AbortSignal | undefined): Machine;

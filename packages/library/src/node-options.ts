@@ -4,8 +4,9 @@ import { isObject } from '@hearsay/common/json';
 import type { Options } from '@hearsay/common/options/builders';
 import type { SecretValue } from '@hearsay/common/options/node-options';
 import { integer } from '@hearsay/common/options/parsers';
-import type { TopicLimits } from '@hearsay/common/protocol/agent-message';
-import { publishRates } from '@hearsay/peer/agent/publish-queue';
+import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
+import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { bytesOf } from '@hearsay/common/sizes';
 import {
   completeSettings,
   type PeerValues,
@@ -13,10 +14,9 @@ import {
   usesSeeds,
 } from '@hearsay/peer/settings/options';
 import { withPreset } from '@hearsay/peer/settings/presets';
-import { tagsProblem, topicProblem } from '@hearsay/peer/settings/profile';
-import { bytesOf } from '@hearsay/peer/sizes';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import { type SeedSettings, seedOptions } from '@hearsay/seed/settings';
+import { publishRates } from '@hearsay/service/topics/publish-rate';
 import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
 import { offeredRows } from './flag-options.js';

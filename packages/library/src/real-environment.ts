@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Node } from '@hearsay/common/node/runtime';
 import { config } from '@hearsay/common/options/node-options';
-import { serveControl } from '@hearsay/peer/cli/serve-control';
 import { ipToward, realMachine } from '@hearsay/runtime/machine';
 import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
+import { serveControl } from '@hearsay/service/cli/serve-control';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
 
 /** Conditions are polled only while a node joins or leaves. */

@@ -1,9 +1,9 @@
 /** The {@link api.SharedMap} that `peer.map` returns. */
 import { EventEmitter } from 'node:events';
-import { valueIn } from '@hearsay/common/protocol/map-delta';
-import type { Agent } from '@hearsay/peer/agent/agent';
-import type { Maps } from '@hearsay/peer/agent/maps';
-import type { Done } from '@hearsay/peer/agent/types';
+import type { Agent } from '@hearsay/service/agent';
+import type { Maps } from '@hearsay/service/maps/maps';
+import type { Done } from '@hearsay/service/types';
+import { valueIn } from '@hearsay/service/wire/map-delta';
 import { checkNames, invalidOption } from './option-reader.js';
 import type * as api from './types.js';
 

@@ -3,7 +3,7 @@ import type { Gap } from '@hearsay/common/api';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { LogRecord } from '@hearsay/common/log/records';
-import { gapText } from '@hearsay/peer/control/protocol';
+import { gapText } from '@hearsay/service/control/protocol';
 
 export interface Warning {
   /** The problem and its fix. */

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
+import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { serveHttp } from '@hearsay/runtime/http/serve-http';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../../test/ports.js';

@@ -1,10 +1,14 @@
 /** What the parts of a peer share. */
+
 import type { NodeId } from '@hearsay/common/address';
+import { formatAddress } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
+import { closedBy } from '@hearsay/common/options/node-options';
 import type { PeerSettings } from './settings/options.js';
-import type { BanList } from './trust/ban-list.js';
-import type { KnownKeys } from './trust/known-keys.js';
+import { BanList } from './trust/ban-list.js';
+import type { KnownKeysOptions } from './trust/known-keys.js';
+import { KnownKeys } from './trust/known-keys.js';
 
 export interface PeerContext extends NodeContext {
   readonly settings: PeerSettings;
@@ -13,4 +17,36 @@ export interface PeerContext extends NodeContext {
   readonly knownKeys: KnownKeys;
   /** Peers and messages known from earlier runs, if they are kept. */
   readonly peerStore: PeerStore | undefined;
+}
+
+type KeyOptions = Omit<KnownKeysOptions, 'log' | 'limits' | 'isClosed'>;
+
+export function createContext(
+  node: NodeContext,
+  settings: PeerSettings,
+  keys: KeyOptions,
+): PeerContext {
+  const { runtime, timers, connections, lookups, health, log, random, limits, self } = node;
+  const isClosed = closedBy(settings) !== undefined;
+  const knownKeys = new KnownKeys({ log, limits, isClosed, ...keys });
+  connections.identityMismatch = (one) => knownKeys.acceptDialed(one.from, one.fingerprint);
+  if (settings.stretchesTimeouts) health.scoreIntervalMs = settings.livenessIntervalMs;
+  // With a spread, V8 would give each peer's context a shape of its own. That slows down every
+  // message in a process with many peers.
+  return {
+    runtime,
+    timers,
+    connections,
+    lookups,
+    health,
+    log,
+    random,
+    limits,
+    settings,
+    self,
+    selfId: formatAddress(self),
+    banList: new BanList(runtime, limits),
+    knownKeys,
+    peerStore: keys.peerStore,
+  };
 }

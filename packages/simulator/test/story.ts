@@ -3,6 +3,7 @@
  * the same text, with what happened indented below each command. The nodes are the real ones, set
  * up from their real flags, in a simulated network where every packet takes one millisecond.
  */
+
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
@@ -11,7 +12,7 @@ import { duration } from '@hearsay/common/options/parsers';
 import { Random } from '@hearsay/common/random';
 import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
-import type { Peer } from '@hearsay/peer/peer';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { type Machine, realMachine } from '@hearsay/runtime/machine';
 import { setUpSeed } from '@hearsay/seed/cli/setup';
@@ -213,7 +214,7 @@ class Story {
   }
 
   ask(name: string, text: string, tagWords: string): void {
-    const process = this.node(name).process as SimulatedProcess<Peer>;
+    const process = this.node(name).process as SimulatedProcess<ServicePeer>;
     const tags = Object.fromEntries(wordsOf(tagWords).map((word) => word.split('=')));
     const tell = (line: string) => this.write(name, `result: ${line}`);
     process.node.agent.ask(text, { tags }, (result) => {

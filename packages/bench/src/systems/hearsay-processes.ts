@@ -7,12 +7,12 @@ import {
 } from '@hearsay/cluster/processes/temporary-cluster';
 import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
-import { connectControl } from '@hearsay/peer/cli/connect-control';
-import { FileClient } from '@hearsay/peer/files/file-client';
-import type { FetchedFile } from '@hearsay/peer/files/file-fetch';
+import { FileClient } from '@hearsay/peer/variants/files/file-client';
+import type { FetchedFile } from '@hearsay/peer/variants/files/file-fetch';
 import { fileTarget } from '@hearsay/runtime/files/download-target';
 import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { DatagramClient } from '@hearsay/runtime/sockets/datagram-client';
+import { connectControl } from '@hearsay/service/cli/connect-control';
 import type { LossyTraffic } from '../measuring/lossy-traffic.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { type MessageTimes, type Network, type System, timeoutMs } from '../system.js';

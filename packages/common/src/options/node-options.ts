@@ -1,6 +1,6 @@
 /** The rows that the option tables of seed and peer have in common. */
 import type { RecordOf } from '../log/records.js';
-import { isKey } from '../protocol/agent-message.js';
+import { isKey } from '../protocol/member-profile.js';
 import { failure, success } from '../result.js';
 import { choice, file, flag, option, time, unset, type Values } from './builders.js';
 import { parseEndpoints } from './parsers.js';
@@ -35,10 +35,14 @@ export interface SecretValue {
   readonly secret?: string | undefined;
 }
 
-type ClosingValues = SecretValue & Values<typeof keyOptions>;
+export type ClosingValues = SecretValue & Values<typeof keyOptions>;
 
 /** What closes the network to strangers. Undefined in an open network. */
-export function closedBy({ secret, secretFile, ca }: ClosingValues): 'secret' | 'ca' | undefined {
+export function closedBy({
+  secret,
+  secretFile,
+  ca,
+}: Partial<ClosingValues>): 'secret' | 'ca' | undefined {
   if (secret !== undefined || secretFile !== undefined) return 'secret';
   return ca === undefined ? undefined : 'ca';
 }

@@ -178,3 +178,8 @@ export function formatTimestamp(wallMs: number): Timestamp {
 export function timestampMs(timestamp: Timestamp): number {
   return Number(timestamp) * 1_000;
 }
+
+/** The assignment's gossip has no field for a stream's run, so the run follows the milliseconds. */
+export function timestampWithRun(wallMs: number, run: number): Timestamp {
+  return formatTimestamp(wallMs) + String(run).padStart(6, '0');
+}

@@ -5,7 +5,7 @@ import { formatNumber } from '@hearsay/common/number-format';
 import { option, unset } from '@hearsay/common/options/builders';
 import { path } from '@hearsay/common/options/parsers';
 import { failure } from '@hearsay/common/result';
-import { bytesText } from '@hearsay/peer/sizes';
+import { bytesText } from '@hearsay/common/sizes';
 import { type Cli, interruptedCode } from '@hearsay/runtime/cli/command';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { readUpTo } from '@hearsay/runtime/files/text-file';

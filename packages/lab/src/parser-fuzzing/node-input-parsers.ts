@@ -8,15 +8,10 @@ import {
   parsePeerStore,
   peerStoreHeader,
 } from '@hearsay/common/node/peer-store';
+import { parseTopicName, tagsProblem } from '@hearsay/common/options/profile';
 import { success } from '@hearsay/common/result';
-
-import type { Agent } from '@hearsay/peer/agent/agent';
-import { publishRefusal, queryRefusal } from '@hearsay/peer/agent/checks';
 import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
-import { ControlServer } from '@hearsay/peer/control/control-server';
-import { parseTopicName, tagsProblem } from '@hearsay/peer/settings/profile';
-
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { shardOption } from '@hearsay/runtime/cli/shard';
 import { decodeText } from '@hearsay/runtime/files/text-file';
@@ -24,6 +19,9 @@ import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
 import { parseSecrets } from '@hearsay/runtime/keys/secrets';
 import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
+import type { Agent } from '@hearsay/service/agent';
+import { publishRefusal, queryRefusal } from '@hearsay/service/checks';
+import { ControlServer } from '@hearsay/service/control/control-server';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from '@hearsay/web/read/log-line-event';
 import {
   bytesOf,

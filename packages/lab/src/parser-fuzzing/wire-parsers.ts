@@ -1,8 +1,6 @@
 /** The parsers of what nodes receive from other nodes. */
 import { parseNodeIds } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
-import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
-import { decodeBatch } from '@hearsay/common/protocol/batch';
 import { decode } from '@hearsay/common/protocol/codec';
 import { decodeDatagram } from '@hearsay/common/protocol/datagram';
 import {
@@ -13,12 +11,6 @@ import {
 } from '@hearsay/common/protocol/file-message';
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
-import { valueIn } from '@hearsay/common/protocol/map-delta';
-import {
-  decodeStreamMessage,
-  encodeStreamMessage,
-  parseStreamKey,
-} from '@hearsay/common/protocol/stream-message';
 import {
   decodeAnswer,
   decodeRequest,
@@ -27,7 +19,15 @@ import {
 } from '@hearsay/common/protocol/voting-message';
 import { readSigned } from '@hearsay/common/signatures';
 import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
-import { mapFileHeader, parseMapFile } from '@hearsay/peer/maps/map-file';
+import { mapFileHeader, parseMapFile } from '@hearsay/service/maps/map-file';
+import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
+import { decodeBatch } from '@hearsay/service/wire/batch';
+import { valueIn } from '@hearsay/service/wire/map-delta';
+import {
+  decodeStreamMessage,
+  encodeStreamMessage,
+  parseStreamKey,
+} from '@hearsay/service/wire/stream-message';
 import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
 
 const messages = [

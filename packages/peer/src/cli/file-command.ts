@@ -7,7 +7,7 @@ import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { realMachine } from '@hearsay/runtime/machine';
 import { resolveEndpoints } from '@hearsay/runtime/node-config';
 import { DatagramClient } from '@hearsay/runtime/sockets/datagram-client';
-import { FileClient } from '../files/file-client.js';
+import { FileClient } from '../variants/files/file-client.js';
 
 export const connectOption = list('--connect HOST:PORT', 'none', parseEndpoints, {
   help: 'node to ask; it also asks the nodes that it knows',

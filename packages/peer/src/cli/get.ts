@@ -6,11 +6,11 @@ import { quote } from '@hearsay/common/control-characters';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { described, file, flag, option, unset } from '@hearsay/common/options/builders';
 import { failure, success } from '@hearsay/common/result';
+import { bytesText } from '@hearsay/common/sizes';
 import { type Cli, command, interruptedCode } from '@hearsay/runtime/cli/command';
 import { fileTarget, folderTarget } from '@hearsay/runtime/files/download-target';
-import type { FetchedFile, FileFetch } from '../files/file-fetch.js';
-import { TransferProgress } from '../files/transfer-progress.js';
-import { bytesText } from '../sizes.js';
+import type { FetchedFile, FileFetch } from '../variants/files/file-fetch.js';
+import { TransferProgress } from '../variants/files/transfer-progress.js';
 import { connectOption, nameArgument, openFileClient } from './file-command.js';
 
 const progressMs = 100;

@@ -1,7 +1,9 @@
 /** Chooses the IP of a peer that was given none: the one that leads to the other nodes. */
+
 import { type Address, isLoopbackIp } from '@hearsay/common/address';
 import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
 import type { Machine } from '@hearsay/runtime/machine';
+import { behaviorOf } from '../settings/behavior.js';
 import type { PeerValues } from '../settings/options.js';
 
 /** `doubt` is a warning, or the error if there is no IP. */
@@ -21,26 +23,27 @@ export async function chooseIp(
   machine: Machine,
 ): Promise<Choice> {
   if (machine.ipToward === undefined || !isLoopbackIp(host)) return { ip: host };
-  const isLan = preset === 'lan';
+  const { choosesIp } = behaviorOf({ preset });
   const known = contacts.flatMap((one) =>
     addressesOf('ip' in one ? one : { ...one, ips: usableIps(one.ips) }),
   );
   const remote = known.filter(({ ip }) => !isLoopbackIp(ip));
   const [unresolved] = contacts.flatMap((one) => ('ip' in one || one.ips.length > 0 ? [] : one));
-  const isLocal = isLan
+  const isLocal = choosesIp
     ? remote.length === 0 && !unresolved && known.some(({ ip }) => ip !== debianOwnIp)
     : remote.length < known.length || contacts.length === 0;
   if (isLocal) return { ip: host };
   const own = machine.ownIps?.() ?? [];
   // The others will dial the IP that the list or the name has for this machine.
   const listed = remote.flatMap((one) => (one.port === port && own.includes(one.ip) ? one.ip : []));
-  if (isLan && listed[0] !== undefined) return oneOf(listed, listed[0], 'the first in --connect');
+  if (choosesIp && listed[0] !== undefined)
+    return oneOf(listed, listed[0], 'the first in --connect');
   const toward = await firstRoute(remote, machine);
   if (toward !== undefined) return { ip: toward };
-  if (!isLan && !unresolved) return { ip: host };
+  if (!choosesIp && !unresolved) return { ip: host };
   const choice = await chooseBlindly(host, usableIps(own), machine);
   // Under `lan` the first member must not wait, because its name appears only when it is ready.
-  const waits = unresolved && choice.doubt !== undefined && !(isLan && choice.ip !== undefined);
+  const waits = unresolved && choice.doubt !== undefined && !(choosesIp && choice.ip !== undefined);
   return waits ? { ...choice, awaited: `no IP of ${unresolved.host} is known` } : choice;
 }
 

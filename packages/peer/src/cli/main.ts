@@ -3,12 +3,13 @@
 import { existsSync } from 'node:fs';
 import { commandMachine, ipToward } from '@hearsay/runtime/machine';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { behaviorOf } from '../settings/behavior.js';
 import { usesSeeds } from '../settings/options.js';
 import { peerValuesOrExit } from './peer-values.js';
 import { runPeer } from './run-peer.js';
 
 const { values, isGiven } = peerValuesOrExit(process.argv.slice(2));
-const choosesIp = values.preset === 'lan' && !isGiven('host');
+const choosesIp = behaviorOf(values).choosesIp && !isGiven('host');
 const machine = { ...commandMachine('peer'), ...(choosesIp && { ipToward }) };
 
 // `peer --period 5 --port 8080` is how people start the first member of a mesh, which has no seeds.
@@ -23,4 +24,4 @@ if (startsAlone) {
       `join with --connect. For an encrypted full mesh, use: ${typedCommand('mesh')}`,
   );
 }
-runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine);
+runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine, choosesIp);

@@ -4,6 +4,7 @@ import { isLoopbackIp } from '@hearsay/common/address';
 import { port, time } from '@hearsay/common/options/builders';
 import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
 import { commandMachine, ipToward } from '@hearsay/runtime/machine';
+import { behaviorOf } from '../settings/behavior.js';
 import { peerValuesOrExit } from './peer-values.js';
 import { peerProgram, runPeer } from './run-peer.js';
 
@@ -38,4 +39,4 @@ if (values.connect.length === 0 && isLoopbackIp(values.host)) {
       'HEARSAY_HOST to the IP of this one',
   );
 }
-runPeer({ ...values, overlay: 'mesh', transport: 'tls' }, machine);
+runPeer({ ...values, overlay: 'mesh', transport: 'tls' }, machine, behaviorOf(values).choosesIp);

@@ -5,11 +5,11 @@ import type { Machine } from '@hearsay/runtime/machine';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
-import { PeerMonitor } from '../monitoring/peer-monitor.js';
+import { serveControl } from '@hearsay/service/cli/serve-control';
 import type { Peer } from '../peer.js';
 import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
 import { lanHelp } from '../settings/presets.js';
-import { serveControl } from './serve-control.js';
+import { PeerMonitor } from '../with-service/peer-monitor.js';
 import { setUpPeer } from './setup.js';
 
 export const peerProgram = {
@@ -45,11 +45,13 @@ export const peerProgram = {
     '--gossip-count',
     '--liveness-interval',
   ],
-  notes: [lanHelp()],
+  get notes() {
+    return [lanHelp()];
+  },
 };
 
-export function runPeer(values: PeerValues, machine: Machine): void {
-  const choosesIp = values.preset === 'lan' && machine.ipToward !== undefined;
+/** @param choosesIp whether the peer has chosen its IP, and so may move to another. */
+export function runPeer(values: PeerValues, machine: Machine, choosesIp: boolean): void {
   // The commands are bundled as CommonJS, so they cannot await this at their top level.
   void orExit('peer', setUpPeer(values, machine)).then((setup) =>
     runNode(setup, {

@@ -3,8 +3,8 @@
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { quote } from '@hearsay/common/control-characters';
 import { flag, time } from '@hearsay/common/options/builders';
+import { bytesText } from '@hearsay/common/sizes';
 import { command } from '@hearsay/runtime/cli/command';
-import { bytesText } from '../sizes.js';
 import { connectOption, nameArgument, openFileClient } from './file-command.js';
 
 const program = {

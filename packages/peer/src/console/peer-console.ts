@@ -1,19 +1,28 @@
 /** Carries out the commands typed in the terminal. */
 
-import { parseAddress } from '@hearsay/common/address';
+import { formatAddress, parseAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Agent } from '../agent/agent.js';
-import type { AgentParts } from '../agent/agent-context.js';
-import type { FileSharing } from '../files/file-sharing.js';
-import { isAscii } from '../gossip/message-format.js';
+import type { PeerContext } from '../context.js';
+import type { Gossip } from '../gossip/gossip.js';
+import type { MessageList } from '../gossip/message-list.js';
 import type { Liveness } from '../liveness/liveness.js';
+import type { Discovery } from '../neighbors/discovery.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
+import { isAscii } from '../variants/udp/dated-format.js';
+import type { Variants } from '../variants/variants.js';
 import { type ConsoleCommand, helpLines, parseCommand } from './command-parser.js';
 
-interface ConsoleParts extends AgentParts {
-  readonly agent: Agent;
+interface ConsoleParts {
+  readonly context: PeerContext;
+  readonly discovery: Discovery;
+  readonly neighbors: Neighbors;
+  readonly messages: MessageList;
+  readonly gossip: Gossip;
   readonly liveness: Liveness;
-  readonly files: FileSharing | undefined;
+  readonly variants: Variants;
+  sendTyped(text: string): string | undefined;
+  leave(): void;
   stopping(reason: string): void;
 }
 
@@ -42,7 +51,7 @@ export class PeerConsole {
       case 'peers':
         return this.describePeers();
       case 'files':
-        return this.parts.files?.describe() ?? [noFilesText];
+        return this.parts.variants.files?.describe() ?? [noFilesText];
       case 'log':
         return [this.logFile ?? 'there is no log file'];
       case 'ml':
@@ -58,29 +67,26 @@ export class PeerConsole {
         return [`unknown command ${name}.${guess} /help lists all commands`];
       }
     }
-    if (command.kind === 'leave') this.parts.agent.leave();
+    if (command.kind === 'leave') this.parts.leave();
     if (command.kind === 'quit') this.parts.stopping('quit');
     return [];
   }
 
   private sendMessage(text: string): string[] {
-    const { repair, gossip, udpGossip, neighbors } = this.parts;
-    // If the peer has no neighbors, repair spreads the message later.
-    repair.join();
-    const problem = gossip.publish(text);
+    const { udp } = this.parts.variants;
+    const problem = this.parts.sendTyped(text);
     if (problem !== undefined) return [problem];
-    // A typed message never waits, but the library and the control socket yield to it.
-    this.parts.agent.takeTurn();
-    if ((udpGossip ?? neighbors).size === 0) {
-      return [udpGossip?.silentPeersText ?? 'no neighbors yet: no peer has received it'];
+    if (this.parts.gossip.targets.size === 0) {
+      return [udp?.silentPeersText ?? 'no neighbors yet: no peer has received it'];
     }
-    const excluded = isAscii(text) ? [] : (udpGossip?.activeClassicPeers() ?? []);
+    const excluded = isAscii(text) ? [] : (udp?.activeClassicPeers() ?? []);
     if (excluded.length === 0) return [];
     return [`not sent to classic peers, because it is not ASCII: ${excluded.join(' ')}`];
   }
 
   private searchOrFetch(what: 'search' | 'get', file: string): string[] {
-    const { files, context } = this.parts;
+    const { context, variants } = this.parts;
+    const { files } = variants;
     if (files === undefined) return [noFilesText];
     if (file === '') return [`/${what} NAME: give the name of a file`];
     files[what === 'get' ? 'fetch' : 'search'](file, (line) => context.runtime.print([line]));
@@ -101,7 +107,7 @@ export class PeerConsole {
   }
 
   private describePeers(): string[] {
-    const { context, neighbors, liveness, discovery, udpGossip } = this.parts;
+    const { context, neighbors, liveness, discovery, variants } = this.parts;
     const others = discovery.knownPeers.filter((id) => neighbors.get(id) === undefined);
     const list = others.length > 0 ? `: ${others.join(' ')}` : '';
     return [
@@ -112,7 +118,7 @@ export class PeerConsole {
         const key = fingerprint === undefined ? '' : `  key ${fingerprint}`;
         return `${id}  ${kind}  connected ${isDialedByUs ? 'by' : 'to'} us  ${strikes}${key}`;
       }),
-      ...(udpGossip?.describe() ?? []),
+      ...(variants.udp?.describe() ?? []),
       `${pluralize(others.length, 'other')} known${list}`,
     ];
   }
@@ -121,7 +127,7 @@ export class PeerConsole {
   private forgetKey(text: string): string {
     const address = parseAddress(text);
     if (!address.ok) return `/forget IP:PORT: ${address.error}`;
-    const result = this.parts.agent.forget(text);
-    return result.ok && result.value.wasKnown ? `forgotten: ${text}` : `no known key for ${text}`;
+    const wasKnown = this.parts.neighbors.forgetKey(formatAddress(address.value));
+    return wasKnown ? `forgotten: ${text}` : `no known key for ${text}`;
   }
 }

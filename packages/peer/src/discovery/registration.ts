@@ -22,7 +22,6 @@ import type { CloseReason, SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { FirstContact } from '../neighbors/first-contact.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
-import type { SeedDiscovery } from './seed-discovery.js';
 
 /** `retrying`: the connection was lost, and is dialed again after a pause. */
 export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'registered' | 'retrying';
@@ -54,7 +53,7 @@ export class Registration implements ConnectionHandler {
   constructor(
     private readonly context: PeerContext,
     private readonly location: SeedAddress,
-    private readonly discovery: SeedDiscovery,
+    private readonly discovery: RegistrationEvents,
   ) {
     this.backoff = new Backoff(context.limits.seedPauseMs, context.limits.seedPauseMsMax);
     this.answerTimer = context.timers.create(() => this.handleLoss('unanswered'));
@@ -257,4 +256,11 @@ export class Registration implements ConnectionHandler {
     }
     this.sendTimer.clear();
   }
+}
+
+/** What a registration tells the discovery to which it belongs. */
+interface RegistrationEvents {
+  listReceived(isFirst: boolean): void;
+  majorityOffered(): void;
+  registrationLost(registration: Registration, reason: SeedLoss | undefined, retryMs: number): void;
 }

@@ -25,10 +25,19 @@ export interface GossipTarget {
 
 export interface GossipTargets {
   readonly size: number;
+  ids(): Iterable<NodeId>;
   list(): Iterable<GossipTarget>;
   get(id: NodeId): GossipTarget | undefined;
   /** Called when a new message was over a rate limit, or was signed by another peer. */
   messageRefused?(sender: GossipTarget | undefined, author: NodeId | undefined): void;
+}
+
+/** Holds messages back before they are sent. Only the variant `--diffusion` does that. */
+export interface GossipDelay {
+  chooseStemRelay(targets: readonly GossipTarget[]): void;
+  schedule(target: GossipTarget, message: OutgoingMessage): boolean;
+  markReceived(target: GossipTarget, text: string): OutgoingMessage | undefined;
+  flush(): void;
 }
 
 /** Where a message came from. */
@@ -39,6 +48,6 @@ export interface MessageSource {
   readonly neighbor?: GossipTarget | undefined;
   /** The author, if it was sent beside the message. */
   readonly author?: NodeId | undefined;
-  /** Given if it came in a stream, which has its own rate limit: the peers that need no copy. */
+  /** If the service has received and checked the message, these are the peers that need no copy. */
   readonly sharedWith?: readonly GossipTarget[];
 }

@@ -3,6 +3,7 @@
  * receives for the first time is logged, added to the message list, and forwarded to every neighbor
  * that does not have it. A neighbor that sends a copy needs none.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { Message as DeliveredMessage } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -12,26 +13,37 @@ import type { GossipRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
-import { Diffusion } from './diffusion.js';
 import { GossipRateLimits } from './gossip-rate-limits.js';
 import type {
+  GossipDelay,
   GossipTarget,
   GossipTargets,
   MessageSource,
   OutgoingMessage,
 } from './gossip-target.js';
-import { type MessageFormat, type MessageInfo, typedTextOf } from './message-format.js';
+import {
+  type MessageFormat,
+  type MessageInfo,
+  mayBeGossip,
+  typedTextOf,
+} from './message-format.js';
 import type { MessageCheck, MessageList, RefusedMessage } from './message-list.js';
 import { MessageListLog } from './message-list-log.js';
 import type { Repair } from './repair.js';
 import type { HashedMessage } from './seen-messages.js';
 
-/** The parts of a peer that gossip and the agent's broadcasts build on. */
+/** The parts of a peer that gossip builds on. */
 export interface GossipParts {
   readonly messages: MessageList;
   readonly repair: Repair;
   readonly discovery: Discovery;
   readonly neighbors: Neighbors;
+  readonly format: MessageFormat;
+  /** These are the neighbors, and with UDP also the programs that have no connection. */
+  readonly targets: GossipTargets;
+  readonly diffusion: GossipDelay | undefined;
+  /** This is told of each new message of another peer. */
+  delivered(message: DeliveredMessage, line: string, sender: NodeId | undefined): void;
 }
 
 export class Gossip {
@@ -41,10 +53,6 @@ export class Gossip {
   refused = 0;
   /** Copies sent, of own and forwarded messages. With diffusion, some are still waiting. */
   sent = 0;
-  /** These are called with each new message, and must not call back into the peer. */
-  listeners: ((message: DeliveredMessage) => void)[] = [];
-  /** This sees each new message with a text first. If it takes one, the listeners do not get it. */
-  takeNumbered: ((text: string, source: MessageSource) => boolean) | undefined;
   readonly listLog: MessageListLog;
   private automaticCount = 0;
   private nextSendMs = 0;
@@ -55,21 +63,22 @@ export class Gossip {
    * same time: by the end of the batch it is known which of them do not need a copy (A9).
    */
   private pending = new Map<string, OutgoingMessage>();
-  readonly diffusion: Diffusion | undefined;
+  readonly format: MessageFormat;
+  readonly targets: GossipTargets;
+  private readonly diffusion: GossipDelay | undefined;
 
   /** @param lastNumber the number of the last own message, which is 0 unless the peer restarts. */
   constructor(
     private readonly context: PeerContext,
     private readonly parts: GossipParts,
-    readonly format: MessageFormat,
-    private readonly targets: GossipTargets,
     public lastNumber = 0,
   ) {
     const { runtime, limits, settings } = context;
     const { messages } = parts;
     this.rateLimits = new GossipRateLimits(limits, settings.limitsAuthors);
-    this.diffusion =
-      settings.diffusionMs === undefined ? undefined : new Diffusion(context, settings.diffusionMs);
+    this.format = parts.format;
+    this.targets = parts.targets;
+    this.diffusion = parts.diffusion;
     this.sendTimer = context.timers.create((nowMs) => this.sendAutomatic(nowMs));
     this.listLog = new MessageListLog(context, messages, () => this.forwardPending());
     const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
@@ -93,7 +102,7 @@ export class Gossip {
 
   /**
    * Sends a message, with the text that a user typed or without. Returns an error, if any.
-   * @param place its run and number, if it belongs to this peer's stream.
+   * @param place its run and number, if the service has numbered it.
    */
   publish(text?: string, place?: { run: number; number: number }): string | undefined {
     const { runtime, limits, self, selfId } = this.context;
@@ -130,8 +139,7 @@ export class Gossip {
    * parsed. @returns whether it was one.
    */
   receiveCopy(text: string, neighbor?: GossipTarget): boolean {
-    // Gossip begins with a digit: messages that begin with a letter need no lookup.
-    const isCopy = text.charCodeAt(0) <= digitNine && this.parts.messages.isRecent(text);
+    const isCopy = mayBeGossip(text) && this.parts.messages.isRecent(text);
     if (isCopy) this.recordCopy(text, neighbor);
     return isCopy;
   }
@@ -149,7 +157,7 @@ export class Gossip {
     return true;
   }
 
-  /** Logs a new message, gives it to the listeners, and forwards it at the end of the batch. */
+  /** Logs a new message, and forwards it at the end of the batch. */
   private deliver(
     { text, hash }: HashedMessage,
     message: Message,
@@ -167,10 +175,10 @@ export class Gossip {
     const signer = proof?.signer;
     const isPlain = logFields === undefined && signer === undefined;
     runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
-    const typed = typedTextOf(message, info);
-    if (typed === '' || this.takeNumbered?.(text, source) !== true) {
-      for (const listener of this.listeners)
-        listener({ text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer });
+    if (sharedWith === undefined) {
+      const typed = typedTextOf(message, info);
+      const shown = { text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer };
+      this.parts.delivered(shown, text, neighbor?.id);
     }
     // A message from before this peer joined is not forwarded: most others have it, and repair
     // brings it to the rest.
@@ -301,8 +309,6 @@ export class Gossip {
     return sentTo.length;
   }
 }
-
-const digitNine = 0x39;
 
 /** Tells the user how far the clocks differ, and whether a time zone may be the reason. */
 function withClockDifference(refusal: GossipRefusal, aheadMs: number, isLocalTime: boolean) {

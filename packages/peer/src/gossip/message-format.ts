@@ -1,13 +1,14 @@
-/**
- * Formats of gossip: numbered messages with their author (A7), the same without ports or with a
- * signature, and messages with a local time, as the classic UDP program writes them.
- */
+/** Formats of gossip: numbered messages with their author (A7), also without ports or signed. */
+
 import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import { timestampWithRun } from '@hearsay/common/protocol/batch';
 import { encode } from '@hearsay/common/protocol/codec';
-import { formatLocalTime, parseLocalTime } from '@hearsay/common/protocol/local-time';
-import { formatTimestamp, type Message, timestampMs } from '@hearsay/common/protocol/message';
+import {
+  formatTimestamp,
+  type Message,
+  timestampMs,
+  timestampWithRun,
+} from '@hearsay/common/protocol/message';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
 
 export interface OwnMessage {
@@ -45,11 +46,6 @@ export interface EncodedMessage {
   readonly stampMs: number;
   readonly isClassicSafe: boolean;
 }
-
-const secondMs = 1_000;
-
-/** A text that is sent again within a second gets a later timestamp, at most this far ahead. */
-const aheadSecondsMax = 60;
 
 export interface MessageFormat {
   /** Resolution of the timestamps. */
@@ -128,48 +124,15 @@ export function signedFormat(signer: Signer, read = readSigned): MessageFormat {
 
 const typedPattern = /:GOSSIP\d+:(.*)$/s;
 
-const asciiPattern = /^[\0-\x7f]*$/;
-
-/** The classic UDP program crashes on a character that is not ASCII. */
-export function isAscii(text: string): boolean {
-  return asciiPattern.test(text);
-}
-
-/**
- * `DD/MM/YYYY HH:MM:SStext`, without a time zone.
- * @param utcOffsetMsAt offset of the time zone of all peers in this network.
- * @param name added to automatic messages, which would otherwise be the same on several peers.
- */
-export function datedFormat(
-  utcOffsetMsAt: (wallMs: number) => number,
-  name: string,
-): MessageFormat {
-  return {
-    timestampStepMs: secondMs,
-
-    write({ wallMs, number, text = `GOSSIP${number} from ${name}` }, isKnown) {
-      const utcOffsetMs = utcOffsetMsAt(wallMs);
-      const textAt = (ms: number) => formatLocalTime(ms, utcOffsetMs) + text;
-      // Two messages with the same text and second would be one message.
-      for (let ahead = 0; ahead < aheadSecondsMax; ahead += 1) {
-        const stampMs = secondMs * (Math.floor(wallMs / secondMs) + ahead);
-        const message = textAt(stampMs);
-        if (!isKnown(message)) return { message, stampMs, isClassicSafe: isAscii(text) };
-      }
-      return undefined;
-    },
-
-    read(message, _text, wallMs) {
-      if (message.kind !== 'dated-gossip') return undefined;
-      const { sentAt, text } = message;
-      const stampMs = parseLocalTime(sentAt, utcOffsetMsAt(wallMs));
-      return { stampMs, isClassicSafe: isAscii(text), logFields: { sentAt, text } };
-    },
-  };
-}
-
 /** The text that the author has given to a message, without header and signature. */
 export function typedTextOf(message: Message, { logFields, proof }: MessageInfo): string {
   const isNumbered = message.kind === 'gossip' && proof === undefined;
   return (isNumbered ? message.text : logFields?.text) ?? '';
+}
+
+const digitNine = 0x39;
+
+/** Gossip begins with its time, and most other messages begin with a letter. */
+export function mayBeGossip(text: string): boolean {
+  return text.charCodeAt(0) <= digitNine;
 }

@@ -2,9 +2,10 @@
  * Writes the message list into the log (A14): its newest rows on request and at exit, and new rows
  * while it grows, so that the log of a killed peer has them too.
  */
+
 import type { Timer } from '@hearsay/common/node/timers';
-import { broadcastTypeOf } from '@hearsay/common/protocol/agent-message';
 import type { PeerContext } from '../context.js';
+import { mayBeGossip } from './message-format.js';
 import type { HistoryEntry, MessageList } from './message-list.js';
 
 export class MessageListLog {
@@ -63,9 +64,9 @@ export class MessageListLog {
   }
 }
 
-/** The agent's broadcasts are not the assignment's messages, and may be for other peers. */
+/** The lines of the service are not the assignment's messages, and may be for other peers. */
 function isGossip({ hashed }: HistoryEntry): boolean {
-  return broadcastTypeOf(hashed.text) === undefined;
+  return mayBeGossip(hashed.text);
 }
 
 function recordOf({ hashed, sentTo, from }: HistoryEntry) {

@@ -2,7 +2,7 @@
  * Detects dead neighbors (A10, A11). Each neighbor gets a liveness request every interval. If it
  * has not answered by the next one, that is a strike; an answer resets the strikes; after
  * `strikesMax` in a row the neighbor is dead. So a death is found within (strikesMax + 1)
- * intervals, whether the process was killed or only stopped. `Peer.removeDead` then reports the
+ * intervals, whether the process was killed or only stopped. `Peer.reportDead` then reports the
  * neighbor, and each seed checks that report in `Membership.examineReport`.
  *
  * Only an answer counts as a sign of life. Before the last strike, the neighbor is also probed at
@@ -235,9 +235,8 @@ export class Liveness {
     const isLast = watch.strikes >= settings.strikesMax - 1;
     if (isLast) this.udpWitnesses?.ask(neighbor);
     if (isLinked) neighbor.send(request);
-    // Only the end that dialed restores a connection. Otherwise both would open one. With the
-    // profile `lan` the other end tries too, because a firewall may now block dials to it.
-    else if (neighbor.isDialedByUs || settings.preset === 'lan')
+    // Usually only the end that dialed restores a connection. Otherwise both would open one.
+    else if (neighbor.isDialedByUs || settings.dialsFromBothEnds)
       return this.neighbors.redial(neighbor);
     if (isLast || !isLinked) this.probeAtAddress(watch);
   }

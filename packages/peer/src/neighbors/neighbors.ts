@@ -192,10 +192,12 @@ export class Neighbors {
     if (id !== undefined) this.startAttempt(id);
   }
 
-  /** The reason why a peer has failed is gone, so it need not wait for the end of its backoff. */
-  retryNow(id: NodeId): void {
+  /** Accepts the next key at an address, and dials it again. @returns whether one was known. */
+  forgetKey(id: NodeId): boolean {
+    if (!this.context.knownKeys.forget(id)) return false;
     this.candidates.clearBackoff(id);
     this.connectMore();
+    return true;
   }
 
   redial(neighbor: Neighbor): void {
@@ -335,10 +337,9 @@ export class Neighbors {
     if (neighbor?.connection !== undefined) return 'duplicate';
     // Within an interval, a neighbor cannot be replaced by a peer of the other kind.
     if (neighbor !== undefined && neighbor.kind !== kind && neighbor.isAlive) return 'duplicate';
-    // If both ends have dialed, the connection of the smaller address stays. With the profile
-    // `lan`, a dial counts only once it has opened, since a firewall may drop all of them.
+    // If both ends have dialed, the connection of the smaller address stays.
     const attempt = this.attempts.get(id);
-    const hasDialed = settings.preset === 'lan' ? attempt?.hasSentRequest : attempt !== undefined;
+    const hasDialed = settings.dialsFromBothEnds ? attempt?.hasSentRequest : attempt !== undefined;
     // A classic peer knows no such rule, so its request always stays.
     if (hasDialed === true && selfId < id && kind === 'hearsay') return 'duplicate';
     return neighbor !== undefined || this.hasRoomFor(id) ? undefined : 'full';

@@ -2,6 +2,7 @@
  * The settings of a peer. Each row of the table is a flag of the `peer` command, an option of
  * `createPeer` in the library, and a field of `context.settings`, under the name of the row.
  */
+
 import { LIMITS } from '@hearsay/common/limits';
 import {
   choice,
@@ -14,28 +15,21 @@ import {
   list,
   option,
   port,
-  repeatable,
   time,
   unset,
   type Values,
 } from '@hearsay/common/options/builders';
 import * as shared from '@hearsay/common/options/node-options';
 import { address, duration, ip, orOff, parseEndpoints } from '@hearsay/common/options/parsers';
-import { failure, success } from '@hearsay/common/result';
-import { bytesOf } from '../sizes.js';
-import { parseHandler } from './handler.js';
-import { parseName, parseTag, parseTopic } from './profile.js';
+import { serviceOptions } from '@hearsay/common/options/service-options';
+import type { Behavior } from './behavior.js';
+import { behaviorOf } from './behavior.js';
 
 /** The defaults of the two options whose default depends on other options. */
 const usualGossipCount = 10;
 const usualNeighborsMax = { ranked: 64, mesh: LIMITS.peerLinksMax / 2 };
 
 const gossipInterval = orOff(duration({ min: 1, max: 3_600_000, example: 5_000 }));
-
-function parseRetention(text: string) {
-  const bytes = bytesOf(text);
-  return bytes >= 65_536 ? success(bytes) : failure('Use at least 64kB, like 128MB.');
-}
 
 /** If a user types a value without its flag, the first row that accepts it is suggested. */
 export const peerOptions = {
@@ -75,48 +69,7 @@ export const peerOptions = {
     help: 'peers to join through instead of seeds; a host name stands for all its addresses',
   }),
   noSeeds: flag('--no-seeds', { help: 'start without seeds: alone, or through --connect' }),
-  name: option('--name TEXT', unset('the address'), parseName, {
-    heading: 'Members, topics and handlers:',
-    help: 'name in the member list',
-    isNeverGuessed: true,
-  }),
-  tags: repeatable('--tag KEY=VALUE', parseTag, { help: 'tag in the member list, like role=web' }),
-  topics: repeatable('--topic TOPIC', parseTopic, {
-    help: 'topic to subscribe to; with limits per second and message: builds,rate=5,size=1MB',
-  }),
-  on: repeatable('--on EVENT=COMMAND', parseHandler, {
-    help:
-      'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
-      'dead, left, gap, change or change:MAP; it gets the event as JSON on standard input and ' +
-      'in HEARSAY_ variables',
-  }),
-  handlerTimeoutMs: time('--handler-timeout TIME', '1m', ['10ms', '24h'], {
-    help: 'time after which a handler is ended',
-    isNeverGuessed: true,
-  }),
-  handlersMax: count('--handlers-max N', '4', [1, 64], {
-    help: 'handlers that run at once; as many again for queries',
-    isNeverGuessed: true,
-  }),
-  dataDir: file('--data-dir DIR', unset('none'), {
-    help: 'folder that keeps the shared maps across restarts',
-  }),
-  retentionBytes: option('--retention-size SIZE', '128MB', parseRetention, {
-    help: 'memory for published messages, from which other peers catch up',
-    isNeverGuessed: true,
-  }),
-  retentionMs: time('--retention-time TIME', '5m', ['1s', '24h'], {
-    help: 'time for which published messages are kept',
-    isNeverGuessed: true,
-  }),
-  messageRate: count('--message-rate N', '1000', [1, 100_000_000], {
-    help: 'messages per second to accept from a neighbor, and to publish; no limit if closed',
-    isNeverGuessed: true,
-  }),
-  control: choice('--control on|off', 'on', ['on', 'off'], {
-    help: 'socket file for hearsay members, publish, ask and the like',
-    isNeverGuessed: true,
-  }),
+  ...serviceOptions,
   share: file('--share DIR', unset('none'), {
     heading: 'Files:',
     help: 'folder of files that other nodes can fetch',
@@ -198,13 +151,10 @@ export type PeerValues = Values<typeof peerOptions> & shared.SecretValue;
 export const peerDefaults = defaultsOf(peerOptions);
 
 /** What the parts of a peer read: the values of all options, and what follows from them. */
-export interface PeerSettings extends PeerValues {
+export interface PeerSettings extends PeerValues, Behavior {
   readonly gossipCount: number;
   readonly neighborsMax: number;
-  /**
-   * The first automatic message is sent as soon as all chosen neighbors have answered. Plans of the
-   * simulator leave this off, so that stored runs and studies replay as they were recorded.
-   */
+  /** The first automatic message is sent as soon as all chosen neighbors have answered. */
   readonly startsEarly: boolean;
   /** The peer sends no automatic messages. Typed messages are still sent. */
   readonly forwardsOnly: boolean;
@@ -218,8 +168,6 @@ export interface PeerSettings extends PeerValues {
   readonly logsNewRows: boolean;
   /** Connections of classic peers are refused. */
   readonly refusesClassic: boolean;
-  /** The peer acts like a version without streams. Only simulations set this. */
-  readonly lacksStreams: boolean;
 }
 
 /** Adds the defaults. What a command does beyond them, such as starting early, stays off. */
@@ -234,8 +182,8 @@ export function completeSettings(given: Partial<PeerValues> | Partial<PeerSettin
     logsPings: values.periodMs !== undefined,
     logsLiveness: false,
     logsNewRows: false,
-    lacksStreams: false,
     refusesClassic: values.transport !== 'tcp',
+    ...behaviorOf(values),
     ...peerDefaults,
     ...given,
     gossipCount: values.gossipCount ?? usualGossipCount,

@@ -3,9 +3,10 @@
  * defaults of the option table. In the code a profile is called a preset, because `Profile` is what
  * a member says about itself.
  */
+
 import type { Limits } from '@hearsay/common/limits';
-import { closedBy } from '@hearsay/common/options/node-options';
 import { formatDuration } from '@hearsay/common/options/parsers';
+import { messageRateOf } from '@hearsay/common/options/service-options';
 import { isUdp, type PeerValues, peerOptions } from './options.js';
 
 type OptionName = keyof typeof peerOptions;
@@ -37,14 +38,15 @@ const lanLimits = {
   neighborProbeIntervals: 10,
 } satisfies Partial<Limits>;
 
-/** The messages per second that a peer accepts from a neighbor. A closed network has no limit. */
-export function messageRateOf(values: PeerValues): number {
-  return closedBy(values) === undefined ? values.messageRate : Number.MAX_SAFE_INTEGER;
-}
+const presets = {
+  course: { defaults: {}, limits: undefined },
+  lan: { defaults: lanValues, limits: lanLimits },
+};
 
 /** The limits that follow from the profile and from the message rate. */
 export function limitsFor(values: PeerValues, usual: Limits): Limits {
-  const limits = values.preset === 'lan' ? { ...usual, ...lanLimits } : usual;
+  const own = presets[values.preset].limits;
+  const limits = own === undefined ? usual : { ...usual, ...own };
   const rate = messageRateOf(values);
   if (rate === peerOptions.messageRate.fallback) return limits;
   return { ...limits, neighborMessagesPerSecondMax: rate, topicMessagesPerSecondMax: rate };
@@ -61,11 +63,12 @@ const replacedBy: Partial<Record<OptionName, readonly OptionName[]>> = {
 export function withPreset<V extends PeerValues>(
   values: V,
   isGiven: (name: OptionName) => boolean,
-) {
-  if (values.preset !== 'lan') return values;
+): V {
   const applies = (name: OptionName) =>
     ![name, ...(replacedBy[name] ?? [])].some(isGiven) && !(name === 'overlay' && isUdp(values));
-  const defaults = Object.entries(lanValues).filter(([name]) => applies(name as OptionName));
+  const defaults = Object.entries(presets[values.preset].defaults).filter(([name]) =>
+    applies(name as OptionName),
+  );
   return { ...values, ...Object.fromEntries(defaults) };
 }
 

@@ -1,6 +1,8 @@
 /** Joining with --connect, through each kind of peer. */
+
 import { Random } from '@hearsay/common/random';
-import { Peer, type PeerOptions } from '@hearsay/peer/peer';
+import { Peer } from '@hearsay/peer/peer';
+import type { PeerOptions } from '@hearsay/peer/peer-options';
 import { addressAt, idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { acceptingPeer, ScriptedListener } from '../helpers/scripted-nodes.js';

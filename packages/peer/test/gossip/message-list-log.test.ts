@@ -2,7 +2,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
-import { AgentCluster } from '../helpers/agent-cluster.js';
+import { AgentCluster } from '../../../service/test/helpers/agent-cluster.js';
 import { peerWithDialers, quietSettings, sha256 } from '../helpers/scripted-nodes.js';
 
 function loggingPeer(limits: Partial<Limits> = {}) {

@@ -2,7 +2,7 @@
  * Fast probes after a closed connection. By default the liveness interval is an hour, so that
  * regular probes detect nothing.
  */
-import type { Peer } from '@hearsay/peer/peer';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { KillMode, SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import {
   recordsOf,
@@ -24,7 +24,10 @@ const fastDetection = { ...quietSettings.peer, detect: 'fast' } as const;
 /** Two neighbors; the second connected to the first. */
 function peerPair(options: TestClusterOptions = {}) {
   const cluster = new TestCluster({ peer: fastDetection, ...options }).startSeeds();
-  const peers = cluster.startPeers(2) as [SimulatedProcess<Peer>, SimulatedProcess<Peer>];
+  const peers = cluster.startPeers(2) as [
+    SimulatedProcess<ServicePeer>,
+    SimulatedProcess<ServicePeer>,
+  ];
   cluster.simulator.run({ forMs: 5_000 });
   return { cluster, simulator: cluster.simulator, peers };
 }
@@ -35,12 +38,12 @@ function peerWithNeighbors(count: number, options: TestClusterOptions = {}) {
 }
 
 /** The times at which a peer logged its strikes, in milliseconds since `sinceMs`. */
-function strikeTimes(peer: SimulatedProcess<Peer>, sinceMs: number): number[] {
+function strikeTimes(peer: SimulatedProcess<ServicePeer>, sinceMs: number): number[] {
   const strikes = peer.records.filter(({ record }) => record.event === 'strike');
   return strikes.map(({ wallMs }) => wallMs - sinceMs);
 }
 
-const removalReasonsOf = (peer: SimulatedProcess<Peer>) =>
+const removalReasonsOf = (peer: SimulatedProcess<ServicePeer>) =>
   recordsOf(peer, 'neighbor-lost').map(({ reason }) => reason);
 
 describe('a neighbor that is killed', () => {
@@ -83,8 +86,15 @@ describe('a neighbor that is killed', () => {
 });
 
 test.each([
-  ['is killed and reported by many', (victim: SimulatedProcess<Peer>) => victim.kill(), true],
-  ['leaves, so that only it reports', (victim: SimulatedProcess<Peer>) => victim.type('/leave')],
+  [
+    'is killed and reported by many',
+    (victim: SimulatedProcess<ServicePeer>) => victim.kill(),
+    true,
+  ],
+  [
+    'leaves, so that only it reports',
+    (victim: SimulatedProcess<ServicePeer>) => victim.type('/leave'),
+  ],
 ])(
   'A12: a peer that %s is off every list within 220 ms, with one record each',
   (_, end, isReported = false) => {
@@ -92,7 +102,7 @@ test.each([
     const { simulator } = cluster;
     const peers = cluster.startPeers(12);
     simulator.run({ forMs: 5_000 });
-    const [victim] = peers as [SimulatedProcess<Peer>];
+    const [victim] = peers as [SimulatedProcess<ServicePeer>];
     const seeds = [...cluster.seeds.values()];
     const listing = seeds.filter((seed) =>
       recordsOf(seed, 'listed').some(({ peer }) => peer === '127.0.0.1:6001'),

@@ -1,4 +1,4 @@
-import type { Peer } from '@hearsay/peer/peer';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import {
   lastRecordOf,
@@ -30,7 +30,11 @@ function peerWithDialer(options: TestClusterOptions = {}) {
 }
 
 /** The simulated time of the first record of one kind. */
-function firstAtMs(cluster: TestCluster, peer: SimulatedProcess<Peer>, event: string): number {
+function firstAtMs(
+  cluster: TestCluster,
+  peer: SimulatedProcess<ServicePeer>,
+  event: string,
+): number {
   const entry = peer.records.find(({ record }) => record.event === event);
   return (entry?.wallMs ?? Number.NaN) - (cluster.simulator.wallMs - cluster.simulator.nowMs);
 }
@@ -42,7 +46,7 @@ function seedsListing(cluster: TestCluster, id: string): string[] {
     .map(([seed]) => seed);
 }
 
-const strikesOf = (peer: SimulatedProcess<Peer>) =>
+const strikesOf = (peer: SimulatedProcess<ServicePeer>) =>
   recordsOf(peer, 'strike').map(({ strikes }) => strikes);
 
 describe('liveness requests', () => {
@@ -129,7 +133,7 @@ describe('liveness requests', () => {
 
 describe('liveness replies', () => {
   const requestAsClassic = (
-    peer: SimulatedProcess<Peer>,
+    peer: SimulatedProcess<ServicePeer>,
     cluster: TestCluster,
     text: string,
     lineEnd = '',
@@ -220,9 +224,11 @@ describe('strikes', () => {
 
   /** Ways to fail, and the reason that a neighbor logs. */
   const deaths = {
-    'killed, its connections reset': (instance: SimulatedProcess<Peer>) => instance.kill('reset'),
-    'killed, its connections ended': (instance: SimulatedProcess<Peer>) => instance.kill('ended'),
-    stopped: (instance: SimulatedProcess<Peer>) => instance.suspend(),
+    'killed, its connections reset': (instance: SimulatedProcess<ServicePeer>) =>
+      instance.kill('reset'),
+    'killed, its connections ended': (instance: SimulatedProcess<ServicePeer>) =>
+      instance.kill('ended'),
+    stopped: (instance: SimulatedProcess<ServicePeer>) => instance.suspend(),
   };
 
   test.each(Object.keys(deaths) as (keyof typeof deaths)[])(
@@ -233,8 +239,8 @@ describe('strikes', () => {
           const cluster = new TestCluster({ peer: { strikesMax } }).startSeeds();
           const { simulator } = cluster;
           const [watcher, victim] = cluster.startPeers(2) as [
-            SimulatedProcess<Peer>,
-            SimulatedProcess<Peer>,
+            SimulatedProcess<ServicePeer>,
+            SimulatedProcess<ServicePeer>,
           ];
           const id = '127.0.0.1:6002';
           simulator.run({ forMs: 5_000 + offsetMs });
@@ -261,10 +267,10 @@ describe('a process that was paused', () => {
     const peers = cluster.startPeers(8);
     simulator.run({ forMs: 5_000 });
     const [, , , pausedPeer] = peers as [
-      SimulatedProcess<Peer>,
-      SimulatedProcess<Peer>,
-      SimulatedProcess<Peer>,
-      SimulatedProcess<Peer>,
+      SimulatedProcess<ServicePeer>,
+      SimulatedProcess<ServicePeer>,
+      SimulatedProcess<ServicePeer>,
+      SimulatedProcess<ServicePeer>,
     ];
     const id = '127.0.0.1:6004';
     pausedPeer.suspend();
@@ -280,7 +286,7 @@ describe('a process that was paused', () => {
     expect(status?.neighbors.length).toBeGreaterThanOrEqual(4);
     expect(status?.seeds.length).toBeGreaterThanOrEqual(2);
     for (const neighbor of status?.neighbors ?? []) {
-      const other = cluster.peers.get(neighbor) as SimulatedProcess<Peer>;
+      const other = cluster.peers.get(neighbor) as SimulatedProcess<ServicePeer>;
       expect(lastRecordOf(other, 'peer-status')?.neighbors).toContain(id);
     }
     expect(seedsListing(cluster, id).length).toBeGreaterThanOrEqual(2);

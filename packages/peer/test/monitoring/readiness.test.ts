@@ -1,6 +1,6 @@
 /** When a peer that joins through a host name is ready, as behind a headless service. */
 import { failure } from '@hearsay/common/result';
-import { PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
+import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 

@@ -1,7 +1,7 @@
 /** Peers with TLS that lack processor time must not throw away handshakes, which are costly. */
 import { idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test, vi } from 'vitest';
-import { AgentCluster } from '../helpers/agent-cluster.js';
+import { AgentCluster } from '../../../service/test/helpers/agent-cluster.js';
 import { ScriptedListener } from '../helpers/scripted-nodes.js';
 
 test('overloadLateMs, slowHandshakesMax: a peer that woke late dials one peer at a time, and the others later', () => {

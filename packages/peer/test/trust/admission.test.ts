@@ -1,9 +1,9 @@
 /** Which nodes a peer lets in: network names, closed networks and forgotten keys. */
 import { idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { errorOf } from '../../../service/test/helpers/agent-cluster.js';
+import { LanCluster } from '../../../service/test/helpers/lan-cluster.js';
 import { conflictIn, peerDefaults } from '../../src/settings/options.js';
-import { errorOf } from '../helpers/agent-cluster.js';
-import { LanCluster } from '../helpers/lan-cluster.js';
 
 const closed = { transport: 'tls', secretFile: 'secret' } as const;
 

@@ -1,8 +1,9 @@
 /** One place in a simulated cluster, where one process after another may run. */
+
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Signer } from '@hearsay/common/signatures';
-import type { Peer } from '@hearsay/peer/peer';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
 import type { Plan } from '../plans/plan.js';
@@ -20,7 +21,7 @@ export const faultGraceMs = 10_000;
  * One place in the cluster. It is a class so that all members have the same object shape, since
  * members are read for every record.
  */
-export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
+export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> {
   /** For example `peer 3`. */
   readonly name: string;
   /** Changes with `address`, if the member of a `lan` cluster moves. */
@@ -60,7 +61,7 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
    * The peers that the process was started with: its neighbors on a static graph, or a member of
    * its mesh.
    */
-  knownPeers: readonly ClusterMember<'peer', Peer>[] = [];
+  knownPeers: readonly ClusterMember<'peer', ServicePeer>[] = [];
   /** In a mesh: all peers that were neighbors of the process or that it was started with. */
   metPeerIds: Set<NodeId> | undefined;
   /**
@@ -93,7 +94,7 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   }
 }
 
-export type PeerMember = ClusterMember<'peer', Peer>;
+export type PeerMember = ClusterMember<'peer', ServicePeer>;
 export type SeedMember = ClusterMember<'seed', Seed>;
 export type Member = PeerMember | SeedMember;
 

@@ -1,4 +1,5 @@
 /** Starts each `Seed` and `Peer` through the same function as its command, from a plan. */
+
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
@@ -6,14 +7,14 @@ import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { readSigned, type SignedText, type Signer } from '@hearsay/common/signatures';
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
-import type { Peer } from '@hearsay/peer/peer';
 import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
 import { withPreset } from '@hearsay/peer/settings/presets';
-import { startPeer } from '@hearsay/peer/start-peer';
+import { type ServicePeer, startPeer } from '@hearsay/peer/with-service/service-peer';
 import { type Seed, startSeed } from '@hearsay/seed/seed';
 import type { Plan } from '../plans/plan.js';
 import type { Member, PeerMember, SeedMember } from './cluster-member.js';
 import { lanName } from './simulated-lan.js';
+import { withoutStreams } from './without-streams.js';
 
 /** A member of a `lan` cluster, or a stranger. It has a secret if it has a key. */
 interface LanPeer {
@@ -80,7 +81,7 @@ export class NodeFactory {
   }
 
   /** @param lastMessageNumber of an earlier process at this place; 0 if it is unknown. */
-  peer(runtime: Runtime, member: PeerMember, lastMessageNumber: number): Peer {
+  peer(runtime: Runtime, member: PeerMember, lastMessageNumber: number): ServicePeer {
     const { plan, limits } = this;
     const { address, id, index, processNumber, folder } = member;
     const { gossipIntervalMs, gossipCount, alpha, indirectProbes } = plan.peer;
@@ -120,8 +121,8 @@ export class NodeFactory {
         refusesClassic: isUdp,
         logsLiveness: false,
         logsNewRows: false,
-        lacksStreams: member.isOld,
       },
+      carriers: member.isOld ? withoutStreams : undefined,
       // The trace hash covers the first record, which has always had these fields in a simulation.
       started: {
         ...startFactsOf(member),
@@ -133,7 +134,7 @@ export class NodeFactory {
   }
 
   /** @param ips what the host name stands for at the start. */
-  lanPeer(runtime: Runtime, peer: LanPeer, ips: readonly string[], network?: string): Peer {
+  lanPeer(runtime: Runtime, peer: LanPeer, ips: readonly string[], network?: string): ServicePeer {
     const { plan, limits, readSigned, hashCache } = this;
     const { address: self, signer } = peer;
     const closure = signer && ({ transport: 'tls', secretFile: placeholder } as const);
@@ -152,7 +153,7 @@ export class NodeFactory {
         signer,
         readSigned,
         hashCache,
-        settings: { lacksStreams: peer.isOld === true },
+        carriers: peer.isOld ? withoutStreams : undefined,
         started: startFactsOf(peer),
       },
     );

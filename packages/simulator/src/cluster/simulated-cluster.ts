@@ -2,6 +2,7 @@
  * All nodes of a simulated network: real `Seed` and `Peer` objects in processes that can end and
  * start again.
  */
+
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
@@ -9,9 +10,9 @@ import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
-import { mapFileHeader } from '@hearsay/peer/maps/map-file';
-import type { Peer } from '@hearsay/peer/peer';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
+import { mapFileHeader } from '@hearsay/service/maps/map-file';
 import type { SimulatedProcess } from '../network/simulated-process.js';
 import type { SocketOwner } from '../network/simulated-socket.js';
 import { type Fault, limitsOf, type Plan, type StrangerKind } from '../plans/plan.js';
@@ -61,7 +62,7 @@ export class SimulatedCluster {
   /** Called for each signature of a seed; `isOwnFinding` is false if a liar has made it. */
   onSigned?: (seed: SeedMember, text: string, signature: string, isOwnFinding: boolean) => void;
   /** Called for each new process of a peer, before it has handled any event. */
-  readonly onPeerStarted: ((peer: PeerMember, node: Peer) => void)[] = [];
+  readonly onPeerStarted: ((peer: PeerMember, node: ServicePeer) => void)[] = [];
 
   /** @param recorder receives the records of all members. */
   constructor(
@@ -260,7 +261,7 @@ export class SimulatedCluster {
     for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
   }
 
-  private spawn<N extends Peer | Seed>(
+  private spawn<N extends ServicePeer | Seed>(
     member: ClusterMember<NodeRole, N>,
     make: (runtime: Runtime) => N,
   ): SimulatedProcess<N> {

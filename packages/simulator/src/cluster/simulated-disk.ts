@@ -3,9 +3,9 @@ import type { Limits } from '@hearsay/common/limits';
 import type { Journal } from '@hearsay/common/node/journal';
 import type { Random } from '@hearsay/common/random';
 import type { Result } from '@hearsay/common/result';
-import { type MapStore, parseMapFile, replicaText } from '@hearsay/peer/maps/map-file';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { SeedStore } from '@hearsay/seed/store/store-writer';
+import { type MapStore, parseMapFile, replicaText } from '@hearsay/service/maps/map-file';
 
 export class SimulatedDisk implements Journal {
   text: string;

@@ -1,8 +1,8 @@
 /** A lying neighbor. Its process is the real one, but its outgoing stream frames are changed. */
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
-import { decodeStreamMessage, encodeStreamMessage } from '@hearsay/common/protocol/stream-message';
 import type { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
+import { decodeStreamMessage, encodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import type { peerLies } from '../plans/plan.js';
 
 /** @returns a function that gives the bytes to send in place of a frame. */

@@ -3,8 +3,8 @@
  * nothing to strangers.
  */
 import type { MemberInfo } from '@hearsay/common/api';
-import { isLive } from '@hearsay/peer/agent/member-entry';
-import type { MemberEventName } from '@hearsay/peer/agent/types';
+import { isLive } from '@hearsay/service/members/member-entry';
+import type { MemberEventName } from '@hearsay/service/types';
 import { faultGraceMs, isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';

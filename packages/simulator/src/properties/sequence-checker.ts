@@ -7,7 +7,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Tags } from '@hearsay/common/api';
-import type { Agent } from '@hearsay/peer/agent/agent';
+import type { Agent } from '@hearsay/service/agent';
 import type { PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { connectedComponents } from '../cluster/static-graph.js';

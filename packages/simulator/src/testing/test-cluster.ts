@@ -1,4 +1,5 @@
 /** Real seeds and peers in one simulated network, for tests. Peers are named by their ports. */
+
 import { type Address, formatAddress, type NodeId, parseAddress } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
@@ -6,8 +7,9 @@ import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
-import { Peer, type PeerOptions } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
+import type { ServicePeerOptions } from '@hearsay/peer/with-service/service-peer';
+import { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import { Seed } from '@hearsay/seed/seed';
 import type { SeedSettings } from '@hearsay/seed/settings';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
@@ -53,13 +55,13 @@ export interface TestClusterOptions extends SimulatorOptions {
   readonly ipOf?: (port: number) => string;
 }
 
-type PeerParts = Omit<PeerOptions, 'runtime' | 'random' | 'self' | 'limits'>;
+type PeerParts = Omit<ServicePeerOptions, 'runtime' | 'random' | 'self' | 'limits'>;
 
 export class TestCluster {
   readonly simulator: Simulator;
   readonly seedAddresses: readonly Address[];
   readonly seeds = new Map<NodeId, SimulatedProcess<Seed>>();
-  readonly peers = new Map<NodeId, SimulatedProcess<Peer>>();
+  readonly peers = new Map<NodeId, SimulatedProcess<ServicePeer>>();
   /** The shared folder of each port. It outlives the process. */
   readonly stores = new Map<number, InMemoryFileStore>();
   /** What the last peer with each key has stored. */
@@ -92,19 +94,19 @@ export class TestCluster {
   }
 
   /** Starts a peer that registers with the seeds, at this address or at the next port. */
-  startPeer(own: Partial<PeerSettings> = {}, text?: string): SimulatedProcess<Peer> {
+  startPeer(own: Partial<PeerSettings> = {}, text?: string): SimulatedProcess<ServicePeer> {
     const self = text === undefined ? this.addressOf(this.nextPort++) : toAddress(text);
     const settings = { ...this.options.peer, ...own };
     return this.spawn(self, { seeds: this.seedAddresses, settings });
   }
 
-  startPeers(count: number, settings: Partial<PeerSettings> = {}): SimulatedProcess<Peer>[] {
+  startPeers(count: number, settings: Partial<PeerSettings> = {}): SimulatedProcess<ServicePeer>[] {
     return Array.from({ length: count }, () => this.startPeer(settings));
   }
 
   // Networks without seeds
 
-  startWithoutSeeds(port: number, parts: PeerParts): SimulatedProcess<Peer> {
+  startWithoutSeeds(port: number, parts: PeerParts): SimulatedProcess<ServicePeer> {
     const settings = { ...seedlessPeer, ...parts.settings, ...this.options.peer };
     return this.spawn(this.addressOf(port), { ...parts, settings });
   }
@@ -170,7 +172,7 @@ export class TestCluster {
     return [...this.peers.values()].map(({ address }) => address.port);
   }
 
-  peerAt(port: number): SimulatedProcess<Peer> {
+  peerAt(port: number): SimulatedProcess<ServicePeer> {
     const peer = this.peers.get(this.idOf(port));
     if (peer === undefined) throw new Error(`no peer was started at ${port}`);
     return peer;
@@ -211,14 +213,14 @@ export class TestCluster {
     });
   }
 
-  private spawn(self: Address, parts: PeerParts): SimulatedProcess<Peer> {
+  private spawn(self: Address, parts: PeerParts): SimulatedProcess<ServicePeer> {
     const { limits } = this;
     const [random, settings] = [
       this.randomOf(self),
       { ...fastPeer, quiet: true, ...parts.settings },
     ];
     const make = (runtime: Runtime) =>
-      new Peer({ ...parts, runtime, random, self, settings, limits });
+      new ServicePeer({ ...parts, runtime, random, self, settings, limits });
     const instance = this.simulator.spawn(self, make, 'peer', undefined, parts.signer?.fingerprint);
     this.peers.set(formatAddress(self), instance);
     return instance;

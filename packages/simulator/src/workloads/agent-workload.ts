@@ -2,12 +2,13 @@
  * Plays the users of the agent. They subscribe, change their tags, publish and ask at random, and
  * check everything that the agent tells them against what the others have really done.
  */
+
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import type { Message, Query, Tags } from '@hearsay/common/api';
 import { Random } from '@hearsay/common/random';
-import type { PublishOptions } from '@hearsay/peer/agent/types';
-import type { Peer } from '@hearsay/peer/peer';
+import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
+import type { PublishOptions } from '@hearsay/service/types';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import { generateContent } from '../cluster/generated-content.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
@@ -122,7 +123,7 @@ export class AgentWorkload {
   }
 
   /** Some users start without a topic or a tag: their peers must join in when a neighbor does. */
-  private addUser(peer: PeerMember, node: Peer): void {
+  private addUser(peer: PeerMember, node: ServicePeer): void {
     const { agent } = node;
     const { validators, burstMax, lie } = this.options;
     const user = new User(peer, agent, validators > 0 && this.random.fraction() < validators);

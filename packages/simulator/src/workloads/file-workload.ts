@@ -5,7 +5,7 @@
  */
 import type { LogRecord, RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
-import { wrongHashReason } from '@hearsay/peer/files/download';
+import { wrongHashReason } from '@hearsay/peer/variants/files/download';
 import type { Member, PeerMember } from '../cluster/cluster-member.js';
 import { generateContent } from '../cluster/generated-content.js';
 import { InMemoryFileStore } from '../cluster/in-memory-file-store.js';

@@ -4,7 +4,7 @@
  */
 import type { MapChange } from '@hearsay/common/api';
 import { Random } from '@hearsay/common/random';
-import type { Agent } from '@hearsay/peer/agent/agent';
+import type { Agent } from '@hearsay/service/agent';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { Plan } from '../plans/plan.js';

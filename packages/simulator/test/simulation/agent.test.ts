@@ -1,12 +1,13 @@
 /** Runs in which users call the agent, and defects of the agent that such runs find. */
-import { Answers } from '@hearsay/peer/agent/answers';
-import { Delivery } from '@hearsay/peer/agent/delivery';
-import { MemberList } from '@hearsay/peer/agent/member-list';
-import { Queries } from '@hearsay/peer/agent/queries';
-import { Sender } from '@hearsay/peer/streams/sender';
-import { Source } from '@hearsay/peer/streams/source';
-import type { Arrived } from '@hearsay/peer/streams/stream';
-import { StreamLog } from '@hearsay/peer/streams/stream-log';
+
+import { MemberList } from '@hearsay/service/members/member-list';
+import { Answers } from '@hearsay/service/queries/answers';
+import { Queries } from '@hearsay/service/queries/queries';
+import { Sender } from '@hearsay/service/streams/sender';
+import { Source } from '@hearsay/service/streams/source';
+import type { Arrived } from '@hearsay/service/streams/stream';
+import { StreamLog } from '@hearsay/service/streams/stream-log';
+import { Delivery } from '@hearsay/service/topics/delivery';
 import { type Plan, type PlanInput, parsePlan, peerLies } from '@hearsay/simulator/plans/plan';
 import { randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';

@@ -1,8 +1,9 @@
 /** Runs of closed clusters with `--profile lan`, and defects that such runs find. */
-import { MemberList } from '@hearsay/peer/agent/member-list';
-import { UnreachedMembers } from '@hearsay/peer/agent/unreached-members';
+
 import { Liveness } from '@hearsay/peer/liveness/liveness';
 import { Peer } from '@hearsay/peer/peer';
+import { MemberList } from '@hearsay/service/members/member-list';
+import { UnreachedMembers } from '@hearsay/service/members/unreached-members';
 import { type Plan, type PlanInput, parsePlan, planSchema } from '@hearsay/simulator/plans/plan';
 import { randomLanPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';

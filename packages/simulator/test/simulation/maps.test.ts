@@ -1,7 +1,7 @@
 /** Runs in which users change shared maps, and defects of the maps that such runs find. */
-import { Maps } from '@hearsay/peer/agent/maps';
-import { Replica } from '@hearsay/peer/maps/replica';
-import { Replication } from '@hearsay/peer/maps/replication';
+import { Maps } from '@hearsay/service/maps/maps';
+import { Replica } from '@hearsay/service/maps/replica';
+import { Replication } from '@hearsay/service/maps/replication';
 import { type Plan, parsePlan } from '@hearsay/simulator/plans/plan';
 import { randomMapsPlan } from '@hearsay/simulator/plans/random-plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';

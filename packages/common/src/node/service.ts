@@ -1,0 +1,172 @@
+/**
+ * The seam between a peer and a service that runs on top of it. The peer calls only a `Service`,
+ * and works without one. The service calls only its `ServiceHost`. Neither imports the other.
+ */
+import type { Address, NodeId } from '../address.js';
+import type { Message } from '../api.js';
+import type { Fingerprint } from '../fingerprint.js';
+import type { ServiceSettings } from '../options/service-options.js';
+import type { Result } from '../result.js';
+import type { NodeContext } from './base-node.js';
+import type { Connection } from './connections.js';
+import type { OneShotRequestOutcome } from './one-shot-request.js';
+import type { PeerStore } from './peer-store.js';
+
+export interface Service {
+  peerChanged(change: PeerChange): void;
+  neighborChanged(neighbor: Neighbor, change: NeighborChange): void;
+  /** Returns the names of the extensions to offer over a new connection. */
+  extensionsFor(neighbor: Neighbor): string[];
+  /** The neighbor has offered these extensions. */
+  handleExtensions(neighbor: Neighbor, names: readonly string[]): void;
+  /** Sees each line before the peer decodes it. @returns false if the line is for the peer. */
+  receive(line: string, source: LineSource): boolean;
+  /** The peer has logged a new gossip message, and will forward it. */
+  gossipReceived(message: Message, line: string, sender: NodeId | undefined): void;
+  /** Selects the lines that repair must hide from a neighbor. Undefined stands for none. */
+  withheldFrom(neighbor: Neighbor): ((line: string) => boolean) | undefined;
+}
+
+export type PeerChange =
+  | 'started'
+  /** The peer has handled all input that had arrived. */
+  | 'turn-ended'
+  /** The peer has sent a message that its user has typed. */
+  | 'typed'
+  /** The process was paused, so answers may still be unread. */
+  | 'resumed'
+  | 'leaving'
+  | 'stopped';
+
+export type NeighborChange =
+  | 'added'
+  /** It has answered a liveness request, or has missed so many that it is suspect. */
+  | 'answered'
+  | 'suspect'
+  /** Its connection has closed, but it is still a neighbor. */
+  | 'disconnected'
+  /** `removed` follows each of these two, and has other causes too. */
+  | 'dead'
+  | 'left'
+  | 'removed';
+
+export interface LineSource {
+  readonly from: string;
+  readonly neighbor?: Neighbor;
+  readonly connection: Connection;
+}
+
+export interface ServiceHost {
+  readonly context: HostContext;
+  readonly neighbors: Neighborhood;
+  readonly flood: Flood;
+  readonly trust: Trust;
+  /** Says goodbye to the seeds and the neighbors. The peer exits after `leaveMs`. */
+  leave(): void;
+  /** This must follow each call of a user that may have set a timer. */
+  timersChanged(): void;
+}
+
+export interface HostContext extends NodeContext {
+  readonly settings: ServiceSettings;
+  readonly selfId: NodeId;
+  readonly peerStore: PeerStore | undefined;
+}
+
+/** This is the part of the peer's class `Neighbor` that a service may use. */
+export interface Neighbor {
+  readonly id: NodeId;
+  readonly kind: 'hearsay' | 'classic';
+  readonly connection: Connection | undefined;
+  readonly fingerprint: Fingerprint | undefined;
+  readonly isUnlisted: boolean;
+  readonly isAnswering: boolean;
+  readonly hasAnswered: boolean;
+  readonly answeredMs: number;
+  offer(extensions: readonly string[]): void;
+  send(line: string): boolean;
+  forward(line: string): boolean;
+  forwardByConnection(line: string): boolean;
+}
+
+export interface Neighborhood {
+  get(id: NodeId): Neighbor | undefined;
+  list(): Iterable<Neighbor>;
+  /** This also names the classic programs that only exchange datagrams. */
+  ids(): Iterable<NodeId>;
+  /** Whether the peer waits for its first lists, or for the answer to a connect request. */
+  isJoining(): boolean;
+  registeredSeeds(): readonly NodeId[];
+  /** Names the peers on the lists of the seeds. */
+  listed(): readonly NodeId[];
+  refreshLists(): void;
+  /** Sends a liveness request over a new connection. */
+  probe(to: Address, timeoutMs: number, done: (outcome: OneShotRequestOutcome) => void): void;
+}
+
+/**
+ * Lets a service use the peer's gossip, and keep its own flooded lines in the message list. The
+ * peer then recognizes their duplicates, and repair brings them to neighbors that have missed them.
+ */
+export interface Flood {
+  /** From now on, repair also brings the messages that the peer misses while it is alone. */
+  join(): void;
+  has(line: string): boolean;
+  /** This is faster than `has`, but knows only the latest lines. */
+  isRecent(line: string): boolean;
+  addOwn(line: string, sentAt: number): KeptLine;
+  /** @returns the reason if the line is refused, and undefined if it is a duplicate. */
+  addReceived(line: ReceivedLine): Result<KeptLine, string> | undefined;
+  /** Returns a text as a line of gossip, and sends nothing. */
+  writeGossip(text: string, head: GossipHead): { line: string; sentAt: number };
+  sendGossip(text: string, place?: { run: number; number: number }): Result<SentGossip, string>;
+  /** Logs and forwards gossip that the service has received and checked in another way. */
+  receiveGossip(line: string, source: GossipDetour): void;
+}
+
+export interface KeptLine {
+  /** This is the SHA-256 of the line. */
+  readonly id: string;
+  /** Whether the line is from before this peer joined, so that most other peers have it. */
+  readonly isHistory: boolean;
+  recordRecipients(neighbors: NodeId[]): void;
+}
+
+export interface ReceivedLine {
+  readonly line: string;
+  readonly sentAt: number;
+  readonly author: NodeId;
+  readonly neighbor: Neighbor;
+  /** These say why a new line is refused. The neighbor's rate limit is checked between the two. */
+  quickRefusal(): string | undefined;
+  slowRefusal(): string | undefined;
+}
+
+export interface GossipHead {
+  readonly self: Address;
+  readonly number: number;
+  readonly wallMs: number;
+  readonly run?: number;
+}
+
+export interface SentGossip {
+  readonly line: string;
+  readonly id: string;
+  readonly sentAt: number;
+  readonly sentTo: number;
+}
+
+export interface GossipDetour {
+  readonly from: string;
+  readonly neighbor: Neighbor | undefined;
+  /** These neighbors need no copy. */
+  readonly sharedWith: readonly Neighbor[];
+}
+
+export interface Trust {
+  maySignFor(author: NodeId, key: Fingerprint | undefined): boolean;
+  /** Repeated offences lead to a ban, and a severe one does so at once. */
+  recordOffence(neighbor: Neighbor, reason: string, isSevere?: boolean): void;
+  /** Forgets the key at an address. @returns whether one was known. */
+  forgetKey(address: NodeId): boolean;
+}

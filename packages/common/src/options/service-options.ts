@@ -1,0 +1,92 @@
+/** The service's rows in the peer's table of options, and the settings that it reads. */
+
+import { failure, success } from '../result.js';
+import { bytesOf } from '../sizes.js';
+import { choice, count, file, option, repeatable, time, unset, type Values } from './builders.js';
+import { parseHandler } from './handler.js';
+import type { ClosingValues } from './node-options.js';
+import { closedBy } from './node-options.js';
+import { parseName, parseTag, parseTopic } from './profile.js';
+
+function parseRetention(text: string) {
+  const bytes = bytesOf(text);
+  return bytes >= 65_536 ? success(bytes) : failure('Use at least 64kB, like 128MB.');
+}
+
+export const serviceOptions = {
+  name: option('--name TEXT', unset('the address'), parseName, {
+    heading: 'Members, topics and handlers:',
+    help: 'name in the member list',
+    isNeverGuessed: true,
+  }),
+  tags: repeatable('--tag KEY=VALUE', parseTag, { help: 'tag in the member list, like role=web' }),
+  topics: repeatable('--topic TOPIC', parseTopic, {
+    help: 'topic to subscribe to; with limits per second and message: builds,rate=5,size=1MB',
+  }),
+  on: repeatable('--on EVENT=COMMAND', parseHandler, {
+    help:
+      'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
+      'dead, left, gap, change or change:MAP; it gets the event as JSON on standard input and ' +
+      'in HEARSAY_ variables',
+  }),
+  handlerTimeoutMs: time('--handler-timeout TIME', '1m', ['10ms', '24h'], {
+    help: 'time after which a handler is ended',
+    isNeverGuessed: true,
+  }),
+  handlersMax: count('--handlers-max N', '4', [1, 64], {
+    help: 'handlers that run at once; as many again for queries',
+    isNeverGuessed: true,
+  }),
+  dataDir: file('--data-dir DIR', unset('none'), {
+    help: 'folder that keeps the shared maps across restarts',
+  }),
+  retentionBytes: option('--retention-size SIZE', '128MB', parseRetention, {
+    help: 'memory for published messages, from which other peers catch up',
+    isNeverGuessed: true,
+  }),
+  retentionMs: time('--retention-time TIME', '5m', ['1s', '24h'], {
+    help: 'time for which published messages are kept',
+    isNeverGuessed: true,
+  }),
+  messageRate: count('--message-rate N', '1000', [1, 100_000_000], {
+    help: 'messages per second to accept from a neighbor, and to publish; no limit if closed',
+    isNeverGuessed: true,
+  }),
+  control: choice('--control on|off', 'on', ['on', 'off'], {
+    help: 'socket file for hearsay members, publish, ask and the like',
+    isNeverGuessed: true,
+  }),
+};
+
+/** The profile decides these settings, which have no flag. */
+export interface ServiceBehavior {
+  /** The peer exchanges member lists from its start, even without a name, a tag or a topic. */
+  readonly announcesAtStart: boolean;
+  /** A neighbor that answers this peer stays a suspect, although other members call it dead. */
+  readonly trustsOwnConnections: boolean;
+  /** A large message waits for its receipts unless the caller says otherwise. */
+  readonly awaitsLargeReceipts: boolean;
+}
+
+/** The fields below are options of the peer itself, whose table explains them. */
+export interface ServiceSettings
+  extends Values<typeof serviceOptions>,
+    ClosingValues,
+    ServiceBehavior {
+  readonly port: number;
+  readonly transport: 'tcp' | 'tls' | 'udp';
+  readonly overlay: 'ranked' | 'mesh';
+  readonly diffusionMs: number | undefined;
+  readonly wantsHistory: boolean;
+  readonly livenessIntervalMs: number;
+  readonly strikesMax: number;
+  readonly logEvents: 'all' | 'operator';
+}
+
+export type ServiceValues = Omit<ServiceSettings, keyof ServiceBehavior>;
+
+/** The messages per second that a peer accepts from a neighbor. A closed network has no limit. */
+export function messageRateOf(values: Partial<ServiceValues>): number {
+  const { messageRate = serviceOptions.messageRate.fallback } = values;
+  return closedBy(values) === undefined ? messageRate : Number.MAX_SAFE_INTEGER;
+}

@@ -1,0 +1,55 @@
+/** What a member says about itself, and the rules for names, tags and topics. */
+
+import type { Tags } from '../api.js';
+import { LIMITS } from '../limits.js';
+
+export interface TopicLimits {
+  /** Messages per second and author. */
+  readonly rate?: number | undefined;
+  /** Bytes of one message. */
+  readonly size?: number | undefined;
+}
+
+/** What a member says about itself. */
+export interface Profile {
+  readonly version: string;
+  readonly name?: string | undefined;
+  readonly tags?: Tags | undefined;
+  readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
+  /** The start time of its process, in the records of other members. Older versions omit it. */
+  readonly run?: number | undefined;
+  /** It has a neighbor that offers this extension, but no streams. */
+  readonly hasOldNeighbor?: true | undefined;
+  /** The hash of its topic list, if the record has no room for all its topics. */
+  readonly topicsHash?: string | undefined;
+}
+
+const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;
+const topicPattern = /^[A-Za-z0-9][\w.:/-]{0,127}$/;
+const unprintablePattern = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/u;
+
+export function isTopic(value: unknown): value is string {
+  return typeof value === 'string' && topicPattern.test(value);
+}
+
+/** Whether a text can be the name of a tag, or of a topic that older versions accept. */
+export function isKey(value: unknown): value is string {
+  return typeof value === 'string' && keyPattern.test(value);
+}
+
+/** Whether a text can be the name of a member or the value of a tag. */
+export function isPrintable(value: unknown): value is string {
+  return typeof value === 'string' && !unprintablePattern.test(value);
+}
+
+export function isRate(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0.001 && value <= LIMITS.topicMessagesPerSecondMax;
+}
+
+export function isSize(value: unknown): value is number {
+  return isIntegerUpTo(value, LIMITS.contentBytesMax);
+}
+
+export function isIntegerUpTo(value: unknown, max: number): value is number {
+  return Number.isInteger(value) && (value as number) >= 1 && (value as number) <= max;
+}

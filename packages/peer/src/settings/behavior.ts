@@ -1,0 +1,52 @@
+/** The settings that only `--profile` decides. The code reads these, and never the profile. */
+import type { ServiceBehavior } from '@hearsay/common/options/service-options';
+
+export interface Behavior extends ServiceBehavior {
+  /** The peer waits longer for other nodes while it is slow itself. */
+  readonly stretchesTimeouts: boolean;
+  /** The peer says goodbye when a signal stops it. */
+  readonly leavesOnStop: boolean;
+  /**
+   * A firewall may drop all dials to one end. So both ends restore a broken connection, and a dial
+   * that has not opened yet gives way to that of the other end.
+   */
+  readonly dialsFromBothEnds: boolean;
+  /** A mesh also forgets former neighbors, since its members are replaced all the time. */
+  readonly forgetsFormerNeighbors: boolean;
+  /** Without `--host`, the peer listens where other machines reach it, and follows a new IP. */
+  readonly choosesIp: boolean;
+  /**
+   * The library lets the event loop turn after each message that it publishes or delivers. A
+   * program may then exit as soon as `publish` has resolved.
+   */
+  readonly yieldsAfterEachMessage: boolean;
+}
+
+const behaviors = {
+  course: {
+    announcesAtStart: false,
+    trustsOwnConnections: false,
+    awaitsLargeReceipts: true,
+    stretchesTimeouts: false,
+    leavesOnStop: false,
+    dialsFromBothEnds: false,
+    forgetsFormerNeighbors: false,
+    choosesIp: false,
+    yieldsAfterEachMessage: true,
+  },
+  lan: {
+    announcesAtStart: true,
+    trustsOwnConnections: true,
+    awaitsLargeReceipts: false,
+    stretchesTimeouts: true,
+    leavesOnStop: true,
+    dialsFromBothEnds: true,
+    forgetsFormerNeighbors: true,
+    choosesIp: true,
+    yieldsAfterEachMessage: false,
+  },
+};
+
+export function behaviorOf({ preset }: { readonly preset: keyof typeof behaviors }): Behavior {
+  return behaviors[preset];
+}

@@ -1,0 +1,217 @@
+/**
+ * Discovery in a full mesh. Each peer asks its neighbors for the peers they know, and connects to
+ * all of them. So one member is enough to join, and one connection is enough to merge the mesh
+ * after a partition.
+ *
+ * Former neighbors are tried again as long as they are known. Peers that were only named by others
+ * are removed after a while, because anyone can name peers that do not exist. A peer is also
+ * removed when it is no longer a neighbor, and its address has left the name in `--connect`.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
+import type { Contact } from '@hearsay/common/node/host-name';
+import type { Timer } from '@hearsay/common/node/timers';
+import { encode } from '@hearsay/common/protocol/codec';
+import type { Message } from '@hearsay/common/protocol/message';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { PeerContext } from '../../context.js';
+import type { Discovery, DiscoveryEvents } from '../../neighbors/discovery.js';
+import type { Neighbor, ProtocolExtension } from '../../neighbors/neighbor.js';
+import { JoinAddresses } from '../seedless/join-addresses.js';
+
+const extensionName = 'members';
+
+interface KnownMember {
+  /** Whether it was a neighbor, or the user named it. */
+  isPermanent: boolean;
+  namedAtMs: number;
+}
+
+interface PeerListRates {
+  readonly requests: TokenBucket;
+  /** Lines of peer lists. */
+  readonly lines: TokenBucket;
+}
+
+export class MeshDiscovery implements Discovery, ProtocolExtension {
+  readonly canRefresh = true;
+  readonly extension: ProtocolExtension = this;
+  readonly registeredSeeds: readonly NodeId[] = [];
+  readonly contacts: JoinAddresses;
+  /** Oldest first. */
+  private readonly known = new Map<NodeId, KnownMember>();
+  private readonly listRates = new Map<Neighbor, PeerListRates>();
+  private readonly retryTimer: Timer;
+  /** Refreshes are frequent at first, because peers that join together do not know each other. */
+  private readonly backoff: Backoff;
+
+  /** @param members the peers to join through; none for the first peer. */
+  constructor(
+    private readonly context: PeerContext,
+    private readonly events: DiscoveryEvents,
+    members: readonly Contact[],
+  ) {
+    this.contacts = new JoinAddresses(context, members, {
+      neighborIds: () => events.neighborIds(),
+      resolved: (added) => {
+        for (const id of this.contacts.ids) this.addMember(id, true);
+        if (added.length > 0) events.namedByNeighbor(added);
+      },
+      removed: (id) => this.forgetAddress(id),
+    });
+    this.backoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
+    const found = context.knownKeys.ids;
+    for (const id of [...this.contacts.ids, ...found]) this.addMember(id, true);
+  }
+
+  start(): void {
+    this.contacts.start();
+    this.refresh(this.context.runtime.monotonicMs());
+  }
+
+  get knownPeers(): readonly NodeId[] {
+    return [...this.known.keys()];
+  }
+
+  /** A mesh accepts every peer that can be reached at its address. */
+  knows(id: NodeId): boolean {
+    return this.context.knownKeys.isVerified(id);
+  }
+
+  describe(): string[] {
+    const members = this.contacts.describe().join(' ');
+    const how = members === '' ? 'others join through this peer' : `joined through ${members}`;
+    return [`no seeds: a full mesh; ${how}`];
+  }
+
+  /** A missing member may have moved. */
+  setNeedsPeers(isMissing: boolean): void {
+    const [neighbor] = this.events.neighborIds();
+    this.contacts.setNeedsPeers(isMissing || neighbor === undefined);
+  }
+
+  refreshSoon(peerId?: NodeId): void {
+    if (peerId !== undefined) this.events.verifyAddress(peerId);
+  }
+
+  leave(): void {
+    this.retryTimer.clear();
+    this.contacts.stop();
+  }
+
+  addressVerified(id: NodeId): void {
+    this.addMember(id, true);
+    this.events.knownPeersChanged();
+  }
+
+  forgetAddress(id: NodeId): void {
+    this.known.delete(id);
+  }
+
+  extensionNameFor(): string {
+    return extensionName;
+  }
+
+  handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
+    if (this.knows(neighbor.id) && this.addMember(neighbor.id, true))
+      this.events.knownPeersChanged();
+    if (!names.includes(extensionName)) return;
+    const { listsAtOnceMax, listsPerSecondMax } = this.context.limits;
+    const { namedPeersMax, listedPeersPerLineMax } = this.context.limits;
+    const linesMax = Math.ceil(namedPeersMax / listedPeersPerLineMax);
+    this.listRates.set(neighbor, {
+      requests: new TokenBucket(listsAtOnceMax, listsPerSecondMax),
+      lines: new TokenBucket(linesMax, listsPerSecondMax),
+    });
+    this.requestPeers(neighbor);
+  }
+
+  handleMessage(neighbor: Neighbor, message: Message): boolean {
+    if (message.kind === 'register') this.sendPeers(neighbor);
+    else if (message.kind === 'peer-list') this.handlePeerList(neighbor, message.peers);
+    else return false;
+    return true;
+  }
+
+  neighborRemoved(neighbor: Neighbor): void {
+    this.listRates.delete(neighbor);
+  }
+
+  private requestPeers(neighbor: Neighbor): void {
+    neighbor.send(encode({ kind: 'register', peer: this.context.self, isTagged: false }));
+  }
+
+  /** Lists only verified peers. */
+  private sendPeers(neighbor: Neighbor): void {
+    const { runtime, limits, knownKeys } = this.context;
+    if (this.listRates.get(neighbor)?.requests.take(runtime.monotonicMs()) !== true) return;
+    const others = [...this.events.neighborIds()].filter(
+      (id) => id !== neighbor.id && knownKeys.isVerified(id),
+    );
+    for (let at = 0; at < others.length; at += limits.listedPeersPerLineMax) {
+      const peers = [...others.slice(at, at + limits.listedPeersPerLineMax), neighbor.id];
+      neighbor.send(encode({ kind: 'peer-list', peers }));
+    }
+  }
+
+  private handlePeerList(neighbor: Neighbor, ids: readonly NodeId[]): void {
+    const { runtime, selfId, log } = this.context;
+    if (this.listRates.get(neighbor)?.lines.take(runtime.monotonicMs()) !== true) return;
+    const peers = ids.filter((id) => id !== selfId);
+    const newIds = peers.filter((id) => this.addMember(id, false));
+    if (newIds.length > 0) log.writeRequired({ event: 'list', peers, from: neighbor.id });
+    this.events.namedByNeighbor(peers);
+  }
+
+  /** @returns whether the peer is new. */
+  private addMember(id: NodeId, isPermanent: boolean): boolean {
+    const { runtime, limits, selfId } = this.context;
+    const namedAtMs = runtime.monotonicMs();
+    const before = this.known.get(id);
+    if (before !== undefined) {
+      before.isPermanent ||= isPermanent;
+      before.namedAtMs = namedAtMs;
+      return false;
+    }
+    if (id === selfId || (this.known.size >= limits.namedPeersMax && !this.evictMember()))
+      return false;
+    this.known.set(id, { isPermanent, namedAtMs });
+    return true;
+  }
+
+  /** Evicts a peer that was only named by others, or else the newest that is not a neighbor. */
+  private evictMember(): boolean {
+    const neighbors = new Set(this.events.neighborIds());
+    const others = [...this.known].filter(([id]) => !neighbors.has(id));
+    const [id] = others.find(([, { isPermanent }]) => !isPermanent) ?? others.at(-1) ?? [];
+    return id !== undefined && this.known.delete(id);
+  }
+
+  /** Failed peers may be back, and a neighbor may know new ones. */
+  private refresh(nowMs: number): void {
+    const { settings, random, limits } = this.context;
+    const [neighbor] = this.events.neighborIds();
+    const longestMs = neighbor === undefined ? limits.refreshFewMs : settings.livenessIntervalMs;
+    this.retryTimer.set(nowMs + random.jitter(this.backoff.next(longestMs)));
+    const [one] = random.shuffle([...this.listRates.keys()]);
+    if (one !== undefined) this.requestPeers(one);
+    this.forgetOld(nowMs);
+    this.events.knownPeersChanged();
+  }
+
+  private forgetOld(nowMs: number): void {
+    const { settings, limits } = this.context;
+    const { forgetsFormerNeighbors } = settings;
+    if (forgetsFormerNeighbors) {
+      for (const id of [...this.contacts.ids, ...this.events.neighborIds()]) {
+        if (this.known.has(id)) this.addMember(id, false);
+      }
+    }
+    const permanentMs = forgetsFormerNeighbors ? limits.lostNeighborMs : Number.POSITIVE_INFINITY;
+    for (const [id, { isPermanent, namedAtMs }] of this.known) {
+      if (nowMs - namedAtMs > (isPermanent ? permanentMs : limits.namedPeerMs))
+        this.forgetAddress(id);
+    }
+  }
+}

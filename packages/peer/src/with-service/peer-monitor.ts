@@ -1,0 +1,105 @@
+/** The figures and the readiness of a peer. */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { PeerStats } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import { LIMITS } from '@hearsay/common/limits';
+import type { LogRecord } from '@hearsay/common/log/records';
+import { Monitor } from '@hearsay/common/node/monitor';
+import { isLive } from '@hearsay/service/members/member-entry';
+import type { ServicePeer } from './service-peer.js';
+
+/** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
+export const joinMs = 3_000;
+
+export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
+  private joinEndMs = 0;
+  private seedsNeeded = 0;
+  private missed = 0;
+  /** Why the last attempt to connect to an address has failed. */
+  private readonly failures = new BoundedMap<NodeId, string>(LIMITS.namedPeersMax);
+
+  override record(record: LogRecord): void {
+    super.record(record);
+    if (record.event === 'connect-failed') this.failures.setNewest(record.neighbor, record.reason);
+    else if (record.event === 'neighbor') this.failures.delete(record.neighbor);
+    else if (record.event === 'gap') this.missed += record.missed;
+    else if (record.event === 'peer-started') this.missed = 0;
+    else if (record.event === 'majority-reached' || record.event === 'majority-lacking')
+      this.seedsNeeded = record.needed;
+  }
+
+  override watch(peer: ServicePeer): void {
+    super.watch(peer);
+    const { runtime, settings } = peer.context;
+    this.joinEndMs = runtime.monotonicMs() + joinMs;
+    // The metrics and the operator's log need the member list. It starts now, because an HTTP
+    // request must change nothing in the network.
+    if (settings.http !== undefined || settings.logEvents === 'operator') peer.agent.watchMembers();
+  }
+
+  stats(): PeerStats {
+    const status = this.node.status();
+    const members = { alive: 0, suspect: 0, dead: 0, left: 0 };
+    for (const member of this.node.agent.members()) members[member.status] += 1;
+    return {
+      ...this.nodeStats(status),
+      members,
+      neighbors: status.neighbors.length,
+      seedsRegistered: status.seeds.length,
+      seedsNeeded: this.seedsNeeded,
+      messagesPublished: status.made + this.node.agent.counts.published,
+      messagesReceived: status.received + this.node.agent.counts.delivered,
+      messagesRefused: status.refused + this.count('message-refused'),
+      messagesMissed: this.missed + this.count('content-missed'),
+      gaps: this.count('gap'),
+      strikes: this.count('strike'),
+      handlerFailures: this.count('handler-failed'),
+    };
+  }
+
+  protected get log() {
+    return this.node.log;
+  }
+
+  protected whyNotJoined(members: number): string | undefined {
+    if (this.isJoining()) return 'this peer is still looking for other peers';
+    const problem = this.node.agent.neighbors().length > 0 ? undefined : this.whyNotFirst();
+    if (problem !== undefined || members <= 1) return problem;
+    // Until a member's own record arrives, its topics are unknown, and it may be long dead.
+    const live = this.node.agent
+      .members()
+      .filter(({ status, version }) => isLive(status) && version !== undefined).length;
+    return live < members ? `this peer knows ${live} of ${members} live members` : undefined;
+  }
+
+  /** Only the first attempts count: a peer retries dead members for as long as it runs. */
+  private isJoining(): boolean {
+    const { agent, context } = this.node;
+    if (agent.hasJoined) this.joinEndMs = 0;
+    return context.runtime.monotonicMs() < this.joinEndMs;
+  }
+
+  /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
+  private whyNotFirst(): string | undefined {
+    const { agent, discovery } = this.node;
+    if (discovery.isJoining === true) return 'this peer is still looking for other peers';
+    const registered = discovery.registeredSeeds.length;
+    const needed = this.seedsNeeded;
+    if (registered < needed)
+      return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
+    const { ids = discovery.knownPeers, isAnswered = true } = discovery.contacts ?? {};
+    if (!isAnswered) return 'this peer has no neighbor, and the name server has not answered';
+    // A dead member may be alive behind a partition, unless its machine refuses connections.
+    const ended = agent
+      .members()
+      .filter(
+        ({ address, status }) => status === 'left' || this.failures.get(address) === 'refused',
+      )
+      .filter(({ status }) => !isLive(status));
+    const expected = ids.find((id) => !ended.some(({ address }) => address === id));
+    if (expected === undefined) return undefined;
+    const failure = this.failures.get(expected) ?? 'no answer';
+    return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
+  }
+}

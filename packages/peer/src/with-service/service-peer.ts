@@ -1,0 +1,93 @@
+/** A peer with the messaging service plugged in, as the command and the library run it. */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { ServiceHost } from '@hearsay/common/node/service';
+import { Agent } from '@hearsay/service/agent';
+import type { ServiceOptions } from '@hearsay/service/service';
+import { MessagingService } from '@hearsay/service/service';
+import type { Neighbor } from '../neighbors/neighbor.js';
+import { probeAddress } from '../neighbors/probe.js';
+import { Peer } from '../peer.js';
+import type { PeerOptions } from '../peer-options.js';
+import type { PeerStart } from '../prepare-peer.js';
+import { preparePeer } from '../prepare-peer.js';
+import type { PeerValues } from '../settings/options.js';
+import { PeerFlood } from './peer-flood.js';
+
+export type ServicePeerOptions = PeerOptions & ServiceOptions;
+
+export function startPeer(values: PeerValues, start: PeerStart & ServiceOptions): ServicePeer {
+  return new ServicePeer({ ...start, ...preparePeer(values, start) });
+}
+
+export class ServicePeer extends Peer {
+  readonly agent: Agent;
+  /** Called when the peer ends, before its last records. */
+  onStopping: (() => void) | undefined;
+
+  constructor(options: ServicePeerOptions) {
+    super(options);
+    const service = new MessagingService(this.createHost(), options);
+    this.service = service;
+    this.agent = new Agent(service);
+  }
+
+  private createHost(): ServiceHost {
+    const { context, discovery, neighbors, gossip } = this;
+    return {
+      context,
+      neighbors: {
+        get: (id) => neighbors.get(id),
+        list: () => neighbors.list(),
+        ids: () => gossip.targets.ids(),
+        isJoining: () => discovery.isJoining === true || neighbors.isConnecting,
+        registeredSeeds: () => discovery.registeredSeeds,
+        listed: () => (discovery.usesSeeds === true ? discovery.knownPeers : []),
+        refreshLists: () => discovery.refreshSoon(),
+        probe: (to, answerTimeoutMs, done) => probeAddress(context, to, done, { answerTimeoutMs }),
+      },
+      flood: new PeerFlood(this),
+      trust: {
+        maySignFor: (author, key) => context.knownKeys.maySignFor(author, key),
+        recordOffence: (neighbor: Neighbor, ...rest) => neighbors.recordOffence(neighbor, ...rest),
+        forgetKey: (address) => neighbors.forgetKey(address),
+      },
+      leave: () => this.leave(),
+      timersChanged: () => this.scheduleWake(),
+    };
+  }
+
+  protected override onStop(reason: string): void {
+    this.onStopping?.();
+    super.onStop(reason);
+  }
+
+  // The library needs the rest to join and to leave without losing a message.
+
+  /** Requests new peer lists if they lack this neighbor, whose rate limit is low until then. */
+  lookUp(neighbor: NodeId): void {
+    if (this.neighbors.get(neighbor)?.isUnlisted !== true) return;
+    this.discovery.refreshSoon();
+    this.scheduleWake();
+  }
+
+  /** Whether each seed has dialed back. Only after that does it name this peer to others. */
+  get isListed(): boolean {
+    return this.probesAnswered >= this.discovery.registeredSeeds.length;
+  }
+
+  /** Sends the messages that diffusion holds back. */
+  flushGossip(): void {
+    this.gossip.flush();
+    this.scheduleWake();
+  }
+
+  /** Whether the neighbors have acknowledged all datagrams. */
+  get isAcknowledged(): boolean {
+    return this.variants.udp?.acknowledgements.areOutstanding !== true;
+  }
+
+  get hasConnections(): boolean {
+    return this.connections.count > 0;
+  }
+}

@@ -1,0 +1,343 @@
+/**
+ * What a program can ask of a peer: members, maps, topics, queries and messages. The agent
+ * checks these calls for the library, the control socket and the handlers. A message then waits in
+ * the `PublishQueue` and travels in this peer's stream, a query is flooded by `Broadcasts`, and
+ * `Answers` brings the replies back.
+ *
+ * Callbacks run inside the peer, possibly before the call that takes them returns. They must not
+ * throw, so the code of a user has to be deferred.
+ */
+
+import { formatAddress, parseAddress } from '@hearsay/common/address';
+import type * as api from '@hearsay/common/api';
+import { isObject } from '@hearsay/common/json';
+import { LIMITS } from '@hearsay/common/limits';
+import {
+  mapNameProblem,
+  profileProblem,
+  tagsProblem,
+  topicProblem,
+} from '@hearsay/common/options/profile';
+import { decode } from '@hearsay/common/protocol/codec';
+import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { failure, type Result, success } from '@hearsay/common/result';
+import * as checks from './checks.js';
+import { allowanceBeside } from './compat/old-node-rate.js';
+import type { ServiceContext } from './context.js';
+import type { Maps } from './maps/maps.js';
+import { Owners } from './members/owners.js';
+import type { MessagingService } from './service.js';
+import type { RateOptions } from './topics/publish-rate.js';
+import type * as types from './types.js';
+import { fitsLine } from './wire/compat/topic-lines.js';
+
+const { ended } = checks;
+
+export class Agent {
+  private readonly context: ServiceContext;
+  private readonly owners: Owners;
+  private headerBytes: number | undefined;
+
+  constructor(private readonly service: MessagingService) {
+    this.context = service.context;
+    this.owners = new Owners(service.context, service.members);
+  }
+
+  // Members
+
+  /** Lists this peer first, and includes members that are dead or have left. Sends nothing. */
+  members(): api.MemberInfo[] {
+    return this.service.members.all();
+  }
+
+  get self(): api.NamedMember {
+    const { selfId: address } = this.context.peer;
+    return { address, name: this.profile.name ?? address };
+  }
+
+  /** Gives the members after their list has arrived and the round-trip times were measured. */
+  refreshMembers(done: (members: api.MemberInfo[]) => void): void {
+    if (this.context.isStopped) return done(this.members());
+    this.run(() => this.service.members.refresh(() => done(this.members())));
+  }
+
+  /** Starts the exchange of member lists in the whole network, which never stops again. */
+  watchMembers(): void {
+    this.run(() => this.service.members.list.activate());
+  }
+
+  /** @returns all tags of this peer. */
+  setTags(changes: api.TagChanges): Result<api.Tags, types.AgentError> {
+    if (!isObject(changes)) return checks.invalidOption(tagsProblem(changes) as string);
+    const tags = checks.withoutRemoved({ ...this.profile.tags, ...changes });
+    return this.setProfile({ ...this.profile, tags }, { ...tags }, (one) => one.tags ?? {});
+  }
+
+  /** The topics that this peer subscribes to. */
+  get topics(): string[] {
+    return Object.keys(this.profile.topics ?? {});
+  }
+
+  /** Subscribing to a topic again replaces its limits. */
+  subscribe(topic: string, { rate, size }: TopicLimits = {}): Result<undefined, types.AgentError> {
+    const problem = topicProblem(topic, { rate, size });
+    if (problem !== undefined) return checks.invalidOption(problem);
+    const topics = { ...this.profile.topics, [topic]: { rate, size } };
+    return this.setProfile({ ...this.profile, topics }, undefined, (one) => one.topics?.[topic]);
+  }
+
+  unsubscribe(topic: string): void {
+    const { [topic]: _, ...topics } = this.profile.topics ?? {};
+    this.setProfile({ ...this.profile, topics }, undefined, (one) => one.topics?.[topic]);
+  }
+
+  private get profile(): Profile {
+    return this.service.members.list.profile;
+  }
+
+  /** @param partOf selects what may have changed, since comparing thousands of topics is slow. */
+  private setProfile<T>(profile: Profile, result: T, partOf: (profile: Profile) => unknown) {
+    const problem = profileProblem(profile);
+    if (problem !== undefined) return checks.invalidOption(problem);
+    if (this.context.isStopped) return failure(ended);
+    const isSame = JSON.stringify(partOf(profile)) === JSON.stringify(partOf(this.profile));
+    if (!isSame) this.run(() => this.service.members.list.setProfile(profile));
+    if (!isSame) this.owners.check();
+    return success(result);
+  }
+
+  /** The messages that this peer has published and delivered, apart from gossip. */
+  get counts() {
+    return this.context.counts;
+  }
+
+  // Shared state
+
+  /** Starts the exchange of maps in the whole network. @param names are checked first. */
+  useMaps(...names: unknown[]): Result<Maps, types.AgentError> {
+    const problem = names.map(mapNameProblem).find(Boolean);
+    if (problem !== undefined) return checks.invalidOption(problem);
+    const maps = this.service.useMaps();
+    this.service.host.timersChanged();
+    return success(maps);
+  }
+
+  writeMap(write: types.MapWrite, done: types.Done<undefined>): void {
+    const problem = checks.entryProblem(write);
+    if (problem !== undefined) return done(checks.refusal('INVALID_ENTRY', problem));
+    if (this.context.peer.settings.diffusionMs !== undefined) {
+      const cause = 'an entry names its author, which --diffusion hides';
+      return done(checks.invalidOption(`${cause}: use a peer without it`));
+    }
+    const maps = this.context.isStopped ? failure(ended) : this.useMaps(write.map);
+    if (maps.ok) maps.value.write(write, done);
+    else done(maps);
+  }
+
+  useOwners(): Owners {
+    this.watchMembers();
+    return this.owners;
+  }
+
+  // Receiving
+
+  /**
+   * Events about members need `watchMembers`. From the first call on, repair also brings the
+   * messages that the peer misses while it is alone.
+   * @param wantsEmpty whether the listener also gets automatic messages, which have no text.
+   * @returns a function that removes the listener.
+   */
+  listen(listener: (event: types.AgentEvent) => void, wantsEmpty = false): () => void {
+    const onGossip = (message: api.Message) => {
+      if (wantsEmpty || message.text !== '') listener({ event: 'message', message });
+    };
+    this.service.gossipListeners.add(onGossip);
+    this.context.listeners.add(listener);
+    this.run(() => this.context.flood.join());
+    return () => {
+      this.service.gossipListeners.delete(onGossip);
+      this.context.listeners.delete(listener);
+    };
+  }
+
+  /** While a listener has a backlog, the neighbors are told to send no more messages. */
+  setBusy(isBusy: boolean): void {
+    this.run(() => this.service.streams.receiver.setBusy(isBusy));
+  }
+
+  get hasLaggingNeighbor(): boolean {
+    return this.service.streams.own?.isComplete === false;
+  }
+
+  /** Whether no message waits in this peer, except for neighbors that have stopped reading. */
+  get isSent(): boolean {
+    const { streams, maps } = this.service;
+    return this.service.queue.bytes === 0 && !streams.own?.unsentBytes && maps?.isSent !== false;
+  }
+
+  /** Responders are tried in turn. @returns a function that removes this one. */
+  respond(responder: types.Responder): () => void {
+    const { responders } = this.service.queries;
+    const wrapped: types.Responder = (query, reply) =>
+      responder(query, (answer) => this.run(() => reply(answer)));
+    responders.add(wrapped);
+    return () => responders.delete(wrapped);
+  }
+
+  /** Replaces the validator of a topic, or removes it. */
+  validate(topic: string, validator?: types.Validator): Result<undefined, types.AgentError> {
+    const problem = topicProblem(topic);
+    if (problem !== undefined) return checks.invalidOption(problem);
+    const { validators } = this.service.delivery.validation;
+    if (validator === undefined) validators.delete(topic);
+    else {
+      validators.set(topic, (message, decide) =>
+        validator(message, (verdict) => this.run(() => decide(verdict))),
+      );
+    }
+    return success(undefined);
+  }
+
+  // Sending
+
+  /** Ends when all members with the tags have answered, or the time is over. */
+  ask(text: string, options: types.QueryOptions, done: types.Done<api.AskResult>): void {
+    const refusal = checks.queryRefusal(text, options) ?? this.diffusionRefusal();
+    if (refusal !== undefined) return done(refusal);
+    // The caller may change its tags while the query waits.
+    const kept = { ...options, tags: { ...options.tags } };
+    this.broadcast(done, (finish) => this.service.queries.ask(text, kept, finish));
+  }
+
+  /** Asks one member, given by its name or address. An answer may have an `error` of its own. */
+  request(
+    member: string,
+    given: string | Uint8Array,
+    { timeoutMs = this.context.peer.limits.queryMs }: Pick<types.QueryOptions, 'timeoutMs'>,
+    done: types.Done<api.Answer>,
+  ): void {
+    const base64 = given instanceof Uint8Array;
+    const text = base64 ? Buffer.from(given).toString('base64') : given;
+    const refusal = checks.queryRefusal(text, { timeoutMs }) ?? this.diffusionRefusal();
+    if (refusal !== undefined) return done(refusal);
+    const body = { text, ms: timeoutMs, ...(base64 && { base64 }) };
+    this.broadcast(done, (finish) => this.service.queries.request(member, body, finish));
+  }
+
+  /**
+   * A message that other peers would drop in silence is refused here, and never waits for that.
+   * With receipts, the call ends when all recipients have it or the time is over.
+   */
+  publish(
+    given: string | Uint8Array,
+    options: types.PublishOptions,
+    done: types.Done<api.PublishResult>,
+  ): void {
+    const { limits, settings } = this.context.peer;
+    const invalid = checks.publishRefusal(given, options, limits);
+    if (invalid !== undefined) return done(invalid);
+    const { topic, receipts = settings.awaitsLargeReceipts && 'large' } = options;
+    const bytes = Buffer.byteLength(given);
+    const isText = typeof given === 'string';
+    const isShort =
+      isText &&
+      (topic === undefined
+        ? bytes <= this.textBytesMax
+        : fitsLine(topic, given, this.textBytesMax));
+    const hasNoTopic = isText && topic === undefined;
+    const refusal =
+      isShort && hasNoTopic
+        ? checks.lineRefusal(given, () => decode(this.longestMessage(given)).ok)
+        : this.diffusionRefusal(hasNoTopic && options.waitsForTurn ? bytes : undefined);
+    const problem = refusal ?? (receipts === true ? this.diffusionRefusal() : undefined);
+    if (problem !== undefined) return done(problem);
+    if (this.context.isStopped) return done(failure(ended));
+    // The caller may change its bytes afterwards.
+    const content = isShort ? given : Buffer.from(given);
+    const wantsReceipt = receipts === 'large' ? !isShort : receipts;
+    this.service.queue.add({ topic, content, wantsReceipt, bytes, options, done });
+    this.service.host.timersChanged();
+  }
+
+  /** What the longest header and the signature leave of a plain message. */
+  get textBytesMax(): number {
+    // The header is measured only once, since with TLS that takes a signature.
+    this.headerBytes ??= Buffer.byteLength(this.longestMessage(''));
+    return this.context.peer.limits.messageBytesMax - this.headerBytes;
+  }
+
+  /** Sets the rate limit for publishing. The setup of a peer calls this. */
+  limitRate(options: RateOptions): void {
+    const { queue, oldNodes } = this.service;
+    queue.allowance = allowanceBeside(oldNodes, this.context.peer.runtime, options);
+  }
+
+  /** Ends the calls whose messages wait for more than room in the send buffer. */
+  refuseWaiting(error: types.AgentError): void {
+    this.run(() => this.service.queue.close(error));
+  }
+
+  /** Sends a query once the members are known. */
+  private broadcast<T>(done: types.Done<T>, send: (done: types.Done<T>) => void): void {
+    const { context, members } = this.service;
+    if (context.isStopped) return done(failure(ended));
+    const finish: types.Done<T> = (result) =>
+      done(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
+    const start = () => (context.isStopped ? done(failure(ended)) : send(finish));
+    this.run(() => members.whenSettled(start));
+  }
+
+  /** @param textBytes given for a long text of the library, which has an error of its own. */
+  private diffusionRefusal(textBytes?: number) {
+    if (this.context.peer.settings.diffusionMs === undefined) return undefined;
+    if (textBytes === undefined) {
+      const cause = 'topics, queries and large messages name their author, which --diffusion hides';
+      return checks.invalidOption(`${cause}: use a peer without it`);
+    }
+    return checks.refusal(
+      'TEXT_TOO_LONG',
+      `the text has ${textBytes} bytes, but only ${this.textBytesMax} fit into a message of ` +
+        `${LIMITS.messageBytesMax} bytes, and a large one would name its author: shorten it, ` +
+        'or use a peer without `diffusion`',
+    );
+  }
+
+  private longestMessage(text: string): string {
+    const { self, runtime, limits } = this.context.peer;
+    const head = { self, number: limits.messageNumberMax, wallMs: runtime.wallMs() };
+    return this.context.flood.writeGossip(text, head).line;
+  }
+
+  // Joining and leaving
+
+  neighbors(): api.Neighbor[] {
+    const { neighbors } = this.context;
+    const ids = [...neighbors.ids()];
+    return ids.map((address) => ({ address, fingerprint: neighbors.get(address)?.fingerprint }));
+  }
+
+  /** Forgets the key at an address, so that the peer accepts the next key that it finds there. */
+  forget(text: string): Result<api.ForgetResult, types.AgentError> {
+    const parsed = parseAddress(String(text));
+    if (!parsed.ok) return checks.invalidOption(`cannot forget that address: ${parsed.error}`);
+    if (this.context.isStopped) return failure(ended);
+    const address = formatAddress(parsed.value);
+    const wasKnown = this.context.trust.forgetKey(address);
+    this.service.host.timersChanged();
+    return success({ address, wasKnown });
+  }
+
+  get hasJoined(): boolean {
+    return this.context.hasJoined;
+  }
+
+  leave(): void {
+    this.run(() => this.service.host.leave());
+  }
+
+  private run(action: () => void): void {
+    if (this.context.isStopped) return;
+    action();
+    this.service.host.timersChanged();
+  }
+}

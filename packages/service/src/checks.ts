@@ -1,0 +1,101 @@
+/**
+ * Checks what users give to the agent. A problem is a text with the cause and the remedy, and a
+ * refusal is the failed result of a call. Each function returns undefined for valid input.
+ */
+
+import type { TagChanges, Tags } from '@hearsay/common/api';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
+import { isIntegerUpTo } from '@hearsay/common/protocol/member-profile';
+import { type Failure, failure } from '@hearsay/common/result';
+import { exactBytesText } from '@hearsay/common/sizes';
+import type { AgentError, MapWrite, PublishOptions, QueryOptions } from './types.js';
+import { bytesIn, isMapKey, notJsonIn } from './wire/map-delta.js';
+
+export const ended = { code: 'CLOSED', message: 'the peer has ended meanwhile' } as const;
+
+export function refusal(code: AgentError['code'], message: string): Failure<AgentError> {
+  return failure({ code, message });
+}
+
+export function invalidOption(message: string): Failure<AgentError> {
+  return refusal('INVALID_OPTION', message);
+}
+
+export function withoutRemoved(changes: TagChanges): Tags {
+  return Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== null)) as Tags;
+}
+
+function timeoutProblem(timeoutMs: unknown): string | undefined {
+  if (timeoutMs === undefined || isIntegerUpTo(timeoutMs, LIMITS.queryMsMax)) return undefined;
+  return `the time to wait is invalid: use 1 to ${LIMITS.queryMsMax} whole milliseconds`;
+}
+
+export function queryRefusal(text: unknown, { tags = {}, timeoutMs }: QueryOptions) {
+  if (typeof text !== 'string' || text === '') {
+    return refusal('INVALID_TEXT', 'the query is empty or no text: give at least one character');
+  }
+  const problem = tagsProblem(tags) ?? timeoutProblem(timeoutMs);
+  return problem === undefined ? undefined : invalidOption(problem);
+}
+
+const invalid = (message: string) => refusal('INVALID_TEXT', message);
+
+export function publishRefusal(content: unknown, options: PublishOptions, limits: Limits = LIMITS) {
+  if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
+    const cause = `publish() takes a string or bytes, not ${typeof content}`;
+    return invalid(`${cause}: convert it with JSON.stringify`);
+  }
+  if (content.length === 0) return invalid('the text is empty: give at least one character');
+  const bytes = Buffer.byteLength(content);
+  if (bytes > limits.contentBytesMax) {
+    const limit = exactBytesText(limits.contentBytesMax);
+    const remedy = 'compress or split it, or offer it as a file with --share';
+    const message = `the message has ${bytes} bytes, but the limit is ${limit}: ${remedy}`;
+    return refusal('TEXT_TOO_LONG', message);
+  }
+  const isBeyondAscii = typeof content === 'string' && bytes > content.length;
+  const index = isBeyondAscii ? content.search(/\p{Surrogate}/u) : -1;
+  if (index >= 0) {
+    const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
+    return invalid(`${cause}: encode the text with JSON.stringify`);
+  }
+  const { topic, timeoutMs } = options;
+  const problem = topic === undefined ? undefined : topicProblem(topic);
+  const message = problem ?? timeoutProblem(timeoutMs);
+  return message === undefined ? undefined : invalidOption(message);
+}
+
+/** Checks a plain message, which a line break would end. */
+export function lineRefusal(text: string, isDecodable: () => boolean) {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
+  const index = text.search(/[\0-\x1f\x7f]/);
+  const remedy = 'publish it on a topic, or as bytes (a file)';
+  if (index >= 0) {
+    const rule = 'a plain message is one line of text';
+    const cause = `${rule}, and cannot have ${characterAt(text, index)}`;
+    return refusal('INVALID_TEXT', `${cause}: ${remedy}`);
+  }
+  // Printable ASCII is always accepted, and the check would cost a second signature.
+  if (Buffer.byteLength(text) === text.length || isDecodable()) return undefined;
+  return refusal('INVALID_TEXT', `the text has too many invisible characters: ${remedy}`);
+}
+
+export function entryProblem(write: MapWrite): string | undefined {
+  const { key, value } = write;
+  if (!isMapKey(key))
+    return `the key is invalid: use a string of 1 to ${LIMITS.mapKeyBytesMax} bytes`;
+  if (!('value' in write)) return undefined;
+  if (value === undefined) return 'the value is undefined: use null, or delete the key';
+  const found = value instanceof Uint8Array ? undefined : notJsonIn(value);
+  if (found !== undefined)
+    return `JSON cannot hold ${found}: convert it, or give the whole value as bytes`;
+  if (bytesIn(value) <= LIMITS.mapValueBytesMax) return undefined;
+  const limit = exactBytesText(LIMITS.mapValueBytesMax);
+  return `the value has ${bytesIn(value)} bytes, but the limit is ${limit}: use several keys`;
+}
+
+function characterAt(text: string, index: number): string {
+  const code = text.charCodeAt(index).toString(16).toUpperCase().padStart(4, '0');
+  return `U+${code} (at index ${index})`;
+}

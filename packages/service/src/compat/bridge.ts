@@ -1,0 +1,165 @@
+/**
+ * The bridge to older versions, which flood each message as a line and know no streams. This peer
+ * forwards and delivers their lines as they do. For their sake an author also floods its own
+ * messages, as numbered lines. A peer adds those to their stream, whichever way they come.
+ */
+
+import { addressOf } from '@hearsay/common/address';
+import type { Neighbor } from '@hearsay/common/node/service';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import { bytesText } from '@hearsay/common/sizes';
+import type { ServiceContext } from '../context.js';
+import type { Broadcasts } from '../link/broadcasts.js';
+import type { Answers } from '../queries/answers.js';
+import type { SentListener } from '../streams/own-stream.js';
+import type { Streams } from '../streams/streams.js';
+import { copyOf, type Delivery, messageOf } from '../topics/delivery.js';
+import type { NumberedLines } from '../topics/numbered-lines.js';
+import type { FallbackRoute, Outgoing, Sent } from '../topics/route.js';
+import type { Broadcast } from '../wire/agent-message.js';
+import { type BatchHead, decodeBatch, type Entry, isPlain } from '../wire/batch.js';
+import type { TopicBody } from '../wire/compat/topic-lines.js';
+import { topicBodyOf } from '../wire/compat/topic-lines.js';
+import { Contents } from './contents.js';
+import type { OldNodes } from './old-nodes.js';
+
+export interface BridgeParts {
+  readonly context: ServiceContext;
+  readonly broadcasts: Broadcasts;
+  readonly answers: Answers;
+  readonly delivery: Delivery;
+  readonly streams: Streams;
+  readonly lines: NumberedLines;
+  readonly oldNodes: OldNodes;
+}
+
+export class Bridge implements FallbackRoute {
+  readonly contents: Contents;
+  private readonly context: ServiceContext;
+
+  constructor(private readonly parts: BridgeParts) {
+    this.context = parts.context;
+    this.contents = new Contents(parts.context);
+  }
+
+  // Writing
+
+  get isNeeded(): boolean {
+    return this.parts.oldNodes.arePresent;
+  }
+
+  whyFull(message: Outgoing): string | undefined {
+    if (typeof contentOf(message) === 'string' || this.contents.makeRoom(message.bytes)) return;
+    const size = bytesText(this.context.peer.limits.heldContentBytesMax);
+    return `large messages of ${size} together are on their way: wait until one has arrived`;
+  }
+
+  send(message: Outgoing, onSent: SentListener | undefined): Sent {
+    const { lines, broadcasts } = this.parts;
+    const [{ topic }, content] = [message, contentOf(message)];
+    const head = lines.nextPlace();
+    const header = broadcasts.write(topicBodyOf(topic, content, head?.run), head) as string;
+    const { envelope, sentTo } = broadcasts.send(header);
+    const { id, sentAt, author } = envelope;
+    const isText = typeof content === 'string';
+    const form = isText ? 'Topic' : 'Large';
+    if (head) lines.addOwn({ ...head, form, header }, { topic, content }, onSent);
+    if (isText) return { id, sentAt, sentTo };
+    return { id, sentAt, sentTo, release: this.hold(id, content, author, onSent) };
+  }
+
+  /** Offers the content of a `Large` line. @returns a function that allows its eviction. */
+  private hold(lineHash: string, data: Buffer, author: string, onBlockSent?: SentListener) {
+    const id = messageIdOf(lineHash);
+    const own = { id, sha256: '', size: data.length, author, ...(onBlockSent && { onBlockSent }) };
+    return this.contents.addOwn(own, data);
+  }
+
+  /**
+   * An older version has appeared. The retained messages become lines, so that repair can bring
+   * them to it. Where lines are signed, only their author can write them.
+   */
+  writeRetainedLines(): void {
+    const { runtime, limits, selfId } = this.context.peer;
+    this.parts.streams.own?.seal();
+    const { batches } = this.parts.streams.retention;
+    const isSigned = this.context.signer !== undefined;
+    const nowMs = runtime.monotonicMs();
+    const found: { entry: Entry; head: BatchHead; isFresh: boolean }[] = [];
+    for (let at = batches.length - 1; at >= 0 && found.length < limits.recentMessagesMax; at -= 1) {
+      const { bytes, publishedMs, refused } = batches.at(at) ?? {};
+      const batch = decodeBatch(bytes as Buffer, false);
+      const ageMs = nowMs - (publishedMs as number);
+      if (batch?.form !== 'Batch' || ageMs > limits.repairWindowMs) continue;
+      if (isSigned && batch.author !== selfId) continue;
+      for (let index = batch.entries.length - 1; index >= 0; index -= 1) {
+        const isFresh = ageMs < limits.lateFloodMs && found.length < limits.ownMessagesMax;
+        const head = { ...batch, first: batch.first + index };
+        if (!refused?.includes(index))
+          found.push({ entry: batch.entries[index] as Entry, head, isFresh });
+      }
+    }
+    for (const { entry, head, isFresh } of found.reverse()) this.addLine(entry, head, isFresh);
+  }
+
+  private addLine(entry: Entry, head: BatchHead, isFresh: boolean): void {
+    const { flood, neighbors } = this.context;
+    const { topic, content } = entry;
+    const { author, run, first: number, sentAt: wallMs } = head;
+    if (typeof content !== 'string' && !this.contents.makeRoom(content.length)) return;
+    const { line, sentAt } = isPlain(entry)
+      ? flood.writeGossip(content as string, { self: addressOf(author), number, run, wallMs })
+      : {
+          line: this.parts.broadcasts.write(topicBodyOf(topic, content, run), head),
+          sentAt: wallMs,
+        };
+    if (line === undefined || flood.has(line)) return;
+    const { id } = flood.addOwn(line, sentAt);
+    if (isFresh && isPlain(entry)) for (const neighbor of neighbors.list()) neighbor.forward(line);
+    else if (isFresh) this.context.sendToPartners(line);
+    if (typeof content !== 'string') this.hold(id, content, author)(true);
+  }
+
+  // Reading
+
+  receive(text: string, broadcast: Broadcast, body: TopicBody, neighbor: Neighbor): void {
+    const { delivery, answers, lines } = this.parts;
+    const { validation, limiter } = delivery;
+    const { runtime } = this.context.peer;
+    const { author } = broadcast;
+    const topic = body.name ?? body.topic;
+    const bytes = body.type === 'Topic' ? Buffer.byteLength(body.text) : body.size;
+    const limitOf = () =>
+      validation.refusalOf(topic) ??
+      (topic && limiter.take('line', topic, bytes, author, runtime.monotonicMs()));
+    const arrival = this.parts.broadcasts.receive(text, broadcast, neighbor, limitOf);
+    if (arrival === undefined) return;
+    const { envelope } = arrival;
+    const onContent = (content: string | Buffer, passOn: (isAccepted: boolean) => void) => {
+      const data = typeof content === 'string' ? undefined : content;
+      const isNumbered = lines.addToStream(text, data, neighbor.id, neighbor);
+      validation.checkOnce(messageOf(envelope, topic, copyOf(content)), neighbor, (error) => {
+        passOn(error === undefined);
+        if (isNumbered || !delivery.subscribes(topic)) return;
+        if (error === undefined) delivery.emit(envelope, topic, copyOf(content));
+        if (data !== undefined) answers.send(envelope, { text: '', ...(error && { error }) });
+      });
+    };
+    if (body.type === 'Topic')
+      return onContent(body.text, (isAccepted) => isAccepted && arrival.forward());
+    arrival.forward();
+    // A neighbor with streams sends the content in the stream, which needs it on every topic.
+    const place = lines.place(text, neighbor);
+    const isWanted =
+      place === 'unordered'
+        ? delivery.subscribes(topic)
+        : place === 'new' && !this.parts.streams.senders.has(neighbor);
+    const content = { id: messageIdOf(envelope.id), sha256: body.sha256, size: body.size, author };
+    this.contents.add({ ...content, announcer: neighbor, onFetched: onContent }, isWanted);
+  }
+}
+
+/** Only the recipients of a `Large` line send a receipt, so a text that wants one becomes bytes. */
+function contentOf({ content, wantsReceipt }: Outgoing): string | Buffer {
+  return typeof content === 'string' && wantsReceipt ? Buffer.from(content) : content;
+}

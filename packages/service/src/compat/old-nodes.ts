@@ -1,0 +1,91 @@
+/**
+ * Finds out whether the network has nodes without streams: older versions and classic programs.
+ * Each of them is next to a newer peer or behind another old node, and that peer says so in its
+ * member record. A lost old node still counts for as long as repair could bring it messages.
+ */
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { ServiceContext } from '../context.js';
+import { isLive } from '../members/member-entry.js';
+import type { MemberList } from '../members/member-list.js';
+import type { Streams } from '../streams/streams.js';
+
+export class OldNodes {
+  private readonly neighbors = new Set<Neighbor>();
+  /** This runs while an old neighbor that was lost still counts. */
+  private readonly lostTimer: Timer;
+  private revision = -1;
+  private isNamed = false;
+  private namedUntilMs = Number.NEGATIVE_INFINITY;
+  private wasPresent = false;
+
+  /** @param onAppeared is called whenever the network gets its first old node. */
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly list: MemberList,
+    private readonly streams: Streams,
+    private readonly onAppeared: () => void,
+  ) {
+    this.lostTimer = context.peer.timers.create(() => this.update());
+  }
+
+  get arePresent(): boolean {
+    return this.check();
+  }
+
+  has(neighbor: Neighbor): boolean {
+    return this.neighbors.has(neighbor);
+  }
+
+  /** Decides about a neighbor by what it has sent so far. */
+  look(neighbor: Neighbor): void {
+    const { streams, context } = this;
+    if (!streams.isActive) return;
+    const offersOnlyAgent = context.partners.has(neighbor) && !streams.senders.has(neighbor);
+    const isOld =
+      neighbor.kind === 'classic' || offersOnlyAgent || streams.hasIgnoredOffer(neighbor);
+    if (isOld === this.neighbors.has(neighbor)) return;
+    if (isOld) this.neighbors.add(neighbor);
+    else this.neighbors.delete(neighbor);
+    this.update();
+  }
+
+  neighborRemoved(neighbor: Neighbor): void {
+    if (this.neighbors.delete(neighbor))
+      this.lostTimer.after(this.context.peer.limits.repairWindowMs);
+  }
+
+  /** Must follow each change of the member list. @returns whether old nodes are present. */
+  check(): boolean {
+    const { runtime, limits } = this.context.peer;
+    if (this.revision !== this.list.revision) {
+      this.revision = this.list.revision;
+      const bridges = [...this.list.entries.values()].filter(
+        ({ claim }) => claim.profile.hasOldNeighbor === true,
+      );
+      const wasNamed = this.isNamed;
+      this.isNamed = bridges.some(({ status }) => isLive(status));
+      // A partition may have taken the old node away together with its neighbor.
+      if (wasNamed && !this.isNamed && bridges.length > 0)
+        this.namedUntilMs = runtime.monotonicMs() + limits.repairWindowMs;
+    }
+    if (!this.isNamed && !this.wasPresent) return false;
+    const isPresent = this.isNamed || runtime.monotonicMs() < this.namedUntilMs;
+    const hasAppeared = !this.wasPresent;
+    this.wasPresent = isPresent;
+    if (hasAppeared) this.onAppeared();
+    return isPresent;
+  }
+
+  /** Warns a user of the maps. */
+  warnOfMaps(): void {
+    const remedy = 'upgrade the older members, which neither get maps nor pass them on';
+    this.context.peer.runtime.record({ event: 'maps-unsupported', remedy });
+  }
+
+  private update(): void {
+    this.list.setHasOldNeighbor(this.neighbors.size > 0 || this.lostTimer.isSet);
+    this.revision = -1;
+    this.check();
+  }
+}

@@ -1,0 +1,93 @@
+/** What the parts of the service have in common. */
+
+import type { NodeId } from '@hearsay/common/address';
+import type {
+  Flood,
+  HostContext,
+  Neighbor,
+  Neighborhood,
+  ServiceHost,
+  Trust,
+} from '@hearsay/common/node/service';
+import { closedBy } from '@hearsay/common/options/node-options';
+import { readSigned, type Signer } from '@hearsay/common/signatures';
+import type { AgentEvent } from './types.js';
+
+export interface SigningOptions {
+  /** Only a peer with TLS signs its messages. */
+  readonly signer?: Signer | undefined;
+  /** Reads signed messages; a cache can replace it where many peers run in one process. */
+  readonly readSigned?: typeof readSigned | undefined;
+}
+
+export class ServiceContext {
+  readonly peer: HostContext;
+  readonly neighbors: Neighborhood;
+  readonly flood: Flood;
+  readonly trust: Trust;
+  isStopped = false;
+  /** The neighbors that offer the extension `agent`. */
+  readonly partners = new Set<Neighbor>();
+  /** The partners with streams that have not yet sent this peer's record back. */
+  readonly unconfirmed = new Set<Neighbor>();
+  readonly listeners = new Set<(event: AgentEvent) => void>();
+  readonly signer: Signer | undefined;
+  readonly readSigned: typeof readSigned;
+  /** These count the messages that are not gossip. */
+  readonly counts = { published: 0, delivered: 0 };
+  /** The operator's log has no record for each message, so none is made. */
+  readonly logsMessages: boolean;
+
+  constructor(host: ServiceHost, options: SigningOptions) {
+    this.peer = host.context;
+    this.neighbors = host.neighbors;
+    this.flood = host.flood;
+    this.trust = host.trust;
+    this.logsMessages = this.peer.settings.logEvents === 'all';
+    this.signer = options.signer;
+    this.readSigned = options.readSigned ?? readSigned;
+  }
+
+  emit(event: AgentEvent): void {
+    for (const listener of this.listeners) listener(event);
+  }
+
+  /** Whether a member is a neighbor that answers the peer's liveness requests. */
+  isAnswering(member: NodeId): boolean {
+    return this.neighbors.get(member)?.isAnswering === true;
+  }
+
+  /** Whether the first lists have arrived, and each chosen neighbor knows this peer or failed. */
+  get hasJoined(): boolean {
+    if (this.neighbors.isJoining() || this.unconfirmed.size > 0) return false;
+    return [...this.neighbors.list()].every((one) => one.hasAnswered || one.kind === 'classic');
+  }
+
+  signed(text: string): string {
+    return text + (this.signer?.sign(text) ?? '');
+  }
+
+  /** Says why a text cannot be from its author, if so. A neighbor that forges one is banned. */
+  forgeryReason(text: string, author: NodeId, neighbor: Neighbor): string | undefined {
+    if (this.signer === undefined) return undefined;
+    const proof = this.readSigned(text);
+    // TLS has proved the neighbor's key, and the members of a closed network are trusted.
+    const isOwnWord = proof !== undefined && proof.signer === neighbor.fingerprint;
+    if (isOwnWord && closedBy(this.peer.settings) !== undefined) return undefined;
+    if (proof?.isGenuine() !== true) {
+      this.trust.recordOffence(neighbor, 'forged messages', true);
+      return 'signature missing or wrong';
+    }
+    const isOwnKey = this.trust.maySignFor(author, proof.signer);
+    return isOwnKey ? undefined : 'signed by another peer';
+  }
+
+  /** Sends a line to all partners but some. @returns those that it was sent to. */
+  sendToPartners(text: string, isSkipped?: (neighbor: Neighbor) => boolean): NodeId[] {
+    const sentTo: NodeId[] = [];
+    for (const neighbor of this.partners) {
+      if (!isSkipped?.(neighbor) && neighbor.forwardByConnection(text)) sentTo.push(neighbor.id);
+    }
+    return sentTo;
+  }
+}

@@ -1,0 +1,263 @@
+/**
+ * The peer's side of the control socket, which translates between JSON and the agent. The peer
+ * never waits for a client: a client that exceeds a limit is disconnected.
+ */
+import { isUtf8 } from 'node:buffer';
+import type { Tags } from '@hearsay/common/api';
+import { parseObject } from '@hearsay/common/json';
+import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
+import type { LogRecord } from '@hearsay/common/log/records';
+import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
+import { type Result, success } from '@hearsay/common/result';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { Agent } from '../agent.js';
+import { handleMapRequest } from './map-requests.js';
+import {
+  CONTROL_LIMITS,
+  type ControlFailure,
+  type ControlLimits,
+  encodeLine,
+  eventToJson,
+  type Greeting,
+  protocolVersion,
+  type Request,
+  readRequest,
+} from './protocol.js';
+
+/** An ID must be short, since every reply repeats it. */
+const idCharactersMax = 64;
+
+export interface ControlledPeer {
+  readonly agent: Agent;
+  leave(): void;
+  record(record: LogRecord): void;
+  monotonicMs(): number;
+}
+
+export class ControlServer {
+  private readonly sessions = new Set<ControlSession>();
+  private readonly monitors = new Set<ControlSession>();
+  private stopListening: (() => void) | undefined;
+  /** A client that reconnects in a loop must not fill the log. */
+  private readonly recordRate = new TokenBucket(20, 1);
+
+  constructor(
+    private readonly peer: ControlledPeer,
+    readonly limits: ControlLimits = CONTROL_LIMITS,
+  ) {}
+
+  accept(channel: ControlChannel): ControlListener {
+    const session = new ControlSession(channel, this);
+    const greeting: Greeting = { protocol: protocolVersion, ...this.peer.agent.self };
+    const { clientsMax } = this.limits;
+    if (this.sessions.size < clientsMax) {
+      this.sessions.add(session);
+      session.send(encodeLine(greeting));
+    } else {
+      const reason = `the control socket has ${clientsMax} clients`;
+      session.disconnect('TOO_MANY_CLIENTS', reason, 'end one, such as a monitor', greeting);
+    }
+    return session;
+  }
+
+  get unfinishedBytes(): number {
+    return [...this.sessions].reduce((sum, one) => sum + one.unfinishedBytes, 0);
+  }
+
+  /** @param reason is given if the client was disconnected at a limit. */
+  remove(session: ControlSession, reason?: string): void {
+    this.sessions.delete(session);
+    if (this.monitors.delete(session) && this.monitors.size === 0) this.stopListening?.();
+    if (reason === undefined || !this.recordRate.take(this.peer.monotonicMs())) return;
+    this.peer.record({ event: 'control-closed', reason });
+  }
+
+  handle(
+    { method, params }: Request,
+    session: ControlSession,
+    update: (update: object) => void,
+    done: (result: Result<object, ControlFailure>) => void,
+  ): void {
+    const { agent } = this.peer;
+    switch (method) {
+      case 'ping':
+        return done(success({}));
+      case 'members':
+        return agent.refreshMembers((members) => done(success(members)));
+      case 'publish':
+      case 'request': {
+        const { text, base64 = '', ...options } = params;
+        const content = text ?? Buffer.from(base64, 'base64');
+        if (method === 'request') return agent.request(params.member ?? '', content, options, done);
+        return agent.publish(content, { receipts: 'large', ...options, onProgress: update }, done);
+      }
+      case 'ask':
+        return agent.ask(params.text as string, { ...params, onAnswer: update }, done);
+      case 'setTags':
+        return done(agent.setTags(params.tags as Tags));
+      case 'forget':
+        return done(agent.forget(params.address as string));
+      case 'monitor':
+        done(success({ topics: agent.topics }));
+        session.wantsGaps ||= params.gaps === true;
+        return this.addMonitor(session);
+      case 'leave':
+        done(success({}));
+        return this.peer.leave();
+      default:
+        return handleMapRequest(agent, method, params, session, done);
+    }
+  }
+
+  private addMonitor(session: ControlSession): void {
+    if (!this.sessions.has(session) || this.monitors.has(session)) return;
+    this.monitors.add(session);
+    if (this.monitors.size > 1) return;
+    this.stopListening = this.peer.agent.listen((event) => {
+      // All monitors share the bytes of a line.
+      const line = encodeLine(eventToJson(event));
+      for (const monitor of this.monitors) {
+        if (event.event !== 'gap' || monitor.wantsGaps) monitor.send(line);
+      }
+    });
+    this.peer.agent.watchMembers();
+  }
+}
+
+/** Reads the requests of one client, and queues the lines that it has not read yet. */
+class ControlSession implements ControlListener {
+  wantsGaps = false;
+  readonly mapWatches = new Map<string, () => void>();
+  private readonly splitter = splitterOfSingleLines((line) => {
+    if (!this.isClosed) this.readLine(line);
+  });
+  private unread: Uint8Array[] = [];
+  private unreadBytes = 0;
+  private requestsInFlight = 0;
+  private isFull = false;
+  private hasEnded = false;
+  isClosed = false;
+
+  constructor(
+    private readonly channel: ControlChannel,
+    private readonly server: ControlServer,
+  ) {}
+
+  get unfinishedBytes(): number {
+    return this.splitter.pendingBytes;
+  }
+
+  received(chunk: Uint8Array): void {
+    if (this.isClosed) return;
+    this.splitter.push(chunk);
+    if (this.isClosed) return;
+    const { unfinishedBytesMax } = this.server.limits;
+    if (this.isRefusedAsTooLong(this.splitter.pendingBytes)) return;
+    if (this.server.unfinishedBytes <= unfinishedBytesMax) return;
+    const reason = `unfinished requests have over ${unfinishedBytesMax} bytes together`;
+    this.disconnect('TOO_MANY_REQUESTS', reason, 'publish large messages one at a time');
+  }
+
+  drained(): void {
+    this.isFull = false;
+    let written = 0;
+    for (const line of this.unread) {
+      written += 1;
+      this.unreadBytes -= line.length;
+      this.isFull = !this.channel.write(line);
+      if (this.isFull) break;
+    }
+    this.unread.splice(0, written);
+    this.endIfDone();
+  }
+
+  /** The last line needs no line break; a request that was cut off is not valid JSON. */
+  ended(): void {
+    if (this.isClosed) return;
+    this.splitter.finish();
+    this.hasEnded = true;
+    this.endIfDone();
+  }
+
+  closed(reason?: string): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.unread = [];
+    this.splitter.reset();
+    for (const stop of this.mapWatches.values()) stop();
+    this.server.remove(this, reason);
+  }
+
+  send(line: Uint8Array): void {
+    if (this.isClosed) return;
+    if (!this.isFull) {
+      this.isFull = !this.channel.write(line);
+      return;
+    }
+    this.unread.push(line);
+    this.unreadBytes += line.length;
+    const { unreadLinesMax, unreadBytesMax } = this.server.limits;
+    const hasTooMany = this.unread.length > unreadLinesMax;
+    if (!hasTooMany && this.unreadBytes <= unreadBytesMax) return;
+    const amount = hasTooMany ? `${unreadLinesMax} lines` : `${unreadBytesMax} bytes`;
+    this.disconnect('CLOSED', `the client has left over ${amount} unread`, 'read faster');
+  }
+
+  /** @param fields are added to the last line, which has the error. */
+  disconnect(code: ControlFailure['code'], reason: string, remedy: string, fields = {}): void {
+    this.closed(reason);
+    this.channel.write(encodeLine({ ...fields, error: { code, message: `${reason}: ${remedy}` } }));
+    this.channel.end();
+  }
+
+  private isRefusedAsTooLong(bytes: number): boolean {
+    const { requestBytesMax } = this.server.limits;
+    if (bytes <= requestBytesMax) return false;
+    const reason = `a request has over ${requestBytesMax} bytes`;
+    this.disconnect('INVALID_REQUEST', reason, 'send at most 16 MB of content, in Base64');
+    return true;
+  }
+
+  private readLine(line: Buffer): void {
+    if (this.isRefusedAsTooLong(line.length)) return;
+    const text = line.toString().trim();
+    if (text === '') return;
+    const fields = isUtf8(line) ? parseObject(text) : undefined;
+    if (fields === undefined || !isId(fields.id ?? 0)) {
+      const reason = fields
+        ? `an "id" is neither a number nor a string of up to ${idCharactersMax} characters`
+        : 'a request is not a JSON object in UTF-8';
+      this.disconnect('INVALID_REQUEST', reason, 'send lines like {"id":1,"method":"members"}');
+      return;
+    }
+    const { id = null } = fields;
+    const request = readRequest(fields);
+    const { requestsMax } = this.server.limits;
+    if (!request.ok) {
+      this.send(encodeLine({ id, error: { code: 'INVALID_REQUEST', message: request.error } }));
+    } else if (this.requestsInFlight >= requestsMax) {
+      const message = `${requestsMax} requests are in flight: wait for a result`;
+      this.send(encodeLine({ id, error: { code: 'TOO_MANY_REQUESTS', message } }));
+    } else {
+      this.requestsInFlight += 1;
+      const update = (update: object) => this.send(encodeLine({ id, update }));
+      this.server.handle(request.value, this, update, (result) => {
+        this.requestsInFlight -= 1;
+        const outcome = result.ok ? { result: result.value } : { error: result.error };
+        this.send(encodeLine({ id, ...outcome }));
+        this.endIfDone();
+      });
+    }
+  }
+
+  /** A client that has ended its input still gets the results of its requests. */
+  private endIfDone(): void {
+    if (this.isClosed || !this.hasEnded || this.requestsInFlight + this.unread.length > 0) return;
+    this.closed();
+    this.channel.end();
+  }
+}
+
+function isId(id: unknown): boolean {
+  return typeof id === 'number' || (typeof id === 'string' && id.length <= idCharactersMax);
+}

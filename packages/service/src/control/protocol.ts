@@ -1,0 +1,198 @@
+/**
+ * The protocol of the control socket: one JSON object per line. Its methods and results are those
+ * of the agent. docs/reference/protocol-extensions.md describes it.
+ */
+import { isUtf8 } from 'node:buffer';
+import type { Gap, MapChange, Message, Tags } from '@hearsay/common/api';
+import { quote } from '@hearsay/common/control-characters';
+import { type Fields, isObject } from '@hearsay/common/json';
+import { pluralize } from '@hearsay/common/pluralize';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { AgentError, AgentEvent } from '../types.js';
+
+/** The version changes only if a client of the previous version would fail. */
+export const protocolVersion = 1;
+
+export const CONTROL_LIMITS = {
+  clientsMax: 64,
+  /** Bytes of one request: 16 MiB of content fit in Base64. */
+  requestBytesMax: 25_165_824,
+  /** Bytes of the unfinished requests of all clients together. */
+  unfinishedBytesMax: 67_108_864,
+  /** Requests of one client that wait for their result. */
+  requestsMax: 64,
+  /** Lines and bytes that wait for one client to read them. */
+  unreadLinesMax: 10_000,
+  unreadBytesMax: 67_108_864,
+} as const;
+
+export type ControlLimits = Readonly<Record<keyof typeof CONTROL_LIMITS, number>>;
+
+export interface ControlFailure extends Omit<AgentError, 'code'> {
+  readonly code: AgentError['code'] | 'INVALID_REQUEST' | 'TOO_MANY_CLIENTS' | 'TOO_MANY_REQUESTS';
+}
+
+/** The greeting is the first line that the peer sends. */
+export interface Greeting {
+  readonly protocol: number;
+  readonly address: string;
+  readonly name: string;
+  /** The peer closes the connection after this line. */
+  readonly error?: ControlFailure;
+}
+
+/** The parameters of each method, with their JSON types. The agent checks their values. */
+const parameters = {
+  ping: {},
+  members: {},
+  publish: {
+    text: 'string',
+    base64: 'string',
+    timeoutMs: 'number',
+    topic: 'string',
+    receipts: 'boolean',
+  },
+  ask: { text: 'string', tags: 'object', timeoutMs: 'number' },
+  request: { member: 'string', text: 'string', base64: 'string', timeoutMs: 'number' },
+  setTags: { tags: 'object' },
+  // Older clients fail at an event that they do not know, so a client must ask for gaps.
+  monitor: { gaps: 'boolean' },
+  leave: {},
+  forget: { address: 'string' },
+  mapList: { map: 'string', key: 'string' },
+  mapSet: { map: 'string', key: 'string', value: 'any', base64: 'string', ephemeral: 'boolean' },
+  mapDelete: { map: 'string', key: 'string' },
+  mapWatch: { map: 'string' },
+} as const;
+
+/** A request must have exactly one of these parameters. */
+const required: Partial<Record<Method, readonly string[]>> = {
+  publish: ['text', 'base64'],
+  ask: ['text'],
+  request: ['text', 'base64'],
+  setTags: ['tags'],
+  forget: ['address'],
+  mapSet: ['value', 'base64'],
+  mapWatch: ['map'],
+};
+
+type Declared = typeof parameters;
+export type Method = keyof Declared;
+type Types = { string: string; number: number; boolean: boolean; object: Tags; any: unknown };
+
+export type Params<M extends Method> = {
+  [Name in keyof Declared[M]]?: Types[Declared[M][Name] & keyof Types] | undefined;
+};
+
+export type Request = { [M in Method]: { method: M; params: Params<M> } }[Method];
+
+/** Unknown names are errors: with `tag` instead of `tags`, a query would go to all members. */
+export function readRequest(fields: Fields): Result<Request, string> {
+  const shown = (name: string) => quote(name.slice(0, 40));
+  const { id: _, method, params = {}, ...rest } = fields;
+  if (typeof method !== 'string' || !Object.hasOwn(parameters, method)) {
+    return failure(`"method" must be one of ${Object.keys(parameters).join(', ')}`);
+  }
+  const [misplaced] = Object.keys(rest);
+  if (misplaced !== undefined) return failure(`move ${shown(misplaced)} into "params"`);
+  if (!isObject(params)) return failure('"params" must be an object');
+  const types: Record<string, string> = parameters[method as Method];
+  for (const [name, value] of Object.entries(params)) {
+    if (!Object.hasOwn(types, name)) {
+      const known = Object.keys(types).join(', ') || 'none';
+      return failure(`${method} has no parameter ${shown(name)}: it takes ${known}`);
+    }
+    const isValid = types[name] === 'object' ? isObject(value) : typeof value === types[name];
+    if (!isValid && types[name] !== 'any')
+      return failure(`"${name}" must be a JSON ${types[name]}`);
+  }
+  const needed = required[method as Method];
+  if (needed !== undefined && needed.filter((name) => name in params).length !== 1) {
+    const names = needed.map((name) => `"${name}"`).join(' or ');
+    return failure(`${method} needs ${needed.length > 1 ? 'either ' : ''}${names} in "params"`);
+  }
+  const { base64 = '' } = params as { base64?: string };
+  // Node skips what is not Base64, which would send other bytes in silence.
+  if (Buffer.from(base64, 'base64').toString('base64') !== base64)
+    return failure('"base64" is invalid: use standard Base64 with padding, in one line');
+  return success({ method, params } as Request);
+}
+
+/** A line from the peer after the greeting. An error without an `id` ends the connection. */
+export type ControlLine =
+  | { readonly id: unknown; readonly result: unknown }
+  | { readonly id: unknown; readonly update: unknown }
+  | { readonly id?: unknown; readonly error: ControlFailure }
+  | JsonEvent
+  | ChangeEvent;
+
+/** It has one of `value`, `base64` and `deleted`. */
+export interface JsonChange extends Omit<MapChange, 'value'> {
+  readonly value?: unknown;
+  readonly base64?: string;
+  readonly deleted?: true;
+}
+
+export interface ChangeEvent {
+  readonly event: 'change';
+  readonly change: JsonChange;
+}
+
+/** A large message has `bytes`, and either `text` or `base64`. */
+interface JsonMessage extends Omit<Message, 'text' | 'data'> {
+  readonly text?: string;
+  readonly base64?: string;
+  readonly bytes?: number;
+}
+
+export type JsonEvent =
+  | Exclude<AgentEvent, { event: 'message' }>
+  | { readonly event: 'message'; readonly message: JsonMessage };
+
+/** JSON needs six bytes for each of these characters, so Base64 is shorter. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
+const binaryPattern = /[\0-\x08\x0b\x0e-\x1f]/;
+
+export function eventToJson(event: AgentEvent): JsonEvent {
+  if (event.event === 'query' && event.query.data !== undefined) {
+    const query = { ...event.query, data: undefined, base64: base64Of(event.query.data) };
+    return { event: 'query', query };
+  }
+  if (event.event !== 'message' || event.message.data === undefined) return event;
+  // A spread would read `text`, which decodes the bytes and is slow for binary ones.
+  const { data, author, receivedFrom, sentAt, id, signer, topic } = event.message;
+  const rest = { author, receivedFrom, sentAt, id, signer, ...(topic !== undefined && { topic }) };
+  const isText = isUtf8(data) && !binaryPattern.test(event.message.text);
+  const content = isText ? { text: event.message.text } : { base64: base64Of(data) };
+  return { event: 'message', message: { ...rest, bytes: data.length, ...content } };
+}
+
+export function eventFromJson(event: JsonEvent): AgentEvent {
+  if (event.event !== 'message') return event;
+  const { text = '', base64, bytes, ...rest } = event.message;
+  if (bytes === undefined) return { event: 'message', message: { ...rest, text } };
+  const data = base64 === undefined ? Buffer.from(text) : Buffer.from(base64, 'base64');
+  return { event: 'message', message: { ...rest, text: data.toString(), data } };
+}
+
+export function changeToJson({ map, key, value, ...rest }: MapChange): JsonChange {
+  const content = value instanceof Uint8Array ? { base64: base64Of(value) } : { value };
+  return { map, key, ...(value === undefined ? { deleted: true } : content), ...rest };
+}
+
+/** A shell gets a text without its quotes. */
+export function valueText(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+export function gapText({ author, missed, exact, reason }: Gap): string {
+  return `${exact ? '' : 'up to '}${pluralize(missed, 'message')} from ${author} (${reason})`;
+}
+
+export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, length).toString('base64');
+}
+
+export function encodeLine(line: object): Uint8Array {
+  return Buffer.from(`${JSON.stringify(line)}\n`);
+}

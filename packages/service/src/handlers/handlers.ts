@@ -1,0 +1,327 @@
+/**
+ * Runs the commands of `--on`. A handler gets its events one at a time and in order. Only queries
+ * run side by side. They have a limit of their own, so that a slow deployment delays no answer.
+ */
+
+import type { NamedMember, Query, Tags } from '@hearsay/common/api';
+import { LIMITS } from '@hearsay/common/limits';
+import type { HostContext } from '@hearsay/common/node/service';
+import type { OutputStream, Shell, ShellCommand } from '@hearsay/common/node/shell';
+import type { Handler } from '@hearsay/common/options/handler';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { Agent } from '../agent.js';
+import { type ChangeEvent, changeToJson, eventToJson, valueText } from '../control/protocol.js';
+import type { AgentEvent, Reply } from '../types.js';
+
+export const HANDLER_LIMITS = {
+  /** Events that wait for one handler: a `join` for each member of the largest network. */
+  waitingEventsMax: 4_096,
+  /** Bytes of the messages that wait for one handler: two of the largest. */
+  waitingBytesMax: 33_554_432,
+  /** Bytes of a variable. Windows allows 32,767 characters, and Linux 128 kB. */
+  variableBytesMax: 16_384,
+  /** What is logged of one run, for each of its two streams. */
+  outputBytesMax: 65_536,
+  outputLinesMax: 200,
+  lineCharactersMax: 1_000,
+} as const;
+
+type HandledEvent = AgentEvent | ChangeEvent;
+
+interface Job {
+  readonly event: HandledEvent;
+  readonly bytes: number;
+  readonly arrivedMs: number;
+  readonly reply: ((reply: Reply) => void) | undefined;
+}
+
+/** Each handler has its own queue, so that one that hangs costs the others no event. */
+interface Queue {
+  readonly handler: Handler;
+  readonly jobs: Job[];
+  bytes: number;
+  /** This counts the events that were dropped since the last record about one. */
+  unlogged: number;
+}
+
+interface Run {
+  readonly queue: Queue;
+  abandon(): void;
+}
+
+export class Handlers {
+  private readonly self: NamedMember;
+  private readonly queues: readonly Queue[];
+  private readonly runs = new Set<Run>();
+  private readonly dropRecords = new TokenBucket(20, 1);
+  private lastNumber = 0;
+  private isStopped = false;
+
+  constructor(
+    private readonly context: HostContext,
+    agent: Agent,
+    private readonly shell: Shell,
+  ) {
+    const handlers = context.settings.on;
+    this.self = agent.self;
+    this.queues = handlers.map((handler) => ({ handler, jobs: [], bytes: 0, unlogged: 0 }));
+    agent.listen((event) => this.handle(event));
+    agent.respond((query, reply) => this.answer(query, reply));
+    if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
+      agent.watchMembers();
+    }
+    for (const queue of this.queues) {
+      const { event, filter } = queue.handler;
+      const maps = event === 'change' ? agent.useMaps() : undefined;
+      if (!maps?.ok) continue;
+      maps.value.watch(
+        (map) => map === (filter ?? map),
+        (changes) => {
+          for (const one of changes)
+            this.add(queue, { event: 'change', change: changeToJson(one) });
+        },
+      );
+    }
+  }
+
+  /** Ends all commands. The peer calls this before it writes its last record. */
+  stop(): void {
+    this.isStopped = true;
+    for (const run of this.runs) run.abandon();
+    for (const queue of this.queues) {
+      queue.unlogged += Math.max(0, queue.jobs.length - 1);
+      const last = queue.jobs.splice(0).at(-1);
+      if (last !== undefined) this.recordDrop(queue, last, 'not run: the peer has ended');
+    }
+  }
+
+  private handle(event: HandledEvent): void {
+    if (event.event === 'query') return;
+    const topic = event.event === 'message' ? event.message.topic : undefined;
+    for (const queue of this.queues) {
+      const { event: name, filter = topic } = queue.handler;
+      if (name === event.event && filter === topic) this.add(queue, event);
+    }
+  }
+
+  /** The handler for the query's first word answers, or else the handler without a word. */
+  private answer(query: Query, reply: (reply: Reply) => void): boolean {
+    const queueFor = (word: string | undefined) =>
+      this.queues.find(({ handler }) => handler.event === 'query' && handler.filter === word);
+    const queue = queueFor(query.text.trim().split(/\s/)[0]) ?? queueFor(undefined);
+    if (queue !== undefined) this.add(queue, { event: 'query', query }, reply);
+    return queue !== undefined;
+  }
+
+  /** A full queue drops its oldest event, because the newest configuration is what counts. */
+  private add(queue: Queue, event: HandledEvent, reply?: Job['reply']): void {
+    if (this.isStopped) return;
+    const content = event.event === 'message' ? (event.message.data ?? event.message.text) : '';
+    const bytes = Buffer.byteLength(event.event === 'change' ? JSON.stringify(event) : content);
+    queue.jobs.push({ event, bytes, arrivedMs: this.context.runtime.monotonicMs(), reply });
+    queue.bytes += bytes;
+    const { waitingEventsMax, waitingBytesMax } = HANDLER_LIMITS;
+    while (queue.jobs.length > waitingEventsMax || queue.bytes > waitingBytesMax) {
+      this.drop(queue, takeOldest(queue), 'not run: too many events wait for this handler');
+    }
+    this.startWaiting();
+  }
+
+  private startWaiting(): void {
+    for (let queue = this.nextQueue(); queue !== undefined; queue = this.nextQueue()) {
+      const job = takeOldest(queue);
+      const waitedMs = this.context.runtime.monotonicMs() - job.arrivedMs;
+      if (job.event.event === 'query' && waitedMs >= job.event.query.timeoutMs) {
+        this.drop(queue, job, 'not run: the query has expired while other handlers ran');
+      } else {
+        this.start(queue, job);
+      }
+    }
+  }
+
+  /** Among the handlers that may start, this finds the one whose event has waited longest. */
+  private nextQueue(): Queue | undefined {
+    const { handlersMax } = this.context.settings;
+    const isForQueries = ({ handler }: Queue) => handler.event === 'query';
+    const ready = this.queues.filter((queue) => {
+      const rivals = [...this.runs].filter(
+        (run) => isForQueries(run.queue) === isForQueries(queue),
+      );
+      if (queue.jobs.length === 0 || rivals.length >= handlersMax) return false;
+      return isForQueries(queue) || rivals.every((run) => run.queue !== queue);
+    });
+    const sinceMs = ({ jobs }: Queue) => (jobs[0] as Job).arrivedMs;
+    return ready.sort((a, b) => sinceMs(a) - sinceMs(b))[0];
+  }
+
+  private start(queue: Queue, job: Job): void {
+    const { runtime } = this.context;
+    const timeoutMs = this.context.settings.handlerTimeoutMs;
+    const { on, command } = queue.handler;
+    this.lastNumber += 1;
+    const [number, startMs] = [this.lastNumber, runtime.monotonicMs()];
+    const outputOf = (stream: OutputStream) =>
+      new HandlerOutput((text) =>
+        runtime.record({ event: 'handler-output', on, run: number, stream, text }),
+      );
+    const output = { stdout: outputOf('stdout'), stderr: outputOf('stderr') };
+    const answer = (error: string | undefined) =>
+      job.reply?.({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
+    let exceededLimit: string | undefined;
+    const endAtLimit = (problem: string) => {
+      if (exceededLimit !== undefined) return;
+      exceededLimit = problem;
+      // The asking peer need not wait until the last process has ended.
+      answer(problem);
+      child.end();
+    };
+    const finish = (reason: string | undefined) => {
+      this.runs.delete(run);
+      cancelTimeout();
+      output.stdout.end();
+      output.stderr.end();
+      const fields = { on, run: number, command, about: subjectOf(job.event) };
+      const ms = Math.round(runtime.monotonicMs() - startMs);
+      if (reason === undefined) runtime.record({ event: 'handler-ended', ...fields, ms });
+      else runtime.record({ event: 'handler-failed', ...fields, reason });
+      if (exceededLimit === undefined) answer(reason);
+    };
+    const cancelTimeout = this.shell.after(timeoutMs, () =>
+      endAtLimit(`timed out after ${timeoutMs / 1_000} s (--handler-timeout)`),
+    );
+    const child = this.shell.start(commandFor(command, job.event, this.self), {
+      output: (stream, bytes) => {
+        const wantsMore = output[stream].add(bytes);
+        if (job.reply !== undefined && output.stdout.bytes > LIMITS.answerBytesMax) {
+          endAtLimit(`ended after an answer of more than ${LIMITS.answerBytesMax} bytes`);
+        }
+        return wantsMore;
+      },
+      ended: (problem) => {
+        finish(exceededLimit ?? problem);
+        this.startWaiting();
+      },
+    });
+    const abandon = () => {
+      child.abandon();
+      finish('ended with the peer');
+    };
+    const run = { queue, abandon };
+    this.runs.add(run);
+  }
+
+  private drop(queue: Queue, job: Job, reason: string): void {
+    job.reply?.({ text: '', error: reason });
+    if (this.dropRecords.take(this.context.runtime.monotonicMs()))
+      this.recordDrop(queue, job, reason);
+    else queue.unlogged += 1;
+  }
+
+  private recordDrop(queue: Queue, job: Job, cause: string): void {
+    const { on, command } = queue.handler;
+    const reason = queue.unlogged === 0 ? cause : `${cause}; nor were ${queue.unlogged} before it`;
+    queue.unlogged = 0;
+    const about = subjectOf(job.event);
+    this.context.runtime.record({ event: 'handler-failed', on, command, about, reason });
+  }
+}
+
+/** Keeps the first bytes of one output stream of a command, and logs them line by line. */
+class HandlerOutput {
+  /** This is all that has arrived, up to the limit. */
+  text = '';
+  bytes = 0;
+  private readonly decoder = new TextDecoder();
+  private lineStart = 0;
+  private lines = 0;
+  private isCut = false;
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** @returns whether more is wanted. */
+  add(chunk: Uint8Array): boolean {
+    const { outputBytesMax } = HANDLER_LIMITS;
+    if (this.bytes > outputBytesMax) return false;
+    const kept = chunk.subarray(0, outputBytesMax - this.bytes);
+    this.text += this.decoder.decode(kept, { stream: true });
+    this.bytes += chunk.length;
+    this.logUpTo(this.text.lastIndexOf('\n') + 1);
+    if (this.bytes <= outputBytesMax) return true;
+    this.end();
+    this.logCut();
+    return false;
+  }
+
+  /** Logs a last line without a line end. */
+  end(): void {
+    this.logUpTo(this.text.length);
+  }
+
+  private logUpTo(end: number): void {
+    const { outputLinesMax, lineCharactersMax } = HANDLER_LIMITS;
+    if (end <= this.lineStart) return;
+    const lines = this.text.slice(this.lineStart, end).split(/\r?\n/);
+    this.lineStart = end;
+    for (const line of lines.filter((one) => one !== '')) {
+      if (this.lines === outputLinesMax) return this.logCut();
+      this.lines += 1;
+      this.log(line.length > lineCharactersMax ? `${line.slice(0, lineCharactersMax)}…` : line);
+    }
+  }
+
+  private logCut(): void {
+    if (this.isCut) return;
+    this.isCut = true;
+    this.log('(further output is not logged: redirect it to a file)');
+  }
+}
+
+/**
+ * A handler gets the event as `hearsay monitor` prints it in JSON, and each of its fields in a
+ * variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
+ */
+function commandFor(text: string, event: HandledEvent, self: NamedMember): ShellCommand {
+  const json = event.event === 'change' ? event : eventToJson(event);
+  const { event: name, ...subjects } = json;
+  // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.
+  const all = { event: name, peer: self.address, peerName: self.name, ...subjects };
+  const message = event.event === 'message' ? event.message : undefined;
+  const content = message && (message.data ?? Buffer.from(message.text));
+  return {
+    text,
+    variables: Object.fromEntries(variablesOf('HEARSAY', all)),
+    input: `${JSON.stringify(json)}\n`,
+    file: content && { variable: 'HEARSAY_MESSAGE_FILE', content },
+  };
+}
+
+/** `{ member: { rttMs, tags: { role } } }` gives …_MEMBER_RTT_MS and …_MEMBER_TAG_ROLE. */
+function variablesOf(prefix: string, fields: object): [string, string][] {
+  return Object.entries(fields).flatMap(([key, value]): [string, string][] => {
+    if (key === 'tags') {
+      const nameOf = (tag: string) => `${prefix}_TAG_${tag.replace(/\W/g, '_').toUpperCase()}`;
+      return Object.entries(value as Tags).map(([tag, text]) => [nameOf(tag), text]);
+    }
+    if (key === 'topics') return [[`${prefix}_TOPICS`, JSON.stringify(value)]];
+    const name = `${prefix}_${key.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
+    if (typeof value === 'object' && key !== 'value') return variablesOf(name, value);
+    // A value that does not fit is left out, since half a text would be worse than none.
+    const text = key === 'value' ? valueText(value) : `${value}`;
+    const fits = Buffer.byteLength(text) <= HANDLER_LIMITS.variableBytesMax && !text.includes('\0');
+    return value !== undefined && fits ? [[name, text]] : [];
+  });
+}
+
+function takeOldest(queue: Queue): Job {
+  const job = queue.jobs.shift() as Job;
+  queue.bytes -= job.bytes;
+  return job;
+}
+
+function subjectOf(event: HandledEvent): string {
+  if (event.event === 'message') return messageIdOf(event.message.id);
+  if (event.event === 'gap') return event.gap.author;
+  if (event.event === 'change') return event.change.map;
+  return event.event === 'query' ? event.query.id : event.member.address;
+}

@@ -1,0 +1,66 @@
+/**
+ * The format of a peer's data file (`--data-dir`). It begins with one delta that has all lasting
+ * entries, and grows by further deltas. A delta counts only with its `end` line, so a crash never
+ * leaves half of one.
+ */
+import type { Limits } from '@hearsay/common/limits';
+import { formatProblem, type Journal, type ParsedJournal } from '@hearsay/common/node/journal';
+import { failure, type LineProblem, type Result, success } from '@hearsay/common/result';
+import { type Delta, DeltaReader, linesIn, linesOf } from '../wire/map-delta.js';
+import { Replica } from './replica.js';
+
+export interface MapStore {
+  readonly data: Replica;
+  readonly file: Journal;
+}
+
+export const mapFileHeader = `# Hearsay peer data, format 1
+# Do not edit this. To change an entry, use "hearsay map".
+`;
+
+const endPattern = /^\["end",(\d{1,16})\]$/;
+const damaged = 'the file is damaged; restore a copy, or move it away to get the maps from others';
+
+export function deltaText({ parts, horizon = 0 }: Delta): string {
+  const lasting = parts.filter(({ writer }) => writer.holder === undefined);
+  return `${[...linesOf(lasting)].join('')}["end",${horizon}]\n`;
+}
+
+export function replicaText(replica: Replica): string {
+  return deltaText(replica.deltaAfter(new Map()));
+}
+
+/** Never throws. */
+export function parseMapFile(
+  bytes: Buffer,
+  limits: Limits,
+): Result<ParsedJournal<Replica>, LineProblem> {
+  const data = new Replica(limits);
+  let reader = new DeltaReader();
+  let number = 0;
+  let hasDelta = false;
+  let tornLine: number | undefined;
+  let problem: LineProblem | undefined;
+  for (const whole of linesIn(bytes)) {
+    number += 1;
+    const line = whole.trim();
+    const place = { line: number, text: line.slice(0, limits.quotedCharactersMax) };
+    const fix = number === 1 ? formatProblem(line, 'peer', 1) : undefined;
+    if (fix !== undefined) return failure({ ...place, fix });
+    if (line === '' || line.startsWith('#')) continue;
+    const [, horizon] = endPattern.exec(line) ?? [];
+    if (horizon === undefined) {
+      tornLine ??= number;
+      if (!reader.add(line)) problem ??= { ...place, fix: damaged };
+      continue;
+    }
+    if (problem !== undefined) return failure(problem);
+    data.merge({ parts: reader.parts, horizon: Number(horizon) });
+    reader = new DeltaReader();
+    hasDelta = true;
+    tornLine = undefined;
+  }
+  // No crash can cut off the first delta, since the file gets its name only when that is written.
+  if (hasDelta || tornLine === undefined) return success({ data, tornLine });
+  return failure(problem ?? { line: number + 1, text: '', fix: damaged });
+}

@@ -1,0 +1,95 @@
+/** What this peer knows about one neighbor's maps, and the frames that wait for its window. */
+import { Fifo } from '@hearsay/common/fifo';
+import type { Limits } from '@hearsay/common/limits';
+import type { Channel } from '../link/channel.js';
+import { linesOf, type Part } from '../wire/map-delta.js';
+import { encodeStreamMessage, type MapFrame } from '../wire/stream-message.js';
+import type { Writer } from './replica.js';
+
+export type Head = Omit<MapFrame, 'type'>;
+
+export function frameOf(head: Head, lines: Iterable<string> | Buffer): Buffer {
+  const body = Buffer.isBuffer(lines) ? lines : Buffer.from([...lines].join(''));
+  return encodeStreamMessage({ type: 'map', ...head }, body);
+}
+
+export class MapLink {
+  /** The neighbor's latest checksum and level of readiness, and when it gave them. */
+  said: { readonly sum: number; readonly level: number; readonly atMs: number } | undefined;
+  /** The neighbor's level when this peer last caught up with it, or -1 before that. */
+  level = -1;
+  /** This peer fetches at that time, unless it has then reached all of the given numbers. */
+  due: { readonly atMs: number; readonly unless?: readonly Part[] } | undefined;
+  /** Whether the neighbor has yet to finish an answer. */
+  isAwaited = false;
+  /** The checksums of both peers at the last audit. */
+  audited: readonly (number | undefined)[] = [];
+  /** The numbers in the request that is arriving. */
+  seen = new WeakMap<Writer, number>();
+  /** Whether the neighbor gets the pushes of a writer, if that differs from the default. */
+  readonly follows = new WeakMap<Writer, boolean>();
+  /** The `removedBytes` of the replica at the start of the answer that is being sent. */
+  answerMark: number | undefined;
+  /** A neighbor that has missed a frame is told so once there is room, and then fetches. */
+  missed: 'untold' | 'told' | undefined;
+  private readonly queue = new Fifo<Buffer | Iterator<Buffer>>();
+  /** The frame that has found no room. */
+  private next: Buffer | undefined;
+  private queuedBytes = 0;
+
+  constructor(
+    readonly channel: Channel,
+    private readonly limits: Limits,
+    private readonly onQueued: () => void,
+  ) {}
+
+  get isIdle(): boolean {
+    return this.queue.length === 0;
+  }
+
+  /** A slow neighbor gets the state later, instead of each step towards it. */
+  send(frame: Buffer): void {
+    if (this.queuedBytes > this.limits.streamWindowBytes) this.missed = 'untold';
+    else {
+      this.queuedBytes += frame.length;
+      this.queue.push(frame);
+      this.onQueued();
+    }
+  }
+
+  /** Sends a request or an answer. Its frames are made only when the window has room for them. */
+  sendLong(head: Head, parts: readonly Part[]): void {
+    this.queue.push(this.framesOf(head, parts));
+    this.onQueued();
+  }
+
+  flush(): void {
+    while (!this.isIdle || this.missed === 'untold') {
+      if (this.isIdle) {
+        this.missed = 'told';
+        this.send(frameOf({ kind: 'missed' }, []));
+      }
+      const item = this.queue.at(0) as Buffer | Iterator<Buffer>;
+      const frame: Buffer | undefined = this.next ?? ('next' in item ? item.next().value : item);
+      this.next = frame;
+      if (frame !== undefined && !(this.channel.hasRoom && this.channel.sendCounted(frame))) return;
+      this.next = undefined;
+      if (frame === item) this.queuedBytes -= frame.length;
+      if (frame === item || frame === undefined) this.queue.shift();
+    }
+  }
+
+  private *framesOf(head: Head, parts: readonly Part[]): Generator<Buffer> {
+    const lines: string[] = [];
+    let bytes = 0;
+    for (const line of linesOf(parts)) {
+      lines.push(line);
+      bytes += Buffer.byteLength(line);
+      if (bytes < this.limits.framePartBytesMax) continue;
+      yield frameOf({ kind: head.kind, more: true }, lines.splice(0));
+      bytes = 0;
+    }
+    yield frameOf(head, lines);
+    if (head.kind === 'answer') this.answerMark = undefined;
+  }
+}

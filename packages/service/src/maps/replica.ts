@@ -1,0 +1,262 @@
+/**
+ * This peer's copy of all maps. It knows the last number that it has seen of each writer, and keeps
+ * only the writes that no later one has replaced.
+ *
+ * A write that it has seen but does not hold is outdated for good. So a deleted key stays deleted
+ * even after its tombstone is forgotten, as in the optimized observed-remove set of Bieniusa et al.
+ * (2012). A delta must be merged whole, so that a write never goes without its replacement.
+ */
+import { hash } from 'node:crypto';
+import type { Limits } from '@hearsay/common/limits';
+import {
+  type Delta,
+  emptyPart,
+  type Part,
+  type Write,
+  type WriterName,
+} from '../wire/map-delta.js';
+
+export interface Writer extends WriterName {
+  last: number;
+  forgotten: number;
+  /** These count its values, but not its tombstones. */
+  count: number;
+  bytes: number;
+  /** These are in the order of their numbers. */
+  readonly entries: Set<Entry>;
+  readonly salt: number;
+}
+
+export interface Entry {
+  readonly writer: Writer;
+  readonly write: Write;
+}
+
+/** If the key is gone, the entry is the deletion, or else the last value. */
+export interface Change extends Entry {
+  readonly isGone: boolean;
+}
+
+/** A forged horizon must leave room for later stamps. */
+const horizonMax = 2 ** 52;
+
+export class Replica {
+  readonly writers = new Map<string, Writer>();
+  /** What users see: the newest value of each key, by map. */
+  readonly maps = new Map<string, Map<string, Entry>>();
+  /** Two replicas with the same checksum have seen the same writes, and hold the same values. */
+  sum = 0;
+  horizon = 0;
+  count = 0;
+  bytes = 0;
+  removedBytes = 0;
+  onChanges: ((changes: Change[]) => void) | undefined;
+  onEvicted: ((writer: Writer, count: number) => void) | undefined;
+  /** A key has at most one lasting entry, and one of each holder. */
+  private readonly slots = new Map<string, Entry[]>();
+  private readonly tombstones = { lasting: new Set<Entry>(), ephemeral: new Set<Entry>() };
+  private readonly touched = new Map<string, Entry>();
+
+  constructor(private readonly limits: Limits) {}
+
+  lastOf({ id }: WriterName): number {
+    return this.writers.get(id)?.last ?? 0;
+  }
+
+  entriesAt(map: string, key: string): readonly Entry[] {
+    return this.slots.get(slotOf({ map, key })) ?? [];
+  }
+
+  /** No part may begin after the last number that this replica has of its writer. */
+  merge({ parts, horizon = 0 }: Delta): void {
+    const writerCount = this.writers.size;
+    this.raiseHorizon(horizon);
+    for (const part of parts) {
+      const writer = this.writers.get(part.writer.id) ?? this.addWriter(part.writer);
+      for (const write of part.writes) if (write.number > writer.last) this.add({ writer, write });
+      this.setLast(writer, Math.max(writer.last, part.last));
+      writer.forgotten = Math.max(writer.forgotten, part.forgotten);
+      if (part.outdated.length > 0) this.removeRanges(writer, part.outdated);
+    }
+    if (this.isOverfull) this.evict();
+    this.forgetTombstones(this.tombstones.lasting);
+    this.forgetTombstones(this.tombstones.ephemeral);
+    if (this.writers.size > writerCount) this.forgetWriters();
+    this.show();
+  }
+
+  /** Forgets a writer altogether, so that neighbors can send its entries again. */
+  drop(writer: Writer): void {
+    for (const entry of writer.entries) this.remove(entry);
+    this.setLast(writer, 0);
+    this.writers.delete(writer.id);
+    this.show();
+  }
+
+  /**
+   * What another replica lacks. If it has missed a deletion that is forgotten here, the delta also
+   * names all outdated writes.
+   * @param seen its last number of each writer.
+   * @param isAudit whether it wants the outdated writes in any case.
+   */
+  deltaAfter(seen: Pick<Map<Writer, number>, 'get'>, isAudit = false): Delta {
+    const writers = [...this.writers.values()];
+    const needsRanges = isAudit || writers.some((one) => one.forgotten > (seen.get(one) ?? 0));
+    const parts = writers.flatMap((writer) => {
+      const after = Math.min(seen.get(writer) ?? 0, writer.last);
+      if (after === writer.last && !needsRanges) return [];
+      const part = emptyPart(writer, after, writer.last, writer.forgotten);
+      let next = 1;
+      for (const { write } of writer.entries) {
+        if (write.number > after) part.writes.push(write);
+        else {
+          if (needsRanges && write.number > next) part.outdated.push([next, write.number - 1]);
+          next = write.number + 1;
+        }
+      }
+      if (needsRanges && next <= after) part.outdated.push([next, after]);
+      return part;
+    });
+    return { parts, horizon: this.horizon };
+  }
+
+  private addWriter(name: WriterName): Writer {
+    const salt = hash('sha256', name.id, 'buffer').readUInt32BE(0);
+    const entries = new Set<Entry>();
+    const writer = { ...name, salt, entries, last: 0, forgotten: 0, count: 0, bytes: 0 };
+    this.writers.set(name.id, writer);
+    return writer;
+  }
+
+  private setLast(writer: Writer, last: number): void {
+    this.sum = (this.sum ^ hashOf(writer, -writer.last) ^ hashOf(writer, -last)) >>> 0;
+    writer.last = last;
+  }
+
+  private raiseHorizon(stamp: number): void {
+    if (stamp > this.horizon && stamp < horizonMax) this.horizon = stamp;
+  }
+
+  private add(entry: Entry): void {
+    const slot = slotOf(entry.write);
+    const rival = this.slots.get(slot)?.find(({ writer }) => writer.holder === entry.writer.holder);
+    if (rival !== undefined && isNewer(rival, entry)) return;
+    if (rival !== undefined) this.remove(rival);
+    this.slots.set(slot, this.slots.get(slot)?.concat(entry) ?? [entry]);
+    this.touched.set(slot, entry);
+    entry.writer.entries.add(entry);
+    if (entry.write.isDeletion) this.tombstonesLike(entry).add(entry);
+    else this.countValue(entry, 1);
+  }
+
+  private remove(entry: Entry): void {
+    const slot = slotOf(entry.write);
+    const others = (this.slots.get(slot) as Entry[]).filter((one) => one !== entry);
+    if (others.length > 0) this.slots.set(slot, others);
+    else this.slots.delete(slot);
+    this.touched.set(slot, entry);
+    this.removedBytes += entry.write.bytes;
+    entry.writer.entries.delete(entry);
+    if (entry.write.isDeletion) this.tombstonesLike(entry).delete(entry);
+    else this.countValue(entry, -1);
+  }
+
+  private countValue({ writer, write }: Entry, sign: 1 | -1): void {
+    writer.count += sign;
+    writer.bytes += sign * write.bytes;
+    this.count += sign;
+    this.bytes += sign * write.bytes;
+    this.sum = (this.sum ^ hashOf(writer, write.number)) >>> 0;
+  }
+
+  private removeRanges(writer: Writer, ranges: Part['outdated']): void {
+    let index = 0;
+    for (const entry of writer.entries) {
+      const { number, isDeletion } = entry.write;
+      while ((ranges[index]?.[1] ?? Infinity) < number) index += 1;
+      if (!isDeletion && (ranges[index]?.[0] ?? Infinity) <= number) this.remove(entry);
+    }
+  }
+
+  /** Users see only the result of a merge, and none of its steps. */
+  private show(): void {
+    const changes: Change[] = [];
+    for (const [slot, cause] of this.touched) {
+      const { map, key } = cause.write;
+      let newest: Entry | undefined;
+      for (const entry of this.slots.get(slot) ?? [])
+        if (!entry.write.isDeletion && (!newest || isNewer(entry, newest))) newest = entry;
+      const shown = this.maps.get(map) ?? new Map<string, Entry>();
+      if (newest === shown.get(key)) continue;
+      if (newest === undefined) shown.delete(key);
+      else shown.set(key, newest);
+      if (shown.size > 0) this.maps.set(map, shown);
+      else this.maps.delete(map);
+      const { writer, write } = newest ?? cause;
+      changes.push({ writer, write, isGone: newest === undefined });
+    }
+    this.touched.clear();
+    if (changes.length > 0) this.onChanges?.(changes);
+  }
+
+  // Limits
+
+  private get isOverfull(): boolean {
+    return this.count > this.limits.mapEntriesMax || this.bytes > this.limits.mapBytesMax;
+  }
+
+  /** The largest writer loses its newest values, so a flood does not push the others out. */
+  private evict(): void {
+    const measure = this.count > this.limits.mapEntriesMax ? 'count' : 'bytes';
+    for (const writer of highestFirst(this.writers.values(), measure)) {
+      if (!this.isOverfull) return;
+      const values = [...writer.entries].filter(({ write }) => !write.isDeletion);
+      const before = this.count;
+      while (this.isOverfull && values.length > 0) this.remove(values.pop() as Entry);
+      if (this.count < before) this.onEvicted?.(writer, before - this.count);
+    }
+  }
+
+  /** The many deletions of a presence list must not push those of lasting keys out. */
+  private tombstonesLike({ writer }: Entry): Set<Entry> {
+    return this.tombstones[writer.holder === undefined ? 'lasting' : 'ephemeral'];
+  }
+
+  private forgetTombstones(all: ReadonlySet<Entry>): void {
+    if (all.size <= this.limits.mapTombstonesMax) return;
+    for (const entry of all) {
+      entry.writer.forgotten = Math.max(entry.writer.forgotten, entry.write.number);
+      this.raiseHorizon(entry.write.stamp);
+      this.remove(entry);
+      if (all.size === this.limits.mapTombstonesMax) return;
+    }
+  }
+
+  /** All peers forget in the same order. Otherwise they would remind each other without end. */
+  private forgetWriters(): void {
+    const { mapIdleWritersMax } = this.limits;
+    if (this.writers.size <= mapIdleWritersMax) return;
+    const idle = [...this.writers.values()].filter(({ entries }) => entries.size === 0);
+    for (const writer of highestFirst(idle, 'run').slice(mapIdleWritersMax)) this.drop(writer);
+  }
+}
+
+function highestFirst(writers: Iterable<Writer>, field: 'count' | 'bytes' | 'run'): Writer[] {
+  return [...writers].sort((a, b) => b[field] - a[field] || (a.id < b.id ? 1 : -1));
+}
+
+function slotOf({ map, key }: Pick<Write, 'map' | 'key'>): string {
+  return `${map} ${key}`;
+}
+
+function isNewer(a: Entry, b: Entry): boolean {
+  if (a.write.stamp !== b.write.stamp) return a.write.stamp > b.write.stamp;
+  return a.writer === b.writer ? a.write.number > b.write.number : a.writer.id > b.writer.id;
+}
+
+/** This mixes with the constants of MurmurHash3, since SHA-256 for each write would be slow. */
+function hashOf({ salt }: Writer, number: number): number {
+  const first = Math.imul(salt + number, 0x85ebca6b);
+  const second = Math.imul(first ^ (first >>> 13) ^ salt, 0xc2b2ae35);
+  return second ^ (second >>> 16);
+}

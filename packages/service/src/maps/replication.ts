@@ -1,0 +1,373 @@
+/**
+ * Keeps the replica equal to those of the neighbors, over the channels of the streams. It does not
+ * use their logs, which would replay the history to a peer that needs only the state.
+ *
+ * - New writes are pushed along one tree for each writer, as in Plumtree.
+ * - Notes tell the neighbors how far this peer is. One that stays behind fetches the difference,
+ *   from one neighbor at a time.
+ * - If two checksums still differ then, an audit also compares which writes are outdated.
+ */
+
+import { Backoff } from '@hearsay/common/backoff';
+import type { HostContext } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { Channel } from '../link/channel.js';
+import type { Streams } from '../streams/streams.js';
+import {
+  type Delta,
+  DeltaReader,
+  emptyPart,
+  linesIn,
+  linesOf,
+  type Part,
+  type WriterName,
+} from '../wire/map-delta.js';
+import type { MapFrame } from '../wire/stream-message.js';
+import { frameOf, MapLink } from './map-link.js';
+import type { Replica, Writer } from './replica.js';
+
+export interface ReplicationHost {
+  readonly replica: Replica;
+  /** The ephemeral entries of a member that does not live are ignored. */
+  accepts(writer: WriterName): boolean;
+  merge(delta: Delta): void;
+  /** Whether no further neighbor is about to get a channel. */
+  hasAllChannels(): boolean;
+}
+
+/**
+ * A peer has caught up once it has the state of a neighbor at this level. If there is none, as in a
+ * new network, its level is one above the lowest of its neighbors. So new peers that meet each
+ * other first still wait for the state of a member that is up to three hops away.
+ */
+const readyLevel = 3;
+/** With more changed writers than this, a note has only the checksum. */
+const notedWritersMax = 512;
+/** No event tells that the members have settled, or that a full connection has room again. */
+export const pollMs = 100;
+/** A fetch that is due at once is not cancelled if the checksums become equal. */
+const atOnce = { atMs: Number.NEGATIVE_INFINITY };
+
+export class Replication {
+  readonly links = new Map<Channel, MapLink>();
+  private readonly context: HostContext;
+  private readonly replica: Replica;
+  private level = 0;
+  private hasWritten = false;
+  private fetch: { link: MapLink; reader: DeltaReader; startMs: number } | undefined;
+  private readonly patience: Backoff;
+  /** The neighbor that pushes the writes of each writer. */
+  private readonly sources = new WeakMap<Writer, Channel>();
+  /** The writers that any neighbor has fetched. */
+  private readonly followed = new WeakSet<Writer>();
+  private readonly unnoted = new Set<Writer>();
+  private noteMs = Number.POSITIVE_INFINITY;
+  private changedMs = Number.NEGATIVE_INFINITY;
+  private auditedMs: number;
+  private readonly sending = new Set<MapLink>();
+  private channelRevision = -1;
+  /** The time of the next look at all links. */
+  private lookMs = Number.POSITIVE_INFINITY;
+  private readonly timer: Timer;
+
+  constructor(
+    private readonly streams: Streams,
+    private readonly host: ReplicationHost,
+  ) {
+    this.context = streams.context;
+    this.replica = host.replica;
+    this.patience = new Backoff(this.context.limits.stallMs, this.context.limits.repairWindowMs);
+    this.auditedMs = this.nowMs;
+    this.timer = this.context.timers.create(() => this.context.runtime.requestBatchEnd());
+  }
+
+  get isReady(): boolean {
+    return this.level === readyLevel || (this.links.size === 0 && this.host.hasAllChannels());
+  }
+
+  /** Whether all writes of this peer have been sent to at least one neighbor. */
+  get isHandedOver(): boolean {
+    return [...this.links.values()].some(({ isIdle, missed }) => isIdle && missed === undefined);
+  }
+
+  /** Sends writes that this peer has made. */
+  push(part: Part): void {
+    this.updateLinks();
+    this.hasWritten = true;
+    this.changed([part]);
+    const frame = frameOf({ kind: 'push' }, linesOf([part]));
+    for (const link of this.links.values()) link.send(frame);
+  }
+
+  /** This must follow each change of the replica. */
+  changed(parts: readonly Part[] = [], noteDelayMs = this.context.limits.noteIntervalMs): void {
+    for (const writer of this.writersOf(parts))
+      if (this.unnoted.size <= notedWritersMax) this.unnoted.add(writer);
+    this.changedMs = this.nowMs;
+    this.noteMs = Math.min(this.noteMs, this.changedMs + noteDelayMs);
+    this.lookAt(this.noteMs);
+  }
+
+  fetchFromAll(): void {
+    for (const link of this.links.values()) link.due = atOnce;
+    this.lookAt(this.nowMs);
+  }
+
+  /** Makes sure that a turn ends at this time or earlier, with a look at all links. */
+  lookAt(atMs: number): void {
+    if (atMs >= this.lookMs) return;
+    this.lookMs = atMs;
+    if (atMs > this.nowMs) this.timer.set(atMs);
+    else this.context.runtime.requestBatchEnd();
+  }
+
+  /** Sends what is due. This must run at the end of each turn. */
+  flush(): void {
+    this.updateLinks();
+    const { replica, nowMs } = this;
+    if (nowMs >= this.lookMs) this.look(nowMs);
+    for (const link of this.sending) {
+      link.flush();
+      if (link.isIdle || !this.links.has(link.channel)) this.sending.delete(link);
+      else this.lookAt(nowMs + pollMs);
+      // An answer that is never read would keep replaced values in memory.
+      if (replica.removedBytes - (link.answerMark ?? Infinity) > this.context.limits.mapBytesMax)
+        link.channel.close();
+    }
+  }
+
+  private look(nowMs: number): void {
+    const links = [...this.links.values()];
+    const times = links.map((link) => this.compare(link, nowMs));
+    this.updateLevel(nowMs);
+    if (this.level < readyLevel && links.length > 0) times.push(nowMs + pollMs);
+    const note = nowMs >= this.noteMs ? this.takeNote() : undefined;
+    if (note !== undefined) for (const link of links) link.send(note);
+    this.lookMs = Number.POSITIVE_INFINITY;
+    this.lookAt(Math.min(this.noteMs, ...times));
+  }
+
+  private updateLinks(): void {
+    const { links, streams } = this;
+    if (this.channelRevision === streams.channelRevision) return;
+    this.channelRevision = streams.channelRevision;
+    this.lookAt(this.nowMs);
+    for (const channel of links.keys())
+      if (streams.senders.get(channel.neighbor)?.channel !== channel) links.delete(channel);
+    if (this.fetch !== undefined && !links.has(this.fetch.link.channel)) this.fetch = undefined;
+    if (links.size === 0) this.level = 0;
+    for (const { channel } of streams.senders.values()) {
+      if (links.has(channel)) continue;
+      const link = new MapLink(channel, this.context.limits, () => {
+        if (!this.sending.has(link)) this.context.runtime.requestBatchEnd();
+        this.sending.add(link);
+      });
+      links.set(channel, link);
+      link.send(frameOf({ kind: 'note', sum: this.replica.sum, level: this.level }, []));
+      if (this.hasWritten) link.missed = 'untold';
+    }
+  }
+
+  private updateLevel(nowMs: number): void {
+    if (this.level === readyLevel || this.links.size === 0) return;
+    const levels = [...this.links.values()].map(({ level }) => level);
+    const lowest = this.host.hasAllChannels() ? Math.min(...levels) : -1;
+    const level = Math.max(...levels) >= readyLevel ? readyLevel : lowest + 1;
+    if (level <= this.level) return;
+    this.level = level;
+    this.noteMs = nowMs;
+  }
+
+  private takeNote(): Buffer {
+    const writers = this.unnoted.size > notedWritersMax ? [] : [...this.unnoted];
+    this.unnoted.clear();
+    this.noteMs = Number.POSITIVE_INFINITY;
+    const head = { kind: 'note', sum: this.replica.sum, level: this.level } as const;
+    return frameOf(head, linesOf(positionsOf(writers)));
+  }
+
+  // Fetching
+
+  /** Fetches from a neighbor if that is due. @returns when to compare again. */
+  private compare(link: MapLink, nowMs: number): number {
+    const { fetch, patience } = this;
+    const dueMs = this.dueMsOf(link);
+    const earnedMs =
+      (1_000 * (fetch?.reader.bytes ?? 0)) / this.context.limits.contentBytesPerSecondMin;
+    // Another neighbor may finish its answer first, unless it is too slow.
+    const atMs = fetch ? Math.max(dueMs, fetch.startMs + earnedMs + patience.pauseMs) : dueMs;
+    if (nowMs < atMs) return atMs;
+    if (fetch !== undefined) {
+      fetch.link.due = atOnce;
+      patience.grow();
+    }
+    const kind = link.due === undefined ? 'audit' : 'fetch';
+    if (kind === 'audit') {
+      link.audited = [this.replica.sum, link.said?.sum];
+      this.auditedMs = nowMs;
+    }
+    this.fetch = { link, reader: new DeltaReader(), startMs: nowMs };
+    link.due = undefined;
+    link.isAwaited = true;
+    link.sendLong({ kind }, positionsOf([...this.replica.writers.values()]));
+    return Infinity;
+  }
+
+  /** Cancels a fetch that has become needless. @returns the time for a fetch or an audit. */
+  private dueMsOf(link: MapLink): number {
+    const { said, due, audited } = link;
+    const { sum } = this.replica;
+    if (said === undefined || link.isAwaited) return Infinity;
+    const isEqual = said.sum === sum;
+    if (isEqual) link.level = said.level;
+    if ((isEqual && due !== atOnce) || due?.unless?.some(this.isAhead) === false)
+      link.due = undefined;
+    if (link.due !== undefined) return link.due.atMs;
+    if (isEqual || (audited[0] === sum && audited[1] === said.sum)) return Infinity;
+    // Checksums differ all the time while writes are on their way, so audits prefer a pause.
+    const { noteIntervalMs, repairWindowMs } = this.context.limits;
+    const quietMs = Math.max(this.changedMs, said.atMs) + 2 * noteIntervalMs;
+    return Math.min(quietMs, this.auditedMs + repairWindowMs);
+  }
+
+  // Receiving
+
+  /** @returns false if the frame is invalid. */
+  receive(channel: Channel, frame: MapFrame, body: Buffer): boolean {
+    this.updateLinks();
+    const link = this.links.get(channel) as MapLink;
+    const isValid = this.handle(link, frame, body);
+    // Most frames are pushes, which call for a fetch only if they leave a gap.
+    if (frame.kind === 'push' && link.due !== atOnce) return isValid;
+    const concernsAll = frame.kind === 'answer' || this.level < readyLevel;
+    this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(link));
+    return isValid;
+  }
+
+  private handle(link: MapLink, frame: MapFrame, body: Buffer): boolean {
+    const { kind } = frame;
+    if (kind === 'answer') return this.receiveAnswer(link, frame, body);
+    const reader = new DeltaReader();
+    for (const line of linesIn(body)) if (!reader.add(line)) return false;
+    const { parts } = reader;
+    if (kind === 'push')
+      return parts.length === 1 && this.receivePush(link, parts[0] as Part, body);
+    if (kind === 'fetch' || kind === 'audit') return this.receiveRequest(link, frame, parts);
+    if (kind === 'note') this.receiveNote(link, frame, parts);
+    else if (kind === 'missed') link.due = atOnce;
+    else for (const writer of this.writersOf(parts)) link.follows.set(writer, false);
+    return true;
+  }
+
+  private receiveNote(link: MapLink, { sum = 0, level = 0 }: MapFrame, parts: Part[]): void {
+    const { nowMs } = this;
+    link.said = { sum, level, atMs: nowMs };
+    if (link.due === atOnce) return;
+    const ahead = parts.filter(this.isAhead);
+    const isOnItsWay = this.writersOf(ahead).filter(this.hasSource).length === ahead.length;
+    const mayWait = parts.length > 0 && link.due === undefined && this.level === readyLevel;
+    const waitMs = isOnItsWay ? this.context.limits.sourcePatienceMs : 0;
+    link.due = mayWait ? { atMs: nowMs + waitMs, unless: ahead } : { atMs: nowMs };
+  }
+
+  private receivePush(link: MapLink, part: Part, body: Buffer): boolean {
+    const isNews = this.merge(link, { parts: [part] }).length > 0;
+    const writer = this.replica.writers.get(part.writer.id);
+    if (writer === undefined || part.last > writer.last) return true;
+    const { channel } = link;
+    if (channel.neighbor.id === writer.author || (isNews && !this.hasSource(writer)))
+      this.sources.set(writer, channel);
+    if (this.sources.get(writer) !== channel)
+      link.send(frameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
+    // In a mesh the author reaches all members itself, except those that ask for help.
+    const byDefault = this.context.settings.overlay !== 'mesh';
+    if (!isNews || !(byDefault || this.followed.has(writer))) return true;
+    let frame: Buffer | undefined;
+    for (const other of this.links.values()) {
+      if (other === link || !(other.follows.get(writer) ?? byDefault)) continue;
+      frame ??= frameOf({ kind: 'push' }, body);
+      other.send(frame);
+    }
+    return true;
+  }
+
+  private receiveRequest(link: MapLink, { kind, more }: MapFrame, parts: Part[]): boolean {
+    const { replica, level } = this;
+    if (link.answerMark !== undefined) return false;
+    for (const part of parts)
+      for (const writer of this.writersOf([part])) link.seen.set(writer, part.last);
+    if (more) return true;
+    const delta = replica.deltaAfter(link.seen, kind === 'audit');
+    // The neighbor has lacked these writers, so it gets their next writes from this peer too.
+    const lacked = delta.parts.filter(({ after, last }) => after < last);
+    for (const writer of this.writersOf(lacked)) {
+      link.follows.set(writer, true);
+      this.followed.add(writer);
+    }
+    link.seen = new WeakMap();
+    link.missed = undefined;
+    link.answerMark = replica.removedBytes;
+    link.sendLong({ kind: 'answer', sum: replica.sum, level, horizon: delta.horizon }, delta.parts);
+    return true;
+  }
+
+  private receiveAnswer(link: MapLink, frame: MapFrame, body: Buffer): boolean {
+    const { more, horizon, sum = 0, level = 0 } = frame;
+    const reader = this.fetch?.link === link ? this.fetch.reader : undefined;
+    if (!more) link.isAwaited = false;
+    if (reader === undefined) return true;
+    const isValid = [...linesIn(body)].every((line) => reader.add(line));
+    if (isValid && more) return true;
+    this.fetch = undefined;
+    if (!isValid) return false;
+    this.patience.reset();
+    // The answer includes all that the neighbor has sent before it.
+    link.said = { sum, level, atMs: this.nowMs };
+    link.level = level;
+    if (link.due !== atOnce) link.due = undefined;
+    const news = this.merge(link, { parts: reader.parts, horizon }, 0);
+    for (const writer of this.writersOf(news)) this.sources.set(writer, link.channel);
+    return true;
+  }
+
+  /** @returns the parts that were new. */
+  private merge(link: MapLink, delta: Delta, noteDelayMs?: number): Part[] {
+    const { replica, host } = this;
+    const { sum } = replica;
+    const news: Part[] = [];
+    const parts: Part[] = [];
+    for (const part of delta.parts) {
+      if (!host.accepts(part.writer)) continue;
+      const last = replica.lastOf(part.writer);
+      if (part.after > last) {
+        link.due = atOnce;
+        return [];
+      }
+      if (part.last > last) news.push(part);
+      if (part.last > last || part.outdated.length > 0) parts.push(part);
+    }
+    if (parts.length > 0) host.merge({ parts, horizon: delta.horizon });
+    if (replica.sum !== sum) this.changed(news, noteDelayMs);
+    return news;
+  }
+
+  private readonly isAhead = ({ writer, last }: Part) =>
+    last > this.replica.lastOf(writer) && this.host.accepts(writer);
+
+  private readonly hasSource = (writer: Writer) =>
+    this.links.has(this.sources.get(writer) as Channel);
+
+  private writersOf(parts: readonly Part[]): Writer[] {
+    return parts
+      .map(({ writer }) => this.replica.writers.get(writer.id))
+      .filter((one) => one !== undefined);
+  }
+
+  private get nowMs(): number {
+    return this.context.runtime.monotonicMs();
+  }
+}
+
+function positionsOf(writers: readonly Writer[]): Part[] {
+  return writers.map((writer) => emptyPart(writer, writer.last));
+}

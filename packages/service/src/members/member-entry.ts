@@ -1,0 +1,65 @@
+/** One row of the member list, and how users see it. */
+import type { MemberInfo, NamedMember, Tags } from '@hearsay/common/api';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { Profile } from '@hearsay/common/protocol/member-profile';
+import type { MemberEventName } from '../types.js';
+import type { MemberClaim, MemberStatus } from '../wire/agent-message.js';
+
+export interface MemberEntry {
+  claim: MemberClaim;
+  /** Users see this status. A member that is called dead stays a suspect while it may refute. */
+  status: MemberStatus;
+  rttMs: number | undefined;
+  /** Another member has joined under its name, and it has not shown since then that it lives. */
+  mayHaveMoved?: boolean;
+  /** A later run has its name, so users no longer see it. */
+  isReplaced?: boolean;
+  /** This timer declares a suspect dead, or forgets a former member. */
+  readonly timer: Timer;
+}
+
+export function isLive(status: MemberStatus): boolean {
+  return status === 'alive' || status === 'suspect';
+}
+
+/** Values are compared in their normal form, since accents can be typed in two ways. */
+export function hasTags(own: Tags, wanted: Tags): boolean {
+  return Object.entries(wanted).every(
+    ([key, value]) => Object.hasOwn(own, key) && own[key]?.normalize() === value.normalize(),
+  );
+}
+
+export function nameOf({ claim: { address, profile } }: MemberEntry): NamedMember {
+  return { address, name: profile.name ?? address };
+}
+
+export function memberOf(entry: MemberEntry): MemberInfo {
+  const { tags, version } = entry.claim.profile;
+  return { ...nameOf(entry), tags: { ...tags }, status: entry.status, rttMs: entry.rttMs, version };
+}
+
+/** The other entries with the same name, except those that a later run has replaced. */
+export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): MemberEntry[] {
+  const { name } = entry.claim.profile;
+  if (name === undefined) return [];
+  const isNamesake = (one: MemberEntry) => one.claim.profile.name === name && !one.isReplaced;
+  return [...all].filter((one) => one !== entry && isNamesake(one));
+}
+
+/** Users are not told when a member gains or loses an old neighbor. */
+export function isSameProfile(before: Profile, after: Profile): boolean {
+  const textOf = ({ hasOldNeighbor: _, topics, ...shown }: Profile) =>
+    JSON.stringify([shown, shown.topicsHash ?? topics]);
+  return textOf(before) === textOf(after);
+}
+
+/** The event that users get for a change of the status or the profile, if any. */
+export function changeOf(
+  before: MemberStatus,
+  after: MemberStatus,
+  isSame: boolean,
+): MemberEventName | undefined {
+  if (!isLive(before)) return isLive(after) ? 'join' : undefined;
+  if (after !== before) return after === 'alive' ? 'update' : after;
+  return isSame ? undefined : 'update';
+}

@@ -1,0 +1,307 @@
+/**
+ * The member list, as in SWIM (Das, Gupta, Motivala, 2002). Each member describes itself in a
+ * record with an incarnation number. Any peer may claim that a record is suspect or dead, and the
+ * member refutes that with a higher number. Changes are flooded; neighbors compare a checksum when
+ * they connect, and now and then.
+ *
+ * A member is one run of one process. A new run under the same name has restarted, at the same
+ * address or at another, and the end of its former run is then not reported as a death.
+ *
+ * The list sends nothing until it is activated: by a user of this peer, or by a neighbor's offer.
+ */
+
+import { hash } from 'node:crypto';
+import type { NodeId } from '@hearsay/common/address';
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { Profile } from '@hearsay/common/protocol/member-profile';
+import { RateLimiter } from '@hearsay/common/token-bucket';
+import type { ServiceContext } from '../context.js';
+import type { MemberEventName } from '../types.js';
+import {
+  encodeAgentMessage,
+  type MemberClaim,
+  type MemberStatus,
+  memberStatuses,
+} from '../wire/agent-message.js';
+import {
+  changeOf,
+  isLive,
+  isSameProfile,
+  type MemberEntry,
+  memberOf,
+  namesakesOf,
+} from './member-entry.js';
+import { OwnRecord } from './own-record.js';
+
+export interface MemberListEvents {
+  activated(): void;
+  /** Two live members have one name, so one of them may be a former run. */
+  nameShared(entry: MemberEntry): void;
+}
+
+export class MemberList {
+  /** This peer comes first. */
+  readonly entries = new Map<NodeId, MemberEntry>();
+  isActive = false;
+  /** This number grows whenever an entry changes. */
+  revision = 0;
+  readonly own: OwnRecord;
+  private readonly compareTimer: Timer;
+  private readonly changeRates: RateLimiter;
+  private readonly listRates: RateLimiter;
+
+  constructor(
+    private readonly context: ServiceContext,
+    profile: Profile,
+    private readonly events: MemberListEvents,
+  ) {
+    const { timers, limits, selfId: address } = context.peer;
+    // While the clock was behind, this peer has refused the records of all others.
+    const own = new OwnRecord(context, profile, () => {
+      for (const neighbor of context.partners) this.sendSum(neighbor);
+    });
+    this.own = own;
+    this.entries.set(address, {
+      get claim() {
+        return own.claim;
+      },
+      get status() {
+        return own.claim.status;
+      },
+      rttMs: 0,
+      timer: timers.create(() => {}),
+    });
+    const { memberClaimsMax: burst, memberClaimsPerSecondMax, countedNeighborsMax } = limits;
+    this.changeRates = new RateLimiter(burst, memberClaimsPerSecondMax, countedNeighborsMax);
+    this.listRates = new RateLimiter(2, 1, countedNeighborsMax);
+    this.compareTimer = timers.create(() => this.compareNext());
+  }
+
+  get profile(): Profile {
+    return this.own.claim.profile;
+  }
+
+  setProfile(profile: Profile): void {
+    this.own.claim = { ...this.own.claim, profile };
+    this.revision += 1;
+    if (this.isActive) this.own.announce();
+    else this.activate();
+  }
+
+  /** This does not activate the list. */
+  setHasOldNeighbor(hasOldNeighbor: boolean): void {
+    if (hasOldNeighbor === (this.profile.hasOldNeighbor === true)) return;
+    const profile = { ...this.profile, hasOldNeighbor: hasOldNeighbor || undefined };
+    if (this.isActive) this.setProfile(profile);
+    else this.own.claim = { ...this.own.claim, profile };
+  }
+
+  activate(): void {
+    if (this.isActive) return;
+    this.isActive = true;
+    const { random, limits } = this.context.peer;
+    this.own.announce();
+    this.compareTimer.after(random.jitter(limits.repairIntervalMs));
+    this.events.activated();
+  }
+
+  leave(): void {
+    if (this.isActive) this.own.leave();
+  }
+
+  /** This peer has found a member suspect or dead. */
+  accuse(address: NodeId, status: 'suspect' | 'dead'): void {
+    const entry = this.entries.get(address);
+    const isOther = entry !== undefined && address !== this.context.peer.selfId;
+    if (isOther) this.merge({ ...entry.claim, status });
+  }
+
+  /** The process was paused, so refutations may still be unread. */
+  resetAfterPause(): void {
+    for (const entry of this.entries.values()) if (entry.status === 'suspect') this.setTimer(entry);
+  }
+
+  // Neighbors
+
+  receiveSum(neighbor: Neighbor, sum: string): void {
+    const nowMs = this.context.peer.runtime.monotonicMs();
+    if (sum === this.sum() || !this.listRates.take(neighbor.id, nowMs)) return;
+    for (const { claim } of this.entries.values()) {
+      neighbor.forwardByConnection(encodeAgentMessage(claim));
+    }
+  }
+
+  /** `prepare` may delay the merge. @returns why the claim was refused, if it was. */
+  receive(neighbor: Neighbor, claim: MemberClaim, prepare: (merge: () => void) => void) {
+    const { runtime, selfId } = this.context.peer;
+    // A member learns from this echo that its neighbor knows it.
+    const echo = () =>
+      claim.address === neighbor.id && neighbor.forwardByConnection(encodeAgentMessage(claim));
+    if (claim.record === this.own.claim.record) this.context.unconfirmed.delete(neighbor);
+    if (!this.isNews(claim)) return void echo();
+    if (this.own.isFromFuture(claim.incarnation)) return 'member from the future';
+    if (claim.address === selfId) {
+      this.own.announce(claim.incarnation);
+      return undefined;
+    }
+    const nowMs = runtime.monotonicMs();
+    if (!this.changeRates.take(neighbor.id, nowMs)) return 'too many changes of members';
+    const isVerified = claim.record === this.entries.get(claim.address)?.claim.record;
+    const forgery = isVerified
+      ? undefined
+      : this.context.forgeryReason(claim.record, claim.address, neighbor);
+    if (forgery !== undefined) return forgery;
+    if (!this.entries.has(claim.address) && !this.makeRoom()) return 'too many members';
+    prepare(() => {
+      if (this.entries.has(claim.address) || this.makeRoom()) this.merge(claim, neighbor);
+      echo();
+    });
+    return undefined;
+  }
+
+  private compareNext(): void {
+    const { random, limits } = this.context.peer;
+    this.compareTimer.after(random.jitter(limits.repairIntervalMs));
+    const [neighbor] = random.shuffle([...this.context.partners]);
+    if (neighbor !== undefined) this.sendSum(neighbor);
+  }
+
+  sendSum(neighbor: Neighbor): void {
+    neighbor.forwardByConnection(encodeAgentMessage({ kind: 'members', sum: this.sum() }));
+  }
+
+  /** The checksum covers only live members, since peers forget the others at different times. */
+  private sum(): string {
+    const lines = [...this.entries.values()]
+      .filter(({ claim }) => isLive(claim.status))
+      .map(({ claim }) => `${claim.address} ${claim.incarnation} ${claim.status}`);
+    return hash('sha256', lines.sort().join('\n'), 'hex').slice(0, 8);
+  }
+
+  // Changes
+
+  /** An unknown member that is dead is no news: peers would bring it back to each other forever. */
+  private isNews({ address, incarnation, status }: MemberClaim): boolean {
+    const known = this.entries.get(address)?.claim;
+    if (known === undefined) return isLive(status);
+    // A record is from the future if it was accepted before this peer's clock was set back.
+    if (incarnation !== known.incarnation)
+      return incarnation > known.incarnation || this.own.isFromFuture(known.incarnation);
+    return memberStatuses.indexOf(status) > memberStatuses.indexOf(known.status);
+  }
+
+  private merge(claim: MemberClaim, from?: Neighbor): void {
+    if (!this.isNews(claim)) return;
+    this.context.sendToPartners(encodeAgentMessage(claim), (neighbor) => neighbor === from);
+    const entry = this.entries.get(claim.address) ?? this.add(claim);
+    const [before, after] = [entry.claim.profile, claim.profile];
+    const isSame = isSameProfile(before, after);
+    // Another process has taken over the address.
+    if (before.run !== after.run && before.name !== after.name)
+      this.setStatus(entry, 'dead', true, from?.id);
+    if (claim.incarnation > entry.claim.incarnation) entry.mayHaveMoved = false;
+    entry.claim = claim;
+    // After a partition each side calls the other dead, which must not run a `dead` handler.
+    const mayRefute = claim.status === 'dead' && isLive(entry.status);
+    this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);
+    // A restart at a former address is no join, but may also have left a run behind.
+    if (before.run !== after.run) this.lookForFormerRun(entry);
+  }
+
+  private add(claim: MemberClaim): MemberEntry {
+    const timer = this.context.peer.timers.create(() => {
+      if (!isLive(entry.status)) this.entries.delete(claim.address);
+      else if (entry.claim.status !== 'dead') this.accuse(claim.address, 'dead');
+      else if (this.isStillAnswering(claim.address)) this.setTimer(entry);
+      else this.setStatus(entry, 'dead', true);
+    });
+    // The entry begins as a former member, so that its first status is a join.
+    const entry: MemberEntry = { claim, status: 'left', rttMs: undefined, timer };
+    this.entries.set(claim.address, entry);
+    return entry;
+  }
+
+  private isStillAnswering(address: NodeId): boolean {
+    return this.context.peer.settings.trustsOwnConnections && this.context.isAnswering(address);
+  }
+
+  private makeRoom(): boolean {
+    if (this.entries.size < this.context.peer.limits.memberPeersMax) return true;
+    const former = [...this.entries.values()].find(({ status }) => !isLive(status));
+    former?.timer.clear();
+    return former !== undefined && this.entries.delete(former.claim.address);
+  }
+
+  private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
+    const mayEnd = status !== 'alive' && isLive(entry.status) && entry.mayHaveMoved === true;
+    const successor =
+      mayEnd && namesakesOf(entry, this.entries.values()).find((one) => one.status === 'alive');
+    if (successor) return this.replace(entry, successor);
+    const change = changeOf(entry.status, status, isSame);
+    entry.status = status;
+    if (isLive(status)) entry.isReplaced = false;
+    else entry.rttMs = undefined;
+    this.revision += 1;
+    this.setTimer(entry);
+    if (change !== undefined) this.report(change, entry, from);
+    if (change === 'join') this.lookForFormerRun(entry);
+  }
+
+  /** If several other members surely live under the name of a new one, it identifies none. */
+  private lookForFormerRun(joined: MemberEntry): void {
+    const others = namesakesOf(joined, this.entries.values());
+    if (others.filter((one) => one.status === 'alive' && !one.mayHaveMoved).length > 1) return;
+    // A member that restarts again and again leaves several former runs.
+    for (const other of others) if (isLive(joined.status)) this.compareRuns(joined, other);
+  }
+
+  private compareRuns(joined: MemberEntry, other: MemberEntry): void {
+    if (!isLive(other.status)) other.isReplaced = true;
+    else if (other.status === 'suspect' && joined.status === 'alive') this.replace(other, joined);
+    else if (joined.status === 'suspect' && other.status === 'alive') this.replace(joined, other);
+    else {
+      // Clocks may be wrong, so only a probe can tell which of the two is the former run.
+      for (const entry of [other, joined]) {
+        if (entry.mayHaveMoved || entry.claim.address === this.context.peer.selfId) continue;
+        entry.mayHaveMoved = true;
+        this.events.nameShared(entry);
+      }
+    }
+  }
+
+  private replace(former: MemberEntry, successor: MemberEntry): void {
+    const { address } = former.claim;
+    former.status = 'dead';
+    former.isReplaced = true;
+    this.revision += 1;
+    this.setTimer(former);
+    // The claim must end too, or this peer would tell newcomers that the former run lives.
+    this.accuse(address, 'dead');
+    this.report('update', successor, 'self', address);
+  }
+
+  private report(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId): void {
+    const { address: peer, profile } = entry.claim;
+    const tags = Object.entries(profile.tags ?? {}).map((pair) => pair.join('='));
+    this.context.peer.log.writeRequired({
+      event: 'member',
+      peer,
+      change,
+      ...(profile.name !== undefined && { name: profile.name }),
+      ...(tags.length > 0 && { tags: tags.join(',') }),
+      ...(before !== undefined && { before }),
+      from,
+    });
+    const member = { ...memberOf(entry), ...(before !== undefined && { previousAddress: before }) };
+    this.context.emit({ event: change, member });
+  }
+
+  private setTimer({ status, claim, timer }: MemberEntry): void {
+    const { limits, settings, health } = this.context.peer;
+    if (status === 'alive') return timer.clear();
+    const suspicionMs = settings.strikesMax * settings.livenessIntervalMs;
+    const suspectMs = claim.status === 'dead' ? limits.refuteMs : suspicionMs;
+    timer.after(isLive(status) ? health.stretch(suspectMs) : limits.formerMemberMs);
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * Probes members at their addresses. One probe in each liveness interval finds members that died
+ * together with all their neighbors, or that a partition has cut off. When a user asks for
+ * round-trip times, all members are probed. A probe names the member's run, so that another process
+ * at the same address cannot answer for it.
+ */
+
+import { addressOf } from '@hearsay/common/address';
+import {
+  isTimeout,
+  OneShotRequest,
+  type OneShotRequestOutcome,
+} from '@hearsay/common/node/one-shot-request';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { ServiceContext } from '../context.js';
+import { encodeAgentMessage, probeAnswers } from '../wire/agent-message.js';
+import { knowsDirectLines } from '../wire/compat/member-record.js';
+import { isLive, type MemberEntry } from './member-entry.js';
+import type { MemberList } from './member-list.js';
+
+export class MemberProbes {
+  private readonly intervalTimer: Timer;
+  private readonly measureTimer: Timer;
+  /** These members have not had their periodic probe in this round. */
+  private round: MemberEntry[] = [];
+  private unmeasured: MemberEntry[] = [];
+  private measuringCount = 0;
+  private turns = 0;
+  private waiting: (() => void)[] = [];
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: MemberList,
+    private readonly onSilent: (entry: MemberEntry) => void,
+  ) {
+    this.intervalTimer = context.peer.timers.create(() => this.probeNext());
+    this.measureTimer = context.peer.timers.create(() => this.endMeasuring());
+  }
+
+  start(): void {
+    const { random, settings } = this.context.peer;
+    this.intervalTimer.after(random.jitter(settings.livenessIntervalMs));
+  }
+
+  /** Members that are not reached within `roundTripMs` keep their last time. */
+  measureAll(done: () => void): void {
+    this.waiting.push(done);
+    if (this.waiting.length > 1) return;
+    // Suspects are probed last, since each may block a probe until the time is over.
+    const isSuspect = ({ status }: MemberEntry) => Number(status === 'suspect');
+    this.unmeasured = this.shuffledOthers().sort((a, b) => isSuspect(b) - isSuspect(a));
+    this.measureTimer.after(this.context.peer.limits.roundTripMs);
+    this.measureMore();
+  }
+
+  endMeasuring(): void {
+    this.measureTimer.clear();
+    this.unmeasured = [];
+    for (const done of this.waiting.splice(0)) done();
+  }
+
+  private measureMore(): void {
+    const { limits } = this.context.peer;
+    while (this.measuringCount < limits.roundTripProbesMax) {
+      const entry = this.unmeasured.pop();
+      if (entry === undefined) break;
+      this.measuringCount += 1;
+      this.probe(entry, limits.roundTripMs, 1, () => {
+        this.measuringCount -= 1;
+        this.measureMore();
+      });
+    }
+    if (this.measuringCount === 0) this.endMeasuring();
+  }
+
+  private probeNext(): void {
+    const { settings, limits } = this.context.peer;
+    this.intervalTimer.after(settings.livenessIntervalMs);
+    // The handshake would probably time out, and cause a retry and a suspicion.
+    if (this.context.peer.health.isOverloaded) return;
+    if (this.round.length === 0) this.round = this.shuffledOthers();
+    const entry = this.round.pop();
+    if (entry === undefined || !isLive(entry.status)) return;
+    this.turns += 1;
+    const isSkipped = this.turns % limits.neighborProbeIntervals !== 0;
+    if (isSkipped && this.context.isAnswering(entry.claim.address)) return;
+    this.probeNow(entry);
+  }
+
+  private shuffledOthers(): MemberEntry[] {
+    const [, ...others] = this.members.entries.values();
+    return this.context.peer.random.shuffle(others.filter(({ status }) => isLive(status)));
+  }
+
+  /** Probes a member outside of its turn. */
+  probeNow(entry: MemberEntry): void {
+    this.probe(entry, this.context.peer.settings.livenessIntervalMs, 2);
+  }
+
+  /** @param attempts may be 2, as one timeout can be a lost packet and a suspicion is costly. */
+  private probe(
+    entry: MemberEntry,
+    answerTimeoutMs: number,
+    attempts: number,
+    done?: () => void,
+  ): void {
+    const { claim } = entry;
+    const onOutcome = (outcome: OneShotRequestOutcome): void => {
+      if (isTimeout(outcome) && attempts > 1)
+        return this.probe(entry, answerTimeoutMs, attempts - 1, done);
+      // A member that has sent a new record meanwhile is alive.
+      const isCurrent = entry.claim === claim;
+      if (outcome.kind === 'answered' && outcome.text !== probeAnswers.absent) {
+        entry.rttMs = Math.round(10 * outcome.ms) / 10;
+        entry.mayHaveMoved = false;
+      } else if (outcome.kind === 'answered') {
+        if (isCurrent) this.members.accuse(claim.address, 'dead');
+      } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {
+        if (isCurrent) this.onSilent(entry);
+      }
+      done?.();
+    };
+    const to = addressOf(claim.address);
+    if (!knowsDirectLines(claim.profile))
+      return this.context.neighbors.probe(to, answerTimeoutMs, onOutcome);
+    const text = encodeAgentMessage({ kind: 'probe', run: claim.profile.run });
+    const isAnswer = (line: string) => line === probeAnswers.here || line === probeAnswers.absent;
+    const request = { to, text, isLineFramed: true, answerTimeoutMs, isAnswer };
+    new OneShotRequest(this.context.peer, request, onOutcome);
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * The members as users see them: the member list, and peers that are not on it, such as classic
+ * programs. This class also decides when the first list is complete.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { MemberInfo, NamedMember } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Connection } from '@hearsay/common/node/connections';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { Profile } from '@hearsay/common/protocol/member-profile';
+import type { ServiceContext } from '../context.js';
+import type { MemberStatus } from '../wire/agent-message.js';
+import { probeAnswers } from '../wire/agent-message.js';
+import { isLive, type MemberEntry, memberOf, nameOf } from './member-entry.js';
+import { MemberList } from './member-list.js';
+import { MemberProbes } from './member-probes.js';
+import { UnreachedMembers } from './unreached-members.js';
+
+export class Members {
+  readonly list: MemberList;
+  readonly unreached: UnreachedMembers;
+  private readonly probes: MemberProbes;
+  private readonly settleTimer: Timer;
+  private settleEndMs = 0;
+  /** These callbacks wait for the first list. The field is undefined once that is complete. */
+  private waiting: (() => void)[] | undefined = [];
+  /** Former neighbors are remembered while the lists of the seeds may still name them. */
+  private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
+
+  constructor(
+    private readonly context: ServiceContext,
+    profile: Profile,
+    onActivated: () => void,
+  ) {
+    const { runtime, limits, timers } = context.peer;
+    this.gone = new BoundedMap(limits.removedPeersMax);
+    this.list = new MemberList(context, profile, {
+      activated: () => {
+        onActivated();
+        this.probes.start();
+        this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
+        this.postponeSettling();
+      },
+      nameShared: (entry) => this.probes.probeNow(entry),
+    });
+    this.unreached = new UnreachedMembers(context, this.list);
+    context.listeners.add(({ event }) => {
+      if (event === 'join') this.postponeSettling();
+    });
+    this.probes = new MemberProbes(context, this.list, (entry) =>
+      this.unreached.probeFailed(entry),
+    );
+    this.settleTimer = timers.create((nowMs) => {
+      if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();
+      else this.postponeSettling();
+    });
+  }
+
+  all(): MemberInfo[] {
+    const nowMs = this.context.peer.runtime.monotonicMs();
+    const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
+    return [
+      ...[...this.list.entries.values()].filter(({ isReplaced }) => !isReplaced).map(memberOf),
+      ...others.map((address) => {
+        const gone = this.gone.get(address);
+        const isGone = gone !== undefined && nowMs < gone.untilMs;
+        const status = isGone && !this.context.neighbors.get(address) ? gone.status : 'alive';
+        return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
+      }),
+    ];
+  }
+
+  /** Selects members by their status and profile. The result may include this peer. */
+  select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedMember[] {
+    const hasStatus = (entry: MemberEntry) =>
+      status === 'live' ? isLive(entry.status) : entry.status === 'dead';
+    return [...this.list.entries.values()]
+      .filter((entry) => hasStatus(entry) && !entry.isReplaced && isWanted(entry.claim.profile))
+      .map(nameOf);
+  }
+
+  /** Live peers that are known only by their address. */
+  withoutAgent(): NamedMember[] {
+    return this.all()
+      .filter(({ status, version }) => status === 'alive' && version === undefined)
+      .map(({ address, name }) => ({ address, name }));
+  }
+
+  refresh(done: () => void): void {
+    // Only the seeds know whether peers without a record are still there.
+    if (this.withoutAgent().length > 0) this.context.neighbors.refreshLists();
+    this.whenSettled(() => this.probes.measureAll(done));
+  }
+
+  get isSettled(): boolean {
+    return this.waiting === undefined;
+  }
+
+  /** Activates the list, and calls back when it is complete. Only the first calls must wait. */
+  whenSettled(callback: () => void): void {
+    this.list.activate();
+    if (this.waiting === undefined) callback();
+    else this.waiting.push(callback);
+  }
+
+  neighborGone(address: NodeId, status: 'dead' | 'left'): void {
+    const { runtime, limits, settings } = this.context.peer;
+    // The next list of the seeds may have been made before they removed the peer.
+    const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
+    const untilMs = runtime.monotonicMs() + twoListsMs;
+    this.gone.setNewest(address, { status, untilMs });
+    if (status === 'dead') this.list.accuse(address, 'dead');
+  }
+
+  resetAfterPause(): void {
+    this.list.resetAfterPause();
+    this.unreached.forgetOwnFailures();
+  }
+
+  /** Answers whether a run of a member listens here. */
+  answerProbe(connection: Connection, run: number): void {
+    const answer = probeAnswers[run === this.list.own.run ? 'here' : 'absent'];
+    this.context.peer.connections.send(connection, answer);
+    this.unreached.forgetOwnFailures();
+  }
+
+  /** Calls back all callers that still wait. */
+  stop(): void {
+    this.settle();
+    this.probes.endMeasuring();
+  }
+
+  /** Without seeds, no node checks whether the other known peers are alive. */
+  private knownAddresses(): NodeId[] {
+    const { neighbors } = this.context;
+    return [...new Set([...neighbors.ids(), ...neighbors.listed()])];
+  }
+
+  private isComplete(): boolean {
+    if (this.context.neighbors.isJoining()) return false;
+    return this.knownAddresses().every((address) => this.list.entries.has(address));
+  }
+
+  private postponeSettling(): void {
+    if (this.waiting === undefined) return;
+    const { runtime, limits } = this.context.peer;
+    this.settleTimer.set(Math.min(runtime.monotonicMs() + limits.memberSettleMs, this.settleEndMs));
+  }
+
+  private settle(): void {
+    const { waiting = [] } = this;
+    this.waiting = undefined;
+    this.settleTimer.clear();
+    for (const callback of waiting) callback();
+  }
+}

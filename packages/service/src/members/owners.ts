@@ -1,0 +1,61 @@
+/**
+ * Chooses the owner of a key by rendezvous hashing (Thaler and Ravishankar, 1998). Peers with the
+ * same member list agree, and a member that comes or goes moves only its own share of the keys.
+ */
+
+import { hash } from 'node:crypto';
+import type { MemberInfo, OwnerOptions } from '@hearsay/common/api';
+import type { ServiceContext } from '../context.js';
+import type { AgentEvent } from '../types.js';
+import { hasTags, isLive } from './member-entry.js';
+import type { Members } from './members.js';
+
+export class Owners {
+  private readonly watchers = new Set<() => void>();
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: Members,
+  ) {}
+
+  /** Reports the first owner once the members are known, and then each change. */
+  watch(key: string, options: OwnerOptions, listener: (owner: MemberInfo | undefined) => void) {
+    let last: { address: string | undefined } | undefined;
+    const check = () => {
+      if (!this.members.isSettled || !this.watchers.has(check)) return;
+      const owner = this.of(key, options);
+      if (last === undefined || last.address !== owner?.address) listener(owner);
+      last = { address: owner?.address };
+    };
+    this.watchers.add(check);
+    this.context.listeners.add(this.onEvent);
+    this.members.whenSettled(check);
+    return () => void this.watchers.delete(check);
+  }
+
+  /** This must follow each change of this peer's own tags. */
+  check(): void {
+    for (const check of this.watchers) check();
+  }
+
+  private readonly onEvent = (event: AgentEvent) => 'member' in event && this.check();
+
+  of(key: string, { tags = {}, quorum = 0 }: OwnerOptions): MemberInfo | undefined {
+    const { members } = this;
+    const live = members.all().filter(({ status }) => isLive(status));
+    const described = live.filter(({ version }) => version !== undefined);
+    // Until the first list has arrived, some members are known only by their addresses. That is
+    // enough to choose among them, unless tags matter.
+    const candidates = members.isSettled ? described : live;
+    if (candidates.length > described.length && Object.keys(tags).length > 0) return undefined;
+    const matching = candidates.filter((one) => hasTags(one.tags, tags));
+    // Suspects do not count, so a minority usually gives up before the majority takes over.
+    if (matching.filter(({ status }) => status === 'alive').length < quorum) return undefined;
+    let best: { member: MemberInfo; score: string } | undefined;
+    for (const member of matching) {
+      const score = hash('sha256', `${member.address} ${key}`);
+      if (best === undefined || score > best.score) best = { member, score };
+    }
+    return best?.member;
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Handles a member that did not answer a probe at its address. A firewall may block only the
+ * connections to that member, so the peer first asks for it through the network, which is SWIM's
+ * indirect probe. A member that is alive then sends a new record, and learns of its problem.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { ServiceContext } from '../context.js';
+import { encodeAgentMessage } from '../wire/agent-message.js';
+import { knowsDirectLines } from '../wire/compat/member-record.js';
+import type { MemberEntry } from './member-entry.js';
+import type { MemberList } from './member-list.js';
+
+/** A single failed probe may have been bad luck. */
+const failuresBeforeWarning = 2;
+
+export class UnreachedMembers {
+  /** The incarnation of each member that has been asked for, so that a flood ends. */
+  private readonly sought = new WeakMap<MemberEntry, number>();
+  /** The failed probes of this peer since one has arrived. */
+  private ownFailures = 0;
+  private readonly warningRate: TokenBucket;
+  private readonly warningTimer: Timer;
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly list: MemberList,
+  ) {
+    this.warningRate = new TokenBucket(1, 1_000 / context.peer.limits.unreachableWarningMs);
+    this.warningTimer = context.peer.timers.create(() => this.warn());
+  }
+
+  probeFailed(entry: MemberEntry): void {
+    const { timers, limits, health } = this.context.peer;
+    const { claim } = entry;
+    const { address } = claim;
+    const understands = knowsDirectLines(claim.profile);
+    // The liveness requests decide about a connected neighbor, so it needs no new record.
+    if (this.context.isAnswering(address)) {
+      const notice = encodeAgentMessage({ kind: 'unreached', address, incarnation: 0 });
+      if (understands) this.context.neighbors.get(address)?.forwardByConnection(notice);
+      return;
+    }
+    if (!understands) return this.list.accuse(address, 'suspect');
+    this.flood(entry);
+    const timer = timers.create(() => {
+      if (entry.claim === claim) this.list.accuse(address, 'suspect');
+    });
+    timer.after(health.stretch(limits.refuteMs));
+  }
+
+  /** Another member has failed to probe this record. */
+  receive(from: Neighbor, address: NodeId, incarnation: number): void {
+    const entry = this.list.entries.get(address);
+    const isCurrent = entry?.claim.incarnation === incarnation;
+    if (address !== this.context.peer.selfId) {
+      if (isCurrent) this.flood(entry, from);
+      return;
+    }
+    if (isCurrent) this.list.own.announce();
+    // Each neighbor passes on a copy, and only the first names the current record.
+    if (isCurrent || incarnation === 0) this.countOwnFailure();
+  }
+
+  /** A probe has arrived, or this peer was paused, so no firewall is to blame for the failures. */
+  forgetOwnFailures(): void {
+    this.ownFailures = 0;
+    this.warningTimer.clear();
+  }
+
+  private flood(entry: MemberEntry, from?: Neighbor): void {
+    const { address, incarnation } = entry.claim;
+    if (this.sought.get(entry) === incarnation) return;
+    this.sought.set(entry, incarnation);
+    const isOlder = ({ id }: Neighbor) =>
+      !knowsDirectLines(this.list.entries.get(id)?.claim.profile);
+    const text = encodeAgentMessage({ kind: 'unreached', address, incarnation });
+    this.context.sendToPartners(text, (neighbor) => neighbor === from || isOlder(neighbor));
+  }
+
+  private countOwnFailure(): void {
+    const { settings, health } = this.context.peer;
+    if (health.isOverloaded) return;
+    this.ownFailures += 1;
+    // The warning waits, because a peer reads its input before it notices that it was paused.
+    if (this.ownFailures >= failuresBeforeWarning && !this.warningTimer.isSet)
+      this.warningTimer.after(settings.livenessIntervalMs);
+  }
+
+  private warn(): void {
+    const { runtime, selfId } = this.context.peer;
+    if (!this.warningRate.take(runtime.monotonicMs())) return;
+    runtime.record({
+      event: 'unreachable',
+      advertised: selfId,
+      seeds: this.context.neighbors.registeredSeeds(),
+      remedy:
+        'other members cannot connect to this peer, so it depends on its own connections: open ' +
+        'its port in the firewall, or give --advertise an IP:PORT that leads to it',
+    });
+  }
+}

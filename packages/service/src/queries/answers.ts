@@ -1,0 +1,190 @@
+/**
+ * Answers, receipts and other direct messages. A peer sends them to their receiver over the
+ * connection to a neighbor, and otherwise over a new one, which they share until it has opened.
+ */
+
+import { addressOf, type NodeId } from '@hearsay/common/address';
+import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Connection } from '@hearsay/common/node/connections';
+import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
+import type { ServiceContext } from '../context.js';
+import type { Envelope } from '../link/broadcasts.js';
+import { nameOf } from '../members/member-entry.js';
+import type { MemberList } from '../members/member-list.js';
+import type { Reply } from '../types.js';
+import { type DirectMessage, encodeAgentMessage } from '../wire/agent-message.js';
+import { idAfter } from '../wire/batch.js';
+
+/** A dial that times out is repeated, since it may only have lost a packet. */
+const attemptsMax = 3;
+const errorCharactersMax = 100;
+
+interface CollectOptions {
+  readonly expected: readonly NamedMember[];
+  readonly timeoutMs: number;
+  onAnswer(answer: Answer): void;
+  onEnd(collected: Omit<AskResult, 'dead'>): void;
+}
+
+/** The answers to one message of this peer. */
+interface Collection {
+  receive(address: NodeId, reply: Reply): void;
+  stopWaitingFor(address: NodeId): void;
+  end(): void;
+}
+
+type Outgoing = Omit<DirectMessage, 'kind' | 'from'>;
+
+/** The lines that wait for the connection to one peer, and the IDs of their messages. */
+type Parcel = { text: string; readonly ids: MessageId[] };
+
+export class Answers {
+  private readonly collections = new Map<MessageId, Collection>();
+  private readonly parcels = new Map<NodeId, Parcel>();
+  private readonly beginnings = new WeakMap<Connection, string>();
+  private readonly listBeginnings = new BoundedMap<Connection, string>(64);
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: MemberList,
+  ) {
+    context.listeners.add((change) => {
+      // A member that is dead or has left will not answer.
+      if (change.event !== 'dead' && change.event !== 'left') return;
+      for (const one of [...this.collections.values()]) one.stopWaitingFor(change.member.address);
+    });
+  }
+
+  /** Collects the answers to a message of this peer, until all expected ones have arrived. */
+  collect(envelope: Pick<Envelope, 'id'>, options: CollectOptions): void {
+    const { expected, timeoutMs, onAnswer, onEnd } = options;
+    const { runtime, timers } = this.context.peer;
+    const id = messageIdOf(envelope.id);
+    const startMs = runtime.monotonicMs();
+    const awaited = new Set(expected.map(({ address }) => address));
+    const answers = new Map<NodeId, Answer>();
+    const end = () => {
+      if (!this.collections.delete(id)) return;
+      timer.clear();
+      const silent = expected.filter(({ address }) => !answers.has(address));
+      const ms = Math.round(runtime.monotonicMs() - startMs);
+      onEnd({ answers: [...answers.values()], silent, ms });
+    };
+    const stopWaitingFor = (address: NodeId) => {
+      if (awaited.delete(address) && awaited.size === 0) end();
+    };
+    const receive: Collection['receive'] = (address, reply) => {
+      const member = this.members.entries.get(address);
+      if (member === undefined || answers.has(address)) return;
+      const ms = Math.round(10 * (runtime.monotonicMs() - startMs)) / 10;
+      const answer = Object.assign(nameOf(member), reply, { ms });
+      answers.set(address, answer);
+      onAnswer(answer);
+      stopWaitingFor(address);
+    };
+    const timer = timers.create(end);
+    timer.after(timeoutMs);
+    this.collections.set(id, { receive, stopWaitingFor, end });
+    if (awaited.size === 0) end();
+  }
+
+  /** Parts follow each other on their connection. @returns the message after its last part. */
+  join(connection: Connection, part: DirectMessage): DirectMessage | undefined {
+    const { answerBytesMax, topicListBytesMax } = this.context.peer.limits;
+    const isList = part.type === 'Topics';
+    const beginnings = isList ? this.listBeginnings : this.beginnings;
+    let text = beginnings.get(connection) ?? '';
+    // Twice the size leaves room for Base64, and for noticing that an answer is too long.
+    if (text.length < (isList ? topicListBytesMax : 2 * answerBytesMax)) text += part.body.text;
+    if (part.body.more === true) return void beginnings.set(connection, text);
+    beginnings.delete(connection);
+    return { ...part, body: { ...part.body, text } };
+  }
+
+  /** Late answers, second answers and those of unknown peers are ignored. */
+  receive({ id, from, body }: Pick<DirectMessage, 'id' | 'from' | 'body'>): void {
+    const reply = this.bounded(body);
+    for (let index = 0; index < (body.count ?? 1); index += 1)
+      this.collections.get(idAfter(id, index))?.receive(from, reply);
+  }
+
+  endAll(): void {
+    for (const collection of [...this.collections.values()]) collection.end();
+  }
+
+  // Sending
+
+  /** @param count makes this the receipt of that many consecutive messages of a stream. */
+  send({ id: hash, author: peer }: Pick<Envelope, 'id' | 'author'>, reply: Reply, count = 1): void {
+    const { selfId: from, limits } = this.context.peer;
+    for (let done = 0; done < count; done += limits.receiptMessagesMax) {
+      const id = idAfter(messageIdOf(hash), done);
+      const rest = count > 1 && { count: Math.min(count - done, limits.receiptMessagesMax) };
+      const body = { ...this.bounded(reply), ...rest };
+      if (peer === from) this.receive({ id, from, body });
+      else this.sendTo(peer, { type: 'Answer', id, body });
+    }
+  }
+
+  sendTo(peer: NodeId, message: Outgoing): void {
+    const { answerLinksMax, linkQueueBytesMax } = this.context.peer.limits;
+    const text = this.linesOf(message).join('\n');
+    const neighbor = this.context.neighbors.get(peer);
+    if (neighbor && this.context.partners.has(neighbor) && neighbor.send(text)) return;
+    const parcel = this.parcels.get(peer);
+    if (parcel === undefined && this.parcels.size < answerLinksMax) {
+      this.dial(peer, { text, ids: [message.id] }, 1);
+    } else if (parcel !== undefined && parcel.text.length < linkQueueBytesMax) {
+      parcel.text += `\n${text}`;
+      parcel.ids.push(message.id);
+    } else this.logFailure(message.id, peer, 'too many answers at once');
+  }
+
+  private logFailure(id: MessageId, peer: NodeId, reason: string): void {
+    this.context.peer.log.write({ event: 'answer-failed', id, reason, peer });
+  }
+
+  private bounded({ text, error }: Reply): Reply {
+    const { answerBytesMax } = this.context.peer.limits;
+    const bytes = Buffer.from(text);
+    const isCut = bytes.length > answerBytesMax;
+    const problem = error ?? (isCut ? `cut off after ${answerBytesMax} bytes` : undefined);
+    const kept = isCut ? bytes.toString('utf8', 0, answerBytesMax).replace(/\ufffd$/, '') : text;
+    if (problem === undefined) return { text: kept };
+    const line = problem.slice(0, errorCharactersMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ');
+    return { text: kept, error: line };
+  }
+
+  /** Splits a message into parts that each fit into a line. */
+  private linesOf({ body: reply, type, id }: Outgoing): string[] {
+    const head = { kind: 'direct', type, id, from: this.context.peer.selfId } as const;
+    const whole = encodeAgentMessage({ ...head, body: reply });
+    if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
+    // In JSON a character takes up to six bytes, but printable ASCII at most two.
+    const pieces = reply.text.match(/[ -~]{150,440}|.{1,150}/gsu) ?? [];
+    const bodies = [...pieces.map((text) => ({ text, more: true })), { ...reply, text: '' }];
+    return bodies.map((body) => encodeAgentMessage({ ...head, body }));
+  }
+
+  private dial(peer: NodeId, parcel: Parcel, attempt: number): void {
+    this.parcels.set(peer, parcel);
+    const request = {
+      to: addressOf(peer),
+      // The text is read when the connection opens.
+      get text() {
+        return parcel.text;
+      },
+      isLineFramed: true,
+      answerTimeoutMs: this.context.peer.limits.dialMs,
+    };
+    new OneShotRequest(this.context.peer, request, (outcome) => {
+      this.parcels.delete(peer);
+      if (outcome.kind !== 'failed') return;
+      if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
+      const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;
+      for (const id of parcel.ids) this.logFailure(id, peer, reason);
+    });
+  }
+}

@@ -1,0 +1,295 @@
+/**
+ * The messaging service, as the peer sees it. This class builds the parts, and gives each event and
+ * each line to the part that handles it. `Agent` is the side that programs see.
+ *
+ * The service sends nothing until its user or a neighbor uses it. Then it offers two extensions:
+ * `agent` has the lines of members and queries, and `streams` has the frames of topics and maps.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { Message } from '@hearsay/common/api';
+import type {
+  LineSource,
+  Neighbor,
+  NeighborChange,
+  PeerChange,
+  Service,
+  ServiceHost,
+} from '@hearsay/common/node/service';
+import type { Profile } from '@hearsay/common/protocol/member-profile';
+import { ended } from './checks.js';
+import { Bridge } from './compat/bridge.js';
+import { OldNodes } from './compat/old-nodes.js';
+import type { SigningOptions } from './context.js';
+import { ServiceContext } from './context.js';
+import { Broadcasts } from './link/broadcasts.js';
+import type { MapStore } from './maps/map-file.js';
+import { Maps } from './maps/maps.js';
+import { Members } from './members/members.js';
+import { Answers } from './queries/answers.js';
+import { Queries } from './queries/queries.js';
+import { Streams } from './streams/streams.js';
+import { Delivery } from './topics/delivery.js';
+import { NumberedLines } from './topics/numbered-lines.js';
+import { PublishQueue } from './topics/publish-queue.js';
+import { TopicLists } from './topics/topic-lists.js';
+import type { AgentWireMessage, DirectMessage } from './wire/agent-message.js';
+import {
+  agentExtension,
+  decodeAgentMessage,
+  encodeAgentMessage,
+  hasAgentTitle,
+  probeTitle,
+} from './wire/agent-message.js';
+
+/** These parts decide how published messages travel. A caller may give its own subclasses. */
+const usualCarriers = { Streams, NumberedLines, Bridge };
+export type Carriers = typeof usualCarriers;
+
+export interface ServiceOptions extends SigningOptions {
+  /** What the peer says about itself on the member list. */
+  readonly profile?: Profile | undefined;
+  /** The maps of an earlier process, and the file that keeps them. */
+  readonly mapStore?: MapStore | undefined;
+  readonly carriers?: Carriers | undefined;
+}
+
+export class MessagingService implements Service {
+  readonly context: ServiceContext;
+  readonly members: Members;
+  readonly broadcasts: Broadcasts;
+  readonly answers: Answers;
+  readonly queries: Queries;
+  readonly streams: Streams;
+  readonly delivery: Delivery;
+  readonly lines: NumberedLines;
+  readonly queue: PublishQueue;
+  readonly oldNodes: OldNodes;
+  readonly bridge: Bridge;
+  /** This is undefined until a user or a neighbor uses a map. */
+  maps: Maps | undefined;
+  /** These get the gossip that belongs to no stream. */
+  readonly gossipListeners = new Set<(message: Message) => void>();
+  private readonly topicLists: TopicLists;
+  private readonly mapStore: MapStore | undefined;
+
+  constructor(
+    readonly host: ServiceHost,
+    options: ServiceOptions,
+  ) {
+    const { profile = { version: 'unknown' }, carriers = usualCarriers } = options;
+    const context = new ServiceContext(host, options);
+    this.context = context;
+    this.mapStore = options.mapStore;
+    this.members = new Members(context, profile, () => {
+      this.streams.activate([agentExtension]);
+      for (const neighbor of host.neighbors.list()) this.oldNodes.look(neighbor);
+    });
+    const { list } = this.members;
+    this.broadcasts = new Broadcasts(context);
+    this.answers = new Answers(context, list);
+    this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
+    this.topicLists = new TopicLists(context.peer, list, this.answers);
+    this.delivery = new Delivery(context, list, this.answers, (one) => this.lines.addToGossip(one));
+    this.streams = new carriers.Streams(context, {
+      reader: this.delivery,
+      receiveMap: (...frame) => this.useMaps().replication.receive(...frame),
+    });
+    this.lines = new carriers.NumberedLines(context, list, this.streams);
+    this.oldNodes = new OldNodes(context, list, this.streams, () => {
+      this.bridge.writeRetainedLines();
+      if (this.maps !== undefined) this.oldNodes.warnOfMaps();
+    });
+    this.bridge = new carriers.Bridge(this);
+    this.queue = new PublishQueue(this);
+  }
+
+  useMaps(): Maps {
+    if (this.maps !== undefined) return this.maps;
+    if (this.oldNodes.arePresent) this.oldNodes.warnOfMaps();
+    this.maps = new Maps(this, this.mapStore);
+    if (!this.context.isStopped) this.members.list.activate();
+    this.context.peer.runtime.requestBatchEnd();
+    return this.maps;
+  }
+
+  // The peer
+
+  peerChanged(change: PeerChange): void {
+    switch (change) {
+      case 'turn-ended':
+        return this.flush();
+      case 'started':
+        return this.start();
+      case 'typed':
+        // A typed message never waits, but the library and the control socket yield to it.
+        return void this.queue.takeTurn();
+      case 'resumed':
+        return this.members.resetAfterPause();
+      case 'leaving':
+        return this.leave();
+      case 'stopped':
+        return this.stop();
+    }
+  }
+
+  /** A peer that has a name, a tag or a topic announces itself at once. */
+  private start(): void {
+    const { name, tags = {}, topics = {} } = this.members.list.profile;
+    const isDescribed = name !== undefined || Object.keys({ ...tags, ...topics }).length > 0;
+    if (isDescribed || this.context.peer.settings.announcesAtStart) this.members.list.activate();
+    if (this.mapStore?.data.writers.size) this.useMaps();
+  }
+
+  /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
+  private flush(): void {
+    this.broadcasts.forwardPending();
+    this.maps?.flush();
+    this.streams.flush();
+  }
+
+  private leave(): void {
+    this.maps?.flush();
+    this.streams.leave();
+    this.members.list.leave();
+    this.stop();
+  }
+
+  /** Ends all calls that wait. */
+  private stop(): void {
+    this.context.isStopped = true;
+    this.queue.refuseAll(ended);
+    this.flush();
+    this.maps?.stop();
+    this.members.stop();
+    this.answers.endAll();
+  }
+
+  // Neighbors
+
+  neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
+    switch (change) {
+      case 'added':
+      case 'answered':
+        return this.oldNodes.look(neighbor);
+      case 'suspect':
+        return this.members.list.accuse(neighbor.id, change);
+      case 'disconnected':
+        return this.streams.neighborRemoved(neighbor);
+      case 'dead':
+      case 'left':
+        return this.members.neighborGone(neighbor.id, change);
+      case 'removed':
+        this.streams.neighborRemoved(neighbor);
+        return this.removePartner(neighbor);
+    }
+  }
+
+  extensionsFor(neighbor: Neighbor): string[] {
+    const streams = this.streams.extensionNameFor(neighbor);
+    // A new connection may lead to a restarted process.
+    this.removePartner(neighbor);
+    const agent = this.members.list.isActive ? agentExtension : undefined;
+    return [streams, agent].filter((name) => name !== undefined);
+  }
+
+  handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
+    this.streams.handleExtensions(neighbor, names);
+    if (names.includes(agentExtension)) this.addPartner(neighbor);
+    this.oldNodes.look(neighbor);
+  }
+
+  private addPartner(neighbor: Neighbor): void {
+    if (this.context.partners.has(neighbor)) return;
+    this.members.list.activate();
+    this.context.partners.add(neighbor);
+    neighbor.forwardByConnection(encodeAgentMessage(this.members.list.own.claim));
+    if (this.streams.senders.has(neighbor)) this.context.unconfirmed.add(neighbor);
+    this.members.list.sendSum(neighbor);
+    this.bridge.contents.partnerAdded(neighbor);
+  }
+
+  private removePartner(neighbor: Neighbor): void {
+    this.context.unconfirmed.delete(neighbor);
+    this.oldNodes.neighborRemoved(neighbor);
+    if (this.context.partners.delete(neighbor)) this.bridge.contents.partnerRemoved(neighbor);
+  }
+
+  withheldFrom(neighbor: Neighbor) {
+    if (!this.members.list.isActive) return undefined;
+    return (text: string) => this.broadcasts.isWithheld(neighbor, text);
+  }
+
+  // Lines
+
+  gossipReceived(message: Message, line: string, sender: NodeId | undefined): void {
+    if (message.text !== '') {
+      const neighbor = sender === undefined ? undefined : this.context.neighbors.get(sender);
+      if (this.lines.addToStream(line, undefined, message.receivedFrom, neighbor)) return;
+    }
+    for (const listener of this.gossipListeners) listener({ ...message });
+  }
+
+  receive(text: string, source: LineSource): boolean {
+    // A peer that exchanges no members still answers that it is not the probed one.
+    if (!this.members.list.isActive && !text.startsWith(probeTitle)) return false;
+    const isTooLong = this.bridge.contents.isTooLong(text);
+    if (!isTooLong && !hasAgentTitle(text)) return false;
+    const problem = isTooLong ? 'too long' : this.handle(text, source);
+    if (problem !== undefined) this.context.peer.log.recordDropped(problem, text, source.from);
+    return true;
+  }
+
+  /** This method and the next two return why the message was dropped, if it was. */
+  private handle(text: string, source: LineSource): string | undefined {
+    const { connection, neighbor } = source;
+    if (neighbor !== undefined && this.broadcasts.receiveCopy(text, neighbor)) return undefined;
+    const message = decodeAgentMessage(text);
+    if (message === undefined) return 'malformed agent message';
+    if (message.kind === 'probe') return void this.members.answerProbe(connection, message.run);
+    if (message.kind === 'direct') return this.handleDirect(message, source);
+    if (neighbor === undefined || !this.context.partners.has(neighbor))
+      return 'agent was not offered';
+    return this.handleOfPartner(text, message, neighbor);
+  }
+
+  private handleDirect(part: DirectMessage, { connection, neighbor }: LineSource) {
+    const { queries, answers, topicLists } = this;
+    const isOwnName =
+      neighbor === undefined
+        ? this.context.trust.maySignFor(part.from, connection.fingerprint)
+        : neighbor.id === part.from;
+    if (!isOwnName) return "in another peer's name";
+    const whole = answers.join(connection, part);
+    if (whole === undefined) return undefined;
+    // A peer that is no neighbor can claim any address, so rate limits count its socket's IP.
+    const source = neighbor?.id ?? connection.remote.ip;
+    if (whole.type === 'Answer') return void answers.receive(whole);
+    if (whole.type === 'Request')
+      return queries.receiveRequest(whole, source, connection.fingerprint);
+    return queries.refusalOf(`topics ${source}`) ?? topicLists.receive(whole.from, whole.body.text);
+  }
+
+  private handleOfPartner(text: string, message: AgentWireMessage, neighbor: Neighbor) {
+    const { members, bridge, queries } = this;
+    if (message.kind === 'member') {
+      return members.list.receive(neighbor, message, (merge) =>
+        this.topicLists.complete(message, neighbor.id, () => {
+          merge();
+          if (message.profile.hasOldNeighbor) this.oldNodes.check();
+        }),
+      );
+    }
+    if (message.kind === 'members') members.list.receiveSum(neighbor, message.sum);
+    else if (message.kind === 'unreached')
+      members.unreached.receive(neighbor, message.address, message.incarnation);
+    else if (message.kind === 'content' || message.kind === 'block')
+      bridge.contents.receive(neighbor, message);
+    else if (message.kind === 'broadcast') {
+      const { body } = message;
+      if (body.type === 'Query') queries.receiveQuery(text, message, body, neighbor);
+      else bridge.receive(text, message, body, neighbor);
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * Checks the batches and positions that neighbors send, and adds them to their streams. It holds a
+ * neighbor's acknowledgement back while the reader is busy, or the neighbor exceeds its rate.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import { closedBy } from '@hearsay/common/options/node-options';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import type { Channel } from '../link/channel.js';
+import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
+import type { StreamKey } from '../wire/stream-message.js';
+import {
+  type Base,
+  type Data,
+  type End,
+  type MapFrame,
+  streamKeyOf,
+} from '../wire/stream-message.js';
+import type { Retention } from './retention.js';
+import type { Source } from './source.js';
+import type { StreamHost } from './stream.js';
+import { refusedOnTheWay, type Stream } from './stream.js';
+import { unknownPast } from './stream-log.js';
+
+/** Says why a header cannot be from its author, if so. */
+export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => string | undefined;
+
+export interface ReceiverHost extends StreamHost {
+  readonly senders: ReadonlyMap<Neighbor, { readonly channel: Channel }>;
+  readonly retention: Retention;
+  find(key: StreamKey): { stream: Stream; source: Source } | undefined;
+  receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
+}
+
+/** Two clocks may differ by this much before a position is doubted. */
+const clockToleranceMs = 1_000;
+
+export class Receiver {
+  private isBusy = false;
+  /** The channels whose acknowledgement is due. */
+  private readonly owing = new Set<Channel>();
+  /** When each neighbor will be within its rate again. All unlisted ones share one entry. */
+  private readonly paidUntilMs: BoundedMap<string, number>;
+  private readonly rateTimer: Timer;
+  private readonly context: HostContext;
+
+  constructor(
+    private readonly streams: ReceiverHost,
+    private readonly verify: Verifier | undefined,
+  ) {
+    const { context } = streams;
+    this.context = context;
+    this.paidUntilMs = new BoundedMap(context.limits.countedNeighborsMax);
+    this.rateTimer = context.timers.create(() => this.acknowledgeAll());
+  }
+
+  setBusy(isBusy: boolean): void {
+    this.isBusy = isBusy;
+    this.acknowledgeAll();
+  }
+
+  /** @returns whether an acknowledgement is still due. */
+  acknowledgeAll(): boolean {
+    if (this.owing.size === 0) return false;
+    const { runtime, limits } = this.context;
+    if (this.isBusy || this.streams.unjudgedBytes > limits.streamWindowBytes) return true;
+    for (const channel of this.owing) {
+      const readyMs = this.paidUntilMs.get(payerOf(channel)) ?? -Infinity;
+      if (readyMs > runtime.monotonicMs()) {
+        this.rateTimer.set(Math.min(readyMs, this.rateTimer.atMs ?? Infinity));
+        continue;
+      }
+      channel.acknowledge();
+      const isOpen = this.streams.senders.get(channel.neighbor)?.channel === channel;
+      if (channel.unacknowledgedBytes === 0 || !isOpen) this.owing.delete(channel);
+    }
+    return this.owing.size > 0;
+  }
+
+  /** @returns why the frame was dropped, if the neighbor is to blame. */
+  receive(
+    channel: Channel,
+    message: Base | Data | MapFrame,
+    part: Buffer,
+    bytes: number,
+  ): string | undefined {
+    const { limits, runtime } = this.context;
+    if (!channel.count(bytes)) return 'more data than the window allows';
+    if (channel.unacknowledgedBytes >= limits.streamWindowBytes / 4) {
+      this.owing.add(channel);
+      runtime.requestBatchEnd();
+    }
+    if (message.type === 'map') {
+      this.charge(channel, 1);
+      return this.streams.receiveMap(channel, message, part) ? undefined : 'malformed map message';
+    }
+    if (message.type === 'base') return this.receiveBase(channel, message);
+    channel.parts.push(part);
+    channel.partBytes += part.length;
+    channel.partOf = message;
+    const isTooLarge = channel.partBytes > limits.contentBytesMax + limits.frameBytesMax;
+    if (message.more === true && !isTooLarge) return undefined;
+    const { parts } = channel;
+    [channel.parts, channel.partBytes, channel.partOf] = [[], 0, undefined];
+    return isTooLarge ? 'too long' : this.receiveBatch(channel, message, parts);
+  }
+
+  private receiveBatch(channel: Channel, data: Data, parts: Buffer[]): string | undefined {
+    const { stream, source } = this.streams.find(data.stream) ?? {};
+    // The batch was on its way when this peer changed its source.
+    if (data.last < (stream?.needed ?? 0)) return undefined;
+    if (!stream || !source || stream.needed === 0) {
+      // An author begins to send unasked. It must stop if this peer was not ready.
+      if (source?.current?.channel === channel) source.dropped(channel, data.last);
+      else channel.send({ type: 'notes', notes: [[data.stream, 0, 0, true]] });
+      return undefined;
+    }
+    const bytes = this.streams.retention.copy(parts);
+    const whole = parts.length === 1 ? (parts[0] as Buffer) : Buffer.from(bytes);
+    const batch = decodeBatch(whole, this.verify !== undefined);
+    if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
+      return 'malformed batch';
+    const { neighbor } = channel;
+    const { entries } = batch;
+    const isNext = batch.first <= stream.needed && lastOf(batch) >= stream.needed;
+    const isAllowed = data.refused === undefined || source.mayLose(channel);
+    if (!isNext || !isAllowed || !this.isGenuine(stream, batch, neighbor)) {
+      source.dropped(channel, data.last);
+      return undefined;
+    }
+    this.charge(channel, entries.length);
+    source.brought(channel, bytes.length);
+    // The author reports its progress from the acknowledgements, so this one precedes the receipt.
+    if (entries.some(({ wantsReceipt }) => wantsReceipt)) {
+      this.owing.add(channel);
+      this.acknowledgeAll();
+    }
+    const refused = data.refused?.filter((index) => index < entries.length);
+    const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
+    const publishedMs = this.context.runtime.monotonicMs() - data.ageMs;
+    const from = neighbor.id;
+    stream.add(
+      { stream, batch, bytes, publishedMs, from, neighbor, refusals, isJudged: false },
+      true,
+    );
+    return undefined;
+  }
+
+  private isGenuine({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
+    const { header, author } = batch;
+    const reason = this.verify?.(header, author, neighbor);
+    if (reason === undefined) return true;
+    const id = messageIdOf(idOf(batch, 0, idAt));
+    this.context.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
+    return false;
+  }
+
+  /** A neighbor may save its rate up for as long as a partition can be repaired. */
+  private charge(channel: Channel, count: number): void {
+    const { runtime, limits } = this.context;
+    const payer = payerOf(channel);
+    const savedMs = runtime.monotonicMs() - limits.repairWindowMs;
+    const costMs = (1_000 * count) / limits.neighborMessagesPerSecondMax;
+    this.paidUntilMs.set(payer, Math.max(this.paidUntilMs.get(payer) ?? savedMs, savedMs) + costMs);
+  }
+
+  private receiveBase(channel: Channel, base: Base): string | undefined {
+    const { stream, source } = this.streams.find(base.stream) ?? {};
+    const { next, proof, ageMs = Infinity, streamAgeMs } = base;
+    if (!stream || source?.current?.channel !== channel || next <= stream.needed) return undefined;
+    const provenAt = this.provenTime(stream, base, channel.neighbor);
+    if (provenAt === undefined) return 'position without proof';
+    const isFirst = stream.owed === 0;
+    const isDoubtful =
+      isFirst && this.isAfterStart(provenAt) && channel.neighbor.id !== stream.author;
+    if ((isDoubtful || (!isFirst && next > stream.owed)) && !source.mayLose(channel)) {
+      source.lacked(channel);
+      return undefined;
+    }
+    const nowMs = this.context.runtime.monotonicMs();
+    if (streamAgeMs !== undefined) stream.beganMs ??= nowMs - streamAgeMs;
+    if (isDoubtful) stream.jump(1, unknownPast);
+    else if (isFirst && base.totals === undefined) stream.guessedFirst = next;
+    stream.jump(next, {
+      totals: base.totals && new Map(base.totals),
+      lastMs: nowMs - ageMs,
+      proof,
+    });
+    return undefined;
+  }
+
+  receiveEnd({ neighbor }: Channel, end: End): void {
+    const { stream, source } = this.streams.find(end.stream) ?? {};
+    if (stream?.author !== neighbor.id || this.provenTime(stream, end, neighbor) === undefined)
+      return;
+    const { next, totals, proof } = end;
+    const lastMs = this.context.runtime.monotonicMs();
+    source?.endsAt(next, () => {
+      if (stream.owed === 0) stream.jump(1, unknownPast);
+      stream.jump(next, { totals: totals && new Map(totals), lastMs, proof });
+    });
+  }
+
+  /** When the author wrote the proof. Without signatures any position is believed. */
+  private provenTime({ key, author }: Stream, { next, proof = '' }: Base | End, from: Neighbor) {
+    if (this.verify === undefined || next === 1) return -Infinity;
+    const head = decodeHeader(proof, true);
+    if (head === undefined || streamKeyOf(head.author, head.run) !== key) return undefined;
+    const isProven = head.first + head.count >= next && !this.verify(proof, author, from);
+    return isProven ? head.sentAt : undefined;
+  }
+
+  /** In an open network, a neighbor could hide a stream's beginning by calling it too old. */
+  private isAfterStart(sentAt: number): boolean {
+    const { runtime, settings } = this.context;
+    const startedAt = runtime.wallMs() - (runtime.monotonicMs() - this.streams.startMs);
+    return closedBy(settings) === undefined && sentAt > startedAt + clockToleranceMs;
+  }
+}
+
+function payerOf({ neighbor }: Channel): string {
+  return neighbor.isUnlisted ? '' : neighbor.id;
+}

@@ -1,0 +1,200 @@
+/**
+ * What this peer sends to one neighbor: the streams that it wants, in turn and as far as the window
+ * allows, and for all other streams a note of how far this peer is.
+ */
+
+import type { BoundedMap } from '@hearsay/common/bounded-map';
+import type { HostContext } from '@hearsay/common/node/service';
+import type { Channel } from '../link/channel.js';
+import { type Base, encodeStreamMessage, type Note, type Want } from '../wire/stream-message.js';
+import type { Stream } from './stream.js';
+import type { Stored } from './stream-log.js';
+
+/** A neighbor's request for a stream. */
+interface Cursor {
+  /** The next message to send. It is 0 until the first one has been chosen. */
+  next: number;
+  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss'>;
+}
+
+export interface SenderHost {
+  readonly context: HostContext;
+  /** The latest frames, since several neighbors usually get the same ones at about one time. */
+  readonly frames: BoundedMap<string, Buffer>;
+  noteOf(stream: Stream): Note;
+  /** Fetches older messages than the log has. @returns false if that cannot be done. */
+  refill(stream: Stream, asker: Channel): boolean;
+}
+
+const notesPerFrameMax = 512;
+
+export class Sender {
+  private readonly cursors = new Map<Stream, Cursor>();
+  /** The streams with a cursor that may have something to send. The first one has its turn. */
+  private readonly ready = new Set<Stream>();
+  /** The streams that the neighbor takes from another peer, so that their notes can wait. */
+  private readonly supplied = new WeakSet<Stream>();
+  private readonly urgentNotes = new Set<Stream>();
+  private readonly laterNotes = new Set<Stream>();
+  /** The batch of which a part has been sent. No other data may come before its rest. */
+  private current: { stream: Stream; stored: Stored; offset: number } | undefined;
+
+  constructor(
+    private readonly host: SenderHost,
+    readonly channel: Channel,
+  ) {}
+
+  /** The next message that the neighbor will be sent, if it wants the stream. */
+  positionIn(stream: Stream): number | undefined {
+    return this.current?.stream === stream
+      ? this.current.stored.first
+      : this.cursors.get(stream)?.next;
+  }
+
+  /** A repeated request never moves back, since the batches in between are on their way. */
+  wanted(stream: Stream, want: Cursor['want']): void {
+    const next = Math.max(want.from, this.cursors.get(stream)?.next ?? 0);
+    this.cursors.set(stream, { next, want });
+    this.ready.add(stream);
+  }
+
+  noted(stream: Stream, last: number, isSeeking: boolean): void {
+    const cursor = this.cursors.get(stream);
+    if (!isSeeking) {
+      this.supplied.add(stream);
+      if (cursor !== undefined && cursor.next > 0) cursor.next = Math.max(cursor.next, last + 1);
+      return;
+    }
+    this.forget(stream);
+    this.supplied.delete(stream);
+    if (stream.log.next - 1 > last) this.urgentNotes.add(stream);
+  }
+
+  changed(stream: Stream): void {
+    if (this.cursors.has(stream)) this.ready.add(stream);
+    else (this.supplied.has(stream) ? this.laterNotes : this.urgentNotes).add(stream);
+  }
+
+  noteSoon(stream: Stream): void {
+    this.urgentNotes.add(stream);
+  }
+
+  forget(stream: Stream): void {
+    this.cursors.delete(stream);
+    this.ready.delete(stream);
+  }
+
+  /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
+  end(stream: Stream): void {
+    const { key, log } = stream;
+    if (this.positionIn(stream) === log.next) return;
+    const { totals, proof } = this.baseAt(stream, log.next);
+    this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
+  }
+
+  get hasUrgentWork(): boolean {
+    return this.ready.size + this.urgentNotes.size > 0;
+  }
+
+  get hasWork(): boolean {
+    return this.hasUrgentWork || this.laterNotes.size > 0 || this.current !== undefined;
+  }
+
+  /** @param isTick whether the notes that could wait are due. */
+  flush(isTick = false): void {
+    this.sendNotes(this.urgentNotes);
+    if (isTick) this.sendNotes(this.laterNotes);
+    if (this.channel.startMs === undefined) return;
+    while (this.channel.hasRoom) {
+      if (this.current !== undefined) {
+        if (!this.sendPart(this.current)) return;
+        continue;
+      }
+      const { value: stream } = this.ready.values().next();
+      if (stream === undefined) return;
+      this.ready.delete(stream);
+      const outcome = this.step(stream, this.cursors.get(stream) as Cursor);
+      if (outcome !== 'idle') this.ready.add(stream);
+      if (outcome === 'blocked') return;
+    }
+  }
+
+  private sendNotes(streams: Set<Stream>): void {
+    if (streams.size === 0) return;
+    const all = [...streams];
+    for (let at = 0; at < all.length; at += notesPerFrameMax) {
+      const some = all.slice(at, at + notesPerFrameMax);
+      const notes = some.map((stream) => this.host.noteOf(stream));
+      if (!this.channel.send({ type: 'notes', notes })) return;
+      for (const stream of some) {
+        streams.delete(stream);
+        this.laterNotes.delete(stream);
+        // The neighbor now knows that there is more, and will ask for it if it has no source.
+        if (stream.log.next > 1) this.supplied.add(stream);
+      }
+    }
+  }
+
+  private step(stream: Stream, cursor: Cursor): 'idle' | 'more' | 'blocked' {
+    const { log } = stream;
+    const { historyMs, acceptsLoss } = cursor.want;
+    const isStart = cursor.next === 0;
+    if (log.next === 0 || (isStart ? stream.isRefilling : cursor.next >= log.next)) return 'idle';
+    const sinceMs = (this.channel.startMs as number) - historyMs;
+    const stored = log.find(cursor.next);
+    const isMissing = isStart ? log.evictedMs >= sinceMs : stored === undefined;
+    if ((isMissing || stored?.refused !== undefined) && !acceptsLoss) {
+      if (!this.channel.send({ type: 'lacks', stream: stream.key })) return 'blocked';
+      this.forget(stream);
+      this.noteSoon(stream);
+      return 'idle';
+    }
+    if (isMissing && this.host.refill(stream, this.channel)) return 'idle';
+    if (stored !== undefined) {
+      this.current = { stream, stored, offset: 0 };
+      cursor.next = stored.last + 1;
+      return 'more';
+    }
+    const base = isStart ? this.startOf(stream, sinceMs) : this.baseAt(stream, log.first);
+    if (!this.channel.sendCounted(encodeStreamMessage(base))) return 'blocked';
+    cursor.next = base.next;
+    return 'more';
+  }
+
+  /** If messages for the neighbor were evicted, it begins at 1, and its next step is a gap. */
+  private startOf(stream: Stream, sinceMs: number): Base {
+    const { log, beganMs = -Infinity, key } = stream;
+    const startMs = this.channel.startMs as number;
+    if (log.evictedMs < startMs) return this.baseAt(stream, log.firstSince(sinceMs));
+    const totals = beganMs >= startMs ? [] : undefined;
+    return { type: 'base', stream: key, next: 1, streamAgeMs: this.ageOf(beganMs), totals };
+  }
+
+  private baseAt({ log, key, beganMs = -Infinity }: Stream, next: number): Base {
+    const { totals, lastMs, proof } = log.pastOf(next);
+    const ages = { ageMs: this.ageOf(lastMs), streamAgeMs: this.ageOf(beganMs) };
+    return { type: 'base', stream: key, next, ...ages, totals: totals && [...totals], proof };
+  }
+
+  private sendPart(current: NonNullable<Sender['current']>): boolean {
+    const { stream, stored, offset } = current;
+    const { bytes, last, refused, publishedMs, onSent } = stored;
+    const end = Math.min(bytes.length, offset + this.host.context.limits.framePartBytesMax);
+    const more = end < bytes.length || undefined;
+    const frame = this.host.frames.getOrCreate(`${stream.key} ${stored.offset + offset}`, () => {
+      const ageMs = this.ageOf(publishedMs) as number;
+      const data = { type: 'data', stream: stream.key, last, ageMs, refused, more } as const;
+      return encodeStreamMessage(data, bytes.subarray(offset, end));
+    });
+    const notify = onSent && (() => onSent(offset / bytes.length, end / bytes.length));
+    if (!this.channel.sendCounted(frame, notify)) return false;
+    current.offset = end;
+    if (!more) this.current = undefined;
+    return true;
+  }
+
+  private ageOf(atMs: number): number | undefined {
+    const ageMs = Math.floor(this.host.context.runtime.monotonicMs() - atMs);
+    return Number.isFinite(ageMs) ? ageMs : undefined;
+  }
+}

@@ -1,0 +1,318 @@
+/**
+ * The extension `streams`, which carries what programs publish. Each run of an author numbers its
+ * messages, so a peer sees which ones it lacks, and asks a neighbor for them. This class keeps the
+ * streams and the channels, and gives each frame to the part that handles it.
+ *
+ * A peer offers the extension only once it or a neighbor needs it. Until then, the network is that
+ * of the assignment.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { ServiceContext } from '../context.js';
+import { Channel } from '../link/channel.js';
+import type { Batch } from '../wire/batch.js';
+import {
+  decodeStreamMessage,
+  type MapFrame,
+  type Note,
+  parseStreamKey,
+  type StreamKey,
+  type StreamMessage,
+  streamKeyOf,
+  streamsExtension,
+} from '../wire/stream-message.js';
+import { OwnStream } from './own-stream.js';
+import { Receiver } from './receiver.js';
+import { Retention } from './retention.js';
+import { Sender } from './sender.js';
+import { Source } from './source.js';
+import { Stream, type StreamReader } from './stream.js';
+import type { Stored } from './stream-log.js';
+import { emptyPast } from './stream-log.js';
+
+export interface StreamsOptions {
+  readonly reader: StreamReader;
+  /** The shared maps use the same channels. This returns false for an invalid frame. */
+  receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
+}
+
+/** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
+const runsMax = 999_983;
+/** The history waits, so that a program can still subscribe when its peer has joined. */
+const historyDelayMs = 1_000;
+/** These are two windows of full frames. */
+const sharedFramesMax = 16;
+
+export class Streams {
+  readonly context: HostContext;
+  readonly senders = new Map<Neighbor, Sender>();
+  readonly frames = new BoundedMap<string, Buffer>(sharedFramesMax);
+  readonly retention: Retention;
+  readonly receiver: Receiver;
+  readonly reader: StreamReader;
+  /** This is undefined unless the network signs its messages. */
+  readonly sign: ((text: string) => string) | undefined;
+  readonly receiveMap: StreamsOptions['receiveMap'];
+  readonly startMs: number;
+  /** This number grows whenever a channel opens or closes. */
+  channelRevision = 0;
+  unjudgedBytes = 0;
+  forgottenAt = Number.NEGATIVE_INFINITY;
+  isActive = false;
+  /** This is undefined until the peer publishes. */
+  own: OwnStream | undefined;
+  /** The stream that changed longest ago comes first. */
+  private readonly all: BoundedMap<StreamKey, { stream: Stream; source: Source }>;
+  private readonly offeredMs = new WeakMap<Neighbor, number>();
+  private readonly requestRates = new WeakMap<Channel, TokenBucket>();
+  private newest: Stream | undefined;
+  private readsFromMs: number | undefined;
+  private readonly tickTimer: Timer;
+
+  constructor(
+    protected readonly service: ServiceContext,
+    options: StreamsOptions,
+  ) {
+    const { peer: context, signer } = service;
+    const { runtime, limits, timers } = context;
+    this.context = context;
+    this.reader = options.reader;
+    this.sign = signer && ((text) => service.signed(text));
+    this.receiveMap = options.receiveMap;
+    this.startMs = runtime.monotonicMs();
+    this.retention = new Retention(context);
+    this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
+    this.all = new BoundedMap(limits.streamsMax, ({ stream, source }) => {
+      source.stop();
+      const activeAt = runtime.wallMs() - (runtime.monotonicMs() - stream.activeMs);
+      this.forgottenAt = Math.max(this.forgottenAt, Math.ceil(activeAt));
+      for (const sender of this.senders.values()) sender.forget(stream);
+    });
+    this.tickTimer = timers.create(() => this.flush(true));
+  }
+
+  /** Offers the extension to all neighbors. @param others further names for the same line. */
+  activate(others: readonly string[] = []): void {
+    const isNew = !this.isActive;
+    if (!isNew && others.length === 0) return;
+    this.isActive = true;
+    for (const neighbor of this.service.neighbors.list()) {
+      if (neighbor.connection === undefined) continue;
+      neighbor.offer(isNew ? [...others, this.extensionNameFor(neighbor) as string] : others);
+    }
+  }
+
+  /** Begins the stream of this peer, if it has none yet. */
+  openOwn(): OwnStream {
+    if (this.own !== undefined) return this.own;
+    const { runtime, selfId } = this.context;
+    let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
+    // Neighbors have named the streams of the earlier processes at this address.
+    while (this.all.has(streamKeyOf(selfId, run))) run = 1 + (run % runsMax);
+    const stream = new Stream(this, selfId, run);
+    stream.log.restart(1, emptyPast());
+    stream.beganMs = runtime.monotonicMs();
+    this.own = new OwnStream(this, stream);
+    // The neighbors would ask for it anyway, and a program may end right after its first message.
+    for (const sender of this.senders.values()) {
+      sender.noteSoon(stream);
+      sender.wanted(stream, { from: 0, historyMs: 0, acceptsLoss: false });
+    }
+    this.activate();
+    return this.own;
+  }
+
+  store(stream: Stream, batch: Batch, body?: Uint8Array): Stored {
+    const bytes = this.retention.join(batch.header, body);
+    const nowMs = this.context.runtime.monotonicMs();
+    const fields = { bytes, publishedMs: nowMs, storedMs: nowMs, refused: undefined };
+    const stored = stream.log.append(batch, fields);
+    this.changed(stream, stored);
+    return stored;
+  }
+
+  /** The stream of another process. It is created if it is new. */
+  open(author: NodeId, run: number) {
+    return this.all.getOrCreate(streamKeyOf(author, run), () => {
+      const stream = new Stream(this, author, run);
+      const seek = (channel: Channel) =>
+        channel.send({ type: 'notes', notes: [this.noteOf(stream, true)] });
+      const { settings, runtime } = this.context;
+      this.readsFromMs ??= runtime.monotonicMs() + (settings.wantsHistory ? historyDelayMs : 0);
+      return { stream, source: new Source(this.context, stream, seek, this.readsFromMs) };
+    });
+  }
+
+  find(key: StreamKey) {
+    return this.all.get(key);
+  }
+
+  changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
+    if (stored !== undefined) this.retention.add(stored);
+    const known = this.all.get(stream.key);
+    if (known !== undefined && stream !== this.newest) this.all.setNewest(stream.key, known);
+    this.newest = stream;
+    let isUrgent = stream === this.own?.stream;
+    for (const [neighbor, sender] of this.senders) {
+      // The source needs no note of a batch that it has sent itself.
+      const isSource = neighbor === from && sender.channel === known?.source.current?.channel;
+      if (!isSource || sender.positionIn(stream) !== undefined) sender.changed(stream);
+      isUrgent ||= sender.hasUrgentWork;
+    }
+    if (isUrgent) this.context.runtime.requestBatchEnd();
+    else this.tickSoon();
+  }
+
+  noteOf(stream: Stream, isSeeking = this.find(stream.key)?.source.current === undefined): Note {
+    const { key, log } = stream;
+    return [key, log.first, Math.max(0, log.next - 1), isSeeking && stream !== this.own?.stream];
+  }
+
+  /** Only a peer that joined late can get older messages. Those that it evicted would go again. */
+  refill(stream: Stream, asker: Channel): boolean {
+    return !stream.log.hasEvicted && this.find(stream.key)?.source.refill(asker) === true;
+  }
+
+  /** Sends what is due. This runs at the end of each turn in which a stream has changed. */
+  flush(isTick = false): void {
+    if (!this.isActive) return;
+    this.own?.seal();
+    let hasWork = this.receiver.acknowledgeAll();
+    for (const sender of this.senders.values()) {
+      sender.flush(isTick);
+      hasWork ||= sender.hasWork;
+    }
+    // A frame has the age of its batch, so it is not kept for long.
+    if (isTick) this.frames.clear();
+    hasWork ||= this.frames.size > 0;
+    this.retention.evict();
+    if (hasWork) this.tickSoon();
+    this.own?.check();
+  }
+
+  private tickSoon(): void {
+    if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
+  }
+
+  /** A neighbor that is still behind must learn what it misses when this peer is gone. */
+  leave(): void {
+    this.flush();
+    for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
+  }
+
+  // Neighbors
+
+  extensionNameFor(neighbor: Neighbor): string | undefined {
+    // A new connection may lead to a restarted process.
+    this.neighborRemoved(neighbor);
+    const { connection } = neighbor;
+    if (!this.isActive || connection === undefined) return undefined;
+    this.offeredMs.set(neighbor, this.context.runtime.monotonicMs());
+    this.context.connections.acceptBinary(connection, (payload) => this.receive(neighbor, payload));
+    return streamsExtension;
+  }
+
+  /** Whether a neighbor has answered a later request, but not the offer of this extension. */
+  hasIgnoredOffer(neighbor: Neighbor): boolean {
+    const offeredMs = this.offeredMs.get(neighbor) ?? Infinity;
+    // An earlier answer may have been on its way when the offer was sent.
+    const lateMs = offeredMs + this.context.settings.livenessIntervalMs / 2;
+    return !this.senders.has(neighbor) && neighbor.answeredMs > lateMs;
+  }
+
+  handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
+    const { connection } = neighbor;
+    if (!names.includes(streamsExtension) || this.senders.has(neighbor)) return;
+    this.activate();
+    const offeredMs = this.offeredMs.get(neighbor);
+    if (connection === undefined || offeredMs === undefined) return;
+    const { runtime, limits } = this.context;
+    const channel = new Channel(this.context, neighbor, connection, offeredMs);
+    const sender = new Sender(this, channel);
+    const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
+    this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
+    this.senders.set(neighbor, sender);
+    this.channelRevision += 1;
+    channel.send({ type: 'hello', uptimeMs: Math.ceil(runtime.monotonicMs() - this.startMs) });
+    for (const stream of this.streamsToAnnounce(neighbor.id)) sender.noteSoon(stream);
+    sender.flush();
+  }
+
+  /** Each short-lived publisher leaves a stream behind, so idle streams are left out. */
+  private streamsToAnnounce(to: NodeId): Stream[] {
+    const { runtime, limits, settings } = this.context;
+    const sinceMs = runtime.monotonicMs() - Math.max(limits.idleStreamMs, settings.retentionMs);
+    const all = [...this.all.values()].map(({ stream }) => stream);
+    const recent = all.filter(({ activeMs, author }) => activeMs >= sinceMs || author === to);
+    return [...recent.slice(-limits.announcedStreamsMax), ...(this.own ? [this.own.stream] : [])];
+  }
+
+  neighborRemoved(neighbor: Neighbor): void {
+    const channel = this.senders.get(neighbor)?.channel;
+    this.offeredMs.delete(neighbor);
+    if (channel === undefined) return;
+    this.senders.delete(neighbor);
+    this.channelRevision += 1;
+    for (const { source } of this.all.values()) source.removed(channel);
+  }
+
+  private receive(neighbor: Neighbor, payload: Buffer): void {
+    const sender = this.senders.get(neighbor);
+    if (sender === undefined) return;
+    const { channel } = sender;
+    const { message, part = payload } = decodeStreamMessage(payload) ?? {};
+    const isCounted =
+      message?.type === 'data' || message?.type === 'base' || message?.type === 'map';
+    const problem = isCounted
+      ? this.receiver.receive(channel, message, part, payload.length)
+      : this.handle(sender, message);
+    if (problem === undefined) return;
+    const beginning = payload.toString('latin1', 0, 64);
+    this.context.log.recordDropped(problem, beginning, neighbor.id, payload.length);
+    this.service.trust.recordOffence(neighbor, 'invalid messages');
+  }
+
+  /** @returns why the message was dropped, if it was. */
+  private handle(sender: Sender, message: StreamMessage | undefined): string | undefined {
+    const { channel } = sender;
+    if (message === undefined) return 'malformed stream message';
+    if (message.type === 'hello') channel.startMs ??= channel.offeredMs - message.uptimeMs;
+    else if (message.type === 'ack') channel.acknowledged(message.bytes);
+    else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
+    else if (message.type === 'lacks') this.find(message.stream)?.source.lacked(channel);
+    else if (message.type === 'notes') {
+      if (!message.notes.every((note) => this.noted(sender, note))) return 'too many new streams';
+    } else if (message.type === 'want') {
+      if (!this.takeRequest(channel)) return 'too many requests for streams';
+      const isOwn = message.stream === this.own?.stream.key;
+      const stream = isOwn ? this.own?.stream : this.find(message.stream)?.stream;
+      if (stream !== undefined) sender.wanted(stream, message);
+    }
+    this.context.runtime.requestBatchEnd();
+    return undefined;
+  }
+
+  private noted(sender: Sender, [key, first, last, isSeeking]: Note): boolean {
+    if (key === this.own?.stream.key) {
+      sender.noted(this.own.stream, last, isSeeking);
+      return true;
+    }
+    let known = this.find(key);
+    if (known === undefined) {
+      const name = parseStreamKey(key);
+      if (name === undefined || !this.takeRequest(sender.channel)) return false;
+      known = this.open(name.author, name.run);
+    }
+    sender.noted(known.stream, last, isSeeking);
+    known.source.noted(sender.channel, first, last);
+    return true;
+  }
+
+  private takeRequest(channel: Channel): boolean {
+    return this.requestRates.get(channel)?.take(this.context.runtime.monotonicMs()) === true;
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * Gives the messages of the streams to the users of this peer. Every peer carries all messages, and
+ * only subscribers see them. A message that a subscriber will never get is reported as a gap.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { Gap, Message } from '@hearsay/common/api';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import type { ServiceContext } from '../context.js';
+import type { Envelope } from '../link/broadcasts.js';
+import type { MemberList } from '../members/member-list.js';
+import type { Answers } from '../queries/answers.js';
+import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
+import { add, type Totals } from '../streams/stream-log.js';
+import { type Entry, idOf } from '../wire/batch.js';
+import type { TopicTotals } from '../wire/stream-message.js';
+import { subscribes, TopicLimiter } from './topic-limits.js';
+import { isVerdict, Validation } from './validation.js';
+
+export class Delivery implements StreamReader {
+  readonly validation: Validation;
+  readonly limiter: TopicLimiter;
+  /** The IDs that earlier processes have stored. A batch has that of its first message. */
+  private readonly formerIds: ReadonlySet<string>;
+
+  /** @param onGossip is called for gossip that has come in a stream, before it is delivered. */
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: MemberList,
+    private readonly answers: Answers,
+    private readonly onGossip: (arrived: Arrived) => void,
+  ) {
+    this.validation = new Validation(context);
+    this.limiter = new TopicLimiter(context.peer, members);
+    this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
+  }
+
+  subscribes(topic: string | undefined): boolean {
+    return subscribes(this.members.profile, topic);
+  }
+
+  judge(arrived: Arrived, done: () => void): void {
+    const { validation, limiter } = this;
+    const { batch, refusals, neighbor } = arrived;
+    const isLimited = ({ topic }: Entry, index: number) =>
+      topic !== undefined && topic !== batch.entries[index - 1]?.topic && limiter.isLimited(topic);
+    if (validation.isIdle && !batch.entries.some(isLimited)) return done();
+    const { runtime, settings } = this.context.peer;
+    // Catching up is no burst, so a message counts at the time when it was published.
+    const atMs = Math.max(arrived.publishedMs, runtime.monotonicMs() - settings.retentionMs);
+    const envelopeAt = this.envelopesOf(arrived);
+    let openCount = batch.entries.length;
+    for (const [index, { topic, content }] of batch.entries.entries()) {
+      const decided = (refusal: string | undefined) => {
+        if (refusal === undefined) refusals.delete(index);
+        else refusals.set(index, refusal);
+        openCount -= 1;
+        if (openCount === 0) done();
+      };
+      const message = messageOf(envelopeAt(index), topic, copyOf(content));
+      const excess =
+        topic !== undefined && limiter.isLimited(topic)
+          ? limiter.take('stream', topic, Buffer.byteLength(content), batch.author, atMs)
+          : undefined;
+      // A peer with a validator of its own does not depend on the verdict of another.
+      const isStopped = refusals.has(index) && !validation.validators.has(topic ?? '');
+      if (excess !== undefined) decided(validation.refuse(message, excess));
+      else if (isStopped) decided(refusedOnTheWay);
+      else if (batch.form === 'Batch') validation.check(message, neighbor, decided);
+      else validation.checkOnce(message, neighbor, decided);
+    }
+  }
+
+  deliver(arrived: Arrived, start: number): void {
+    const { batch, refusals } = arrived;
+    const { author, entries, form } = batch;
+    // An earlier process at this address has published it, and this peer only passes it on.
+    if (author === this.context.peer.selfId) return;
+    if (form === 'Gossip') this.onGossip(arrived);
+    const envelopeAt = this.envelopesOf(arrived);
+    const { peerStore } = this.context.peer;
+    if (peerStore !== undefined) {
+      const { id } = envelopeAt(0);
+      if (this.formerIds.has(id)) return;
+      if (form !== 'Gossip') peerStore.saveMessage({ hash: id, stampMs: batch.sentAt });
+    }
+    /** Consecutive messages with the same outcome share one receipt. */
+    const receipts: { start: number; count: number; error: string | undefined }[] = [];
+    const refused: Totals = new Map();
+    for (let index = start; index < entries.length; index += 1) {
+      const { topic, content, wantsReceipt } = entries[index] as Entry;
+      if (!this.subscribes(topic)) continue;
+      const error = refusals.size === 0 ? undefined : refusals.get(index);
+      if (error === undefined) {
+        this.reportRefused(author, refused);
+        this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
+      } else if (!isVerdict(error)) add(refused, topic ?? '', 1);
+      if (!wantsReceipt) continue;
+      const last = receipts.at(-1);
+      if (last && last.start + last.count === index && last.error === error) last.count += 1;
+      else receipts.push({ start: index, count: 1, error });
+    }
+    this.reportRefused(author, refused);
+    for (const { start: index, count, error } of receipts)
+      this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
+  }
+
+  skipped(author: NodeId, count: number, totals: Totals | undefined): void {
+    if (author === this.context.peer.selfId) return;
+    const wanted = totals && [...totals].filter(([topic]) => this.subscribes(topic || undefined));
+    this.report(author, wanted ?? count, 'expired');
+  }
+
+  /** @param isLogged is false for gossip, which has a record of its own. */
+  emit(envelope: Envelope, topic: string | undefined, content: string | Buffer, isLogged = true) {
+    if (isLogged) this.context.counts.delivered += 1;
+    if (isLogged && this.context.logsMessages) {
+      const { author } = envelope;
+      const text = typeof content === 'string' ? content : undefined;
+      const [bytes, id] = [Buffer.byteLength(content), messageIdOf(envelope.id)];
+      this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
+    }
+    this.context.emit({ event: 'message', message: messageOf(envelope, topic, content) });
+  }
+
+  private reportRefused(author: NodeId, refused: Totals): void {
+    if (refused.size === 0) return;
+    this.report(author, [...refused], 'refused');
+    refused.clear();
+  }
+
+  /** @param lost the number on each topic, or the number of all messages that may be concerned. */
+  private report(author: NodeId, lost: TopicTotals | number, reason: Gap['reason']): void {
+    const exact = typeof lost !== 'number';
+    const missed = exact ? lost.reduce((sum, [, count]) => sum + count, 0) : lost;
+    if (missed === 0) return;
+    const gap = { author, missed, exact, topics: exact ? Object.fromEntries(lost) : {}, reason };
+    const doubt = !gap.exact && { atMost: 'yes' };
+    this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
+    this.context.emit({ event: 'gap', gap });
+  }
+
+  private envelopesOf({ stream, batch, from }: Arrived): (index: number) => Envelope {
+    const { author, sentAt, header } = batch;
+    const signer = this.context.signer && this.context.readSigned(header)?.signer;
+    return (index) => ({
+      author,
+      receivedFrom: from,
+      sentAt,
+      id: idOf(batch, index, stream.idAt),
+      signer,
+    });
+  }
+}
+
+/** Decoding bytes is slow and often needless, so `text` does it when it is first read. */
+const lazyText = {
+  enumerable: true,
+  configurable: true,
+  get(this: Message): string {
+    const value = String(this.data);
+    Reflect.defineProperty(this, 'text', { value });
+    return value;
+  },
+};
+
+/** @param content is given to users, so it must be a copy of what this peer sends to others. */
+export function messageOf(
+  { author, receivedFrom, sentAt, id, signer }: Envelope,
+  topic: string | undefined,
+  content: string | Buffer,
+): Message {
+  if (typeof content === 'string') {
+    return topic === undefined
+      ? { text: content, author, receivedFrom, sentAt, id, signer }
+      : { text: content, author, receivedFrom, sentAt, id, signer, topic };
+  }
+  const message =
+    topic === undefined
+      ? { author, receivedFrom, sentAt, id, signer, data: content }
+      : { author, receivedFrom, sentAt, id, signer, topic, data: content };
+  return Object.defineProperty(message, 'text', lazyText) as Envelope as Message;
+}
+
+export function copyOf(content: string | Buffer): string | Buffer {
+  return typeof content === 'string' ? content : Buffer.from(content);
+}

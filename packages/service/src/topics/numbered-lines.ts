@@ -1,0 +1,120 @@
+/**
+ * Ties flooded lines to the streams. A plain message travels as the assignment's gossip, so that
+ * classic programs get it. That line also names its place in its author's stream. A peer adds it to
+ * the stream and to the gossip, whichever way it comes, and its users get it from the stream.
+ */
+
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { ServiceContext } from '../context.js';
+import type { MemberList } from '../members/member-list.js';
+import type { SentListener } from '../streams/own-stream.js';
+import type { Arrived } from '../streams/stream.js';
+import { emptyPast } from '../streams/stream-log.js';
+import type { Streams } from '../streams/streams.js';
+import type { Batch, BatchHead, Entry } from '../wire/batch.js';
+import { decodeBatch, decodeHeader } from '../wire/batch.js';
+import { hasUsualRate } from './publish-rate.js';
+import type { Outgoing, Route, Sent } from './route.js';
+
+/** Gossip that is older when it comes in a stream has been flooded long ago. */
+const freshMs = 1_000;
+
+/** A line is `unordered` if it has no number, or precedes a beginning that was only guessed. */
+export type Placement = 'new' | 'known' | 'unordered';
+
+export class NumberedLines implements Route {
+  private readonly startedAt: number;
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: MemberList,
+    private readonly streams: Streams,
+  ) {
+    this.startedAt = context.peer.runtime.wallMs();
+  }
+
+  // Sending
+
+  /** At a raised message rate, plain messages travel in batches instead. */
+  get prefersGossip(): boolean {
+    const { limits, settings } = this.context.peer;
+    return hasUsualRate(limits) || settings.transport === 'udp';
+  }
+
+  /** Sends a plain message as gossip. */
+  send(message: Outgoing): Sent | string {
+    const { flood, peer } = this.context;
+    // The format of datagrams has no number.
+    const head = peer.settings.transport === 'udp' ? undefined : this.nextPlace();
+    const place = head && { run: head.run, number: head.first };
+    const sent = flood.sendGossip(message.content as string, place);
+    if (!sent.ok) return `${sent.error}: add a counter to the text`;
+    if (head) this.addOwn({ ...head, form: 'Gossip', header: sent.value.line }, message);
+    return sent.value;
+  }
+
+  /** Returns the place of this peer's next line. A line without one would belong to no stream. */
+  nextPlace(): BatchHead | undefined {
+    const own = this.streams.openOwn();
+    own.seal();
+    return own.head;
+  }
+
+  addOwn(
+    line: Omit<Batch, 'entries'>,
+    { topic, content }: Pick<Entry, 'topic' | 'content'>,
+    onSent?: SentListener,
+  ): void {
+    const batch = { ...line, entries: [{ topic, content, wantsReceipt: false }] };
+    const body = typeof content === 'string' ? undefined : content;
+    this.streams.openOwn().addLine(batch, body, onSent);
+  }
+
+  // Receiving
+
+  /**
+   * Finds the place of a flooded line, which was verified on that way. If no neighbor can say where
+   * its stream begins for this peer, the first lines decide that.
+   */
+  place(line: string, neighbor: Neighbor | undefined): Placement {
+    const { limits, settings, selfId } = this.context.peer;
+    const head = decodeHeader(line, this.context.signer !== undefined);
+    if (head === undefined || head.author === selfId) return 'unordered';
+    const { author, run, first } = head;
+    const isYounger = (this.members.entries.get(author)?.claim.profile.run ?? 0) >= this.startedAt;
+    const { stream, source } = this.streams.open(author, run);
+    this.streams.activate();
+    const canAsk = source.claims.size > 0 || (neighbor && this.streams.senders.has(neighbor));
+    if (stream.owed === 0 && (first === 1 || (isYounger && !canAsk))) stream.jump(1, emptyPast());
+    // Old nodes do not keep the order, and repair brings the history only after some seconds.
+    const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
+    if (stream.owed === 0) stream.guessLater(first, waitMs);
+    if (first < stream.guessedFirst) return 'unordered';
+    return first < stream.needed ? 'known' : 'new';
+  }
+
+  /** @returns false if the line has no place in a stream. */
+  addToStream(line: string, data: Buffer | undefined, from: string, neighbor?: Neighbor) {
+    const { runtime } = this.context.peer;
+    const place = this.place(line, neighbor);
+    if (place !== 'new') return place === 'known';
+    const bytes = this.streams.retention.join(line, data);
+    const batch = decodeBatch(Buffer.from(bytes), this.context.signer !== undefined);
+    if (batch === undefined) return false;
+    // A flooded line has no age, and repair may have brought it late.
+    const publishedMs = runtime.monotonicMs() - Math.max(0, runtime.wallMs() - batch.sentAt);
+    const { stream, source } = this.streams.open(batch.author, batch.run);
+    const arrived = { stream, batch, bytes, publishedMs, from, neighbor, refusals: new Map() };
+    stream.add({ ...arrived, isJudged: false }, source.current !== undefined);
+    return true;
+  }
+
+  /** Gossip that has come only in its stream is still logged, and forwarded to classic programs. */
+  addToGossip({ batch, from, neighbor, publishedMs }: Arrived): void {
+    const { flood, peer } = this.context;
+    if (flood.has(batch.header)) return;
+    const isFresh = peer.runtime.monotonicMs() - publishedMs < freshMs;
+    const sharedWith = isFresh ? [] : [...this.streams.senders.keys()];
+    flood.receiveGossip(batch.header, { from, neighbor, sharedWith });
+  }
+}

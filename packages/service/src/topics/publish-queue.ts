@@ -1,0 +1,117 @@
+/**
+ * The messages of this peer that wait, in order: for its first neighbor and its first member list,
+ * for its rate limit, or for room in the send buffer. The library, the control socket and typed
+ * lines all draw on one allowance.
+ */
+
+import { Fifo } from '@hearsay/common/fifo';
+import { LIMITS } from '@hearsay/common/limits';
+import type { Timer } from '@hearsay/common/node/timers';
+import { failure } from '@hearsay/common/result';
+import { refusal } from '../checks.js';
+import type { AgentError } from '../types.js';
+import type { Allowance } from './publish-rate.js';
+import type { PublisherParts } from './publisher.js';
+import { Publisher } from './publisher.js';
+import type { Outgoing } from './route.js';
+
+/** For this long after the start, messages wait for a neighbor, so that new peers can meet. */
+const meetingMs = 2_000;
+const meetingPollMs = 2;
+/** A waiting message takes about this much memory besides its content. */
+const overheadBytes = 256;
+
+export class PublishQueue {
+  /** The memory that the waiting messages take. */
+  bytes = 0;
+  /** Gives the rate limit that holds at the moment, if there is one. */
+  allowance: () => Allowance | undefined = () => undefined;
+  private readonly publisher: Publisher;
+  private readonly waiting = new Fifo<Outgoing>();
+  private readonly timer: Timer;
+  private meetingEndMs: number;
+  private isSending = false;
+  private closing: AgentError | undefined;
+
+  constructor(private readonly parts: PublisherParts) {
+    this.publisher = new Publisher(parts);
+    this.timer = parts.context.peer.timers.create(() => this.sendWaiting());
+    this.meetingEndMs = this.nowMs + meetingMs;
+  }
+
+  /** Counts a message against the allowance, unless it comes too early. */
+  takeTurn(): boolean {
+    return this.allowance()?.bucket.take(this.nowMs) ?? true;
+  }
+
+  add(message: Outgoing): void {
+    const { settings } = this.parts.context.peer;
+    const bytes = this.bytes + message.bytes + overheadBytes;
+    if (bytes > Math.max(settings.retentionBytes, LIMITS.heldContentBytesMax)) {
+      const cause = `${this.waiting.length} messages wait to be sent`;
+      const remedy = 'await publish() before the next call';
+      return message.done(refusal('TOO_MANY_MESSAGES', `${cause}: ${remedy}`));
+    }
+    if (!message.options.waitsForTurn && !this.takeTurn()) {
+      const cause = `this peer may publish ${this.allowance()?.perSecond} messages a second`;
+      const remedy = 'wait, or publish several lines as one message';
+      const text = `${cause}, or its neighbors would refuse them: ${remedy}`;
+      return message.done(refusal('TOO_MANY_MESSAGES', text));
+    }
+    this.bytes = bytes;
+    this.waiting.push(message);
+    if (this.waiting.length === 1) this.sendWaiting();
+  }
+
+  /** From now on, a message is refused unless it waits only for room in the send buffer. */
+  close(error: AgentError): void {
+    this.closing = error;
+    this.sendWaiting();
+  }
+
+  /** Ends the calls whose messages still wait. */
+  refuseAll(error: AgentError): void {
+    this.bytes = 0;
+    while (this.waiting.length > 0) this.waiting.shift()?.done(failure(error));
+  }
+
+  private readonly sendWaiting = (): void => {
+    if (this.isSending) return;
+    this.isSending = true;
+    for (let next = this.waiting.at(0); next && this.mayGo(next); next = this.waiting.at(0)) {
+      this.waiting.shift();
+      this.bytes -= next.bytes + overheadBytes;
+      this.publisher.send(next);
+    }
+    this.isSending = false;
+  };
+
+  /** If the message must wait, this arranges to go on when it is due. */
+  private mayGo(message: Outgoing): boolean {
+    const { members, streams } = this.parts;
+    const { waitsForTurn } = message.options;
+    if (waitsForTurn && this.isMeeting()) this.timer.after(meetingPollMs);
+    else if (!members.isSettled && !this.publisher.isGossip(message))
+      members.whenSettled(this.sendWaiting);
+    else if (streams.own?.isFull === true) {
+      streams.own.onRoom = this.sendWaiting;
+      return false;
+    } else if (!waitsForTurn || this.takeTurn()) return true;
+    else this.timer.set(this.allowance()?.bucket.readyAtMs(this.nowMs) ?? 0);
+    if (this.closing !== undefined) this.refuseAll(this.closing);
+    return false;
+  }
+
+  private isMeeting(): boolean {
+    if (this.meetingEndMs === 0) return false;
+    const { neighbors, hasJoined } = this.parts.context;
+    const hasMet = hasJoined && [...neighbors.ids()].length > 0;
+    if (this.nowMs < this.meetingEndMs && !hasMet) return true;
+    this.meetingEndMs = 0;
+    return false;
+  }
+
+  private get nowMs(): number {
+    return this.parts.context.peer.runtime.monotonicMs();
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Topic lists that do not fit into a member's record, which then has their hash. A peer fetches
+ * each list once: from the neighbor that sent the record, or else from the member.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { parseObject } from '@hearsay/common/json';
+import type { HostContext } from '@hearsay/common/node/service';
+import { isLive } from '../members/member-entry.js';
+import type { MemberList } from '../members/member-list.js';
+import { hashOfTopics } from '../members/own-record.js';
+import type { Answers } from '../queries/answers.js';
+import { isTopics, type MemberClaim } from '../wire/agent-message.js';
+import { knowsDirectLines } from '../wire/compat/member-record.js';
+
+export class TopicLists {
+  /** For each missing list, the claims that wait for it until the next attempt. */
+  private readonly wanted = new Map<string, Map<MemberClaim, () => void>>();
+
+  constructor(
+    private readonly context: HostContext,
+    private readonly members: MemberList,
+    private readonly answers: Answers,
+  ) {}
+
+  /** Gives a claim its list before `merge`, unless the list is late or a suspicion may be over. */
+  complete(claim: MemberClaim, from: NodeId, merge: () => void): void {
+    const { entries, own } = this.members;
+    const { topicsHash: hash } = claim.profile;
+    if (hash === undefined) return merge();
+    // This peer's own topics may have changed since its last record.
+    const known = this.claimsWith(hash).find((one) => one.topicsText && one !== own.claim);
+    if (known !== undefined) attach(claim, known.topicsText, known.profile.topics);
+    if (known !== undefined || !isLive(claim.status)) return merge();
+    const source = knowsDirectLines(entries.get(from)?.claim.profile) ? from : claim.address;
+    if (!this.wanted.has(hash)) this.fetch(hash, [source], this.context.limits.refuteMs);
+    if (entries.get(claim.address)?.status === 'suspect') merge();
+    else this.wanted.get(hash)?.set(claim, merge);
+  }
+
+  /** The text is a list, or the hash of a wanted one. @returns why it was dropped, if it was. */
+  receive(from: NodeId, text: string): string | undefined {
+    const served = this.claimsWith(text).find(({ topicsText }) => topicsText)?.topicsText;
+    if (served !== undefined) return void this.send(from, served);
+    const hash = hashOfTopics(text);
+    const waiting = this.wanted.get(hash);
+    if (waiting === undefined) return undefined;
+    const topics = parseObject(text);
+    if (!isTopics(topics)) return 'malformed topic list';
+    const texts = new Set([...this.members.entries.values()].map(({ claim }) => claim.topicsText));
+    const bytes = [...texts].reduce((sum, one = '') => sum + one.length, text.length);
+    if (bytes > this.context.limits.topicListsBytesMax) return 'too many topic lists';
+    for (const claim of [...this.claimsWith(hash), ...waiting.keys()]) attach(claim, text, topics);
+    this.members.revision += 1;
+    this.wanted.delete(hash);
+    for (const merge of waiting.values()) merge();
+    return undefined;
+  }
+
+  private fetch(hash: string, sources: [NodeId, ...NodeId[]], pauseMs: number): void {
+    const waiting = new Map<MemberClaim, () => void>();
+    this.wanted.set(hash, waiting);
+    for (const source of new Set(sources)) this.send(source, hash);
+    const retry = () => {
+      if (this.wanted.get(hash) !== waiting) return;
+      this.wanted.delete(hash);
+      for (const merge of waiting.values()) merge();
+      const holder = this.claimsWith(hash).findLast(({ status }) => isLive(status));
+      const nextMs = Math.min(2 * pauseMs, this.context.limits.repairIntervalMs);
+      if (holder !== undefined) this.fetch(hash, [sources[0], holder.address], nextMs);
+    };
+    this.context.timers.create(retry).after(pauseMs);
+  }
+
+  private send(to: NodeId, text: string): void {
+    this.answers.sendTo(to, { type: 'Topics', id: '0'.repeat(16), body: { text } });
+  }
+
+  private claimsWith(hash: string): MemberClaim[] {
+    const claims = [...this.members.entries.values()].map(({ claim }) => claim);
+    return claims.filter(({ profile }) => profile.topicsHash === hash);
+  }
+}
+
+function attach(claim: MemberClaim, topicsText: string | undefined, topics: unknown): void {
+  Object.assign(claim, { topicsText, profile: { ...claim.profile, topics } });
+}

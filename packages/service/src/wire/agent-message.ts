@@ -1,0 +1,205 @@
+/**
+ * The messages of the extension `agent`: members, topics, queries and large messages. Each ends
+ * with JSON, in which unknown fields are ignored. Decoding never throws.
+ */
+
+import { type NodeId, parseNodeId } from '@hearsay/common/address';
+import type { Tags } from '@hearsay/common/api';
+import { type Fields, isObject, parseObject } from '@hearsay/common/json';
+import { LIMITS } from '@hearsay/common/limits';
+import type { Profile } from '@hearsay/common/protocol/member-profile';
+import {
+  isIntegerUpTo,
+  isKey,
+  isPrintable,
+  isRate,
+  isSize,
+  isTopic,
+} from '@hearsay/common/protocol/member-profile';
+import { hiddenFieldsIn } from './compat/member-record.js';
+import type { ContentMessage, TopicBody } from './compat/topic-lines.js';
+import { decodeContentMessage, encodeContentMessage, isTopicBody } from './compat/topic-lines.js';
+
+export const agentExtension = 'agent';
+
+/** Of two claims about one incarnation, the later in this list wins. */
+export const memberStatuses = ['alive', 'suspect', 'dead', 'left'] as const;
+
+export type MemberStatus = (typeof memberStatuses)[number];
+
+/** `Member:status:ip:port:incarnation:profile` */
+export interface MemberClaim {
+  readonly kind: 'member';
+  readonly status: MemberStatus;
+  readonly address: NodeId;
+  readonly incarnation: number;
+  readonly profile: Profile;
+  /** The text after the status, as the member wrote and signed it. */
+  readonly record: string;
+  /** The topic list with the record's hash, once it is known. The profile then has all topics. */
+  readonly topicsText?: string | undefined;
+}
+
+/** A text on a topic, the hash of a large message, or a query. */
+export type BroadcastBody =
+  | TopicBody
+  | { readonly type: 'Query'; readonly text: string; readonly tags: Tags; readonly ms: number };
+
+/** `Type:ts:ip:port:n:body`, for all peers that offer the extension. */
+export interface Broadcast {
+  readonly kind: 'broadcast';
+  readonly timestamp: string;
+  readonly author: NodeId;
+  readonly number: number;
+  readonly body: BroadcastBody;
+}
+
+/** `Type:id:ip:port:body`, for one peer: an answer or a receipt, a request, or a topic list. */
+export interface DirectMessage {
+  readonly kind: 'direct';
+  readonly type: 'Answer' | 'Request' | 'Topics';
+  readonly id: string;
+  readonly from: NodeId;
+  readonly body: {
+    readonly text: string;
+    readonly error?: string;
+    /** The text goes on in the next part. */
+    readonly more?: boolean;
+    /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
+    readonly count?: number;
+    /** The timeout of a request, and whether its text is the Base64 of bytes. */
+    readonly ms?: number;
+    readonly base64?: boolean;
+  };
+}
+
+export const probeTitle = 'Member Probe:';
+export const probeAnswers = { here: 'Member Here', absent: 'Member Absent' } as const;
+
+export type AgentWireMessage =
+  | MemberClaim
+  /** `Members:sum` */
+  | { readonly kind: 'members'; readonly sum: string }
+  /** `Member Probe:run` asks for one run at an address, and gets one of the `probeAnswers`. */
+  | { readonly kind: 'probe'; readonly run: number }
+  /** `Member Unreached:ip:port:incarnation`: a probe of that record got no answer. */
+  | { readonly kind: 'unreached'; readonly address: NodeId; readonly incarnation: number }
+  | Broadcast
+  | DirectMessage
+  | ContentMessage;
+
+const address = String.raw`((?:[\d.]+|\[[^\]]*\]):\d{1,5})`;
+const json = String.raw`(\{.*\})(?::Signed:[\w-]+:[\w-]+)?`;
+const id = '([0-9a-f]{16})';
+const wholeText = (source: string) => new RegExp(`^${source}$`, 's');
+const memberPattern = wholeText(String.raw`Member:(\w+):(${address}:(\d{1,15}):${json})`);
+const broadcastTitlePattern = /^(Topic|Large|Query):/;
+const broadcastPattern = wholeText(
+  String.raw`(Topic|Large|Query):(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
+);
+const titlePattern =
+  /^(?:Members?|Member (?:Probe|Unreached)|Topics?|Large|Query|Answer|Request|Content \w+|Block):/;
+const directPattern = wholeText(`(Answer|Request|Topics):${id}:${address}:${json}`);
+const sumPattern = wholeText('Members:([0-9a-f]{8})');
+const probePattern = wholeText(String.raw`${probeTitle}(-?\d{1,15})`);
+const unreachedPattern = wholeText(String.raw`Member Unreached:${address}:(\d{1,15})`);
+
+const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
+  value === undefined || isValid(value);
+const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => (value: unknown) =>
+  isObject(value) && Object.entries(value).every(([key, one]) => isName(key) && isValid(one));
+const isTags = isMapOf(isKey, isPrintable);
+export const isTopics = isMapOf(
+  isTopic,
+  (one) => isObject(one) && isAbsentOr(one.rate, isRate) && isAbsentOr(one.size, isSize),
+);
+
+const isProfile = ({ version, name, tags, topics, run }: Fields) =>
+  isPrintable(version) &&
+  isAbsentOr(run, Number.isSafeInteger) &&
+  isAbsentOr(name, isPrintable) &&
+  isAbsentOr(tags, isTags) &&
+  isAbsentOr(topics, isTopics);
+
+const isQuery = ({ text, tags, ms }: Fields) =>
+  typeof text === 'string' && isTags(tags) && isIntegerUpTo(ms, LIMITS.queryMsMax);
+
+export function hasAgentTitle(text: string): boolean {
+  return titlePattern.test(text);
+}
+
+/** The type of a broadcast, without decoding it; undefined for any other text. */
+export function broadcastTypeOf(text: string): BroadcastBody['type'] | undefined {
+  return broadcastTitlePattern.exec(text)?.[1] as BroadcastBody['type'] | undefined;
+}
+
+/** Undefined if the text is no message of this extension. */
+export function decodeAgentMessage(text: string): AgentWireMessage | undefined {
+  const content = decodeContentMessage(text);
+  if (content !== undefined) return content;
+  const [, sum] = sumPattern.exec(text) ?? [];
+  if (sum !== undefined) return { kind: 'members', sum };
+  return decodeBroadcast(text) ?? decodeMember(text) ?? decodeDirect(text) ?? decodeProbe(text);
+}
+
+function decodeProbe(text: string): AgentWireMessage | undefined {
+  const [, run] = probePattern.exec(text) ?? [];
+  if (run !== undefined) return { kind: 'probe', run: Number(run) };
+  const [, addressText = '', number] = unreachedPattern.exec(text) ?? [];
+  const member = parseNodeId(addressText);
+  if (member === undefined) return undefined;
+  return { kind: 'unreached', address: member, incarnation: Number(number) };
+}
+
+function decodeMember(text: string): MemberClaim | undefined {
+  const [, word, record = '', addressText = '', number, body = ''] = memberPattern.exec(text) ?? [];
+  const status = memberStatuses.find((one) => one === word);
+  const [member, fields] = [parseNodeId(addressText), body && parseObject(body)];
+  if (status === undefined || member === undefined || !fields || !isProfile(fields)) return;
+  const profile = { ...fields, ...hiddenFieldsIn(body) } as Profile;
+  return { kind: 'member', status, address: member, incarnation: Number(number), profile, record };
+}
+
+function decodeBroadcast(text: string): Broadcast | undefined {
+  const [, type, timestamp = '', addressText = '', number, body] =
+    broadcastPattern.exec(text) ?? [];
+  const [author, fields] = [parseNodeId(addressText), body && parseObject(body)];
+  if (author === undefined || !fields) return;
+  if (!(type === 'Query' ? isQuery(fields) : isTopicBody(type, fields))) return;
+  const typed = { ...fields, type } as BroadcastBody;
+  return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
+}
+
+function decodeDirect(text: string): DirectMessage | undefined {
+  const [, type, id = '', addressText = '', body] = directPattern.exec(text) ?? [];
+  const [from, fields] = [parseNodeId(addressText), body && parseObject(body)];
+  if (from === undefined || !fields || typeof fields.text !== 'string') return;
+  if (!isAbsentOr(fields.error, isPrintable)) return;
+  if (!isAbsentOr(fields.count, (count) => isIntegerUpTo(count, LIMITS.receiptMessagesMax))) return;
+  if (!isAbsentOr(fields.ms, (ms) => isIntegerUpTo(ms, LIMITS.queryMsMax))) return;
+  return { kind: 'direct', type, id, from, body: fields } as DirectMessage;
+}
+
+/** Without a signature, except for a claim, whose record contains it. */
+export function encodeAgentMessage(message: AgentWireMessage): string {
+  switch (message.kind) {
+    case 'member':
+      return `Member:${message.status}:${message.record}`;
+    case 'members':
+      return `Members:${message.sum}`;
+    case 'probe':
+      return `${probeTitle}${message.run}`;
+    case 'unreached':
+      return `Member Unreached:${message.address}:${message.incarnation}`;
+    case 'broadcast': {
+      const { timestamp, author, number, body } = message;
+      const { type, ...fields } = body;
+      return `${type}:${timestamp}:${author}:${number}:${JSON.stringify(fields)}`;
+    }
+    case 'direct':
+      return `${message.type}:${message.id}:${message.from}:${JSON.stringify(message.body)}`;
+    case 'content':
+    case 'block':
+      return encodeContentMessage(message);
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * The lines in which nodes of e2d085bd get published messages: `Topic` has a text, and `Large`
+ * announces a content that travels in blocks. Newer nodes use streams among themselves.
+ */
+
+import { hash } from 'node:crypto';
+import type { Fields } from '@hearsay/common/json';
+import { isKey, isSize, isTopic } from '@hearsay/common/protocol/member-profile';
+
+/** These fields tie a broadcast to its author's stream. */
+interface StreamFields {
+  readonly run?: number | undefined;
+  /** The real topic, if `topic` is a stand-in that older versions accept. */
+  readonly name?: string | undefined;
+}
+
+export type TopicBody =
+  | (StreamFields & { readonly type: 'Topic'; readonly topic: string; readonly text: string })
+  | (StreamFields & {
+      readonly type: 'Large';
+      readonly topic?: string | undefined;
+      readonly sha256: string;
+      readonly size: number;
+    });
+
+export type ContentMessage =
+  /** `Content Wanted:id` · `Content Held:id` · `Content Gone:id`; the ID is that of a broadcast. */
+  | { readonly kind: 'content'; readonly what: 'Wanted' | 'Held' | 'Gone'; readonly id: string }
+  /** `Block:id:index` requests a block, and `Block:id:index:base64` is the answer. */
+  | { readonly kind: 'block'; readonly id: string; readonly index: number; readonly data?: string };
+
+const contentPattern = /^Content (Wanted|Held|Gone):([0-9a-f]{16})$/;
+const blockPattern = /^Block:([0-9a-f]{16}):(\d{1,6})(:|$)/;
+const sha256Pattern = /^[0-9a-f]{64}$/;
+
+/** Older versions drop a line whose topic they do not accept, so a stand-in takes its place. */
+function namesOf(topic: string | undefined) {
+  return topic === undefined || isKey(topic) ? { topic } : { topic: 'hearsay.other', name: topic };
+}
+
+export function topicBodyOf(topic: string | undefined, content: string | Buffer, run?: number) {
+  const names = namesOf(topic);
+  const body =
+    typeof content === 'string'
+      ? { type: 'Topic', ...names, text: content }
+      : { type: 'Large', ...names, sha256: hash('sha256', content, 'hex'), size: content.length };
+  return { ...body, run } as TopicBody;
+}
+
+/** Whether a text on a topic fits into its line. @param textBytesMax what fits into gossip. */
+export function fitsLine(topic: string, text: string, textBytesMax: number): boolean {
+  // In JSON a character takes up to six bytes. The field names and the run take less than 70.
+  if (6 * text.length + topic.length + 70 <= textBytesMax) return true;
+  if (text.length > textBytesMax) return false;
+  const fields = { ...namesOf(topic), text };
+  return Buffer.byteLength(JSON.stringify(fields)) + 7 <= textBytesMax;
+}
+
+export function isTopicBody(type: string | undefined, fields: Fields): boolean {
+  const { run, name, topic, text, sha256, size } = fields;
+  if (run !== undefined && !Number.isSafeInteger(run)) return false;
+  if (name !== undefined && !isTopic(name)) return false;
+  if (type === 'Topic') return isKey(topic) && typeof text === 'string';
+  const isHash = typeof sha256 === 'string' && sha256Pattern.test(sha256);
+  return (topic === undefined || isKey(topic)) && isHash && isSize(size);
+}
+
+export function decodeContentMessage(text: string): ContentMessage | undefined {
+  const [head, blockId = '', index, colon] = blockPattern.exec(text) ?? [];
+  if (head !== undefined) {
+    const block = { kind: 'block', id: blockId, index: Number(index) } as const;
+    return colon === '' ? block : { ...block, data: text.slice(head.length) };
+  }
+  const [, what, id = ''] = contentPattern.exec(text) ?? [];
+  return what === undefined ? undefined : { kind: 'content', what: what as 'Held', id };
+}
+
+export function encodeContentMessage(message: ContentMessage): string {
+  if (message.kind === 'content') return `Content ${message.what}:${message.id}`;
+  const request = `Block:${message.id}:${message.index}`;
+  return message.data === undefined ? request : `${request}:${message.data}`;
+}

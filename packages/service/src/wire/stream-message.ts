@@ -1,0 +1,162 @@
+/**
+ * The messages of the extension `streams`. Each is a binary frame that holds one line of JSON. In a
+ * `data` frame, a part of a batch follows that line. Decoding never throws.
+ */
+
+import { type NodeId, parseNodeId } from '@hearsay/common/address';
+import { type Fields, parseObject } from '@hearsay/common/json';
+import { LIMITS } from '@hearsay/common/limits';
+import { encodeBinaryFrame } from '@hearsay/common/protocol/framing';
+import { isTopic } from '@hearsay/common/protocol/member-profile';
+
+export const streamsExtension = 'streams';
+
+/** `ip:port/run` names the stream of one run of one author. */
+export type StreamKey = string;
+
+/** The sender has the messages from `first` to `last`. If it seeks, it has no source for more. */
+export type Note = readonly [stream: StreamKey, first: number, last: number, isSeeking: boolean];
+
+/** The number of messages on each topic, where `''` stands for no topic. */
+export type TopicTotals = readonly (readonly [topic: string, count: number])[];
+
+export interface Want {
+  readonly type: 'want';
+  readonly stream: StreamKey;
+  /** 0 asks for the messages since the sender has started, and for `historyMs` before that. */
+  readonly from: number;
+  readonly historyMs: number;
+  /** The sender has found no better source, so it accepts that messages are missing or refused. */
+  readonly acceptsLoss: boolean;
+}
+
+/** The following batches of the stream begin with the message `next`. */
+export interface Base {
+  readonly type: 'base';
+  readonly stream: StreamKey;
+  readonly next: number;
+  /** The age of the message before `next`, and that of the stream's first message, if known. */
+  readonly ageMs?: number | undefined;
+  readonly streamAgeMs?: number | undefined;
+  /** These count the messages before `next`, if the sender knows them all. */
+  readonly totals?: TopicTotals | undefined;
+  /** The header of a batch, which proves that the author has come this far. */
+  readonly proof?: string | undefined;
+}
+
+/** The author leaves, and its last message is the one before `next`. */
+export interface End extends Pick<Base, 'stream' | 'next' | 'totals' | 'proof'> {
+  readonly type: 'end';
+}
+
+export interface Data {
+  readonly type: 'data';
+  readonly stream: StreamKey;
+  /** The number of the batch's last message. */
+  readonly last: number;
+  /** The time since the batch was published. Ages need no common clock. */
+  readonly ageMs: number;
+  /** The indexes of the messages that a peer on the way has refused. */
+  readonly refused?: readonly number[] | undefined;
+  /** The batch goes on in the next `data` frame. */
+  readonly more?: true | undefined;
+}
+
+const mapKinds = ['note', 'push', 'missed', 'fetch', 'audit', 'answer', 'unfollow'] as const;
+
+/** The lines of a delta of the shared maps follow it. */
+export interface MapFrame {
+  readonly type: 'map';
+  readonly kind: (typeof mapKinds)[number];
+  /** The request or the answer goes on in the next frame. */
+  readonly more?: true;
+  readonly sum?: number;
+  readonly level?: number;
+  readonly horizon?: number | undefined;
+}
+
+export type StreamMessage =
+  | MapFrame
+  | { readonly type: 'hello'; readonly uptimeMs: number }
+  | { readonly type: 'notes'; readonly notes: readonly Note[] }
+  | Want
+  /** The sender cannot serve a `want` without loss. */
+  | { readonly type: 'lacks'; readonly stream: StreamKey }
+  | Base
+  | End
+  | Data
+  /** The sender has read this many bytes of `base`, `data` and `map` frames. */
+  | { readonly type: 'ack'; readonly bytes: number };
+
+type Check = (value: unknown) => boolean;
+
+const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+const isText: Check = (value) => typeof value === 'string';
+const isFlag: Check = (value) => typeof value === 'boolean';
+const isKey: Check = (value) => typeof value === 'string' && value.length <= 64;
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check);
+const tupleOf =
+  (...checks: Check[]): Check =>
+  (value) =>
+    Array.isArray(value) && checks.every((check, index) => check(value[index]));
+
+const positionChecks: Record<string, Check> = {
+  stream: isKey,
+  next: (value) => isCount(value) && value !== 0,
+  totals: optional(listOf(tupleOf((topic) => topic === '' || isTopic(topic), isCount))),
+  proof: optional((value) => isText(value) && (value as string).length <= LIMITS.messageBytesMax),
+};
+
+const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
+  hello: { uptimeMs: isCount },
+  notes: { notes: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
+  want: { stream: isKey, from: isCount, historyMs: isCount, acceptsLoss: isFlag },
+  lacks: { stream: isKey },
+  base: { ...positionChecks, ageMs: optional(isCount), streamAgeMs: optional(isCount) },
+  end: positionChecks,
+  data: { stream: isKey, last: isCount, ageMs: isCount, refused: optional(listOf(isCount)) },
+  ack: { bytes: isCount },
+  map: {
+    kind: (value) => mapKinds.some((kind) => kind === value),
+    sum: optional(isCount),
+    level: optional(isCount),
+    horizon: optional(isCount),
+  },
+};
+
+/** @returns the whole frame. */
+export function encodeStreamMessage(message: StreamMessage, part?: Uint8Array): Buffer {
+  return encodeBinaryFrame(`${JSON.stringify(message)}\n`, part);
+}
+
+/** Unknown fields are ignored. @param payload the content of a frame. */
+export function decodeStreamMessage(payload: Buffer) {
+  const end = payload.indexOf(0x0a);
+  const fields = end < 0 ? undefined : parseObject(payload.toString('utf8', 0, end));
+  if (fields === undefined || !isValid(fields)) return undefined;
+  return { message: fields as unknown as StreamMessage, part: payload.subarray(end + 1) };
+}
+
+function isValid(fields: Fields): boolean {
+  const { type } = fields;
+  if (typeof type !== 'string' || !Object.hasOwn(fieldChecks, type)) return false;
+  const checks = fieldChecks[type as StreamMessage['type']];
+  for (const name in checks) if (!checks[name]?.(fields[name])) return false;
+  return true;
+}
+
+export function streamKeyOf(author: NodeId, run: number): StreamKey {
+  return `${author}/${run}`;
+}
+
+export function parseStreamKey(key: StreamKey): { author: NodeId; run: number } | undefined {
+  const [, address = '', digits] = /^(.+)\/([1-9]\d{0,5})$/.exec(key) ?? [];
+  return parseNodeId(address) === address ? { author: address, run: Number(digits) } : undefined;
+}

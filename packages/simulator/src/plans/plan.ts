@@ -209,7 +209,7 @@ export const strangerKinds = ['other-secret', 'no-secret', 'other-network'] as c
 export type StrangerKind = (typeof strangerKinds)[number];
 
 /** One schema for each kind of fault. */
-export const faultSchemas = {
+const faultSchemas = {
   cut: z
     .strictObject({
       kind: z.literal('cut'),

@@ -61,10 +61,10 @@ export default {
       to: { path: '^packages/service/' },
     },
     {
-      name: 'files that load each other',
+      name: 'files that import each other',
       severity: 'error',
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+      to: { circular: true },
     },
     {
       name: 'import that cannot be followed',

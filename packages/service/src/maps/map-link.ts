@@ -13,15 +13,30 @@ export function frameOf(head: Head, lines: Iterable<string> | Buffer): Buffer {
   return encodeStreamMessage({ type: 'map', ...head }, body);
 }
 
+/** Says when this peer fetches from the neighbor. */
+type NextFetch =
+  | { readonly kind: 'none' }
+  /** Equal checksums cancel this fetch, and so does reaching all numbers in `unless`. */
+  | { readonly kind: 'planned'; readonly atMs: number; readonly unless?: readonly Part[] }
+  /** Writes are known to be missing, so nothing cancels this fetch. */
+  | { readonly kind: 'urgent' };
+
+type Sending =
+  /** Each frame for the neighbor has been sent or queued. */
+  | 'complete'
+  /** Frames were left out. The neighbor gets `missed` as soon as the window has room. */
+  | 'skipped'
+  /** The neighbor has been sent `missed`, and has yet to fetch. */
+  | 'awaiting-fetch';
+
 export class MapLink {
   /** The neighbor's latest checksum and level of readiness, and when it gave them. */
   said: { readonly sum: number; readonly level: number; readonly atMs: number } | undefined;
   /** The neighbor's level when this peer last caught up with it, or -1 before that. */
   level = -1;
-  /** This peer fetches at that time, unless it has then reached all of the given numbers. */
-  due: { readonly atMs: number; readonly unless?: readonly Part[] } | undefined;
-  /** Whether the neighbor has yet to finish an answer. */
-  isAwaited = false;
+  nextFetch: NextFetch = { kind: 'none' };
+  /** The state of the neighbor's answer to the last fetch or audit. */
+  answer: 'awaited' | 'complete' = 'complete';
   /** The checksums of both peers at the last audit. */
   audited: readonly (number | undefined)[] = [];
   /** The numbers in the request that is arriving. */
@@ -30,8 +45,7 @@ export class MapLink {
   readonly follows = new WeakMap<Writer, boolean>();
   /** The `removedBytes` of the replica at the start of the answer that is being sent. */
   answerMark: number | undefined;
-  /** A neighbor that has missed a frame is told so once there is room, and then fetches. */
-  missed: 'untold' | 'told' | undefined;
+  sending: Sending = 'complete';
   private readonly queue = new Fifo<Buffer | Iterator<Buffer>>();
   /** The frame that has found no room. */
   private next: Buffer | undefined;
@@ -49,7 +63,7 @@ export class MapLink {
 
   /** A slow neighbor gets the state later, instead of each step towards it. */
   send(frame: Buffer): void {
-    if (this.queuedBytes > this.limits.streamWindowBytes) this.missed = 'untold';
+    if (this.queuedBytes > this.limits.streamWindowBytes) this.sending = 'skipped';
     else {
       this.queuedBytes += frame.length;
       this.queue.push(frame);
@@ -64,9 +78,9 @@ export class MapLink {
   }
 
   flush(): void {
-    while (!this.isIdle || this.missed === 'untold') {
+    while (!this.isIdle || this.sending === 'skipped') {
       if (this.isIdle) {
-        this.missed = 'told';
+        this.sending = 'awaiting-fetch';
         this.send(frameOf({ kind: 'missed' }, []));
       }
       const item = this.queue.at(0) as Buffer | Iterator<Buffer>;

@@ -1,10 +1,6 @@
 /**
- * This peer's copy of all maps. It knows the last number that it has seen of each writer, and keeps
- * only the writes that no later one has replaced.
- *
- * A write that it has seen but does not hold is outdated for good. So a deleted key stays deleted
- * even after its tombstone is forgotten, as in the optimized observed-remove set of Bieniusa et al.
- * (2012). A delta must be merged whole, so that a write never goes without its replacement.
+ * This peer's copy of all maps, which keeps the invariants in replication.ts. It forgets tombstones
+ * as the optimized observed-remove set of Bieniusa et al. (2012) does.
  */
 import { hash } from 'node:crypto';
 import type { Limits } from '@hearsay/common/limits';

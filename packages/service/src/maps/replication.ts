@@ -1,11 +1,33 @@
 /**
- * Keeps the replica equal to those of the neighbors, over the channels of the streams. It does not
- * use their logs, which would replay the history to a peer that needs only the state.
+ * Keeps the shared maps equal at all peers. They are a state-based CRDT whose changes travel as
+ * deltas. They use the channels of the streams, but not their logs, which would replay the history.
+ * Each process has a writer for lasting entries and one for ephemeral entries. A writer numbers its
+ * writes from 1, and stamps each with a time above the stamps that it has seen for the key.
  *
- * - New writes are pushed along one tree for each writer, as in Plumtree.
- * - Notes tell the neighbors how far this peer is. One that stays behind fetches the difference,
- *   from one neighbor at a time.
- * - If two checksums still differ then, an audit also compares which writes are outdated.
+ * Invariants:
+ * - A replica has seen all writes of a writer up to that writer's `last`, and none after it. These
+ *   numbers are its version vector. A delta that would leave a hole is not merged.
+ * - A write that a replica has seen but does not hold is outdated for good. So a deleted key stays
+ *   deleted when its tombstone is forgotten, and an answer must be merged whole.
+ * - Of two writes to a key, the higher stamp wins, and then the higher name of the writer. An
+ *   ephemeral entry only hides the others, and only while its process is a live member.
+ * - Replicas with the same checksum have seen the same writes, and hold the same values.
+ *
+ * Algorithm:
+ * 1. A write is merged at once, and is saved and sent as a `push` at the end of the turn (`Maps`).
+ * 2. A peer forwards a push that is new, and answers one from a second neighbor with `unfollow`.
+ *    That leaves one eager tree for each writer, as in Plumtree. In a mesh, a peer forwards only to
+ *    neighbors that have had to fetch that writer from it.
+ * 3. On a new channel and after changes, a peer lazily sends a `note` with its checksum and the
+ *    changed numbers. If it has left out frames for a slow neighbor, it sends `missed` (`MapLink`).
+ * 4. A peer that stays behind a note, finds a hole or reads `missed` sends its version vector in a
+ *    `fetch`, to one neighbor at a time. The `answer` has the later writes that are still current.
+ * 5. If the checksums still differ after a pause, the peer sends an `audit`. That answer also names
+ *    the outdated writes, as does any answer to a peer that has missed a forgotten deletion.
+ * 6. A peer is ready when it has caught up with a ready neighbor (see `readyLevel`), or is alone.
+ *
+ * A write counts as handed over when it is sent, and no acknowledgement is awaited. The transcripts
+ * `map-*.txt` in simulator/test/transcripts show these steps.
  */
 
 import { Backoff } from '@hearsay/common/backoff';
@@ -45,8 +67,6 @@ const readyLevel = 3;
 const notedWritersMax = 512;
 /** No event tells that the members have settled, or that a full connection has room again. */
 export const pollMs = 100;
-/** A fetch that is due at once is not cancelled if the checksums become equal. */
-const atOnce = { atMs: Number.NEGATIVE_INFINITY };
 
 export class Replication {
   readonly links = new Map<Channel, MapLink>();
@@ -87,7 +107,7 @@ export class Replication {
 
   /** Whether all writes of this peer have been sent to at least one neighbor. */
   get isHandedOver(): boolean {
-    return [...this.links.values()].some(({ isIdle, missed }) => isIdle && missed === undefined);
+    return [...this.links.values()].some(({ isIdle, sending }) => isIdle && sending === 'complete');
   }
 
   /** Sends writes that this peer has made. */
@@ -109,7 +129,7 @@ export class Replication {
   }
 
   fetchFromAll(): void {
-    for (const link of this.links.values()) link.due = atOnce;
+    for (const link of this.links.values()) link.nextFetch = { kind: 'urgent' };
     this.lookAt(this.nowMs);
   }
 
@@ -164,7 +184,7 @@ export class Replication {
       });
       links.set(channel, link);
       link.send(frameOf({ kind: 'note', sum: this.replica.sum, level: this.level }, []));
-      if (this.hasWritten) link.missed = 'untold';
+      if (this.hasWritten) link.sending = 'skipped';
     }
   }
 
@@ -198,31 +218,33 @@ export class Replication {
     const atMs = fetch ? Math.max(dueMs, fetch.startMs + earnedMs + patience.pauseMs) : dueMs;
     if (nowMs < atMs) return atMs;
     if (fetch !== undefined) {
-      fetch.link.due = atOnce;
+      fetch.link.nextFetch = { kind: 'urgent' };
       patience.grow();
     }
-    const kind = link.due === undefined ? 'audit' : 'fetch';
+    const kind = link.nextFetch.kind === 'none' ? 'audit' : 'fetch';
     if (kind === 'audit') {
       link.audited = [this.replica.sum, link.said?.sum];
       this.auditedMs = nowMs;
     }
     this.fetch = { link, reader: new DeltaReader(), startMs: nowMs };
-    link.due = undefined;
-    link.isAwaited = true;
+    link.nextFetch = { kind: 'none' };
+    link.answer = 'awaited';
     link.sendLong({ kind }, positionsOf([...this.replica.writers.values()]));
     return Infinity;
   }
 
   /** Cancels a fetch that has become needless. @returns the time for a fetch or an audit. */
   private dueMsOf(link: MapLink): number {
-    const { said, due, audited } = link;
+    const { said, nextFetch, audited } = link;
     const { sum } = this.replica;
-    if (said === undefined || link.isAwaited) return Infinity;
+    if (said === undefined || link.answer === 'awaited') return Infinity;
     const isEqual = said.sum === sum;
     if (isEqual) link.level = said.level;
-    if ((isEqual && due !== atOnce) || due?.unless?.some(this.isAhead) === false)
-      link.due = undefined;
-    if (link.due !== undefined) return link.due.atMs;
+    if (nextFetch.kind === 'urgent') return -Infinity;
+    if (nextFetch.kind === 'planned') {
+      if (!isEqual && nextFetch.unless?.some(this.isAhead) !== false) return nextFetch.atMs;
+      link.nextFetch = { kind: 'none' };
+    }
     if (isEqual || (audited[0] === sum && audited[1] === said.sum)) return Infinity;
     // Checksums differ all the time while writes are on their way, so audits prefer a pause.
     const { noteIntervalMs, repairWindowMs } = this.context.limits;
@@ -238,7 +260,7 @@ export class Replication {
     const link = this.links.get(channel) as MapLink;
     const isValid = this.handle(link, frame, body);
     // Most frames are pushes, which call for a fetch only if they leave a gap.
-    if (frame.kind === 'push' && link.due !== atOnce) return isValid;
+    if (frame.kind === 'push' && link.nextFetch.kind !== 'urgent') return isValid;
     const concernsAll = frame.kind === 'answer' || this.level < readyLevel;
     this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(link));
     return isValid;
@@ -254,7 +276,7 @@ export class Replication {
       return parts.length === 1 && this.receivePush(link, parts[0] as Part, body);
     if (kind === 'fetch' || kind === 'audit') return this.receiveRequest(link, frame, parts);
     if (kind === 'note') this.receiveNote(link, frame, parts);
-    else if (kind === 'missed') link.due = atOnce;
+    else if (kind === 'missed') link.nextFetch = { kind: 'urgent' };
     else for (const writer of this.writersOf(parts)) link.follows.set(writer, false);
     return true;
   }
@@ -262,12 +284,14 @@ export class Replication {
   private receiveNote(link: MapLink, { sum = 0, level = 0 }: MapFrame, parts: Part[]): void {
     const { nowMs } = this;
     link.said = { sum, level, atMs: nowMs };
-    if (link.due === atOnce) return;
+    if (link.nextFetch.kind === 'urgent') return;
     const ahead = parts.filter(this.isAhead);
     const isOnItsWay = this.writersOf(ahead).filter(this.hasSource).length === ahead.length;
-    const mayWait = parts.length > 0 && link.due === undefined && this.level === readyLevel;
+    const mayWait = parts.length > 0 && link.nextFetch.kind === 'none' && this.level === readyLevel;
     const waitMs = isOnItsWay ? this.context.limits.sourcePatienceMs : 0;
-    link.due = mayWait ? { atMs: nowMs + waitMs, unless: ahead } : { atMs: nowMs };
+    link.nextFetch = mayWait
+      ? { kind: 'planned', atMs: nowMs + waitMs, unless: ahead }
+      : { kind: 'planned', atMs: nowMs };
   }
 
   private receivePush(link: MapLink, part: Part, body: Buffer): boolean {
@@ -305,7 +329,7 @@ export class Replication {
       this.followed.add(writer);
     }
     link.seen = new WeakMap();
-    link.missed = undefined;
+    link.sending = 'complete';
     link.answerMark = replica.removedBytes;
     link.sendLong({ kind: 'answer', sum: replica.sum, level, horizon: delta.horizon }, delta.parts);
     return true;
@@ -314,7 +338,7 @@ export class Replication {
   private receiveAnswer(link: MapLink, frame: MapFrame, body: Buffer): boolean {
     const { more, horizon, sum = 0, level = 0 } = frame;
     const reader = this.fetch?.link === link ? this.fetch.reader : undefined;
-    if (!more) link.isAwaited = false;
+    if (!more) link.answer = 'complete';
     if (reader === undefined) return true;
     const isValid = [...linesIn(body)].every((line) => reader.add(line));
     if (isValid && more) return true;
@@ -324,7 +348,7 @@ export class Replication {
     // The answer includes all that the neighbor has sent before it.
     link.said = { sum, level, atMs: this.nowMs };
     link.level = level;
-    if (link.due !== atOnce) link.due = undefined;
+    if (link.nextFetch.kind !== 'urgent') link.nextFetch = { kind: 'none' };
     const news = this.merge(link, { parts: reader.parts, horizon }, 0);
     for (const writer of this.writersOf(news)) this.sources.set(writer, link.channel);
     return true;
@@ -340,7 +364,7 @@ export class Replication {
       if (!host.accepts(part.writer)) continue;
       const last = replica.lastOf(part.writer);
       if (part.after > last) {
-        link.due = atOnce;
+        link.nextFetch = { kind: 'urgent' };
         return [];
       }
       if (part.last > last) news.push(part);

@@ -5,15 +5,20 @@ import type { Profile } from '@hearsay/common/protocol/member-profile';
 import type { MemberEventName } from '../types.js';
 import type { MemberClaim, MemberStatus } from '../wire/agent-message.js';
 
+/** Says whether an entry may be the former run of a member that has restarted elsewhere. */
+type Identity =
+  | 'current'
+  /** Another member has joined under its name, and it has not shown since then that it lives. */
+  | 'contested'
+  /** A later run has its name, so users no longer see it. */
+  | 'replaced';
+
 export interface MemberEntry {
   claim: MemberClaim;
   /** Users see this status. A member that is called dead stays a suspect while it may refute. */
   status: MemberStatus;
   rttMs: number | undefined;
-  /** Another member has joined under its name, and it has not shown since then that it lives. */
-  mayHaveMoved?: boolean;
-  /** A later run has its name, so users no longer see it. */
-  isReplaced?: boolean;
+  identity: Identity;
   /** This timer declares a suspect dead, or forgets a former member. */
   readonly timer: Timer;
 }
@@ -29,6 +34,11 @@ export function hasTags(own: Tags, wanted: Tags): boolean {
   );
 }
 
+/** The member has shown that it lives, so it is not the former run of its namesake. */
+export function endContest(entry: MemberEntry): void {
+  if (entry.identity === 'contested') entry.identity = 'current';
+}
+
 export function nameOf({ claim: { address, profile } }: MemberEntry): NamedMember {
   return { address, name: profile.name ?? address };
 }
@@ -42,7 +52,8 @@ export function memberOf(entry: MemberEntry): MemberInfo {
 export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): MemberEntry[] {
   const { name } = entry.claim.profile;
   if (name === undefined) return [];
-  const isNamesake = (one: MemberEntry) => one.claim.profile.name === name && !one.isReplaced;
+  const isNamesake = (one: MemberEntry) =>
+    one.claim.profile.name === name && one.identity !== 'replaced';
   return [...all].filter((one) => one !== entry && isNamesake(one));
 }
 

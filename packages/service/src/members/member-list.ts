@@ -1,13 +1,32 @@
 /**
- * The member list, as in SWIM (Das, Gupta, Motivala, 2002). Each member describes itself in a
- * record with an incarnation number. Any peer may claim that a record is suspect or dead, and the
- * member refutes that with a higher number. Changes are flooded; neighbors compare a checksum when
- * they connect, and now and then.
+ * The member list, as in SWIM (Das, Gupta, Motivala, 2002). A member is one run of one process. It
+ * describes itself in a record with an incarnation number. A claim is a record with a status, and
+ * the list has one claim for each address.
  *
- * A member is one run of one process. A new run under the same name has restarted, at the same
- * address or at another, and the end of its former run is then not reported as a death.
+ * Invariants:
+ * - Only a member writes its own record, with an incarnation above all that it knows of itself.
+ *   The incarnation is at least the time, so a restarted member beats its former run.
+ * - A claim gives way only to a higher incarnation, or at the same incarnation to a later status in
+ *   the order alive, suspect, dead, left. So the order of arrival does not matter. An incarnation
+ *   far ahead of this peer's clock counts for nothing, since its member could not refute it.
+ * - A dead or departed member that is unknown is never added, so a forgotten one stays forgotten.
  *
- * The list sends nothing until it is activated: by a user of this peer, or by a neighbor's offer.
+ * Algorithm:
+ * 1. The list sends nothing until a user of this peer or a neighbor's offer activates it.
+ * 2. A peer floods each claim that changes its list. Neighbors also compare a checksum of the live
+ *    members, when they connect and at intervals, and send all claims if it differs.
+ * 3. A peer suspects a neighbor that misses liveness requests. It also probes one member in each
+ *    interval (`MemberProbes`). If that fails, it asks for the member through the network, and
+ *    suspects it unless a new record comes back (`UnreachedMembers`).
+ * 4. A member that hears a claim against itself refutes it with a new record (`OwnRecord`).
+ * 5. A peer calls a member dead after `strikesMax` intervals of suspicion, when it reports it as a
+ *    dead neighbor, or when another run answers at its address. Users still see a suspect for
+ *    `refuteMs`, since after a partition each side calls the other dead.
+ * 6. A member that leaves floods `left`. Former members are forgotten after `formerMemberMs`.
+ * 7. If two live members share a name, both are contested and probed. If one of them then ends,
+ *    the other has replaced it, and users see an update instead of a death.
+ *
+ * The transcripts `member-*.txt` in simulator/test/transcripts show these steps.
  */
 
 import { hash } from 'node:crypto';
@@ -26,6 +45,7 @@ import {
 } from '../wire/agent-message.js';
 import {
   changeOf,
+  endContest,
   isLive,
   isSameProfile,
   type MemberEntry,
@@ -69,6 +89,7 @@ export class MemberList {
       get status() {
         return own.claim.status;
       },
+      identity: 'current',
       rttMs: 0,
       timer: timers.create(() => {}),
     });
@@ -200,7 +221,7 @@ export class MemberList {
     // Another process has taken over the address.
     if (before.run !== after.run && before.name !== after.name)
       this.setStatus(entry, 'dead', true, from?.id);
-    if (claim.incarnation > entry.claim.incarnation) entry.mayHaveMoved = false;
+    if (claim.incarnation > entry.claim.incarnation) endContest(entry);
     entry.claim = claim;
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
@@ -217,7 +238,13 @@ export class MemberList {
       else this.setStatus(entry, 'dead', true);
     });
     // The entry begins as a former member, so that its first status is a join.
-    const entry: MemberEntry = { claim, status: 'left', rttMs: undefined, timer };
+    const entry: MemberEntry = {
+      claim,
+      status: 'left',
+      identity: 'current',
+      rttMs: undefined,
+      timer,
+    };
     this.entries.set(claim.address, entry);
     return entry;
   }
@@ -234,14 +261,14 @@ export class MemberList {
   }
 
   private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
-    const mayEnd = status !== 'alive' && isLive(entry.status) && entry.mayHaveMoved === true;
+    const mayEnd = status !== 'alive' && isLive(entry.status) && entry.identity === 'contested';
     const successor =
       mayEnd && namesakesOf(entry, this.entries.values()).find((one) => one.status === 'alive');
     if (successor) return this.replace(entry, successor);
     const change = changeOf(entry.status, status, isSame);
     entry.status = status;
-    if (isLive(status)) entry.isReplaced = false;
-    else entry.rttMs = undefined;
+    if (!isLive(status)) entry.rttMs = undefined;
+    else if (entry.identity === 'replaced') entry.identity = 'current';
     this.revision += 1;
     this.setTimer(entry);
     if (change !== undefined) this.report(change, entry, from);
@@ -251,20 +278,22 @@ export class MemberList {
   /** If several other members surely live under the name of a new one, it identifies none. */
   private lookForFormerRun(joined: MemberEntry): void {
     const others = namesakesOf(joined, this.entries.values());
-    if (others.filter((one) => one.status === 'alive' && !one.mayHaveMoved).length > 1) return;
+    if (others.filter((one) => one.status === 'alive' && one.identity === 'current').length > 1)
+      return;
     // A member that restarts again and again leaves several former runs.
     for (const other of others) if (isLive(joined.status)) this.compareRuns(joined, other);
   }
 
   private compareRuns(joined: MemberEntry, other: MemberEntry): void {
-    if (!isLive(other.status)) other.isReplaced = true;
+    if (!isLive(other.status)) other.identity = 'replaced';
     else if (other.status === 'suspect' && joined.status === 'alive') this.replace(other, joined);
     else if (joined.status === 'suspect' && other.status === 'alive') this.replace(joined, other);
     else {
       // Clocks may be wrong, so only a probe can tell which of the two is the former run.
       for (const entry of [other, joined]) {
-        if (entry.mayHaveMoved || entry.claim.address === this.context.peer.selfId) continue;
-        entry.mayHaveMoved = true;
+        if (entry.identity === 'contested' || entry.claim.address === this.context.peer.selfId)
+          continue;
+        entry.identity = 'contested';
         this.events.nameShared(entry);
       }
     }
@@ -273,7 +302,7 @@ export class MemberList {
   private replace(former: MemberEntry, successor: MemberEntry): void {
     const { address } = former.claim;
     former.status = 'dead';
-    former.isReplaced = true;
+    former.identity = 'replaced';
     this.revision += 1;
     this.setTimer(former);
     // The claim must end too, or this peer would tell newcomers that the former run lives.

@@ -15,7 +15,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, probeAnswers } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
-import { isLive, type MemberEntry } from './member-entry.js';
+import { endContest, isLive, type MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
 
 export class MemberProbes {
@@ -112,7 +112,7 @@ export class MemberProbes {
       const isCurrent = entry.claim === claim;
       if (outcome.kind === 'answered' && outcome.text !== probeAnswers.absent) {
         entry.rttMs = Math.round(10 * outcome.ms) / 10;
-        entry.mayHaveMoved = false;
+        endContest(entry);
       } else if (outcome.kind === 'answered') {
         if (isCurrent) this.members.accuse(claim.address, 'dead');
       } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {

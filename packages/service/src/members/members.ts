@@ -23,8 +23,8 @@ export class Members {
   private readonly probes: MemberProbes;
   private readonly settleTimer: Timer;
   private settleEndMs = 0;
-  /** These callbacks wait for the first list. The field is undefined once that is complete. */
-  private waiting: (() => void)[] | undefined = [];
+  private firstList: 'awaited' | 'settled' = 'awaited';
+  private readonly waiting: (() => void)[] = [];
   /** Former neighbors are remembered while the lists of the seeds may still name them. */
   private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
 
@@ -61,7 +61,7 @@ export class Members {
     const nowMs = this.context.peer.runtime.monotonicMs();
     const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
     return [
-      ...[...this.list.entries.values()].filter(({ isReplaced }) => !isReplaced).map(memberOf),
+      ...[...this.list.entries.values()].filter((one) => one.identity !== 'replaced').map(memberOf),
       ...others.map((address) => {
         const gone = this.gone.get(address);
         const isGone = gone !== undefined && nowMs < gone.untilMs;
@@ -76,7 +76,10 @@ export class Members {
     const hasStatus = (entry: MemberEntry) =>
       status === 'live' ? isLive(entry.status) : entry.status === 'dead';
     return [...this.list.entries.values()]
-      .filter((entry) => hasStatus(entry) && !entry.isReplaced && isWanted(entry.claim.profile))
+      .filter(
+        (entry) =>
+          hasStatus(entry) && entry.identity !== 'replaced' && isWanted(entry.claim.profile),
+      )
       .map(nameOf);
   }
 
@@ -94,13 +97,13 @@ export class Members {
   }
 
   get isSettled(): boolean {
-    return this.waiting === undefined;
+    return this.firstList === 'settled';
   }
 
   /** Activates the list, and calls back when it is complete. Only the first calls must wait. */
   whenSettled(callback: () => void): void {
     this.list.activate();
-    if (this.waiting === undefined) callback();
+    if (this.isSettled) callback();
     else this.waiting.push(callback);
   }
 
@@ -143,15 +146,14 @@ export class Members {
   }
 
   private postponeSettling(): void {
-    if (this.waiting === undefined) return;
+    if (this.isSettled) return;
     const { runtime, limits } = this.context.peer;
     this.settleTimer.set(Math.min(runtime.monotonicMs() + limits.memberSettleMs, this.settleEndMs));
   }
 
   private settle(): void {
-    const { waiting = [] } = this;
-    this.waiting = undefined;
+    this.firstList = 'settled';
     this.settleTimer.clear();
-    for (const callback of waiting) callback();
+    for (const callback of this.waiting.splice(0)) callback();
   }
 }

@@ -36,9 +36,8 @@ interface Lag {
   movedMs: number;
   /** The time that the others have waited for it, less the time that they have not. */
   debtMs: number;
-  isHolding: boolean;
-  /** It has used up the others' patience, and is left behind until it has caught up. */
-  isExcused: boolean;
+  /** A neighbor that has used up the others' patience is left behind until it has caught up. */
+  state: 'keeping-up' | 'waited-for' | 'left-behind';
 }
 
 const noLag: Lag = {
@@ -46,8 +45,7 @@ const noLag: Lag = {
   wasComplete: true,
   movedMs: 0,
   debtMs: 0,
-  isHolding: false,
-  isExcused: false,
+  state: 'keeping-up',
 };
 
 const recheckMs = 50;
@@ -133,24 +131,27 @@ export class OwnStream {
     const nowMs = runtime.monotonicMs();
     const { bufferBytes } = this;
     this.turnBytes = 0;
-    const readers: Lag[] = [];
+    const farBehind: Lag[] = [];
+    let isAnyReading = false;
     let isAnyReady = false;
     for (const sender of this.host.senders.values()) {
       const bytes = this.unreadBytesOf(sender);
       const lag = this.lags.get(sender) as Lag;
-      lag.debtMs = Math.max(0, lag.debtMs + (lag.isHolding ? 1 : -1) * (nowMs - this.checkedMs));
-      lag.isHolding = false;
+      const wasWaitedFor = lag.state === 'waited-for';
+      lag.debtMs = Math.max(0, lag.debtMs + (wasWaitedFor ? 1 : -1) * (nowMs - this.checkedMs));
+      if (wasWaitedFor) lag.state = 'keeping-up';
       if (bytes === undefined) continue;
-      lag.isExcused = bytes > bufferBytes && (lag.isExcused || lag.debtMs > limits.holdMs);
-      lag.isHolding = !lag.isExcused && bytes > settings.retentionBytes / 4;
+      if (bytes <= bufferBytes) lag.state = 'keeping-up';
+      else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
+      if (lag.state === 'keeping-up' && bytes > settings.retentionBytes / 4) farBehind.push(lag);
       isAnyReady ||= bytes <= bufferBytes;
-      readers.push(lag);
+      isAnyReading = true;
     }
     this.checkedMs = nowMs;
     // If all neighbors are slow, none of them is to blame.
-    if (!isAnyReady) for (const lag of readers) lag.isHolding = false;
+    if (isAnyReady) for (const lag of farBehind) lag.state = 'waited-for';
     const wasFull = this.isFull;
-    this.isFull = isAnyReady ? readers.some(({ isHolding }) => isHolding) : readers.length > 0;
+    this.isFull = isAnyReady ? farBehind.length > 0 : isAnyReading;
     if (this.isFull) this.timer.after(recheckMs);
     else if (wasFull) this.onRoom?.();
   }

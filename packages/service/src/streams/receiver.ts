@@ -111,8 +111,8 @@ export class Receiver {
   private receiveBatch(channel: Channel, data: Data, parts: Buffer[]): string | undefined {
     const { stream, source } = this.streams.find(data.stream) ?? {};
     // The batch was on its way when this peer changed its source.
-    if (data.last < (stream?.needed ?? 0)) return undefined;
-    if (!stream || !source || stream.needed === 0) {
+    if (data.last < (stream?.nextToReceive ?? 0)) return undefined;
+    if (!stream || !source || stream.nextToReceive === 0) {
       // An author begins to send unasked. It must stop if this peer was not ready.
       if (source?.current?.channel === channel) source.dropped(channel, data.last);
       else channel.send({ type: 'notes', notes: [[data.stream, 0, 0, true]] });
@@ -125,7 +125,7 @@ export class Receiver {
       return 'malformed batch';
     const { neighbor } = channel;
     const { entries } = batch;
-    const isNext = batch.first <= stream.needed && lastOf(batch) >= stream.needed;
+    const isNext = batch.first <= stream.nextToReceive && lastOf(batch) >= stream.nextToReceive;
     const isAllowed = data.refused === undefined || source.mayLose(channel);
     if (!isNext || !isAllowed || !this.isGenuine(stream, batch, neighbor)) {
       source.dropped(channel, data.last);
@@ -170,13 +170,14 @@ export class Receiver {
   private receiveBase(channel: Channel, base: Base): string | undefined {
     const { stream, source } = this.streams.find(base.stream) ?? {};
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
-    if (!stream || source?.current?.channel !== channel || next <= stream.needed) return undefined;
+    if (!stream || source?.current?.channel !== channel || next <= stream.nextToReceive)
+      return undefined;
     const provenAt = this.provenTime(stream, base, channel.neighbor);
     if (provenAt === undefined) return 'position without proof';
-    const isFirst = stream.owed === 0;
+    const isFirst = stream.nextToDeliver === 0;
     const isDoubtful =
       isFirst && this.isAfterStart(provenAt) && channel.neighbor.id !== stream.author;
-    if ((isDoubtful || (!isFirst && next > stream.owed)) && !source.mayLose(channel)) {
+    if ((isDoubtful || (!isFirst && next > stream.nextToDeliver)) && !source.mayLose(channel)) {
       source.lacked(channel);
       return undefined;
     }
@@ -199,7 +200,7 @@ export class Receiver {
     const { next, totals, proof } = end;
     const lastMs = this.context.runtime.monotonicMs();
     source?.endsAt(next, () => {
-      if (stream.owed === 0) stream.jump(1, unknownPast);
+      if (stream.nextToDeliver === 0) stream.jump(1, unknownPast);
       stream.jump(next, { totals: totals && new Map(totals), lastMs, proof });
     });
   }

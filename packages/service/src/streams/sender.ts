@@ -23,7 +23,7 @@ export interface SenderHost {
   readonly frames: BoundedMap<string, Buffer>;
   noteOf(stream: Stream): Note;
   /** Fetches older messages than the log has. @returns false if that cannot be done. */
-  refill(stream: Stream, asker: Channel): boolean;
+  backfill(stream: Stream, asker: Channel): boolean;
 }
 
 const notesPerFrameMax = 512;
@@ -139,7 +139,7 @@ export class Sender {
     const { log } = stream;
     const { historyMs, acceptsLoss } = cursor.want;
     const isStart = cursor.next === 0;
-    if (log.next === 0 || (isStart ? stream.isRefilling : cursor.next >= log.next)) return 'idle';
+    if (log.next === 0 || (isStart ? stream.isBackfilling : cursor.next >= log.next)) return 'idle';
     const sinceMs = (this.channel.startMs as number) - historyMs;
     const stored = log.find(cursor.next);
     const isMissing = isStart ? log.evictedMs >= sinceMs : stored === undefined;
@@ -149,7 +149,7 @@ export class Sender {
       this.noteSoon(stream);
       return 'idle';
     }
-    if (isMissing && this.host.refill(stream, this.channel)) return 'idle';
+    if (isMissing && this.host.backfill(stream, this.channel)) return 'idle';
     if (stored !== undefined) {
       this.current = { stream, stored, offset: 0 };
       cursor.next = stored.last + 1;

@@ -51,6 +51,14 @@ export interface StreamHost {
   changed(stream: Stream, stored?: Stored, from?: Neighbor): void;
 }
 
+type LogState =
+  /** The reader has had everything up to the end of the log. */
+  | { readonly kind: 'in-step' }
+  /** The log is filled again from an earlier message, while the reader waits at `next`. */
+  | { readonly kind: 'backfilling'; readonly next: number; readonly totals: Totals | undefined };
+
+const inStep: LogState = { kind: 'in-step' };
+
 export class Stream {
   readonly key: StreamKey;
   readonly log: StreamLog;
@@ -59,12 +67,11 @@ export class Stream {
   beganMs: number | undefined;
   activeMs = Number.NEGATIVE_INFINITY;
   /** The number of the first message that has not arrived. It is 0 until the log has begun. */
-  needed = 0;
+  nextToReceive = 0;
   /** The first message for the reader, if the peer could not learn which ones it should get. */
   guessedFirst = 0;
   private lowestSeen = Number.POSITIVE_INFINITY;
-  /** Where the reader is while the log is filled again from an earlier message. */
-  private readerAt: { next: number; totals: Totals | undefined } | undefined;
+  private state: LogState = inStep;
   /** The batches that wait for a verdict or for earlier ones, in order. */
   private readonly waiting: Arrived[] = [];
   /** A jump that waits for the verdicts on the batches before it. */
@@ -88,29 +95,29 @@ export class Stream {
   }
 
   /** The number of the next message for the reader, or 0 if it has not begun. */
-  get owed(): number {
-    return this.readerAt?.next ?? this.needed;
+  get nextToDeliver(): number {
+    return this.state.kind === 'backfilling' ? this.state.next : this.nextToReceive;
   }
 
-  get isRefilling(): boolean {
-    return this.readerAt !== undefined;
+  get isBackfilling(): boolean {
+    return this.state.kind === 'backfilling';
   }
 
   /** Goes on at a later message. The reader hears of a gap, unless this is its beginning. */
   jump(next: number, past: Past): void {
-    if (next <= this.needed) return;
+    if (next <= this.nextToReceive) return;
     this.jumps.push({ next, past });
     this.activeMs = Math.max(this.activeMs, past.lastMs);
-    this.needed = next;
+    this.nextToReceive = next;
     this.advance();
   }
 
   /** Empties the log, so that it can begin at an earlier message for a neighbor that needs it. */
-  refill(): boolean {
+  backfill(): boolean {
     const { log } = this;
-    if (this.isRefilling || this.needed !== log.next) return false;
-    this.readerAt = { next: log.next, totals: log.totals };
-    this.needed = 0;
+    if (this.isBackfilling || this.nextToReceive !== log.next) return false;
+    this.state = { kind: 'backfilling', next: log.next, totals: log.totals };
+    this.nextToReceive = 0;
     log.restart(0, unknownPast);
     return true;
   }
@@ -126,14 +133,15 @@ export class Stream {
     const { waiting, host } = this;
     const { first } = arrived.batch;
     const last = lastOf(arrived.batch);
-    if (last < this.needed) return;
+    if (last < this.nextToReceive) return;
     let index = waiting.length;
     while (index > 0 && (waiting[index - 1] as Arrived).batch.first > first) index -= 1;
     const before = waiting[index - 1];
     if (before !== undefined && lastOf(before.batch) >= last) return;
-    const isOver = first > this.needed && waiting.length >= host.context.limits.earlyMessagesMax;
+    const isOver =
+      first > this.nextToReceive && waiting.length >= host.context.limits.earlyMessagesMax;
     if (isOver && hasSource) return;
-    if (first > this.needed)
+    if (first > this.nextToReceive)
       arrived.dueMs = host.context.runtime.monotonicMs() + host.context.limits.holeMs;
     waiting.splice(index, 0, arrived);
     host.unjudgedBytes += arrived.bytes.length;
@@ -164,27 +172,28 @@ export class Stream {
     }
     waiting.splice(0, taken);
     this.isAdvancing = false;
-    this.needed = Math.max(this.needed, log.next);
+    this.nextToReceive = Math.max(this.nextToReceive, log.next);
     for (const { batch } of waiting) {
-      if (this.needed === 0 || batch.first > this.needed) break;
-      this.needed = Math.max(this.needed, lastOf(batch) + 1);
+      if (this.nextToReceive === 0 || batch.first > this.nextToReceive) break;
+      this.nextToReceive = Math.max(this.nextToReceive, lastOf(batch) + 1);
     }
-    const hasHole = (waiting.at(-1)?.batch.first ?? 0) > this.needed;
+    const hasHole = (waiting.at(-1)?.batch.first ?? 0) > this.nextToReceive;
     if (!hasHole) this.holeTimer.clear();
     else if (log.next !== before || !this.holeTimer.isSet)
       this.holeTimer.after(this.host.context.limits.holeMs);
   }
 
   private commit(arrived: Arrived): void {
-    const { log, host, readerAt } = this;
+    const { log, host, state } = this;
+    const readerNext = state.kind === 'backfilling' ? state.next : 0;
     const { batch, bytes, publishedMs, refusals } = arrived;
-    const start = Math.max(log.next, readerAt?.next ?? 0) - batch.first;
+    const start = Math.max(log.next, readerNext) - batch.first;
     const refused = refusals.size > 0 ? [...refusals.keys()] : undefined;
     const storedMs = host.context.runtime.monotonicMs();
     const stored = log.append(batch, { bytes, publishedMs, storedMs, refused });
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = publishedMs;
-    if (readerAt !== undefined && log.next >= readerAt.next) this.readerAt = undefined;
+    if (log.next >= readerNext) this.state = inStep;
     const count = batch.entries.length - start;
     if (count > 0 && batch.sentAt > this.doubtfulAt) host.reader.deliver(arrived, start);
     else if (count > 0) host.reader.skipped(this.author, count, undefined);
@@ -197,8 +206,9 @@ export class Stream {
     const { next, past } = jump;
     const { log, host } = this;
     if (next <= log.next) return true;
-    const reader = this.readerAt ?? { next: log.next, totals: log.totals };
-    if (next >= reader.next) this.readerAt = undefined;
+    const reader =
+      this.state.kind === 'backfilling' ? this.state : { next: log.next, totals: log.totals };
+    if (next >= reader.next) this.state = inStep;
     if (reader.next > 0 && next > reader.next) {
       const count = next - reader.next;
       host.reader.skipped(this.author, count, difference(past.totals, reader.totals, count));
@@ -208,20 +218,20 @@ export class Stream {
     return true;
   }
 
-  /** Older versions forward numbered lines, but cannot say which ones are lost for good. */
+  /** Nodes without streams forward numbered lines, but cannot say which ones are lost for good. */
   private giveUpHole(): void {
-    if (this.owed === 0) {
+    if (this.nextToDeliver === 0) {
       this.guessedFirst = this.lowestSeen;
       // The guess holds only for this peer. A neighbor that is older may have missed messages.
       const lastMs = this.host.startMs - 1;
       return this.jump(this.lowestSeen, { ...unknownPast, lastMs });
     }
-    const first = this.waiting.find(({ batch }) => batch.first > this.needed)?.batch.first;
+    const first = this.waiting.find(({ batch }) => batch.first > this.nextToReceive)?.batch.first;
     if (first === undefined) return;
     const lastMs = this.host.context.runtime.monotonicMs();
     this.jump(first, { ...unknownPast, lastMs });
     // The next hole has waited as well. Otherwise each hole would add to the delay.
-    const next = this.waiting.find(({ batch }) => batch.first > this.needed);
+    const next = this.waiting.find(({ batch }) => batch.first > this.nextToReceive);
     if (next?.dueMs !== undefined) this.holeTimer.set(next.dueMs);
   }
 }

@@ -1,10 +1,37 @@
 /**
- * The extension `streams`, which carries what programs publish. Each run of an author numbers its
- * messages, so a peer sees which ones it lacks, and asks a neighbor for them. This class keeps the
- * streams and the channels, and gives each frame to the part that handles it.
+ * Streams carry what programs publish, as the epidemic broadcast trees of Scuttlebutt do. Each
+ * process numbers its messages from 1, across all topics, and that sequence is its stream. The
+ * messages of one turn form a batch. Every peer keeps a log of every stream.
  *
- * A peer offers the extension only once it or a neighbor needs it. Until then, the network is that
- * of the assignment.
+ * Invariants:
+ * - A log has no hole. It holds the messages from `first` to before `next`, grows at its end, and
+ *   loses its oldest batches to the retention. A jump empties it.
+ * - The reader's position never moves back. Each number that it passes after its beginning is
+ *   delivered once, or refused, or counted in a gap.
+ * - A peer asks one neighbor at a time for a stream: its source, which pushes the batches eagerly.
+ *   The other neighbors are lazy, and only announce their range in `notes`.
+ * - A sender stops when a window of its bytes is unacknowledged, so a slow reader slows it down.
+ *
+ * Algorithm:
+ * 1. On a new channel, both ends send `hello` with their uptime, and `notes` on their streams.
+ * 2. A peer without a source sends `want` to the first neighbor that is ahead. It prefers the
+ *    author, which also sends its first batches to its neighbors unasked (`Source`).
+ * 3. The source sends `data` from the wanted number on. For a newcomer, it first names in `base`
+ *    the first message that was published after the newcomer's start (`Sender`).
+ * 4. The peer verifies each batch (`Receiver`), lets the validators judge it, appends it to the
+ *    log, and delivers it (`Stream`). It then serves the neighbors whose source it is.
+ * 5. If another neighbor stays ahead of the source for too long, or the channel closes, the peer
+ *    asks the neighbor that is ahead and has failed least. A seeking note stops the former source.
+ * 6. A source that lacks the next message answers `lacks`. When no better neighbor is left, the
+ *    peer asks again and accepts loss. The source then jumps with `base`, which is a gap.
+ * 7. If that source has merely joined late, it first backfills: it empties its log, and fetches the
+ *    stream from an earlier message on, without delivering anything twice.
+ * 8. An author that leaves sends `end` to the neighbors that are behind. They report a gap for
+ *    what no other neighbor has.
+ *
+ * A peer can report only the loss of messages that it has heard of. It hears nothing of streams
+ * that are too idle for step 1, or of a log whose backfill never arrives. The transcripts
+ * `stream-*.txt` in simulator/test/transcripts show these steps.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -47,6 +74,7 @@ const historyDelayMs = 1_000;
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;
 
+/** Keeps the streams and the channels, and gives each frame to the part that handles it. */
 export class Streams {
   readonly context: HostContext;
   readonly senders = new Map<Neighbor, Sender>();
@@ -173,8 +201,8 @@ export class Streams {
   }
 
   /** Only a peer that joined late can get older messages. Those that it evicted would go again. */
-  refill(stream: Stream, asker: Channel): boolean {
-    return !stream.log.hasEvicted && this.find(stream.key)?.source.refill(asker) === true;
+  backfill(stream: Stream, asker: Channel): boolean {
+    return !stream.log.hasEvicted && this.find(stream.key)?.source.backfill(asker) === true;
   }
 
   /** Sends what is due. This runs at the end of each turn in which a stream has changed. */

@@ -84,13 +84,14 @@ export class NumberedLines implements Route {
     const isYounger = (this.members.entries.get(author)?.claim.profile.run ?? 0) >= this.startedAt;
     const { stream, source } = this.streams.open(author, run);
     this.streams.activate();
-    const canAsk = source.claims.size > 0 || (neighbor && this.streams.senders.has(neighbor));
-    if (stream.owed === 0 && (first === 1 || (isYounger && !canAsk))) stream.jump(1, emptyPast());
+    const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.senders.has(neighbor));
+    if (stream.nextToDeliver === 0 && (first === 1 || (isYounger && !canAsk)))
+      stream.jump(1, emptyPast());
     // Old nodes do not keep the order, and repair brings the history only after some seconds.
     const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
-    if (stream.owed === 0) stream.guessLater(first, waitMs);
+    if (stream.nextToDeliver === 0) stream.guessLater(first, waitMs);
     if (first < stream.guessedFirst) return 'unordered';
-    return first < stream.needed ? 'known' : 'new';
+    return first < stream.nextToReceive ? 'known' : 'new';
   }
 
   /** @returns false if the line has no place in a stream. */

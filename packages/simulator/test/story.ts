@@ -9,16 +9,20 @@ import { LIMITS } from '@hearsay/common/limits';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { Shell } from '@hearsay/common/node/shell';
 import { duration } from '@hearsay/common/options/parsers';
+import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { Random } from '@hearsay/common/random';
 import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { type Machine, realMachine } from '@hearsay/runtime/machine';
+import { version } from '@hearsay/runtime/version';
 import { setUpSeed } from '@hearsay/seed/cli/setup';
 import { seedOptions } from '@hearsay/seed/settings';
+import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
+import { StoryUser } from './story-user.js';
 
 const seedProgram = { name: 'seed', summary: '', examples: {}, options: seedOptions };
 
@@ -115,7 +119,25 @@ const commands: readonly Command[] = [
     example: 'ask at peer 1: load role=web',
     meaning: 'sends a query to all members with these tags, like `hearsay ask`',
     pattern: `ask at ${peer}: (\\S+)(.*)`,
-    play: (story, name, text, tags) => story.ask(name, text, tags),
+    play: (story, name, text, tags) => story.user(name).ask(text, wordsOf(tags)),
+  },
+  {
+    example: 'publish at peer 1: news a b',
+    meaning: 'publishes each further word on the topic, all in one turn',
+    pattern: `publish at ${peer}: (\\S+) (.+)`,
+    play: (story, name, topic, texts) => story.user(name).publish(topic, wordsOf(texts)),
+  },
+  {
+    example: 'write at peer 1: color=red size',
+    meaning: 'sets keys of the shared map `m`, and deletes those without a value',
+    pattern: `write at ${peer}: (.+)`,
+    play: (story, name, writes) => story.user(name).write(wordsOf(writes)),
+  },
+  {
+    example: 'read at peer 1',
+    meaning: 'shows the map `m` as soon as it is ready',
+    pattern: `read at ${peer}`,
+    play: (story, name) => story.user(name).read(),
   },
 ];
 
@@ -167,9 +189,7 @@ class Story {
   constructor() {
     this.simulator.tapStreams(({ owner, counterpart }, bytes) => {
       const route = `${this.nameOf(owner.id)} → ${this.nameOf(counterpart?.owner.id)}`;
-      const text = Buffer.from(bytes).toString();
-      const whole = text.endsWith('\n') ? text.slice(0, -1) : `${text} (no line end)`;
-      for (const line of whole.split('\n')) this.write(route, line);
+      for (const line of linesOf(Buffer.from(bytes))) this.write(route, line);
     });
   }
 
@@ -213,17 +233,9 @@ class Story {
     this.nodes.set(name, { process, flags });
   }
 
-  ask(name: string, text: string, tagWords: string): void {
-    const process = this.node(name).process as SimulatedProcess<ServicePeer>;
-    const tags = Object.fromEntries(wordsOf(tagWords).map((word) => word.split('=')));
-    const tell = (line: string) => this.write(name, `result: ${line}`);
-    process.node.agent.ask(text, { tags }, (result) => {
-      if (!result.ok) return tell(result.error.message);
-      const { answers, silent, dead } = result.value;
-      for (const one of answers) tell(`${one.name} answers "${one.error ?? one.text}"`);
-      for (const one of silent) tell(`${one.name} is silent`);
-      for (const one of dead) tell(`${one.name} is dead, so the query did not wait for it`);
-    });
+  user(name: string): StoryUser {
+    const { node } = this.node(name).process as SimulatedProcess<ServicePeer>;
+    return new StoryUser(node.agent, (line) => this.write(name, `result: ${line}`));
   }
 
   private setUp(role: NodeRole, words: readonly string[], name: string) {
@@ -259,6 +271,18 @@ class Story {
     const found = [...this.nodes].find(([, { process }]) => formatAddress(process.address) === id);
     return found?.[0] ?? 'client';
   }
+}
+
+/** A frame is shown as its JSON, without the batch that follows it. */
+function linesOf(bytes: Buffer): string[] {
+  const frame = bytes[0] === 0xff && decodeStreamMessage(bytes.subarray(binaryHeadBytes));
+  if (frame) {
+    const { type, ...fields } = frame.message;
+    const rows = type === 'map' ? frame.part.toString().replaceAll('\n', ' ') : '';
+    return [`frame ${type} ${JSON.stringify(fields)} ${rows}`.trimEnd()];
+  }
+  const text = bytes.toString().replaceAll(`"version":"${version}"`, '"version":"…"');
+  return (text.endsWith('\n') ? text.slice(0, -1) : `${text} (no line end)`).split('\n');
 }
 
 function addressOf(role: NodeRole, number: number): Address {

@@ -2,13 +2,17 @@
  * The frames on the connection to one neighbor. A sender has at most a window of bytes on their
  * way, and the receiver acknowledges them when it can take more. That gives backpressure and rate
  * limits without loss, and liveness requests never wait behind more than one window.
+ *
+ * Each end names in its `hello` the frames that it understands, and no other frame is sent to it.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
-import { type Data, encodeStreamMessage, type StreamMessage } from '../wire/stream-message.js';
+import { firstFrames } from '../wire/compat/first-frames.js';
+import type { Frame, FrameName, Hello } from '../wire/stream-message.js';
+import { type Data, frameOf, knownFrames, type StreamMessage } from '../wire/stream-message.js';
 
 export class Channel {
   /** When the neighbor's process started, by this peer's clock. Undefined until it has said so. */
@@ -19,6 +23,7 @@ export class Channel {
   parts: Buffer[] = [];
   partBytes = 0;
   partOf: Data | undefined;
+  private namedFrames: readonly string[] = [];
   private sentBytes = 0;
   private confirmedBytes = 0;
   private receivedBytes = 0;
@@ -33,11 +38,29 @@ export class Channel {
     readonly offeredMs: number,
   ) {}
 
+  // Greeting
+
+  greet(uptimeMs: number): void {
+    this.send({ type: 'hello', uptimeMs, frames: knownFrames });
+  }
+
+  /** Only the first `hello` of the neighbor counts. */
+  greeted({ uptimeMs, frames = [] }: Hello): void {
+    if (this.startMs !== undefined) return;
+    this.startMs = this.offeredMs - uptimeMs;
+    this.namedFrames = frames;
+  }
+
+  /** A feature with a newer frame must ask this, and do without the frame if necessary. */
+  understands(name: FrameName): boolean {
+    return firstFrames.has(name) || this.namedFrames.includes(name);
+  }
+
   // Sending
 
   /** Sends a short message ahead of the batches that wait. */
   send(message: StreamMessage): boolean {
-    return this.context.connections.sendBytes(this.connection, encodeStreamMessage(message), false);
+    return this.write(frameOf(message), false);
   }
 
   get hasRoom(): boolean {
@@ -45,11 +68,18 @@ export class Channel {
   }
 
   /** Sends a frame that counts against the window. @param notify follows its acknowledgement. */
-  sendCounted(frame: Buffer, notify?: () => void): boolean {
-    if (!this.context.connections.sendBytes(this.connection, frame, true)) return false;
-    this.sentBytes += frame.length - binaryHeadBytes;
+  sendCounted(frame: Frame, notify?: () => void): boolean {
+    if (!this.write(frame, true)) return false;
+    this.sentBytes += frame.bytes.length - binaryHeadBytes;
     if (notify !== undefined) this.watchers.push({ bytes: this.sentBytes, notify });
     return true;
+  }
+
+  private write({ name, bytes }: Frame, isForwarded: boolean): boolean {
+    const { connections, log, selfId } = this.context;
+    if (this.understands(name)) return connections.sendBytes(this.connection, bytes, isForwarded);
+    log.recordDropped(`${this.neighbor.id} does not know this frame`, name, selfId, bytes.length);
+    return false;
   }
 
   acknowledged(bytes: number): void {

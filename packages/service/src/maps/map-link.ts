@@ -1,16 +1,18 @@
 /** What this peer knows about one neighbor's maps, and the frames that wait for its window. */
+
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 import type { Channel } from '../link/channel.js';
 import { linesOf, type Part } from '../wire/map-delta.js';
-import { encodeStreamMessage, type MapFrame } from '../wire/stream-message.js';
+import type { Frame } from '../wire/stream-message.js';
+import { frameOf, type MapFrame } from '../wire/stream-message.js';
 import type { Writer } from './replica.js';
 
 export type Head = Omit<MapFrame, 'type'>;
 
-export function frameOf(head: Head, lines: Iterable<string> | Buffer): Buffer {
+export function mapFrameOf(head: Head, lines: Iterable<string> | Buffer): Frame {
   const body = Buffer.isBuffer(lines) ? lines : Buffer.from([...lines].join(''));
-  return encodeStreamMessage({ type: 'map', ...head }, body);
+  return frameOf({ type: 'map', ...head }, body);
 }
 
 /** Says when this peer fetches from the neighbor. */
@@ -46,9 +48,9 @@ export class MapLink {
   /** The `removedBytes` of the replica at the start of the answer that is being sent. */
   answerMark: number | undefined;
   sending: Sending = 'complete';
-  private readonly queue = new Fifo<Buffer | Iterator<Buffer>>();
+  private readonly queue = new Fifo<Frame | Iterator<Frame>>();
   /** The frame that has found no room. */
-  private next: Buffer | undefined;
+  private next: Frame | undefined;
   private queuedBytes = 0;
 
   constructor(
@@ -62,10 +64,10 @@ export class MapLink {
   }
 
   /** A slow neighbor gets the state later, instead of each step towards it. */
-  send(frame: Buffer): void {
+  send(frame: Frame): void {
     if (this.queuedBytes > this.limits.streamWindowBytes) this.sending = 'skipped';
     else {
-      this.queuedBytes += frame.length;
+      this.queuedBytes += frame.bytes.length;
       this.queue.push(frame);
       this.onQueued();
     }
@@ -81,29 +83,29 @@ export class MapLink {
     while (!this.isIdle || this.sending === 'skipped') {
       if (this.isIdle) {
         this.sending = 'awaiting-fetch';
-        this.send(frameOf({ kind: 'missed' }, []));
+        this.send(mapFrameOf({ kind: 'missed' }, []));
       }
-      const item = this.queue.at(0) as Buffer | Iterator<Buffer>;
-      const frame: Buffer | undefined = this.next ?? ('next' in item ? item.next().value : item);
+      const item = this.queue.at(0) as Frame | Iterator<Frame>;
+      const frame: Frame | undefined = this.next ?? ('next' in item ? item.next().value : item);
       this.next = frame;
       if (frame !== undefined && !(this.channel.hasRoom && this.channel.sendCounted(frame))) return;
       this.next = undefined;
-      if (frame === item) this.queuedBytes -= frame.length;
+      if (frame === item) this.queuedBytes -= frame.bytes.length;
       if (frame === item || frame === undefined) this.queue.shift();
     }
   }
 
-  private *framesOf(head: Head, parts: readonly Part[]): Generator<Buffer> {
+  private *framesOf(head: Head, parts: readonly Part[]): Generator<Frame> {
     const lines: string[] = [];
     let bytes = 0;
     for (const line of linesOf(parts)) {
       lines.push(line);
       bytes += Buffer.byteLength(line);
       if (bytes < this.limits.framePartBytesMax) continue;
-      yield frameOf({ kind: head.kind, more: true }, lines.splice(0));
+      yield mapFrameOf({ kind: head.kind, more: true }, lines.splice(0));
       bytes = 0;
     }
-    yield frameOf(head, lines);
+    yield mapFrameOf(head, lines);
     if (head.kind === 'answer') this.answerMark = undefined;
   }
 }

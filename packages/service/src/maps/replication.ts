@@ -44,8 +44,8 @@ import {
   type Part,
   type WriterName,
 } from '../wire/map-delta.js';
-import type { MapFrame } from '../wire/stream-message.js';
-import { frameOf, MapLink } from './map-link.js';
+import type { Frame, MapFrame } from '../wire/stream-message.js';
+import { MapLink, mapFrameOf } from './map-link.js';
 import type { Replica, Writer } from './replica.js';
 
 export interface ReplicationHost {
@@ -115,7 +115,7 @@ export class Replication {
     this.updateLinks();
     this.hasWritten = true;
     this.changed([part]);
-    const frame = frameOf({ kind: 'push' }, linesOf([part]));
+    const frame = mapFrameOf({ kind: 'push' }, linesOf([part]));
     for (const link of this.links.values()) link.send(frame);
   }
 
@@ -183,7 +183,7 @@ export class Replication {
         this.sending.add(link);
       });
       links.set(channel, link);
-      link.send(frameOf({ kind: 'note', sum: this.replica.sum, level: this.level }, []));
+      link.send(mapFrameOf({ kind: 'note', sum: this.replica.sum, level: this.level }, []));
       if (this.hasWritten) link.sending = 'skipped';
     }
   }
@@ -198,12 +198,12 @@ export class Replication {
     this.noteMs = nowMs;
   }
 
-  private takeNote(): Buffer {
+  private takeNote(): Frame {
     const writers = this.unnoted.size > notedWritersMax ? [] : [...this.unnoted];
     this.unnoted.clear();
     this.noteMs = Number.POSITIVE_INFINITY;
     const head = { kind: 'note', sum: this.replica.sum, level: this.level } as const;
-    return frameOf(head, linesOf(positionsOf(writers)));
+    return mapFrameOf(head, linesOf(positionsOf(writers)));
   }
 
   // Fetching
@@ -302,14 +302,14 @@ export class Replication {
     if (channel.neighbor.id === writer.author || (isNews && !this.hasSource(writer)))
       this.sources.set(writer, channel);
     if (this.sources.get(writer) !== channel)
-      link.send(frameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
+      link.send(mapFrameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
     // In a mesh the author reaches all members itself, except those that ask for help.
     const byDefault = this.context.settings.overlay !== 'mesh';
     if (!isNews || !(byDefault || this.followed.has(writer))) return true;
-    let frame: Buffer | undefined;
+    let frame: Frame | undefined;
     for (const other of this.links.values()) {
       if (other === link || !(other.follows.get(writer) ?? byDefault)) continue;
-      frame ??= frameOf({ kind: 'push' }, body);
+      frame ??= mapFrameOf({ kind: 'push' }, body);
       other.send(frame);
     }
     return true;

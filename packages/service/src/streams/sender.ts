@@ -6,7 +6,8 @@
 import type { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
-import { type Base, encodeStreamMessage, type Note, type Want } from '../wire/stream-message.js';
+import type { Frame } from '../wire/stream-message.js';
+import { type Base, frameOf, type Note, type Want } from '../wire/stream-message.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
 
@@ -20,7 +21,7 @@ interface Cursor {
 export interface SenderHost {
   readonly context: HostContext;
   /** The latest frames, since several neighbors usually get the same ones at about one time. */
-  readonly frames: BoundedMap<string, Buffer>;
+  readonly frames: BoundedMap<string, Frame>;
   noteOf(stream: Stream): Note;
   /** Fetches older messages than the log has. @returns false if that cannot be done. */
   backfill(stream: Stream, asker: Channel): boolean;
@@ -156,7 +157,7 @@ export class Sender {
       return 'more';
     }
     const base = isStart ? this.startOf(stream, sinceMs) : this.baseAt(stream, log.first);
-    if (!this.channel.sendCounted(encodeStreamMessage(base))) return 'blocked';
+    if (!this.channel.sendCounted(frameOf(base))) return 'blocked';
     cursor.next = base.next;
     return 'more';
   }
@@ -184,7 +185,7 @@ export class Sender {
     const frame = this.host.frames.getOrCreate(`${stream.key} ${stored.offset + offset}`, () => {
       const ageMs = this.ageOf(publishedMs) as number;
       const data = { type: 'data', stream: stream.key, last, ageMs, refused, more } as const;
-      return encodeStreamMessage(data, bytes.subarray(offset, end));
+      return frameOf(data, bytes.subarray(offset, end));
     });
     const notify = onSent && (() => onSent(offset / bytes.length, end / bytes.length));
     if (!this.channel.sendCounted(frame, notify)) return false;

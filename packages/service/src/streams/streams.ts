@@ -42,6 +42,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { Channel } from '../link/channel.js';
 import type { Batch } from '../wire/batch.js';
+import type { Frame } from '../wire/stream-message.js';
 import {
   decodeStreamMessage,
   type MapFrame,
@@ -78,7 +79,7 @@ const sharedFramesMax = 16;
 export class Streams {
   readonly context: HostContext;
   readonly senders = new Map<Neighbor, Sender>();
-  readonly frames = new BoundedMap<string, Buffer>(sharedFramesMax);
+  readonly frames = new BoundedMap<string, Frame>(sharedFramesMax);
   readonly retention: Retention;
   readonly receiver: Receiver;
   readonly reader: StreamReader;
@@ -265,7 +266,7 @@ export class Streams {
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
     this.senders.set(neighbor, sender);
     this.channelRevision += 1;
-    channel.send({ type: 'hello', uptimeMs: Math.ceil(runtime.monotonicMs() - this.startMs) });
+    channel.greet(Math.ceil(runtime.monotonicMs() - this.startMs));
     for (const stream of this.streamsToAnnounce(neighbor.id)) sender.noteSoon(stream);
     sender.flush();
   }
@@ -308,7 +309,7 @@ export class Streams {
   private handle(sender: Sender, message: StreamMessage | undefined): string | undefined {
     const { channel } = sender;
     if (message === undefined) return 'malformed stream message';
-    if (message.type === 'hello') channel.startMs ??= channel.offeredMs - message.uptimeMs;
+    if (message.type === 'hello') channel.greeted(message);
     else if (message.type === 'ack') channel.acknowledged(message.bytes);
     else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
     else if (message.type === 'lacks') this.find(message.stream)?.source.lacked(channel);

@@ -20,6 +20,13 @@ export type Note = readonly [stream: StreamKey, first: number, last: number, isS
 /** The number of messages on each topic, where `''` stands for no topic. */
 export type TopicTotals = readonly (readonly [topic: string, count: number])[];
 
+export interface Hello {
+  readonly type: 'hello';
+  readonly uptimeMs: number;
+  /** The names of the frames that the sender understands. */
+  readonly frames?: readonly string[];
+}
+
 export interface Want {
   readonly type: 'want';
   readonly stream: StreamKey;
@@ -77,7 +84,7 @@ export interface MapFrame {
 
 export type StreamMessage =
   | MapFrame
-  | { readonly type: 'hello'; readonly uptimeMs: number }
+  | Hello
   | { readonly type: 'notes'; readonly notes: readonly Note[] }
   | Want
   /** The sender cannot serve a `want` without loss. */
@@ -115,7 +122,7 @@ const positionChecks: Record<string, Check> = {
 };
 
 const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
-  hello: { uptimeMs: isCount },
+  hello: { uptimeMs: isCount, frames: optional(listOf(isKey)) },
   notes: { notes: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
   want: { stream: isKey, from: isCount, historyMs: isCount, acceptsLoss: isFlag },
   lacks: { stream: isKey },
@@ -130,6 +137,24 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     horizon: optional(isCount),
   },
 };
+
+export type FrameName = Exclude<StreamMessage['type'], 'map'> | `map/${MapFrame['kind']}`;
+
+/** This follows from the decoder's table, so a new frame is announced as soon as it can be read. */
+export const knownFrames = Object.keys(fieldChecks).flatMap((type) =>
+  type === 'map' ? mapKinds.map((kind) => `map/${kind}`) : type,
+);
+
+/** An encoded message keeps its name, so that each channel can check whether it may be sent. */
+export interface Frame {
+  readonly name: FrameName;
+  readonly bytes: Buffer;
+}
+
+export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
+  const name: FrameName = message.type === 'map' ? `map/${message.kind}` : message.type;
+  return { name, bytes: encodeStreamMessage(message, part) };
+}
 
 /** @returns the whole frame. */
 export function encodeStreamMessage(message: StreamMessage, part?: Uint8Array): Buffer {

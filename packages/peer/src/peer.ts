@@ -7,9 +7,9 @@
  * 4. It probes its neighbors with liveness requests (`liveness/`).
  * 5. It reports a neighbor to its seeds when three requests in a row are unanswered.
  *
- * Every received text enters at `receive`. The assignment needs neither `variants` nor `service`,
- * so a reader can skip the lines that name them. Marks such as A7 cite the rules in
- * docs/learn/the-assignment.md.
+ * Each text from another peer enters at `receive`. With the assignment's settings, all fields of
+ * `variants` are undefined and the `service` is idle, so a reader can skip both. Marks such as A7
+ * cite the rules in docs/learn/the-assignment.md.
  */
 
 import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
@@ -98,7 +98,7 @@ export class Peer extends BaseNode {
     this.messages = new MessageList(limits, hashCache, peerStore);
     const { discovery, neighbors, liveness, messages } = this;
     this.variants = new Variants(context, messages, neighbors, options, () => this.startGossip());
-    const { udp, files, format = formatOf(settings, options) } = this.variants;
+    const format = this.variants.format ?? formatOf(settings, options);
     this.repair = new Repair(context, messages, format, (neighbor) => this.withheldFrom(neighbor));
     this.gossip = this.createGossip(format, options.lastMessageNumber);
 
@@ -106,6 +106,7 @@ export class Peer extends BaseNode {
     this.selfCheck = new SelfCheck(context, discovery, neighbors);
     this.console = new PeerConsole(this, options.logFile);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
+    const { udp, files } = this.variants;
     const extensions = [udp, indirectProbes, this.repair, discovery.extension, files];
     this.extensions = extensions.filter((one) => one !== undefined);
   }
@@ -270,7 +271,7 @@ export class Peer extends BaseNode {
 
   // 5. Report
 
-  /** Removes a neighbor after its last strike, and sends `Dead Node:…` to the seeds. */
+  /** Removes a neighbor after its last strike, and lets `SeedDiscovery` send `Dead Node:…`. */
   private reportDead(neighbor: Neighbor): void {
     this.reports += 1;
     this.service?.neighborChanged(neighbor, 'dead');
@@ -284,6 +285,7 @@ export class Peer extends BaseNode {
     this.console.handleLine(line);
   }
 
+  /** A connection delivers here until `Neighbors.attach` makes it that of a neighbor. */
   protected onMessage(connection: Connection, text: string): void {
     this.receive(text, { from: connection.from, connection });
   }

@@ -175,7 +175,8 @@ export class Gossip {
     const signer = proof?.signer;
     const isPlain = logFields === undefined && signer === undefined;
     runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
-    if (sharedWith === undefined) {
+    const isFromService = sharedWith !== undefined;
+    if (!isFromService) {
       const typed = typedTextOf(message, info);
       const shown = { text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer };
       this.parts.delivered(shown, text, neighbor?.id);
@@ -185,7 +186,7 @@ export class Gossip {
     if (settings.wantsHistory && repair.isRequestedHistory(messageIdOf(hash), stampMs)) return;
     if (this.pending.size === 0) runtime.requestBatchEnd();
     const alreadyHave = [neighbor, author === undefined ? undefined : this.targets.get(author)];
-    if (sharedWith !== undefined) alreadyHave.push(...sharedWith);
+    if (isFromService) alreadyHave.push(...sharedWith);
     this.pending.set(text, {
       text,
       isOwn: false,
@@ -265,6 +266,7 @@ export class Gossip {
     }
     const monotonicMs = this.context.runtime.monotonicMs();
     const refusalOf = () => {
+      // The service has checked the messages that it passes on.
       if (sharedWith !== undefined) return undefined;
       if (!this.context.knownKeys.maySignFor(author, proof?.signer))
         return 'signed by another peer';

@@ -208,7 +208,9 @@ export class Liveness {
     }
     if (watch.strikes >= settings.strikesMax) {
       const mayWait = watch.strikes < settings.strikesMax + limits.suspicionIntervals;
-      if (!mayWait || !this.suspicions?.ask(neighbor)) return this.events.dead(neighbor);
+      // The assignment has no witnesses, so there the last strike decides.
+      const awaitsWitnesses = mayWait && this.suspicions?.ask(neighbor) === true;
+      if (!awaitsWitnesses) return this.events.dead(neighbor);
     }
     watch.intervalTimer.set(nowMs + health.stretch(settings.livenessIntervalMs));
     watch.isAnswerPending = true;

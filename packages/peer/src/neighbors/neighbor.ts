@@ -92,8 +92,8 @@ export class Neighbor {
   }
 
   /**
-   * Sends a message behind this peer's own, over TCP even with `--transport udp` unless it has a
-   * line break. Repair uses this method; new messages go through `sendGossip`.
+   * Sends the message of another peer, behind this peer's own. With `--transport udp` only repair
+   * calls this, and the message travels over TCP unless it has a line break.
    */
   forward(text: string): boolean {
     // A text with a line break would arrive as two messages over TCP.

@@ -40,7 +40,7 @@ export class Replica {
   readonly writers = new Map<string, Writer>();
   /** What users see: the newest value of each key, by map. */
   readonly maps = new Map<string, Map<string, Entry>>();
-  /** Two replicas with the same checksum have seen the same writes, and hold the same values. */
+  /** This checksum covers the writes that the replica has seen, and the values that it holds. */
   sum = 0;
   horizon = 0;
   count = 0;

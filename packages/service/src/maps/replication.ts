@@ -7,27 +7,34 @@
  * Invariants:
  * - A replica has seen all writes of a writer up to that writer's `last`, and none after it. These
  *   numbers are its version vector. A delta that would leave a hole is not merged.
- * - A write that a replica has seen but does not hold is outdated for good. So a deleted key stays
- *   deleted when its tombstone is forgotten, and an answer must be merged whole.
- * - Of two writes to a key, the higher stamp wins, and then the higher name of the writer. An
- *   ephemeral entry only hides the others, and only while its process is a live member.
- * - Replicas with the same checksum have seen the same writes, and hold the same values.
+ * - A write that a replica has seen but does not hold is outdated for good. So a deletion needs its
+ *   tombstone only against writes that are still unseen, and an answer must be merged whole.
+ * - A key has one slot for lasting writes, and one for the ephemeral writes of each live member. In
+ *   a slot the higher stamp wins, and then the higher name. Users see the newest value.
+ * - The checksum is the XOR of 32-bit hashes of each writer's `last` and of each held value's
+ *   writer and number. Peers take equal checksums for equal replicas.
  *
  * Algorithm:
  * 1. A write is merged at once, and is saved and sent as a `push` at the end of the turn (`Maps`).
- * 2. A peer forwards a push that is new, and answers one from a second neighbor with `unfollow`.
- *    That leaves one eager tree for each writer, as in Plumtree. In a mesh, a peer forwards only to
- *    neighbors that have had to fetch that writer from it.
- * 3. On a new channel and after changes, a peer lazily sends a `note` with its checksum and the
- *    changed numbers. If it has left out frames for a slow neighbor, it sends `missed` (`MapLink`).
+ * 2. A peer forwards a push that is new. It keeps one source for each writer, if possible the
+ *    author, and answers other pushes with `unfollow`. That leaves an eager tree, as in Plumtree.
+ *    A fetch makes the answering neighbor the source. In a mesh, only such neighbors forward.
+ * 3. A peer sends a `note` with its checksum on a new channel, and lazily after changes, then with
+ *    the changed numbers. If it has left out frames for a slow neighbor, it sends `missed`.
  * 4. A peer that stays behind a note, finds a hole or reads `missed` sends its version vector in a
- *    `fetch`, to one neighbor at a time. The `answer` has the later writes that are still current.
+ *    `fetch`. The `answer` has the later writes that are still current. The peer reads one answer
+ *    at a time, and gives it up for another neighbor if it is too slow.
  * 5. If the checksums still differ after a pause, the peer sends an `audit`. That answer also names
  *    the outdated writes, as does any answer to a peer that has missed a forgotten deletion.
- * 6. A peer is ready when it has caught up with a ready neighbor (see `readyLevel`), or is alone.
+ *    For that, each writer has the number of its last forgotten tombstone.
+ * 6. A peer is ready when it reaches `readyLevel`, or is alone.
+ * 7. When a member ends, each peer drops its ephemeral writer, and fetches it again if it returns.
  *
- * A write counts as handed over when it is sent, and no acknowledgement is awaited. The transcripts
- * `map-*.txt` in simulator/test/transcripts show these steps.
+ * Limits: A write counts as handed over when it is sent, without an acknowledgement. An overfull
+ * replica evicts values, which then count as outdated everywhere. A deleted key can return beyond
+ * `mapTombstonesMax` tombstones or `mapIdleWritersMax` writers without entries.
+ *
+ * wire/map-delta.ts has the format, and the transcripts `map-*.txt` show these steps.
  */
 
 import { Backoff } from '@hearsay/common/backoff';

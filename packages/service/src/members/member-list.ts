@@ -4,29 +4,33 @@
  * the list has one claim for each address.
  *
  * Invariants:
- * - Only a member writes its own record, with an incarnation above all that it knows of itself.
- *   The incarnation is at least the time, so a restarted member beats its former run.
- * - A claim gives way only to a higher incarnation, or at the same incarnation to a later status in
- *   the order alive, suspect, dead, left. So the order of arrival does not matter. An incarnation
- *   far ahead of this peer's clock counts for nothing, since its member could not refute it.
- * - A dead or departed member that is unknown is never added, so a forgotten one stays forgotten.
+ * - Only a member writes its own record, and with TLS it signs it. The incarnation is at least the
+ *   time, and above each that the member has heard of for its address.
+ * - A claim on the list gives way only to a higher incarnation, or at the same incarnation to a
+ *   later status in the order alive, suspect, dead, left.
+ * - An incarnation far ahead of the local clock is the exception to both rules. It is refused when
+ *   it arrives, and gives way to any other if the clock was set back.
+ * - Only a live claim adds a member, so peers do not remind each other of dead ones without end.
  *
  * Algorithm:
- * 1. The list sends nothing until a user of this peer or a neighbor's offer activates it.
+ * 1. The list sends nothing until the peer's options, its user or a neighbor's offer activates it.
  * 2. A peer floods each claim that changes its list. Neighbors also compare a checksum of the live
  *    members, when they connect and at intervals, and send all claims if it differs.
- * 3. A peer suspects a neighbor that misses liveness requests. It also probes one member in each
- *    interval (`MemberProbes`). If that fails, it asks for the member through the network, and
- *    suspects it unless a new record comes back (`UnreachedMembers`).
+ * 3. A peer suspects a neighbor that misses liveness requests. It also probes all members in random
+ *    order, at most one in each interval (`MemberProbes`). If a probe fails and the member is no
+ *    answering neighbor, the peer asks for it through the network, and suspects it unless a new
+ *    record comes back (`UnreachedMembers`).
  * 4. A member that hears a claim against itself refutes it with a new record (`OwnRecord`).
  * 5. A peer calls a member dead after `strikesMax` intervals of suspicion, when it reports it as a
  *    dead neighbor, or when another run answers at its address. Users still see a suspect for
  *    `refuteMs`, since after a partition each side calls the other dead.
- * 6. A member that leaves floods `left`. Former members are forgotten after `formerMemberMs`.
- * 7. If two live members share a name, both are contested and probed. If one of them then ends,
- *    the other has replaced it, and users see an update instead of a death.
+ *    With `trustsOwnConnections`, that lasts for as long as the member answers this peer.
+ * 6. A member that leaves floods `left`. Former members are kept for `formerMemberMs` at most.
+ * 7. If a member joins under the name of one other, both are contested, and are probed. An answer
+ *    or a new record ends a member's contest. If it is suspected or ends first, its namesake has
+ *    replaced it: it is dead at once, and users see an update instead of a death.
  *
- * The transcripts `member-*.txt` in simulator/test/transcripts show these steps.
+ * wire/agent-message.ts has the lines, and the transcripts `member-*.txt` show these steps.
  */
 
 import { hash } from 'node:crypto';

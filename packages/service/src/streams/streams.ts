@@ -1,7 +1,8 @@
 /**
  * Streams carry what programs publish, as the epidemic broadcast trees of Scuttlebutt do. Each
- * process numbers its messages from 1, across all topics, and that sequence is its stream. The
- * messages of one turn form a batch. Every peer keeps a log of every stream.
+ * process numbers its messages from 1, across all topics. That sequence is its stream, which is
+ * named by the address and a number for the run. The messages of one turn of the event loop form
+ * batches of bounded size. Every peer keeps a log of every stream, whatever its topics.
  *
  * Invariants:
  * - A log has no hole. It holds the messages from `first` to before `next`, grows at its end, and
@@ -10,28 +11,36 @@
  *   delivered once, or refused, or counted in a gap.
  * - A peer asks one neighbor at a time for a stream: its source, which pushes the batches eagerly.
  *   The other neighbors are lazy, and only announce their range in `notes`.
- * - A sender stops when a window of its bytes is unacknowledged, so a slow reader slows it down.
+ * - A sender stops when a window of its bytes is unacknowledged. The receiver acknowledges after a
+ *   quarter of the window, unless it is busy. `OwnStream` decides how long an author waits for it.
  *
  * Algorithm:
  * 1. On a new channel, both ends send `hello` with their uptime, and `notes` on their streams.
  * 2. A peer without a source sends `want` to the first neighbor that is ahead. It prefers the
  *    author, which also sends its first batches to its neighbors unasked (`Source`).
  * 3. The source sends `data` from the wanted number on. For a newcomer, it first names in `base`
- *    the first message that was published after the newcomer's start (`Sender`).
- * 4. The peer verifies each batch (`Receiver`), lets the validators judge it, appends it to the
- *    log, and delivers it (`Stream`). It then serves the neighbors whose source it is.
- * 5. If another neighbor stays ahead of the source for too long, or the channel closes, the peer
- *    asks the neighbor that is ahead and has failed least. A seeking note stops the former source.
- * 6. A source that lacks the next message answers `lacks`. When no better neighbor is left, the
- *    peer asks again and accepts loss. The source then jumps with `base`, which is a gap.
- * 7. If that source has merely joined late, it first backfills: it empties its log, and fetches the
- *    stream from an earlier message on, without delivering anything twice.
+ *    the first message that was published after the newcomer's start, or within the history
+ *    that it wants. If some of those are evicted, it names 1, and step 6 follows (`Sender`).
+ * 4. The peer verifies each batch and its signature (`Receiver`). It lets the validators judge it,
+ *    appends it to the log with their refusals marked, and delivers it (`Stream`). It then serves
+ *    the neighbors whose source it is.
+ * 5. If the channel closes, or the source sends too little for `sourcePatienceMs` while a neighbor
+ *    is ahead, the peer asks the neighbor that is ahead and has failed least. It stops the former
+ *    source with a note that says that it seeks one.
+ * 6. A source that lacks the next message, or has refused it, answers `lacks`. When no better
+ *    neighbor is left, the peer asks again and accepts loss. A jump by `base` is then a gap.
+ * 7. If that source has merely joined late, it first tries to backfill: it empties its log, and
+ *    fetches the stream from an earlier message on, without delivering anything twice.
  * 8. An author that leaves sends `end` to the neighbors that are behind. They report a gap for
  *    what no other neighbor has.
+ * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
+ *    the messages before it, and after `holeMs` the hole becomes a gap.
  *
- * A peer can report only the loss of messages that it has heard of. It hears nothing of streams
- * that are too idle for step 1, or of a log whose backfill never arrives. The transcripts
- * `stream-*.txt` in simulator/test/transcripts show these steps.
+ * Limits: A peer reports only the loss of messages that it has heard of. Step 1 leaves out idle
+ * streams and those beyond `announcedStreamsMax`, and a log stays empty if its backfill never
+ * arrives. Beyond `streamsMax`, a peer forgets positions, so its gaps can be too large.
+ *
+ * wire/stream-message.ts has the frames, and the transcripts `stream-*.txt` show them at work.
  */
 
 import type { NodeId } from '@hearsay/common/address';

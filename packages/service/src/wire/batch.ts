@@ -15,6 +15,7 @@ import { isTopic } from '@hearsay/common/protocol/member-profile';
 import type { MessageId } from '@hearsay/common/protocol/message';
 import { formatTimestamp, timestampMs } from '@hearsay/common/protocol/message';
 import { decodeAgentMessage } from './agent-message.js';
+import { headerOfLine } from './compat/topic-lines.js';
 
 /** One message of a batch. */
 export interface Entry {
@@ -161,12 +162,7 @@ function decodeNumberedLine(line: string): Header | undefined {
   }
   const message = decodeAgentMessage(line);
   if (message?.kind !== 'broadcast') return undefined;
-  const { timestamp, author, number: first, body } = message;
-  if (body.type === 'Query' || body.run === undefined) return undefined;
-  const sentAt = Math.round(timestampMs(timestamp));
-  const content = body.type === 'Topic' ? { text: body.text } : { sha256: body.sha256 };
-  const topic = body.name ?? body.topic;
-  return { form: body.type, author, run: body.run, first, sentAt, count: 1, topic, ...content };
+  return message.body.type === 'Query' ? undefined : headerOfLine(message, message.body);
 }
 
 /**

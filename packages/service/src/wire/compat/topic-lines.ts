@@ -4,8 +4,10 @@
  */
 
 import { hash } from 'node:crypto';
+import type { NodeId } from '@hearsay/common/address';
 import type { Fields } from '@hearsay/common/json';
 import { isKey, isSize, isTopic } from '@hearsay/common/protocol/member-profile';
+import { timestampMs } from '@hearsay/common/protocol/message';
 
 /** These fields tie a broadcast to its author's stream. */
 interface StreamFields {
@@ -79,4 +81,16 @@ export function encodeContentMessage(message: ContentMessage): string {
   if (message.kind === 'content') return `Content ${message.what}:${message.id}`;
   const request = `Block:${message.id}:${message.index}`;
   return message.data === undefined ? request : `${request}:${message.data}`;
+}
+
+/** A line that names its run is also the header of a batch of one message. */
+export function headerOfLine(
+  { timestamp, author, number: first }: { timestamp: string; author: NodeId; number: number },
+  body: TopicBody,
+) {
+  if (body.run === undefined) return undefined;
+  const sentAt = Math.round(timestampMs(timestamp));
+  const content = body.type === 'Topic' ? { text: body.text } : { sha256: body.sha256 };
+  const topic = body.name ?? body.topic;
+  return { form: body.type, author, run: body.run, first, sentAt, count: 1, topic, ...content };
 }

@@ -12,10 +12,9 @@ import { severityOf, withNote } from '@hearsay/common/log/severity';
 import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node } from '@hearsay/common/node/runtime';
 import type { Endpoint } from '@hearsay/common/options/parsers';
-import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import type { HttpServer } from '@hearsay/runtime/http/serve-http';
-import type { NodeLog } from '@hearsay/runtime/log/node-log';
+import { RecordLog } from '@hearsay/runtime/log/record-log';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
@@ -50,7 +49,7 @@ export abstract class EmbeddedNode<
   readonly #role: NodeRole;
   #setup: NodeSetup<N> | undefined;
   #running: RunningNode<N> | undefined;
-  #log: NodeLog | undefined;
+  #log: RecordLog | undefined;
   #filter: OperatorEvents | undefined;
   /** Why the last attempt to reach another node has failed, if a warning has said so. */
   #cause: string | undefined;
@@ -108,19 +107,18 @@ export abstract class EmbeddedNode<
     setUp: (machine: Machine) => Promise<NodeSetup<N>>,
   ): Promise<this> {
     const { environment } = this;
-    const { signal, logDir, knownPeers } = this.#options;
+    const { signal, knownPeers } = this.#options;
     if (logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
       signal?.throwIfAborted();
       if (knownPeers !== undefined) this.claimFile(knownPeers, '--known-peers');
-      const Log = logDir === undefined ? undefined : await environment.waitForDisk(loadNodeLog());
       this.#setup = await setUp(environment.machine((line) => this.warn(line), signal));
       this.fingerprint = this.#setup.credentials?.fingerprint;
       if (http !== undefined && environment.bindHttp !== undefined)
         this.#httpServer = await environment.bindHttp(http, this.#role, this.monitor);
       signal?.throwIfAborted();
       this.#running = await environment.start(this.#setup, {
-        listening: (ownAddress, port) => this.#listening(ownAddress, port, Log),
+        listening: (ownAddress, port) => this.#listening(ownAddress, port),
         record: (record) => this.record(record),
         crashed: this.#onAbort,
       });
@@ -189,20 +187,18 @@ export abstract class EmbeddedNode<
     });
   }
 
-  #listening(ownAddress: Address, port: number, Log: typeof NodeLog | undefined): void {
+  #listening(ownAddress: Address, port: number): void {
     this.address = formatAddress(ownAddress);
     const { logDir, logFormat = 'text' } = this.#options;
-    if (Log === undefined || logDir === undefined) return;
+    if (logDir === undefined) return;
     const problem = unwritableReason(logDir);
     if (problem !== undefined) throw new StartError('INVALID_FILE', problem);
-    this.#log = new Log({
+    this.#log = new RecordLog({
       role: this.#role,
       address: this.address,
       port,
       dir: resolve(logDir),
       format: logFormat,
-      screen: undefined,
-      colors: colorsFor({}, {}),
       wallMs: () => this.environment.wallMs(),
       warn: (line) => this.warn(line),
     });
@@ -258,9 +254,4 @@ export abstract class EmbeddedNode<
       ? new ListenError(error.code, message)
       : new ConfigError(error.code, message);
   }
-}
-
-/** The log is loaded on demand, since it brings winston with it. */
-async function loadNodeLog(): Promise<typeof NodeLog> {
-  return (await import('@hearsay/runtime/log/node-log')).NodeLog;
 }

@@ -4,7 +4,7 @@
  */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
-import { LineTransport } from '../src/log/node-log.js';
+import { LineTransport } from '../src/log/line-transport.js';
 import { runNode } from '../src/run-node.js';
 
 /** What the node does after it has started. */

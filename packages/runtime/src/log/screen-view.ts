@@ -9,19 +9,13 @@ import { noteFor, severityOf } from '@hearsay/common/log/severity';
 import type { Colors } from '../cli/colors.js';
 import { widthOf } from '../cli/printable.js';
 import type { Screen } from '../cli/terminal.js';
+import type { LogLine } from './line-transport.js';
 import { withoutSignature, wordsOf } from './screen-words.js';
 
 const colorNames = { death: 'red', warning: 'yellow', normal: 'cyan' } as const;
 
 /** `ts:ip:port:GOSSIPn:text` */
 const typedPattern = /^[\d.]+:((?:[\d.]+|\[[^\]]*\])(?::\d+)?):GOSSIP\d+:(.+)$/s;
-
-export interface LogLine {
-  readonly record: LogRecord;
-  readonly wallMs: number;
-  /** The line in the file, without the line end. */
-  readonly text: string;
-}
 
 interface ViewOptions {
   readonly address: string;

@@ -1,6 +1,6 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LineBatcher, LineTransport } from '../../src/log/node-log.js';
+import { LineBatcher, LineTransport } from '../../src/log/line-transport.js';
 
 /** Writes batches of lines to an output that is blocked until the test accepts bytes. */
 function createTransport() {
@@ -24,7 +24,7 @@ function createTransport() {
       text: `${count} missing`,
     }),
   });
-  const batcher = new LineBatcher((lines) => transport.log({ lines }, () => {}));
+  const batcher = new LineBatcher((lines) => transport.log(lines));
   return {
     written,
     complaints: () => complaints,

@@ -1,5 +1,5 @@
-// npm's `prepare` hook: builds dist/ before `npm pack`, for an install from git, and after
-// `npm ci`. It checks no types, so it takes seconds.
+// npm's `prepare` hook: builds dist/ and the API reference before `npm pack`, for an install from
+// git, and after `npm ci`. It checks no types, so it takes seconds.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,3 +20,4 @@ if (!canBundle && process.env.npm_config_global === 'true') {
 }
 
 if (canBundle && !isBundled(root)) await import('./bundle.js');
+if (canBundle) await import('./api-docs.js');

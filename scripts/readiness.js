@@ -70,8 +70,9 @@ export function isBundled(folder) {
   const sources = readdirSync(join(folder, 'packages'))
     .map((name) => join(folder, 'packages', name, 'src'))
     .flatMap((src) => (existsSync(src) ? filesBelow(src) : []));
-  const settings = ['package.json', 'scripts/bundle.js', 'node_modules/.package-lock.json'];
-  const newest = Math.max(newestMs(folder, settings), newestMs('', sources));
+  const settings = ['package.json', 'node_modules/.package-lock.json'];
+  const scripts = filesBelow(join(folder, 'scripts'));
+  const newest = Math.max(newestMs(folder, settings), newestMs('', [...sources, ...scripts]));
   return newestMs(folder, [bundleStamp]) >= newest;
 }
 

@@ -69,6 +69,7 @@ beforeEach(() => {
   write('packages/a/dist/.tsbuildinfo', '');
   installed('1.0.0');
   write('scripts/bundle.js', bundler);
+  write('scripts/api-docs.js', "console.log('documented');");
   write('dist/.bundled', '');
   write('tools/npm', '#!/bin/sh\necho "npm $*"\n');
   spawnSync('chmod', ['+x', join(project, 'tools/npm')]);
@@ -122,7 +123,7 @@ test('bundles once if only the compiler has run', () => {
 });
 
 test.each([
-  ['esbuild', 'bundled\n'],
+  ['esbuild', 'bundled\ndocumented\n'],
   ['no-bundler', ''],
 ])("npm's prepare hook, with %s installed, prints %j", (tool, stdout) => {
   rmSync(join(project, 'dist/.bundled'));

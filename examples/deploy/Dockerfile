@@ -7,8 +7,8 @@
 FROM node:24-slim
 
 COPY hearsay-*.tgz /tmp/
-# The archive contains all code. Its only peer dependency is Node's type declarations.
-RUN npm install --global --offline --legacy-peer-deps --ignore-scripts /tmp/hearsay-*.tgz
+# The only peer dependency is Node's type declarations, which the image does not need.
+RUN npm install --global --legacy-peer-deps --ignore-scripts /tmp/hearsay-*.tgz
 
 # This is the user "node". Kubernetes needs the number to verify that the user is not root.
 USER 1000:1000

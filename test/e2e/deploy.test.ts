@@ -60,14 +60,24 @@ afterAll(() => rmSync(scratch, { recursive: true }));
 
 /** Carries out COPY and RUN. Like Docker's Node image, it installs into /usr/local. */
 async function buildImage(host: Host): Promise<void> {
-  for (const folder of [image, join(scratch, 'tmp')]) mkdirSync(folder);
+  for (const folder of [image, join(scratch, 'tmp/.npm')]) mkdirSync(folder, { recursive: true });
   execFileSync('npm', ['pack', '--silent', '--ignore-scripts', root], { cwd: scratch });
   const [source, target] = instruction('COPY').split(' ');
   execFileSync('sh', ['-c', `cp ${source} .${target}`], { cwd: scratch });
-  const env = { HOME: '/tmp', npm_config_prefix: '/usr/local' };
+  // The container has no way to the registry, so it finds the dependencies in npm's cache.
+  const npm = (words: string) =>
+    `${execFileSync('sh', ['-c', `npm ${words}`], { cwd: scratch })}`.trim();
+  npm(`install --prefix primer --prefer-offline --ignore-scripts --no-audit ./${source}`);
+  const env = {
+    HOME: '/tmp',
+    npm_config_prefix: '/usr/local',
+    npm_config_offline: 'true',
+    npm_config_registry: npm('config get registry'),
+  };
   const builder = new Container(host, { image, user: '0:0', env });
   builder.mount(image, '/usr/local', 'rw');
   builder.mount(join(scratch, 'tmp'), '/tmp', 'rw');
+  builder.mount(npm('config get cache'), '/tmp/.npm', 'rw');
   await builder.run(['sh', '-c', instruction('RUN')]);
 }
 

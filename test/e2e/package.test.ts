@@ -3,6 +3,7 @@
  * `npm pack`, and from a git URL. Needs the registry, and the ports of the default seeds.
  */
 import { exec } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import {
   cpSync,
@@ -10,6 +11,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -21,7 +23,8 @@ import { promisify } from 'node:util';
 import { version } from '@hearsay/runtime/version';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Markdown, root } from '../markdown.js';
+import { documents, Markdown, root } from '../markdown.js';
+import { skipFor, whyMissing } from '../missing-tools.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'hearsay-package-'));
 const archive = join(scratch, 'hearsay', `hearsay-${version}.tgz`);
@@ -51,6 +54,13 @@ function run(command: string, cwd: string) {
   });
 }
 
+/** Returns the folder of a package that is too large for the devDependencies. */
+async function installTool(name: string, release: string): Promise<string> {
+  const flags = '--prefix tools --prefer-offline --no-audit --ignore-scripts';
+  await run(`npm install ${flags} ${name}@${release}`, scratch);
+  return join(scratch, 'tools/node_modules', name);
+}
+
 /** CI runs this file with several versions of Node at once, so they take turns at these ports. */
 async function takeDefaultSeedPorts(): Promise<void> {
   const turn = createServer();
@@ -75,13 +85,90 @@ async function makeRepository(): Promise<void> {
 
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-test('the archive has the manual and licences but no sources or tests', async () => {
-  const paths = (await run(`tar -tzf "${archive}"`, scratch)).stdout.split('\n');
-  for (const path of ['README.md', 'docs/guides/library.md', 'dist/THIRD-PARTY-LICENSES.txt']) {
-    expect(paths).toContain(`package/${path}`);
-  }
-  expect(paths.filter((path) => /(?<!\.d)\.ts$|\/test\/|\/logs\//.test(path))).toEqual([]);
+describe('the archive', () => {
+  const unpacked = join(scratch, 'package');
+  const read = (path: string) => readFileSync(join(unpacked, path), 'utf8');
+  let paths: string[];
+  const pathsLike = (pattern: RegExp) => paths.filter((path) => pattern.test(path));
+  const isMissing = (file: string, link: string) =>
+    !existsSync(join(unpacked, dirname(file), link));
+
+  beforeAll(async () => {
+    await run(`tar -xzf "${archive}"`, scratch);
+    paths = readdirSync(unpacked, { recursive: true, encoding: 'utf8' });
+  });
+
+  test('it has no tests, logs or code cache', () => {
+    expect(pathsLike(/\.test\.ts$|(^|\/)logs\/|\.cache/)).toEqual([]);
+  });
+
+  test('every link and picture of the manual and the API reference leads to a file in it', () => {
+    expect(paths).toEqual(expect.arrayContaining(documents().map(({ path }) => path)));
+    const broken = pathsLike(/\.md$|^docs\/.*\.html$/).flatMap((file) => {
+      const inTags = read(file).match(/(?<= (href|src)=")[^"]+/g) ?? [];
+      return [...inTags, ...(file.endsWith('.md') ? new Markdown(file).links : [])]
+        .filter((link) => !/^\w+:/.test(link) && isMissing(file, link.replace(/[#?].*/, '')))
+        .map((link) => `${file}: ${link}`);
+    });
+    expect(broken).toEqual([]);
+  });
+
+  test('each module of the library keeps its opening comment, and maps to a shipped source', () => {
+    const maps = pathsLike(/^dist\/modules\/.*\.map$/);
+    expect(maps).toContain('dist/modules/peer/src/peer.js.map');
+    for (const map of maps) {
+      const source = read(join(dirname(map), JSON.parse(read(map)).sources[0]));
+      expect(read(map.replace(/\.map$/, ''))).toContain(source.split('*/')[0]);
+    }
+  });
+
+  test('the library contains no other package', () => {
+    const { sources } = JSON.parse(read('dist/library.cjs.map'));
+    expect(sources).not.toContainEqual(expect.stringContaining('node_modules'));
+  });
+
+  test('no file of the commands or the library is minified', () => {
+    const meanWidth = (text: string) => text.length / text.split('\n').length;
+    const files = pathsLike(/^dist\/(?!page).*\.c?js$/);
+    expect(files.filter((file) => meanWidth(read(file)) > 100)).toEqual([]);
+  });
+
+  test('every bundled package is in the SBOM and has a notice, also one inside another', () => {
+    const components: { name: string; version: string }[] = JSON.parse(
+      read('dist/bundled.cdx.json'),
+    ).components;
+    // The bundler names the source of each part in a comment.
+    const bundled = pathsLike(/^dist\/.*\.c?js$/).flatMap((file) =>
+      [...read(file).matchAll(/^\/\/ \S*node_modules\/((?:@[^/]+\/)?[^/]+)/gm)].map(
+        ([, name]) => name,
+      ),
+    );
+    expect(bundled).toEqual(expect.arrayContaining(['winston', 'minizlib', '@isaacs/fs-minipass']));
+    const insideOthers = ['delaunator', 'json-stringify-pretty-compact'];
+    expect(components.map(({ name }) => name)).toEqual(
+      expect.arrayContaining([...bundled, ...insideOthers]),
+    );
+    const notices = read('dist/THIRD-PARTY-LICENSES.txt').split(/^=== /m);
+    for (const { name, version } of components) {
+      expect(notices.find((one) => one.startsWith(`${name} ${version} `))).toMatch(/copyright/i);
+    }
+  });
 });
+
+/** Uses both entry points, a log file, and every dependency but msgpack. */
+const libraryUser = `
+  async function useLibrary({ createPeer, ConfigError }, { createNetwork }, options) {
+    const first = await createPeer({ overlay: 'mesh', logDir: 'library-logs', ...options });
+    const second = await createPeer({ overlay: 'mesh', connect: [first.address], ...options });
+    const arrived = new Promise((resolve) => first.once('message', resolve));
+    await second.publish('hello');
+    const { text } = await arrived;
+    await Promise.all([first.close(), second.close()]);
+    const error = await createNetwork().createPeer({ overlai: 'mesh' }).catch((error) => error);
+    return [text, error instanceof ConfigError, error.message.includes('overlay')].join(' ');
+  }`;
+const libraryResult = 'hello true true';
+const transports = [{}, { transport: 'tls' }, { secret: randomBytes(32).toString('hex') }];
 
 test('README.md shows no other commands for an installed package than the two that run here', () => {
   expect(otherCommands).toEqual([]);
@@ -105,15 +192,117 @@ describe.each([
   beforeAll(async () => {
     if (source !== archive) await makeRepository();
     mkdirSync(project);
-    writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+    writeFileSync(
+      join(project, 'package.json'),
+      '{ "name": "user", "version": "1.0.0", "type": "module" }',
+    );
     const install = source === archive ? readmeInstall : `npm install "${source}"`;
     await run(`${install} --prefer-offline --no-audit`, project);
   }, installMs);
 
-  test("it brings no package but Node's types", () => {
-    const names = readdirSync(join(project, 'node_modules')).filter((one) => !one.startsWith('.'));
-    expect(names).toEqual(['@types', 'hearsay', 'undici-types']);
+  /** Writes a program that imports one entry point and requires the other. */
+  function writeProgram(optionSets: readonly object[]): string {
+    writeFileSync(join(project, 'required.cjs'), "exports.testing = require('hearsay/testing');");
+    const program = `
+      import * as hearsay from 'hearsay';
+      import { testing } from './required.cjs';
+      ${libraryUser}
+      for (const options of ${JSON.stringify(optionSets)})
+        useLibrary(hearsay, testing, options).then(console.log);`;
+    writeFileSync(join(project, 'program.mjs'), program);
+    return join(project, 'program.mjs');
+  }
+
+  test("npm shows the library's dependencies, and installs none of the commands'", async () => {
+    await run('npm ls --all', project);
+    const { components } = JSON.parse(
+      (await run('npm sbom --sbom-format cyclonedx', project)).stdout,
+    );
+    expect(components.map(({ name }: { name: string }) => name).sort()).toEqual([
+      '@msgpack/msgpack',
+      '@types/node',
+      'asn1js',
+      'fastest-levenshtein',
+      'hearsay',
+      'pure-rand',
+      'pvtsutils',
+      'pvutils',
+      'tslib',
+      'undici-types',
+    ]);
   });
+
+  test('a peer without TLS or files does not load the packages for them', async () => {
+    const program = `require('hearsay').createPeer({ overlay: 'mesh' })
+      .then((peer) => peer.close()).then(() => console.log(Object.keys(require.cache).join()))`;
+    const { stdout } = await run(`node -e "${program}"`, project);
+    expect(stdout).toContain('pure-rand');
+    expect(stdout).not.toMatch(/asn1js|msgpack/);
+  });
+
+  test('the API reference has a page for every export, and the options that are flags', async () => {
+    const api = join(project, 'node_modules/hearsay/docs/api');
+    const pages = readdirSync(api, { recursive: true }).join();
+    const names = "Object.keys({ ...require('hearsay'), ...require('hearsay/testing') }).join()";
+    const { stdout } = await run(`node -p "${names}"`, project);
+    for (const name of stdout.trim().split(',')) expect(pages).toContain(`.${name}.html`);
+    const options = readFileSync(join(api, 'interfaces/hearsay.PeerOptions.html'), 'utf8');
+    expect(options).toContain('livenessInterval');
+  });
+
+  test.each(['node', 'node --conditions module'])(
+    'with source maps, %s traces an error to the installed TypeScript line',
+    async (node) => {
+      const program =
+        "import('hearsay').then(({ createPeer }) => createPeer({ port: -1 })).catch(console.log)";
+      const { stdout } = await run(`${node} --enable-source-maps -e "${program}"`, project);
+      const [, file = '', line] = /\((\/.+\.ts):(\d+):\d+\)/.exec(stdout) ?? [];
+      expect(file).toContain('node_modules/hearsay/packages/library/src/');
+      expect(readFileSync(file, 'utf8').split('\n')[Number(line) - 1]).toContain('new ConfigError');
+    },
+  );
+
+  test('Node runs a program with import and require', async () => {
+    const { stdout } = await run(`node "${writeProgram(transports)}"`, project);
+    expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+  });
+
+  test(
+    'Bun 1.5 runs that program',
+    async () => {
+      const name = `@oven/bun-${process.platform}-${process.arch.replace('arm64', 'aarch64')}`;
+      const bun = join(await installTool(name, '1.5.0'), 'bin/bun');
+      const { stdout } = await run(`"${bun}" "${writeProgram(transports)}"`, project);
+      expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+    },
+    installMs,
+  );
+
+  test("the machine's Bun runs it without TLS, and refuses TLS if it is older", async (context) => {
+    skipFor(context, whyMissing('bun'));
+    const runWith = (options: object) => run(`bun "${writeProgram([options])}"`, project);
+    expect((await runWith({})).stdout).toBe(`${libraryResult}\n`);
+    const { stdout } = await run(`bun -p "Bun.semver.order(Bun.version, '1.5.0') < 0"`, project);
+    if (stdout.includes('true'))
+      await expect(runWith({ transport: 'tls' })).rejects.toThrow(/ConfigError.*Bun 1\.5/);
+  });
+
+  if (source === archive)
+    test(
+      'Jest runs the library without a configuration',
+      async () => {
+        const jest = join(await installTool('jest', '30.2.0'), 'bin/jest.js');
+        const program = `${libraryUser}
+      test.each(${JSON.stringify(transports)})('%#', async (options) => {
+        const result = await useLibrary(require('hearsay'), require('hearsay/testing'), options);
+        expect(result).toBe('${libraryResult}');
+      }, 60000);`;
+        writeFileSync(join(project, 'library.test.cjs'), program);
+        const { stdout } = await run(`node "${jest}" --json`, project);
+        expect(JSON.parse(stdout).numPassedTests).toBe(transports.length);
+      },
+      installMs,
+    );
 
   test('hearsay start runs a network without a config.txt, and writes only logs/', async () => {
     await takeDefaultSeedPorts();
@@ -178,20 +367,35 @@ describe.each([
     expect(stdout).toBe('true\n');
   });
 
-  test('a program that is bundled into one file needs no file of the package', async () => {
-    const contents = `require('hearsay')
-      .createPeer({ overlay: 'mesh', transport: 'tls', logDir: 'logs' })
-      .then((peer) => peer.close());`;
-    const folder = mkdtempSync(join(scratch, 'bundled-'));
-    const stdin = { contents, resolveDir: project };
-    await build({ stdin, bundle: true, platform: 'node', outfile: join(folder, 'program.cjs') });
-    await run('node program.cjs', folder);
-    expect(readdirSync(join(folder, 'logs'))).toEqual([expect.stringMatching(/^peerlog_/)]);
-  });
+  test.each([
+    ['esm', 'program.mjs'],
+    ['cjs', 'program.cjs'],
+  ] as const)(
+    'a program that esbuild bundles as %s needs no banner and no other file',
+    async (format, file) => {
+      const folder = mkdtempSync(join(scratch, 'bundled-'));
+      const entryPoints = [writeProgram(transports)];
+      const outfile = join(folder, file);
+      const { warnings } = await build({
+        entryPoints,
+        bundle: true,
+        platform: 'node',
+        format,
+        outfile,
+      });
+      expect(warnings).toEqual([]);
+      const { stdout } = await run(`node ${file}`, folder);
+      expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+      expect(readdirSync(join(folder, 'library-logs'))).toEqual(
+        transports.map(() => expect.stringMatching(/^peerlog_/)),
+      );
+    },
+  );
 
-  test.runIf(source === archive)('the lab finds its scenarios, and draws a chart', async () => {
-    await npx('lab run scenarios/gossip.yaml --adapter adapters/hearsay.yaml');
-    await npx('lab study spread --quick');
-    expect(readdirSync(join(project, 'studies'))).toEqual(['spread.csv', 'spread.svg']);
-  });
+  if (source === archive)
+    test('the lab finds its scenarios, and draws a chart', async () => {
+      await npx('lab run scenarios/gossip.yaml --adapter adapters/hearsay.yaml');
+      await npx('lab study spread --quick');
+      expect(readdirSync(join(project, 'studies'))).toEqual(['spread.csv', 'spread.svg']);
+    });
 });

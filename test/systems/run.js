@@ -14,7 +14,7 @@ try {
   const packed = npm(`pack --pack-destination "${project}"`, new URL('../..', import.meta.url));
   const archive = packed.trim().split('\n').at(-1);
   fs.writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
-  npm(`install --offline --legacy-peer-deps --no-audit ./${archive}`, project);
+  npm(`install --prefer-offline --legacy-peer-deps --no-audit ./${archive}`, project);
   fs.copyFileSync(new URL('installed.js', import.meta.url), join(project, 'installed.js'));
   // Wine cannot give a Unix pipe to a program, so all standard streams are files.
   const report = join(project, 'report.txt');

@@ -2,7 +2,7 @@
  * The flags of `peer` and `seed` as options of the library: `--liveness-interval` becomes
  * `livenessInterval`. A new row in the table of a command is therefore also an option here.
  *
- * The shipped types cannot refer to those tables, so scripts/bundle.js writes the declaration of
+ * The shipped types cannot refer to those tables, so the build writes the declaration of
  * this file: the same two types, spelled out, with the help of each flag as its comment.
  */
 

@@ -1,9 +1,4 @@
-/**
- * `hearsay`: seeds and peers inside your own program. See docs/guides/library.md.
- *
- * The package is CommonJS inside. A bundle in esbuild's format `esm` therefore needs a banner that
- * defines `require` with Node's `createRequire`.
- */
+/** `hearsay`: seeds and peers inside your own program. See docs/guides/library.md. */
 import { PeerClient } from './connected-peer.js';
 import { EmbeddedPeer } from './embedded-peer.js';
 import { EmbeddedSeed } from './embedded-seed.js';

@@ -6,6 +6,7 @@ import { config } from '@hearsay/common/options/node-options';
 import { ipToward, realMachine } from '@hearsay/runtime/machine';
 import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
+import { StartError } from '@hearsay/runtime/start-error';
 import { serveControl } from '@hearsay/service/cli/serve-control';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
 
@@ -29,6 +30,14 @@ async function start<N extends Node>(
   setup: NodeSetup<N>,
   listener: NodeListener,
 ): Promise<RunningNode<N>> {
+  // Older versions fail every handshake, with errors that blame the other node.
+  const { bun } = process.versions;
+  if (setup.credentials !== undefined && /^1\.[0-4]\./.test(bun ?? '')) {
+    throw new StartError(
+      'INVALID_OPTION',
+      `TLS and secrets do not work in Bun ${bun}: use Bun 1.5 or later, or Node`,
+    );
+  }
   const listening = await bindPorts(setup);
   try {
     listener.listening(listening.ownAddress, listening.listenAddress.port);

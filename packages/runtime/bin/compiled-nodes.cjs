@@ -1,36 +1,81 @@
-// Loads dist/nodes.cjs, the bundle of seed and peer. Compiling it is a third of a node's start, so
-// the build stores V8's compiled code. That fits only the Node that made it; any other compiles.
-const { existsSync, readFileSync } = require('node:fs');
+// Runs a command of dist/nodes.cjs, the bundle of seed and peer. Compiling it is a third of a
+// node's start, so the first node stores V8's compiled code for later ones.
+//
+// The cache lies beside the bundle. So only a user who could replace the bundle can plant code in
+// it, and it disappears with the installation. V8 notices neither a damaged cache nor a changed
+// source of the same length, so the file starts with a checksum of both. A node works without the
+// cache, and NODE_DEBUG=hearsay prints what has happened to it.
+const { createHash, randomUUID } = require('node:crypto');
+const fs = require('node:fs');
 const { createRequire, enableCompileCache } = require('node:module');
 const { join } = require('node:path');
+const { debuglog } = require('node:util');
 const { Script } = require('node:vm');
 
 const dist = join(__dirname, '../../../dist');
 const bundle = join(dist, 'nodes.cjs');
-const cacheFile = join(dist, `nodes-${process.version}-${process.platform}-${process.arch}.cache`);
+const checksumBytes = 32;
+/** V8 compiles a function at its first call, so the cache is made after the node has started. */
+const storeAfterMs = 1_000;
+const debug = debuglog('hearsay');
 
-/**
- * @param {string} source
- * @param {Buffer} [cachedData] V8 ignores it if its version or its flags differ.
- */
-function compile(source, cachedData) {
-  return new Script(`(function (exports, require) {${source}\n})`, {
-    filename: bundle,
-    cachedData,
-  });
-}
-
-/** @returns {Record<string, () => void>} the commands by their names. */
-function loadNodes() {
-  if (!existsSync(cacheFile)) {
-    // From Node 22 on, Node keeps compiled code itself, in the temporary folder.
+/** @param {'seed' | 'peer' | 'mesh'} command */
+exports.runNode = (command) => {
+  const file = join(
+    dist,
+    `${command}-${process.version}-${process.platform}-${process.arch}.cache`,
+  );
+  const source = fs.readFileSync(bundle);
+  const cachedData = attempt(() => readCache(file, source));
+  if (cachedData === undefined && !attempt(checkWritable)) {
+    // From Node 22 on, Node can keep compiled code for each user, in the temporary folder.
     enableCompileCache?.();
-    return require(bundle);
+    return require(bundle)[command]();
   }
+  const code = `(function (exports, require) {${source.toString('latin1')}\n})`;
+  const script = new Script(code, { filename: bundle, cachedData });
+  // V8 rejects a cache that was made with other flags.
+  if (script.cachedDataRejected === false) debug('code cache: used');
+  else setTimeout(attempt, storeAfterMs, () => storeCache(file, source, script)).unref();
   const commands = {};
-  const script = compile(readFileSync(bundle, 'utf8'), readFileSync(cacheFile));
   script.runInThisContext()(commands, createRequire(bundle));
-  return commands;
+  return commands[command]();
+};
+
+function readCache(file, source) {
+  const stored = fs.readFileSync(file);
+  const data = stored.subarray(checksumBytes);
+  if (checksumOf(source, data).equals(stored.subarray(0, checksumBytes))) return data;
+  throw new Error(`${file} is outdated or damaged`);
 }
 
-module.exports = { bundle, cacheFile, compile, loadNodes };
+/** Other nodes may read or store the cache at the same time, so it appears in one step. */
+function storeCache(file, source, script) {
+  const data = script.createCachedData();
+  const draft = `${file}.${randomUUID()}`;
+  try {
+    fs.writeFileSync(draft, Buffer.concat([checksumOf(source, data), data]), { mode: 0o644 });
+    fs.renameSync(draft, file);
+    debug('code cache: stored');
+  } finally {
+    fs.rmSync(draft, { force: true });
+  }
+}
+
+function checksumOf(source, data) {
+  return createHash('sha256').update(source).update(data).digest();
+}
+
+function checkWritable() {
+  fs.accessSync(dist, fs.constants.W_OK);
+  return true;
+}
+
+function attempt(work) {
+  try {
+    return work();
+  } catch (error) {
+    debug('code cache: %s', error.message);
+    return undefined;
+  }
+}

@@ -23,5 +23,5 @@ exports.launch = (command, tool) => {
   // Node forgets that nohup has had SIGHUP ignored. What nohup leaves is a lack of terminals.
   if (![0, 1, 2].some((file) => isatty(file))) process.on('SIGHUP', () => {});
   if (tool !== undefined) return import(`../../../dist/${bundle}`);
-  return require('./compiled-nodes.cjs').loadNodes()[command]();
+  return require('./compiled-nodes.cjs').runNode(command);
 };

@@ -107,11 +107,7 @@ const decoderOptions = {
 };
 
 /** Shared, with a buffer that fits any datagram, so that it never grows. */
-const encoder = new Encoder({
-  useBigInt64: true,
-  ignoreUndefined: true,
-  initialBufferSize: 65_536,
-});
+let encoder: Encoder | undefined;
 
 /** Whether the first bytes are those of a msgpack map. */
 export function isFileMessage([first = 0, second = 0]: Uint8Array): boolean {
@@ -129,6 +125,8 @@ export function encodeFileMessage(message: FileMessage, isBinary = false): Uint8
 
 /** Like `encodeFileMessage`, without copying: the next call overwrites this buffer. */
 export function encodeToSharedBuffer(message: FileMessage, isBinary = false): Uint8Array {
+  // Only a peer that shares files has to load msgpack.
+  encoder ??= new Encoder({ useBigInt64: true, ignoreUndefined: true, initialBufferSize: 65_536 });
   if (!('replyto' in message && message.replyto instanceof RawMsgpack)) {
     return encoder.encodeSharedRef(toWireFields(message, isBinary));
   }
@@ -139,12 +137,16 @@ export function encodeToSharedBuffer(message: FileMessage, isBinary = false): Ui
   });
   // The first byte is the number of fields, at most 15.
   const head = Buffer.of((others[0] as number) + 1);
-  return Buffer.concat([head, replytoKey, bytes, others.subarray(1)]);
+  return Buffer.concat([head, encodeAside('replyto'), bytes, others.subarray(1)]);
 }
 
 /** Separate from `encoder`, whose buffer may hold a datagram that is still being sent. */
-const idEncoder = new Encoder({ useBigInt64: true });
-const replytoKey = idEncoder.encode('replyto');
+let idEncoder: Encoder | undefined;
+
+function encodeAside(value: unknown): Uint8Array {
+  idEncoder ??= new Encoder({ useBigInt64: true });
+  return idEncoder.encodeSharedRef(value);
+}
 
 function toWireFields(message: FileMessage, isBinary: boolean): object {
   switch (message.msgtype) {
@@ -285,8 +287,7 @@ function parseRequestId(
     (typeof value === 'string' || value instanceof Uint8Array) && !isShortEnough(value);
   if (received === undefined || received.length > idBytesMax || isLong) return undefined;
   const id = plainId(value);
-  const isCanonical =
-    id !== undefined && Buffer.compare(idEncoder.encodeSharedRef(id), received) === 0;
+  const isCanonical = id !== undefined && Buffer.compare(encodeAside(id), received) === 0;
   return isCanonical ? id : new RawMsgpack(new Uint8Array(received), id);
 }
 

@@ -1,10 +1,9 @@
 /**
  * Writes X.509 certificates (RFC 5280) for Ed25519 keys, which Node can only read and verify. The
- * bundles load this file at its first use, so that nodes without TLS start faster.
+ * build loads asn1js at its first use, so that nodes without TLS start faster.
  */
 import { createPublicKey, hash, type KeyObject, sign, X509Certificate } from 'node:crypto';
-import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
-import * as x509 from '@peculiar/asn1-x509';
+import * as asn1 from 'asn1js';
 
 /** The subject or the issuer of a certificate. */
 export interface NamedKey {
@@ -22,14 +21,7 @@ interface Terms {
 /** The first and the last time that a certificate can express. */
 const always = [new Date('1950-01-01T00:00:00Z'), new Date('9999-12-31T23:59:59Z')] as const;
 
-const ed25519 = new x509.AlgorithmIdentifier({ algorithm: '1.3.101.112' });
-const commonName = '2.5.4.3';
-
-const mayIssue = new x509.Extension({
-  extnID: x509.id_ce_basicConstraints,
-  critical: true,
-  extnValue: new OctetString(AsnConvert.serialize(new x509.BasicConstraints({ cA: true }))),
-});
+const objectIds = { ed25519: '1.3.101.112', commonName: '2.5.4.3', basicConstraints: '2.5.29.19' };
 
 /** The same arguments always give the same certificate. */
 export function issueCertificate(
@@ -38,29 +30,52 @@ export function issueCertificate(
   { validity: [notBefore, notAfter] = always, isAuthority = false }: Terms = {},
 ): X509Certificate {
   const publicKey = createPublicKey(subject.privateKey).export({ type: 'spki', format: 'der' });
-  const tbsCertificate = new x509.TBSCertificate({
-    version: x509.Version.v3,
-    // The leading 1 keeps the number positive.
-    serialNumber: Uint8Array.of(1, ...hash('sha256', publicKey, 'buffer').subarray(0, 15)).buffer,
-    signature: ed25519,
-    issuer: nameOf(issuer),
-    validity: new x509.Validity({ notBefore, notAfter }),
-    subject: nameOf(subject),
-    subjectPublicKeyInfo: AsnConvert.parse(publicKey, x509.SubjectPublicKeyInfo),
-    ...(isAuthority && { extensions: new x509.Extensions([mayIssue]) }),
-  });
-  const signature = sign(null, derOf(tbsCertificate), issuer.privateKey);
-  const signatureValue = Uint8Array.from(signature).buffer;
-  const signed = { tbsCertificate, signatureAlgorithm: ed25519, signatureValue };
-  return new X509Certificate(derOf(new x509.Certificate(signed)));
+  // The leading 1 keeps the number positive.
+  const serialNumber = Uint8Array.of(1, ...hash('sha256', publicKey, 'buffer').subarray(0, 15));
+  const algorithm = sequence(objectId('ed25519'));
+  const version3 = tagged(0, new asn1.Integer({ value: 2 }));
+  const signedPart = sequence(
+    version3,
+    new asn1.Integer({ valueHex: serialNumber }),
+    algorithm,
+    nameOf(issuer),
+    sequence(timeOf(notBefore), timeOf(notAfter)),
+    nameOf(subject),
+    asn1.fromBER(publicKey).result,
+    ...(isAuthority ? [authorityExtensions()] : []),
+  );
+  const signature = sign(null, Buffer.from(signedPart.toBER()), issuer.privateKey);
+  const certificate = sequence(signedPart, algorithm, new asn1.BitString({ valueHex: signature }));
+  return new X509Certificate(Buffer.from(certificate.toBER()));
 }
 
-function nameOf({ name }: NamedKey): x509.Name {
-  const value = new x509.AttributeValue({ utf8String: name });
-  const attribute = new x509.AttributeTypeAndValue({ type: commonName, value });
-  return new x509.Name([new x509.RelativeDistinguishedName([attribute])]);
+function nameOf({ name }: NamedKey): asn1.AsnType {
+  const attribute = sequence(objectId('commonName'), new asn1.Utf8String({ value: name }));
+  return sequence(new asn1.Set({ value: [attribute] }));
 }
 
-function derOf(structure: object): Buffer {
-  return Buffer.from(AsnConvert.serialize(structure));
+/** RFC 5280 demands whole seconds, and a year of two digits before 2050. */
+function timeOf(date: Date): asn1.AsnType {
+  const Time = date.getUTCFullYear() < 2050 ? asn1.UTCTime : asn1.GeneralizedTime;
+  return new Time({ valueDate: new Date(date.getTime() - date.getUTCMilliseconds()) });
+}
+
+function authorityExtensions(): asn1.AsnType {
+  const isCritical = new asn1.Boolean({ value: true });
+  const mayIssue = new asn1.Boolean({ value: true });
+  const constraints = new asn1.OctetString({ valueHex: sequence(mayIssue).toBER() });
+  return tagged(3, sequence(sequence(objectId('basicConstraints'), isCritical, constraints)));
+}
+
+function sequence(...value: asn1.AsnType[]): asn1.AsnType {
+  return new asn1.Sequence({ value });
+}
+
+function objectId(name: keyof typeof objectIds): asn1.AsnType {
+  return new asn1.ObjectIdentifier({ value: objectIds[name] });
+}
+
+/** An optional field, which the RFC writes as `[tagNumber] EXPLICIT`. */
+function tagged(tagNumber: number, field: asn1.AsnType): asn1.AsnType {
+  return new asn1.Constructed({ idBlock: { tagClass: 3, tagNumber }, value: [field] });
 }

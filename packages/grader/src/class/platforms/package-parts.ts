@@ -17,6 +17,7 @@ export interface ArchiveFile {
 export const runnerPaths = [
   'dist/page',
   'dist/THIRD-PARTY-LICENSES.txt',
+  'dist/bundled.cdx.json',
   'packages/runtime/bin/launch.cjs',
   'packages/lab/bin/watchdog.sh',
 ];

@@ -1,0 +1,97 @@
+/** The launcher's cache of compiled code, in an installation whose peer only prints a word. */
+import { execFile } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { root } from '../markdown.js';
+
+let home: string;
+let dist: string;
+const caches = () =>
+  fs
+    .readdirSync(dist)
+    .filter((name) => name !== 'nodes.cjs')
+    .map((name) => join(dist, name));
+
+beforeEach(() => {
+  home = fs.mkdtempSync(join(tmpdir(), 'hearsay-cache-'));
+  fs.chmodSync(home, 0o755);
+  for (const folder of ['packages/runtime/bin', 'packages/peer/bin']) {
+    fs.cpSync(join(root, folder), join(home, folder), { recursive: true });
+  }
+  // The launcher's timer fires at once.
+  fs.writeFileSync(
+    join(home, 'hurry.cjs'),
+    'setTimeout = (work, _, value) => ({ unref: () => setImmediate(work, value) });',
+  );
+  dist = join(home, 'dist');
+  fs.mkdirSync(dist);
+  install('old');
+});
+
+afterEach(() => {
+  fs.chmodSync(dist, 0o755);
+  fs.rmSync(home, { recursive: true });
+});
+
+function install(word: string): void {
+  fs.writeFileSync(join(dist, 'nodes.cjs'), `exports.peer = () => console.log('${word}');`);
+}
+
+/** Returns the peer's word, and what has happened to the cache. */
+async function start(flags: string[] = []): Promise<string> {
+  const words = [...flags, '--require', './hurry.cjs', 'packages/peer/bin/peer.js'];
+  const options = { cwd: home, env: { NODE_DEBUG: 'hearsay', TMPDIR: home } };
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words, options);
+  return `${stdout.trim()}, ${/cache: (used|stored)/.exec(stderr)?.[1] ?? 'none'}`;
+}
+
+test('peers that start together leave one cache, which the next peer uses', async () => {
+  expect(await Promise.all([start(), start(), start(), start()])).toContain('old, stored');
+  expect(caches()).toHaveLength(1);
+  expect(await start()).toBe('old, used');
+});
+
+test('a new bundle of the same length does not run the code of the old one', async () => {
+  await start();
+  install('new');
+  expect([await start(), await start()]).toEqual(['new, stored', 'new, used']);
+});
+
+test.each([
+  ['empty', () => Buffer.of()],
+  ['cut off', (bytes: Buffer) => bytes.subarray(0, -50)],
+  ['overwritten in part', (bytes: Buffer) => bytes.fill(7, 100, 200)],
+])('a cache that is %s is replaced', async (_, damage) => {
+  await start();
+  for (const file of caches()) fs.writeFileSync(file, damage(fs.readFileSync(file)));
+  expect([await start(), await start()]).toEqual(['old, stored', 'old, used']);
+});
+
+test('a cache that was made with other flags of V8 is replaced', async () => {
+  await start(['--no-lazy']);
+  expect(await start()).toBe('old, stored');
+});
+
+test('a peer runs on and leaves no draft if the cache cannot be stored', async () => {
+  await start();
+  const [file = ''] = caches();
+  fs.rmSync(file);
+  fs.mkdirSync(file);
+  expect([await start(), caches()]).toEqual(['old, none', [file]]);
+});
+
+test("a user who cannot write the installation runs without a cache, or with the owner's", async () => {
+  fs.writeFileSync(join(home, 'guest.cjs'), 'if (process.getuid() === 0) process.setuid(65534);');
+  const startAsGuest = () => {
+    fs.chmodSync(dist, 0o555);
+    return start(['--require', './guest.cjs']).finally(() => fs.chmodSync(dist, 0o755));
+  };
+  expect([await startAsGuest(), await start(), await startAsGuest()]).toEqual([
+    'old, none',
+    'old, stored',
+    'old, used',
+  ]);
+});

@@ -107,7 +107,8 @@ function flagsIn(text: string): string[] {
 
 test('every flag that a document names is one of a program', () => {
   const known = new Set(programs.flatMap(({ help }) => flagsOf(help)));
-  for (const flag of ['--help', '--version', '--no-install', '--cpu-prof']) known.add(flag);
+  for (const flag of ['--help', '--version', '--no-install', '--cpu-prof', '--enable-source-maps'])
+    known.add(flag);
   const named = texts.flatMap(flagsIn);
   expect(named.length).toBeGreaterThan(30);
   expect([...new Set(named)].filter((flag) => !known.has(flag))).toEqual([]);
@@ -140,7 +141,10 @@ function canBeTyped(command: string): boolean {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const withoutFilter = command.replace(/^(npm run test:only) -- [\w./]+$/, '$1');
     const [, script] = /^npm (?:run )?([a-z]+(?:[:-][a-z\d]+)*)$/.exec(withoutFilter) ?? [];
-    return /^npm (ci|pack|link|install \S+)$/.test(command) || Object.hasOwn(scripts, script ?? '');
+    return (
+      /^npm (ci|pack|link|audit|sbom|install \S+)$/.test(command) ||
+      Object.hasOwn(scripts, script ?? '')
+    );
   }
   const program = programs.find(({ words }) => `${call} `.startsWith(`${words.join(' ')} `));
   if (program === undefined) return false;

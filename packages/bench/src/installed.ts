@@ -1,5 +1,5 @@
 /**
- * Finds the measured code where it is installed: Hearsay's bundled library, and the packages and
+ * Finds the measured code where it is installed: Hearsay's built library, and the packages and
  * programs of the other systems. Those packages have a folder and a lock file of their own, so that
  * users who only run a network never install them.
  */
@@ -15,7 +15,7 @@ const folder = fileURLToPath(new URL('../rivals/', import.meta.url));
 /** Debian installs nats-server in a folder that only root has in its PATH. */
 export const searchPath = [process.env.PATH, '/usr/sbin'].join(delimiter);
 
-/** Loads Hearsay's library as users install it: the bundle, with the types of its sources. */
+/** Loads Hearsay's library as users install it, with the types of its sources. */
 export function importLibrary(): Promise<typeof import('../../library/src/index.js')> {
   return import(pathToFileURL(join(projectFolder, 'dist/library/index.js')).href);
 }

@@ -1,7 +1,7 @@
 /**
  * What an idle process uses, compared with a program that does nothing. For serf, the time of the
- * first message is the time until an agent knows another. A peer starts more slowly on another Node
- * than the one that built it, and with `NODE_EXTRA_CA_CERTS`.
+ * first message is the time until an agent knows another. A peer starts more slowly until it has
+ * written its code cache, and with `NODE_EXTRA_CA_CERTS`.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';

@@ -111,8 +111,11 @@ function moduleFiles(source, outDir) {
   const [opening = ''] = /^\/\*\*.*?\*\/\n/s.exec(readFileSync(source, 'utf8')) ?? [];
   const lost = code.startsWith(opening) ? '' : opening;
   const mappings = ';'.repeat(lost.split('\n').length - 1) + map.mappings;
+  // `import hearsay from 'hearsay'` works with the CommonJS form, so it must work in a bundle too.
+  const isEntry = Object.values(entries).map(sourceOf).includes(source);
+  const ending = isEntry ? `export * as default from '${linkTo(path)}';\n` : '';
   return [
-    { path, contents: lost + code },
+    { path, contents: lost + code.replace(/^(?=\/\/# sourceMappingURL)/m, ending) },
     {
       path: `${path}.map`,
       contents: JSON.stringify({ ...map, sources: [linkTo(source)], mappings }),

@@ -204,11 +204,11 @@ describe.each([
   function writeProgram(optionSets: readonly object[]): string {
     writeFileSync(join(project, 'required.cjs'), "exports.testing = require('hearsay/testing');");
     const program = `
-      import * as hearsay from 'hearsay';
+      import hearsay, { createPeer } from 'hearsay';
       import { testing } from './required.cjs';
       ${libraryUser}
       for (const options of ${JSON.stringify(optionSets)})
-        useLibrary(hearsay, testing, options).then(console.log);`;
+        useLibrary({ ...hearsay, createPeer }, testing, options).then(console.log);`;
     writeFileSync(join(project, 'program.mjs'), program);
     return join(project, 'program.mjs');
   }
@@ -323,6 +323,13 @@ describe.each([
       }
     },
   );
+
+  test('a course kit has the notices and the SBOM of the bundled packages', async () => {
+    await run('node_modules/.bin/hearsay course kit', project);
+    for (const file of ['dist/THIRD-PARTY-LICENSES.txt', 'dist/bundled.cdx.json']) {
+      expect(readFileSync(join(project, 'kit', file), 'utf8')).toContain('minizlib');
+    }
+  });
 
   test('hearsay tells its version, and what a mistyped command may mean', async () => {
     expect((await npx('hearsay --version')).stdout).toBe(`${version}\n`);

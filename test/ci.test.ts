@@ -28,7 +28,7 @@ function run(variables: Record<string, string> = {}, script = '.ci/run') {
   for (const path of [...tools, '.ci/wine'])
     writeFileSync(join(cwd, path), standIn, { mode: 0o755 });
   writeFileSync(join(cwd, 'calls'), '');
-  const env = { PATH: `${cwd}:${process.env.PATH}`, FAILURES: '3', ...variables };
+  const env = { PATH: `${cwd}:${process.env.PATH}`, FAILURES: '99', ...variables };
   const { status, stdout } = spawnSync('bash', [script], { cwd, env, encoding: 'utf8' });
   const calls = readFileSync(join(cwd, 'calls'), 'utf8');
   return { status, stdout, calls, lastLine: stdout.trim().split('\n').at(-1) };

@@ -43,6 +43,9 @@ const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const
 
 const large = [
   'packages/simulator/test/simulation/{file-sharing,mesh,udp-graph}.test.ts',
+  'packages/simulator/test/simulation/{agent,lan,majority,maps,simulation-run}.test.ts',
+  'packages/peer/test/variants/mesh/mesh-discovery.test.ts',
+  'packages/service/test/members/random-faults.test.ts',
   'packages/peer/test/neighbors/{degrees,overlay-network,unstable-neighbors}.test.ts',
   'packages/seed/test/registration-flood.test.ts',
 ];
@@ -66,7 +69,7 @@ const quick = [
  */
 const heavy = ['test/e2e/package.test.ts', 'test/browser/network-questions.test.ts'];
 const crowded = [
-  'test/e2e/{attacks,thirty-peers}.test.ts',
+  'test/e2e/{attacks,thirty-peers,without-service}.test.ts',
   // It needs a lost point, and on a busy machine the lab rightly leaves that point open.
   'test/browser/network-commands.test.ts',
 ];

@@ -21,11 +21,6 @@ beforeEach(() => {
   for (const folder of ['packages/runtime/bin', 'packages/peer/bin']) {
     fs.cpSync(join(root, folder), join(home, folder), { recursive: true });
   }
-  // The launcher's timer fires at once.
-  fs.writeFileSync(
-    join(home, 'hurry.cjs'),
-    'setTimeout = (work, _, value) => ({ unref: () => setImmediate(work, value) });',
-  );
   dist = join(home, 'dist');
   fs.mkdirSync(dist);
   install('old');
@@ -42,7 +37,7 @@ function install(word: string): void {
 
 /** Returns the peer's word, and what has happened to the cache. */
 async function start(flags: string[] = []): Promise<string> {
-  const words = [...flags, '--require', './hurry.cjs', 'packages/peer/bin/peer.js'];
+  const words = [...flags, 'packages/peer/bin/peer.js'];
   const options = { cwd: home, env: { NODE_DEBUG: 'hearsay', TMPDIR: home } };
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words, options);
   return `${stdout.trim()}, ${/cache: (used|stored)/.exec(stderr)?.[1] ?? 'none'}`;
@@ -52,6 +47,20 @@ test('peers that start together leave one cache, which the next peer uses', asyn
   expect(await Promise.all([start(), start(), start(), start()])).toContain('old, stored');
   expect(caches()).toHaveLength(1);
   expect(await start()).toBe('old, used');
+});
+
+test('a peer that runs on also stores the functions that it has called meanwhile', async () => {
+  const later = `function later() { ${'Math.random();'.repeat(500)} }`;
+  fs.writeFileSync(join(dist, 'nodes.cjs'), `${later} exports.peer = () => setImmediate(later);`);
+  // This makes the launcher's timer fire before the peer ends.
+  const hurry = 'setTimeout = (work, _, value) => ({ unref: () => setImmediate(work, value) });';
+  fs.writeFileSync(join(home, 'hurry.cjs'), hurry);
+  await start();
+  const [file = ''] = caches();
+  const firstBytes = fs.statSync(file).size;
+  fs.rmSync(file);
+  await start(['--require', './hurry.cjs']);
+  expect(fs.statSync(file).size).toBeGreaterThan(2 * firstBytes);
 });
 
 test('a new bundle of the same length does not run the code of the old one', async () => {

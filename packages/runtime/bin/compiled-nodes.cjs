@@ -15,8 +15,8 @@ const { Script } = require('node:vm');
 const dist = join(__dirname, '../../../dist');
 const bundle = join(dist, 'nodes.cjs');
 const checksumBytes = 32;
-/** V8 compiles a function at its first call, so the cache is made after the node has started. */
-const storeAfterMs = 1_000;
+/** V8 compiles a function at its first call, so a node that runs on stores a fuller cache. */
+const storeAgainMs = 1_000;
 const debug = debuglog('hearsay');
 
 /** @param {'seed' | 'peer' | 'mesh'} command */
@@ -34,12 +34,14 @@ exports.runNode = (command) => {
   }
   const code = `(function (exports, require) {${source.toString('latin1')}\n})`;
   const script = new Script(code, { filename: bundle, cachedData });
-  // V8 rejects a cache that was made with other flags.
-  if (script.cachedDataRejected === false) debug('code cache: used');
-  else setTimeout(attempt, storeAfterMs, () => storeCache(file, source, script)).unref();
   const commands = {};
   script.runInThisContext()(commands, createRequire(bundle));
-  return commands[command]();
+  commands[command]();
+  // V8 rejects a cache that was made with other flags.
+  if (script.cachedDataRejected === false) return debug('code cache: used');
+  const store = () => storeCache(file, source, script);
+  attempt(store);
+  setTimeout(attempt, storeAgainMs, store).unref();
 };
 
 function readCache(file, source) {

@@ -32,10 +32,11 @@ export function awaitProofs(runtime: ProofRuntime, roundsLeft = proofRounds): vo
 /** The node's part. The handshake admits both keys anew, so no message is needed. */
 export function proveKeysAgain(
   context: RequestContext,
-  { dialMs, probesMax }: Limits,
+  { probesMax }: Limits,
   keys: ReadonlySet<Fingerprint>,
 ): void {
-  const request = { text: '', isLineFramed: true, answerTimeoutMs: proofRounds * dialMs };
+  // The dial has its own timeout. A second one could end the proofs of a node that was paused.
+  const request = { text: '', isLineFramed: true, answerTimeoutMs: Number.POSITIVE_INFINITY };
   for (const id of context.connections.nodesWithKeys(keys).slice(0, probesMax))
     new OneShotRequest(context, { ...request, to: addressOf(id) }, () => {});
 }

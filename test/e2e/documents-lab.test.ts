@@ -1,13 +1,13 @@
 /**
  * Follows the documents from top to bottom: writes the files that they show, types the commands in
  * `sh lab` and `sh yours` blocks, and compares the output with the block below, except for numbers.
- * `…` stands for any text. If the lab says that the machine was too busy, nothing is compared.
+ * `…` stands for any text. If the machine was too busy for the lab, the page is repeated alone.
  */
 import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandsOf, startsOwnNode } from '../document-blocks.js';
-import { type Block, documents, root } from '../markdown.js';
+import { type Block, documents, type Markdown, root } from '../markdown.js';
 import { handIn, setUpCourse } from './documents-course.js';
 import { Session } from './documents-harness.js';
 
@@ -134,6 +134,8 @@ function missing(shown: readonly string[], printed: readonly string[]): string[]
   });
 }
 
+class BusyError extends Error {}
+
 /** Types the commands of a block, and compares what they print with the block below it. */
 async function follow(session: Session, project: string, blocks: readonly Block[], block: Block) {
   const below = blocks[blocks.indexOf(block) + 1];
@@ -148,7 +150,7 @@ async function follow(session: Session, project: string, blocks: readonly Block[
     recipe?.prepare?.(project, line);
     const command = shortcuts.reduce((text, [long, short]) => text.replace(long, short), line);
     const { exit, stdout, stderr, transcript } = await session.run(command, project);
-    if (transcript.includes('the machine was too busy to tell')) return;
+    if (transcript.includes('the machine was too busy to tell')) throw new BusyError(transcript);
     printed.push(...stdout.split('\n'), ...stderr.split('\n'));
     const exits = recipe?.exits ?? [line === commands.at(-1) ? exitOf(shown) : 0];
     expect(exits, transcript).toContain(exit);
@@ -167,21 +169,39 @@ async function follow(session: Session, project: string, blocks: readonly Block[
   expect(left, printed.join('\n')).toEqual([]);
 }
 
+async function followPage({ blocks }: Markdown): Promise<void> {
+  const session = new Session();
+  try {
+    const project = setUpCourse(session.folder);
+    for (const block of blocks) {
+      const [, more, name] = /^yaml (\+?)([^/]+)$/.exec(block.info) ?? [];
+      const text = `${block.lines.join('\n')}\n`;
+      if (name !== undefined) (more ? appendFileSync : writeFileSync)(join(project, name), text);
+      if (isTyped(block)) await follow(session, project, blocks, block);
+    }
+  } finally {
+    await session.end();
+  }
+}
+
+const undecided = new Set<Markdown>();
+
 test.concurrent.each(followed)(
   '$path can be followed from top to bottom',
   { timeout: documentMs },
-  async ({ blocks }) => {
-    const session = new Session();
-    try {
-      const project = setUpCourse(session.folder);
-      for (const block of blocks) {
-        const [, more, name] = /^yaml (\+?)([^/]+)$/.exec(block.info) ?? [];
-        const text = `${block.lines.join('\n')}\n`;
-        if (name !== undefined) (more ? appendFileSync : writeFileSync)(join(project, name), text);
-        if (isTyped(block)) await follow(session, project, blocks, block);
-      }
-    } finally {
-      await session.end();
-    }
-  },
+  (page) =>
+    followPage(page).catch((error) => {
+      if (!(error instanceof BusyError)) throw error;
+      undecided.add(page);
+    }),
 );
+
+test('the pages that met a busy machine can be followed alone', {
+  timeout: documentMs,
+  retry: 2,
+}, async () => {
+  for (const page of undecided) {
+    await followPage(page);
+    undecided.delete(page);
+  }
+});

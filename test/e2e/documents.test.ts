@@ -130,7 +130,7 @@ describe('the commands', () => {
     return commands.map((command) => ({ command, shapes: output?.lines.map(shapeOf) ?? [] }));
   });
   if (searches.length > 0)
-    test('those for logs print what is shown below them', async () => {
+    test('those for logs print what is shown below them', async (context) => {
       const network = new DocumentNetwork();
       try {
         await network.begin();
@@ -139,8 +139,7 @@ describe('the commands', () => {
           const needsJson = command.startsWith('jq ');
           const folder = needsJson ? network.jsonFolder() : network.folder;
           const { exit, stdout, transcript } = await network.run(command, folder);
-          // Not every machine has jq.
-          if (needsJson && exit === 127) continue;
+          context.skip(needsJson && exit === 127, 'jq is not installed');
           expect(exit, transcript).toBe(0);
           const lines = stdout.trim().split('\n');
           const odd = lines.filter(

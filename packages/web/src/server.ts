@@ -12,7 +12,7 @@ import type { Values } from '@hearsay/common/options/builders';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { codeOf } from '@hearsay/runtime/files/system-error';
 import { likelyUser, listenProblem } from '@hearsay/runtime/system/ports';
-import { z } from 'zod';
+import * as z from 'zod';
 import { flightsMax } from './model/flights.js';
 import { pageDocument } from './page-document.js';
 import type { OpenedFolder } from './read/open-folder.js';

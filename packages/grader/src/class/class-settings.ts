@@ -9,7 +9,7 @@ import { attempt } from '@hearsay/common/result';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { withSlashes } from '@hearsay/runtime/system/files';
 import { parse } from 'csv-parse/sync';
-import { z } from 'zod';
+import * as z from 'zod';
 import { classFiles } from './class-overview.js';
 import { replaceFile } from './saved-grading.js';
 

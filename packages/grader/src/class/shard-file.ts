@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { Shard } from '@hearsay/runtime/cli/shard';
-import { z } from 'zod';
+import * as z from 'zod';
 import { runPartOf } from '../grade/course-file.js';
 import { type Rubric, stableName } from '../grade/rubric.js';
 import { withShippedNames } from '../grade/shipped-names.js';

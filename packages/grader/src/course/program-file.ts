@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, success } from '@hearsay/common/result';
-import { z } from 'zod';
+import * as z from 'zod';
 import { courseFolder } from '../grade/course-file.js';
 import { splitShellWords } from '../program/adapters/shell-words.js';
 import { filesBelow, findFolderWith } from '../program/submission/program-folder.js';

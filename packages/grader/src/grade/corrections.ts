@@ -9,7 +9,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { failure, success } from '@hearsay/common/result';
 import { closest } from 'fastest-levenshtein';
 import { stringify } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import { type Correction, roundPoints } from './grade.js';

@@ -10,7 +10,7 @@ import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { z } from 'zod';
+import * as z from 'zod';
 import { pointsMax } from '../run/scenario/scenario.js';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';

@@ -6,7 +6,7 @@
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { failure, success } from '@hearsay/common/result';
-import { z } from 'zod';
+import * as z from 'zod';
 import { loadScenario, type NamedScenario } from '../run/scenario/load-scenarios.js';
 import { pointsMax } from '../run/scenario/scenario.js';
 import type { Checked, Problem } from '../yaml/problem.js';

@@ -11,7 +11,7 @@ import { printable } from '@hearsay/runtime/cli/printable';
 import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { z } from 'zod';
+import * as z from 'zod';
 import { type Grade, gradeOf } from '../grade/grade.js';
 import { countedPart, loadRubric, type Rubric } from '../grade/rubric.js';
 import { findItem } from '../grade/shipped-names.js';

@@ -10,7 +10,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { printable } from '@hearsay/runtime/cli/printable';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { z } from 'zod';
+import * as z from 'zod';
 import { adaptSubmission } from '../adapt/adapt-submission.js';
 import { replaceFile } from '../class/saved-grading.js';
 import { gradeOf, sumOf } from '../grade/grade.js';

@@ -1,7 +1,7 @@
 /** Says what to write where a value does not fit its schema, in the words of the file. */
 import { suggestNames } from '@hearsay/common/suggest-names';
 import { closest } from 'fastest-levenshtein';
-import { z } from 'zod';
+import * as z from 'zod';
 
 type Issue = z.core.$ZodIssue;
 type RawIssue = z.core.$ZodRawIssue;

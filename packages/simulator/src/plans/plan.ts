@@ -8,7 +8,7 @@
  * Nodes are called `seed 1` or `peer 3`.
  */
 import { LIMITS, type Limits } from '@hearsay/common/limits';
-import { z } from 'zod';
+import * as z from 'zod';
 
 const time = z.number().min(0).max(1_000_000_000);
 const positive = z.number().gt(0);

@@ -24,7 +24,7 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { LogBlocks } from '@hearsay/runtime/log/log-reader';
-import { z } from 'zod';
+import * as z from 'zod';
 import { MemoryTexts } from '../model/line-texts.js';
 import { eventKinds } from '../model/network-event.js';
 import { Recording } from '../model/recording.js';

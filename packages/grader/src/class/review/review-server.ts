@@ -11,7 +11,7 @@ import { json } from 'node:stream/consumers';
 import { hashOf, pageFile } from '@hearsay/web/page-document';
 import type { ReviewAnswer } from '@hearsay/web/review-messages';
 import { listen, send, type WebServer } from '@hearsay/web/server';
-import { z } from 'zod';
+import * as z from 'zod';
 import { rulingsKey } from '../../grade/corrections.js';
 import type { CorrectionsFile } from './corrections-file.js';
 import type { Question } from './questions.js';

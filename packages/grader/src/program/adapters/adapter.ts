@@ -8,7 +8,7 @@
  */
 
 import type { NodeRole } from '@hearsay/common/address';
-import { z } from 'zod';
+import * as z from 'zod';
 import { type LogEventName, logEvents, type NodeName, roleOf } from '../../history/run-event.js';
 import { dialectSchema, messageKinds } from './dialect.js';
 import { fixedDurationText } from './duration.js';

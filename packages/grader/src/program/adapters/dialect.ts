@@ -3,7 +3,7 @@
  * message and writes with the first. The defaults are the classic format, which most public
  * programs of the assignment use; an empty list, `[]`, means that the program has no such message.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 
 const text = z.string().min(1);
 const templates = (...classic: string[]) =>

@@ -4,7 +4,7 @@
  * gossip`.
  */
 import { suggestValue } from '@hearsay/runtime/cli/did-you-mean';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Timing } from '../../history/run-history.js';
 
 const unitsMs = { ms: 1, s: 1_000, m: 60_000 } as const;

@@ -2,7 +2,7 @@
  * Selects nodes: `everything`, `seeds`, `peers`, `guests`, `peer 3`, `peers 1-3`, or several of
  * these separated by commas. `everything` means all seeds and peers that the lab starts.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { NodeName } from '../../history/run-event.js';
 
 const roles = ['seed', 'peer', 'guest'] as const;

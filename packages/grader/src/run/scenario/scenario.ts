@@ -6,7 +6,7 @@
  * the step before them. Those that must always hold are checked from their position to the end.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { NodeName } from '../../history/run-event.js';
 import { checkNames } from '../../judge/check-registry.js';
 import { messagesMax } from '../../program/adapters/adapter.js';

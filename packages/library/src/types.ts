@@ -163,7 +163,10 @@ export interface NodeEvents {
 }
 
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
-  /** Another peer has published a message. Each arrives once and in order, or is in a `gap`. */
+  /**
+   * Another peer has published a message. Each arrives at most once and in order. The guide
+   * docs/guides/library.md lists the losses that cause no `gap`.
+   */
   message: [message: api.Message];
   /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
   gap: [gap: api.Gap];

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, expectTypeOf, test } from 'vitest';
 import winston from 'winston';
-import { Markdown, root } from '../../../test/markdown.js';
+import { root } from '../../../test/markdown.js';
 import { scratchFolder } from '../../runtime/test/scratch.js';
 import { type PeerFlags, shippedDeclaration } from '../src/flag-options.js';
 import { ConfigError, type Duration, HearsayError, type PeerOptions } from '../src/index.js';
@@ -64,17 +64,15 @@ test('a wrong seed is refused with its line in the config, or its index in the l
   }
 });
 
-test('every option is a flag with a shipped type, or has its own type and a row in library.md', () => {
+test('every option is a flag with a shipped type, or has its own type and a comment for the reference', () => {
   const types = readFileSync(join(root, 'packages/library/src/types.ts'), 'utf8');
-  const { prose } = new Markdown('docs/guides/library.md');
   const own = [...peerOptionNames, ...seedOptionNames].filter(
     (name) => !shippedDeclaration().includes(`\n    ${name}: `),
   );
   expect(new Set(own)).toEqual(
     new Set(['seeds', 'secret', 'logger', 'signal', 'queueSize', 'publishRate']),
   );
-  expect(own.filter((name) => !types.includes(`\n  ${name}: `))).toEqual([]);
-  expect(own.filter((name) => !prose.includes(`| \`${name}\``))).toEqual([]);
+  expect(own.filter((name) => !types.includes(`*/\n  ${name}: `))).toEqual([]);
 });
 
 test('the shipped type of a flag is the one in the sources, with its help and its default', () => {

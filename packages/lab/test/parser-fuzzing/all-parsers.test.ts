@@ -27,7 +27,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'service/src/cli/control-main.ts parseDeleted': oneValue,
   'peer/src/cli/get.ts parseSha256': oneValue,
   'service/src/cli/map.ts readValue': 'gives one argument to JSON.parse, and catches its error',
-  'peer/src/settings/options.ts parseRetention': oneValue,
+  'common/src/options/service-options.ts parseRetention': oneValue,
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
   'grader/src/run/recording.ts loadRecording': 'after any error, the scenario runs again',
   'grader/src/run/replay.ts asStored': 'reads the JSON that it has just written',

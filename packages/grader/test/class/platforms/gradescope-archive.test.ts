@@ -70,7 +70,9 @@ test.each(['2025', '2026', 'graph', 'files'])(
       ({ content }) => `${content}`.match(/^\/\/ packages\/.+/gm) ?? [],
     );
     expect(sources).toContain('// packages/lab/src/commands/grade.ts');
-    expect(sources.filter((source) => /packages\/(seed|peer|library)\//.test(source))).toEqual([]);
+    expect(
+      sources.filter((source) => /packages\/(seed|peer|service|library)\//.test(source)),
+    ).toEqual([]);
     for (const path of paths.filter((one) => one.startsWith('hearsay/scenarios/'))) {
       expect(paths).toContain(path.replace('hearsay/', 'hearsay/course/'));
     }

@@ -1,14 +1,12 @@
 /** What the parts of a peer share. */
 
-import type { NodeId } from '@hearsay/common/address';
-import { formatAddress } from '@hearsay/common/address';
+import { formatAddress, type NodeId } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { PeerSettings } from './settings/options.js';
 import { BanList } from './trust/ban-list.js';
-import type { KnownKeysOptions } from './trust/known-keys.js';
-import { KnownKeys } from './trust/known-keys.js';
+import { KnownKeys, type KnownKeysOptions } from './trust/known-keys.js';
 
 export interface PeerContext extends NodeContext {
   readonly settings: PeerSettings;

@@ -21,14 +21,16 @@ import type { Service } from '@hearsay/common/node/service';
 import { decode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import type { LivenessRequest, Message } from '@hearsay/common/protocol/message';
 import { PeerConsole } from './console/peer-console.js';
-import type { PeerContext } from './context.js';
-import { createContext } from './context.js';
+import { createContext, type PeerContext } from './context.js';
 import { NeighborLists } from './discovery/neighbor-lists.js';
 import { SeedDiscovery } from './discovery/seed-discovery.js';
-import type { GossipParts } from './gossip/gossip.js';
-import { Gossip } from './gossip/gossip.js';
-import type { MessageFormat } from './gossip/message-format.js';
-import { literalFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
+import { Gossip, type GossipParts } from './gossip/gossip.js';
+import {
+  literalFormat,
+  type MessageFormat,
+  numberedFormat,
+  signedFormat,
+} from './gossip/message-format.js';
 import { MessageList } from './gossip/message-list.js';
 import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';

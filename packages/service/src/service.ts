@@ -20,8 +20,7 @@ import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { ended } from './checks.js';
 import { Bridge } from './compat/bridge.js';
 import { OldNodes } from './compat/old-nodes.js';
-import type { SigningOptions } from './context.js';
-import { ServiceContext } from './context.js';
+import { ServiceContext, type SigningOptions } from './context.js';
 import { Broadcasts } from './link/broadcasts.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
@@ -33,9 +32,10 @@ import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
 import { PublishQueue } from './topics/publish-queue.js';
 import { TopicLists } from './topics/topic-lists.js';
-import type { AgentWireMessage, DirectMessage } from './wire/agent-message.js';
 import {
+  type AgentWireMessage,
   agentExtension,
+  type DirectMessage,
   decodeAgentMessage,
   encodeAgentMessage,
   hasAgentTitle,

@@ -4,8 +4,7 @@ import { failure, success } from '../result.js';
 import { bytesOf } from '../sizes.js';
 import { choice, count, file, option, repeatable, time, unset, type Values } from './builders.js';
 import { parseHandler } from './handler.js';
-import type { ClosingValues } from './node-options.js';
-import { closedBy } from './node-options.js';
+import { type ClosingValues, closedBy } from './node-options.js';
 import { parseName, parseTag, parseTopic } from './profile.js';
 
 function parseRetention(text: string) {

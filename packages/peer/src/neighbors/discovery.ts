@@ -1,6 +1,6 @@
 /**
- * What the neighbors need from a way of finding other peers. The folder `discovery` has three such
- * ways: through seeds, through members of the network, and as a full mesh.
+ * What the neighbors need from a way of finding other peers. The assignment's way is
+ * `SeedDiscovery`, and the folder `variants` has two ways without seeds.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { LivenessRequest } from '@hearsay/common/protocol/message';

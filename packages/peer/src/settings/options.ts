@@ -22,8 +22,7 @@ import {
 import * as shared from '@hearsay/common/options/node-options';
 import { address, duration, ip, orOff, parseEndpoints } from '@hearsay/common/options/parsers';
 import { serviceOptions } from '@hearsay/common/options/service-options';
-import type { Behavior } from './behavior.js';
-import { behaviorOf } from './behavior.js';
+import { type Behavior, behaviorOf } from './behavior.js';
 
 /** The defaults of the two options whose default depends on other options. */
 const usualGossipCount = 10;

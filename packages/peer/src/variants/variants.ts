@@ -13,14 +13,12 @@ import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import { isMesh, isUdp } from '../settings/options.js';
-import type { FileSharingOptions } from './files/file-sharing.js';
-import { FileSharing } from './files/file-sharing.js';
+import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { MeshDiscovery } from './mesh/mesh-discovery.js';
 import { MemberDiscovery } from './seedless/member-discovery.js';
 import { datedFormat } from './udp/dated-format.js';
 import { Diffusion } from './udp/diffusion.js';
-import type { ReceivedDatagram } from './udp/udp-gossip.js';
-import { UdpGossip } from './udp/udp-gossip.js';
+import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 
 export interface VariantOptions {
   /** Peers to join through. */

@@ -3,14 +3,12 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { ServiceHost } from '@hearsay/common/node/service';
 import { Agent } from '@hearsay/service/agent';
-import type { ServiceOptions } from '@hearsay/service/service';
-import { MessagingService } from '@hearsay/service/service';
+import { MessagingService, type ServiceOptions } from '@hearsay/service/service';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { probeAddress } from '../neighbors/probe.js';
 import { Peer } from '../peer.js';
 import type { PeerOptions } from '../peer-options.js';
-import type { PeerStart } from '../prepare-peer.js';
-import { preparePeer } from '../prepare-peer.js';
+import { type PeerStart, preparePeer } from '../prepare-peer.js';
 import type { PeerValues } from '../settings/options.js';
 import { PeerFlood } from './peer-flood.js';
 

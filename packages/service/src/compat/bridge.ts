@@ -18,8 +18,7 @@ import type { NumberedLines } from '../topics/numbered-lines.js';
 import type { FallbackRoute, Outgoing, Sent } from '../topics/route.js';
 import type { Broadcast } from '../wire/agent-message.js';
 import { type BatchHead, decodeBatch, type Entry, isPlain } from '../wire/batch.js';
-import type { TopicBody } from '../wire/compat/topic-lines.js';
-import { topicBodyOf } from '../wire/compat/topic-lines.js';
+import { type TopicBody, topicBodyOf } from '../wire/compat/topic-lines.js';
 import { Contents } from './contents.js';
 import type { OldNodes } from './old-nodes.js';
 

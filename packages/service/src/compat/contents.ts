@@ -17,8 +17,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { MessageId } from '@hearsay/common/protocol/message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { ServiceContext } from '../context.js';
-import type { ContentMessage } from '../wire/compat/topic-lines.js';
-import { encodeContentMessage } from '../wire/compat/topic-lines.js';
+import { type ContentMessage, encodeContentMessage } from '../wire/compat/topic-lines.js';
 
 type TransferFailure = 'sends nothing' | 'too slow' | 'wrong content';
 

@@ -1,7 +1,6 @@
 /** Slows a publisher down while old nodes are present, since they would refuse a higher rate. */
 import type { Runtime } from '@hearsay/common/node/runtime';
-import type { RateOptions } from '../topics/publish-rate.js';
-import { allowanceOf, publishRates } from '../topics/publish-rate.js';
+import { allowanceOf, publishRates, type RateOptions } from '../topics/publish-rate.js';
 import type { OldNodes } from './old-nodes.js';
 
 /** @returns a function that gives the allowance of the moment, and logs each slowdown. */

@@ -42,12 +42,19 @@ export class OldNodes {
     const { streams, context } = this;
     if (!streams.isActive) return;
     const offersOnlyAgent = context.partners.has(neighbor) && !streams.senders.has(neighbor);
-    const isOld =
-      neighbor.kind === 'classic' || offersOnlyAgent || streams.hasIgnoredOffer(neighbor);
+    const isOld = neighbor.kind === 'classic' || offersOnlyAgent || this.hasIgnoredOffer(neighbor);
     if (isOld === this.neighbors.has(neighbor)) return;
     if (isOld) this.neighbors.add(neighbor);
     else this.neighbors.delete(neighbor);
     this.update();
+  }
+
+  /** Whether a neighbor has answered a later request, but not the offer of `streams`. */
+  private hasIgnoredOffer(neighbor: Neighbor): boolean {
+    const offeredMs = this.streams.offeredMs.get(neighbor) ?? Infinity;
+    // An earlier answer may have been on its way when the offer was sent.
+    const lateMs = offeredMs + this.context.peer.settings.livenessIntervalMs / 2;
+    return !this.streams.senders.has(neighbor) && neighbor.answeredMs > lateMs;
   }
 
   neighborRemoved(neighbor: Neighbor): void {

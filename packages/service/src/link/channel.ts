@@ -11,8 +11,15 @@ import type { Connection } from '@hearsay/common/node/connections';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { firstFrames } from '../wire/compat/first-frames.js';
-import type { Frame, FrameName, Hello } from '../wire/stream-message.js';
-import { type Data, frameOf, knownFrames, type StreamMessage } from '../wire/stream-message.js';
+import {
+  type Data,
+  type Frame,
+  type FrameName,
+  frameOf,
+  type Hello,
+  knownFrames,
+  type StreamMessage,
+} from '../wire/stream-message.js';
 
 export class Channel {
   /** When the neighbor's process started, by this peer's clock. Undefined until it has said so. */

@@ -4,8 +4,7 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 import type { Channel } from '../link/channel.js';
 import { linesOf, type Part } from '../wire/map-delta.js';
-import type { Frame } from '../wire/stream-message.js';
-import { frameOf, type MapFrame } from '../wire/stream-message.js';
+import { type Frame, frameOf, type MapFrame } from '../wire/stream-message.js';
 import type { Writer } from './replica.js';
 
 export type Head = Omit<MapFrame, 'type'>;

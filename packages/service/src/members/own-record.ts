@@ -5,8 +5,7 @@
 
 import { hash } from 'node:crypto';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { Profile } from '@hearsay/common/protocol/member-profile';
-import { isKey } from '@hearsay/common/protocol/member-profile';
+import { isKey, type Profile } from '@hearsay/common/protocol/member-profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';

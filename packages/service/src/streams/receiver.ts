@@ -11,18 +11,17 @@ import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { Channel } from '../link/channel.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
-import type { StreamKey } from '../wire/stream-message.js';
 import {
   type Base,
   type Data,
   type End,
   type MapFrame,
+  type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
 import type { Retention } from './retention.js';
 import type { Source } from './source.js';
-import type { StreamHost } from './stream.js';
-import { refusedOnTheWay, type Stream } from './stream.js';
+import { refusedOnTheWay, type Stream, type StreamHost } from './stream.js';
 import { unknownPast } from './stream-log.js';
 
 /** Says why a header cannot be from its author, if so. */

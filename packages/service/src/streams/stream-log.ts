@@ -4,8 +4,7 @@
  */
 
 import { Fifo } from '@hearsay/common/fifo';
-import type { Batch } from '../wire/batch.js';
-import { lastOf } from '../wire/batch.js';
+import { type Batch, lastOf } from '../wire/batch.js';
 
 /** The number of messages on each topic, where `''` stands for no topic. */
 export type Totals = Map<string, number>;

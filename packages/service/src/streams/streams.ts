@@ -51,9 +51,9 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { Channel } from '../link/channel.js';
 import type { Batch } from '../wire/batch.js';
-import type { Frame } from '../wire/stream-message.js';
 import {
   decodeStreamMessage,
+  type Frame,
   type MapFrame,
   type Note,
   parseStreamKey,
@@ -68,8 +68,7 @@ import { Retention } from './retention.js';
 import { Sender } from './sender.js';
 import { Source } from './source.js';
 import { Stream, type StreamReader } from './stream.js';
-import type { Stored } from './stream-log.js';
-import { emptyPast } from './stream-log.js';
+import { emptyPast, type Stored } from './stream-log.js';
 
 export interface StreamsOptions {
   readonly reader: StreamReader;
@@ -105,7 +104,8 @@ export class Streams {
   own: OwnStream | undefined;
   /** The stream that changed longest ago comes first. */
   private readonly all: BoundedMap<StreamKey, { stream: Stream; source: Source }>;
-  private readonly offeredMs = new WeakMap<Neighbor, number>();
+  /** When this peer offered the extension to each neighbor. */
+  readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
   private newest: Stream | undefined;
   private readsFromMs: number | undefined;
@@ -252,14 +252,6 @@ export class Streams {
     this.offeredMs.set(neighbor, this.context.runtime.monotonicMs());
     this.context.connections.acceptBinary(connection, (payload) => this.receive(neighbor, payload));
     return streamsExtension;
-  }
-
-  /** Whether a neighbor has answered a later request, but not the offer of this extension. */
-  hasIgnoredOffer(neighbor: Neighbor): boolean {
-    const offeredMs = this.offeredMs.get(neighbor) ?? Infinity;
-    // An earlier answer may have been on its way when the offer was sent.
-    const lateMs = offeredMs + this.context.settings.livenessIntervalMs / 2;
-    return !this.senders.has(neighbor) && neighbor.answeredMs > lateMs;
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {

@@ -11,8 +11,13 @@ import type { SentListener } from '../streams/own-stream.js';
 import type { Arrived } from '../streams/stream.js';
 import { emptyPast } from '../streams/stream-log.js';
 import type { Streams } from '../streams/streams.js';
-import type { Batch, BatchHead, Entry } from '../wire/batch.js';
-import { decodeBatch, decodeHeader } from '../wire/batch.js';
+import {
+  type Batch,
+  type BatchHead,
+  decodeBatch,
+  decodeHeader,
+  type Entry,
+} from '../wire/batch.js';
 import { hasUsualRate } from './publish-rate.js';
 import type { Outgoing, Route, Sent } from './route.js';
 

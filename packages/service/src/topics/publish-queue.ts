@@ -11,8 +11,7 @@ import { failure } from '@hearsay/common/result';
 import { refusal } from '../checks.js';
 import type { AgentError } from '../types.js';
 import type { Allowance } from './publish-rate.js';
-import type { PublisherParts } from './publisher.js';
-import { Publisher } from './publisher.js';
+import { Publisher, type PublisherParts } from './publisher.js';
 import type { Outgoing } from './route.js';
 
 /** For this long after the start, messages wait for a neighbor, so that new peers can meet. */

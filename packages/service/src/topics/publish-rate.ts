@@ -1,9 +1,7 @@
 /** How many messages a peer may publish without its neighbors refusing them. */
 
-import type { Limits } from '@hearsay/common/limits';
-import { LIMITS } from '@hearsay/common/limits';
-import type { ServiceValues } from '@hearsay/common/options/service-options';
-import { messageRateOf } from '@hearsay/common/options/service-options';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { messageRateOf, type ServiceValues } from '@hearsay/common/options/service-options';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 
 export type RateOptions = Partial<ServiceValues> & { readonly publishRate?: number | undefined };

@@ -7,7 +7,6 @@ import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import type { Tags } from '@hearsay/common/api';
 import { type Fields, isObject, parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
-import type { Profile } from '@hearsay/common/protocol/member-profile';
 import {
   isIntegerUpTo,
   isKey,
@@ -15,10 +14,16 @@ import {
   isRate,
   isSize,
   isTopic,
+  type Profile,
 } from '@hearsay/common/protocol/member-profile';
 import { hiddenFieldsIn } from './compat/member-record.js';
-import type { ContentMessage, TopicBody } from './compat/topic-lines.js';
-import { decodeContentMessage, encodeContentMessage, isTopicBody } from './compat/topic-lines.js';
+import {
+  type ContentMessage,
+  decodeContentMessage,
+  encodeContentMessage,
+  isTopicBody,
+  type TopicBody,
+} from './compat/topic-lines.js';
 
 export const agentExtension = 'agent';
 

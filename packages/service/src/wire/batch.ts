@@ -12,8 +12,7 @@ import { formatEndpoint, type NodeId, parseNodeId } from '@hearsay/common/addres
 import { LIMITS } from '@hearsay/common/limits';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { isTopic } from '@hearsay/common/protocol/member-profile';
-import type { MessageId } from '@hearsay/common/protocol/message';
-import { formatTimestamp, timestampMs } from '@hearsay/common/protocol/message';
+import { formatTimestamp, type MessageId, timestampMs } from '@hearsay/common/protocol/message';
 import { decodeAgentMessage } from './agent-message.js';
 import { headerOfLine } from './compat/topic-lines.js';
 

@@ -1,7 +1,12 @@
 /** Neighbors say which frames they understand, and are sent no others. */
 
-import type { Hello, StreamMessage } from '@hearsay/service/wire/stream-message';
-import { encodeStreamMessage, frameOf, knownFrames } from '@hearsay/service/wire/stream-message';
+import {
+  encodeStreamMessage,
+  frameOf,
+  type Hello,
+  knownFrames,
+  type StreamMessage,
+} from '@hearsay/service/wire/stream-message';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { MapCluster } from '../helpers/map-cluster.js';

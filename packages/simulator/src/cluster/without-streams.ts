@@ -5,8 +5,7 @@
 import { Bridge } from '@hearsay/service/compat/bridge';
 import type { Carriers } from '@hearsay/service/service';
 import { Streams } from '@hearsay/service/streams/streams';
-import type { Placement } from '@hearsay/service/topics/numbered-lines';
-import { NumberedLines } from '@hearsay/service/topics/numbered-lines';
+import { NumberedLines, type Placement } from '@hearsay/service/topics/numbered-lines';
 
 export const withoutStreams: Carriers = {
   Streams: class extends Streams {

@@ -86,7 +86,8 @@ interface Parts {
 function broken(breaking: (parts: Parts) => void, input: PlanInput = {}): Set<Property> {
   const run = runOf(input);
   run.advance(100);
-  for (const { instance } of run.cluster.peers) breaking(instance?.node as unknown as Parts);
+  for (const { instance } of run.cluster.peers)
+    breaking(instance?.node.variants as unknown as Parts);
   return new Set(play(input, run).breaches.map(({ property }) => property));
 }
 

@@ -26,6 +26,10 @@ export class ServiceContext {
   readonly flood: Flood;
   readonly trust: Trust;
   isStopped = false;
+  /** Whether this peer hands its messages and maps over, in order to leave. */
+  isClosing = false;
+  /** These neighbors do so too. What only they have is not safe. */
+  readonly closing = new WeakSet<Neighbor>();
   /** The neighbors that offer the extension `agent`. */
   readonly partners = new Set<Neighbor>();
   /** The partners with streams that have not yet sent this peer's record back. */

@@ -162,7 +162,7 @@ export class Agent {
 
   /** While a listener has a backlog, the neighbors are told to send no more messages. */
   setBusy(isBusy: boolean): void {
-    this.run(() => this.service.streams.receiver.setBusy(isBusy));
+    this.run(() => this.service.streams.inflow.setBusy(isBusy));
   }
 
   get hasLaggingNeighbor(): boolean {

@@ -61,6 +61,7 @@ export class Connection {
   lastActiveMs: number;
   isClosed = false;
   hasReceived = false;
+  receivedBytes = 0;
   /** @internal */ readonly decoder: FrameDecoder;
   /** @internal */ evictionClass: EvictionClass = 'retained';
   /** @internal */ readonly sendQueue = new SendQueue();
@@ -262,6 +263,7 @@ export class Connections {
     if (connection === undefined) return;
     if (!connection.hasReceived && isTls(chunk)) return this.refuseTls(connection, chunk);
     connection.hasReceived = true;
+    connection.receivedBytes += chunk.length;
     const nowMs = this.runtime.monotonicMs();
     connection.lastActiveMs = nowMs;
     const isFirstData = connection.evictionClass === 'neverSent';

@@ -12,6 +12,7 @@ import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { firstFrames } from '../wire/compat/first-frames.js';
 import {
+  type Ack,
   type Data,
   type Frame,
   type FrameName,
@@ -89,11 +90,15 @@ export class Channel {
     return false;
   }
 
-  acknowledged(bytes: number): void {
+  acknowledged({ bytes }: Ack): void {
     if (bytes <= this.confirmedBytes || bytes > this.sentBytes) return;
     this.confirmedBytes = bytes;
     this.acknowledgedMs = this.context.runtime.monotonicMs();
     while ((this.watchers.at(0)?.bytes ?? Infinity) <= bytes) this.watchers.shift()?.notify();
+  }
+
+  get isClosed(): boolean {
+    return this.connection.isClosed;
   }
 
   close(): void {
@@ -101,6 +106,11 @@ export class Channel {
   }
 
   // Receiving
+
+  /** All bytes that were read from the neighbor, including those of an incomplete frame. */
+  get heardBytes(): number {
+    return this.connection.receivedBytes;
+  }
 
   /** Counts a frame against the window. @returns false if the neighbor has ignored the window. */
   count(payloadBytes: number): boolean {

@@ -1,15 +1,11 @@
-/**
- * Checks the batches and positions that neighbors send, and adds them to their streams. It holds a
- * neighbor's acknowledgement back while the reader is busy, or the neighbor exceeds its rate.
- */
+/** Checks the batches and positions that neighbors send, and adds them to their streams. */
 
 import type { NodeId } from '@hearsay/common/address';
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { Channel } from '../link/channel.js';
+import type { Inflow } from '../link/inflow.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
 import {
   type Base,
@@ -28,7 +24,7 @@ import { unknownPast } from './stream-log.js';
 export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => string | undefined;
 
 export interface ReceiverHost extends StreamHost {
-  readonly senders: ReadonlyMap<Neighbor, { readonly channel: Channel }>;
+  readonly inflow: Inflow;
   readonly retention: Retention;
   find(key: StreamKey): { stream: Stream; source: Source } | undefined;
   receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
@@ -38,45 +34,13 @@ export interface ReceiverHost extends StreamHost {
 const clockToleranceMs = 1_000;
 
 export class Receiver {
-  private isBusy = false;
-  /** The channels whose acknowledgement is due. */
-  private readonly owing = new Set<Channel>();
-  /** When each neighbor will be within its rate again. All unlisted ones share one entry. */
-  private readonly paidUntilMs: BoundedMap<string, number>;
-  private readonly rateTimer: Timer;
   private readonly context: HostContext;
 
   constructor(
     private readonly streams: ReceiverHost,
     private readonly verify: Verifier | undefined,
   ) {
-    const { context } = streams;
-    this.context = context;
-    this.paidUntilMs = new BoundedMap(context.limits.countedNeighborsMax);
-    this.rateTimer = context.timers.create(() => this.acknowledgeAll());
-  }
-
-  setBusy(isBusy: boolean): void {
-    this.isBusy = isBusy;
-    this.acknowledgeAll();
-  }
-
-  /** @returns whether an acknowledgement is still due. */
-  acknowledgeAll(): boolean {
-    if (this.owing.size === 0) return false;
-    const { runtime, limits } = this.context;
-    if (this.isBusy || this.streams.unjudgedBytes > limits.streamWindowBytes) return true;
-    for (const channel of this.owing) {
-      const readyMs = this.paidUntilMs.get(payerOf(channel)) ?? -Infinity;
-      if (readyMs > runtime.monotonicMs()) {
-        this.rateTimer.set(Math.min(readyMs, this.rateTimer.atMs ?? Infinity));
-        continue;
-      }
-      channel.acknowledge();
-      const isOpen = this.streams.senders.get(channel.neighbor)?.channel === channel;
-      if (channel.unacknowledgedBytes === 0 || !isOpen) this.owing.delete(channel);
-    }
-    return this.owing.size > 0;
+    this.context = streams.context;
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
@@ -86,16 +50,11 @@ export class Receiver {
     part: Buffer,
     bytes: number,
   ): string | undefined {
-    const { limits, runtime } = this.context;
-    if (!channel.count(bytes)) return 'more data than the window allows';
-    if (channel.unacknowledgedBytes >= limits.streamWindowBytes / 4) {
-      this.owing.add(channel);
-      runtime.requestBatchEnd();
-    }
-    if (message.type === 'map') {
-      this.charge(channel, 1);
+    const { limits } = this.context;
+    if (!this.streams.inflow.count(channel, message, bytes))
+      return 'more data than the window allows';
+    if (message.type === 'map')
       return this.streams.receiveMap(channel, message, part) ? undefined : 'malformed map message';
-    }
     if (message.type === 'base') return this.receiveBase(channel, message);
     channel.parts.push(part);
     channel.partBytes += part.length;
@@ -130,13 +89,10 @@ export class Receiver {
       source.dropped(channel, data.last);
       return undefined;
     }
-    this.charge(channel, entries.length);
+    this.streams.inflow.charge(channel, entries.length);
     source.brought(channel, bytes.length);
     // The author reports its progress from the acknowledgements, so this one precedes the receipt.
-    if (entries.some(({ wantsReceipt }) => wantsReceipt)) {
-      this.owing.add(channel);
-      this.acknowledgeAll();
-    }
+    if (entries.some(({ wantsReceipt }) => wantsReceipt)) this.streams.inflow.acknowledge(channel);
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
     const publishedMs = this.context.runtime.monotonicMs() - data.ageMs;
@@ -155,15 +111,6 @@ export class Receiver {
     const id = messageIdOf(idOf(batch, 0, idAt));
     this.context.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
     return false;
-  }
-
-  /** A neighbor may save its rate up for as long as a partition can be repaired. */
-  private charge(channel: Channel, count: number): void {
-    const { runtime, limits } = this.context;
-    const payer = payerOf(channel);
-    const savedMs = runtime.monotonicMs() - limits.repairWindowMs;
-    const costMs = (1_000 * count) / limits.neighborMessagesPerSecondMax;
-    this.paidUntilMs.set(payer, Math.max(this.paidUntilMs.get(payer) ?? savedMs, savedMs) + costMs);
   }
 
   private receiveBase(channel: Channel, base: Base): string | undefined {
@@ -219,8 +166,4 @@ export class Receiver {
     const startedAt = runtime.wallMs() - (runtime.monotonicMs() - this.streams.startMs);
     return closedBy(settings) === undefined && sentAt > startedAt + clockToleranceMs;
   }
-}
-
-function payerOf({ neighbor }: Channel): string {
-  return neighbor.isUnlisted ? '' : neighbor.id;
 }

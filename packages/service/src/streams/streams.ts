@@ -50,6 +50,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { Channel } from '../link/channel.js';
+import { Inflow } from '../link/inflow.js';
 import type { Batch } from '../wire/batch.js';
 import {
   decodeStreamMessage,
@@ -89,6 +90,7 @@ export class Streams {
   readonly senders = new Map<Neighbor, Sender>();
   readonly frames = new BoundedMap<string, Frame>(sharedFramesMax);
   readonly retention: Retention;
+  readonly inflow: Inflow;
   readonly receiver: Receiver;
   readonly reader: StreamReader;
   /** This is undefined unless the network signs its messages. */
@@ -123,6 +125,7 @@ export class Streams {
     this.receiveMap = options.receiveMap;
     this.startMs = runtime.monotonicMs();
     this.retention = new Retention(context);
+    this.inflow = new Inflow(context, this);
     this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
     this.all = new BoundedMap(limits.streamsMax, ({ stream, source }) => {
       source.stop();
@@ -219,7 +222,7 @@ export class Streams {
   flush(isTick = false): void {
     if (!this.isActive) return;
     this.own?.seal();
-    let hasWork = this.receiver.acknowledgeAll();
+    let hasWork = this.inflow.acknowledgeAll();
     for (const sender of this.senders.values()) {
       sender.flush(isTick);
       hasWork ||= sender.hasWork;
@@ -311,7 +314,7 @@ export class Streams {
     const { channel } = sender;
     if (message === undefined) return 'malformed stream message';
     if (message.type === 'hello') channel.greeted(message);
-    else if (message.type === 'ack') channel.acknowledged(message.bytes);
+    else if (message.type === 'ack') channel.acknowledged(message);
     else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
     else if (message.type === 'lacks') this.find(message.stream)?.source.lacked(channel);
     else if (message.type === 'notes') {

@@ -82,6 +82,12 @@ export interface MapFrame {
   readonly horizon?: number | undefined;
 }
 
+export interface Ack {
+  readonly type: 'ack';
+  /** The sender has read this many bytes of `base`, `data` and `map` frames. */
+  readonly bytes: number;
+}
+
 export type StreamMessage =
   | MapFrame
   | Hello
@@ -92,8 +98,7 @@ export type StreamMessage =
   | Base
   | End
   | Data
-  /** The sender has read this many bytes of `base`, `data` and `map` frames. */
-  | { readonly type: 'ack'; readonly bytes: number };
+  | Ack;
 
 type Check = (value: unknown) => boolean;
 

@@ -1,6 +1,7 @@
 /** What the parts of a peer share. */
 
 import { formatAddress, type NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import { closedBy } from '@hearsay/common/options/node-options';
@@ -13,6 +14,8 @@ export interface PeerContext extends NodeContext {
   readonly selfId: NodeId;
   readonly banList: BanList;
   readonly knownKeys: KnownKeys;
+  /** Why the last attempt to connect to an address has failed. */
+  readonly connectFailures: BoundedMap<NodeId, string>;
   /** Peers and messages known from earlier runs, if they are kept. */
   readonly peerStore: PeerStore | undefined;
 }
@@ -45,6 +48,7 @@ export function createContext(
     selfId: formatAddress(self),
     banList: new BanList(runtime, limits),
     knownKeys,
+    connectFailures: new BoundedMap(limits.namedPeersMax),
     peerStore: keys.peerStore,
   };
 }

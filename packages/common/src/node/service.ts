@@ -96,6 +96,17 @@ export interface Neighborhood {
   ids(): Iterable<NodeId>;
   /** Whether the peer waits for its first lists, or for the answer to a connect request. */
   isJoining(): boolean;
+  /**
+   * Whether seeds, contacts or the member list name a peer that is no neighbor, and is not known to
+   * have ended. A peer without neighbors also expects others while it cannot ask for them.
+   */
+  expectsOthers(): boolean;
+  /** Why a peer without neighbors cannot take itself for the first member, if it cannot. */
+  whyNotFirst(): string | undefined;
+  /** The peers that the options name, or else the seeds. */
+  contacts(): readonly NodeId[];
+  /** Why the last attempt to connect has failed. With `refused`, no process listens there. */
+  failureAt(id: NodeId): string | undefined;
   registeredSeeds(): readonly NodeId[];
   /** Names the peers on the lists of the seeds. */
   listed(): readonly NodeId[];

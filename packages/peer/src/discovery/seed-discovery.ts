@@ -23,7 +23,7 @@ import { Registration, type RegistrationState } from './registration.js';
 export class SeedDiscovery implements Discovery {
   readonly usesSeeds = true;
   /** The number of seeds to register with. */
-  private readonly needed: number;
+  readonly needed: number;
   private readonly mergedList: MergedPeerList;
   private readonly registrations: readonly Registration[];
   private readonly refreshTimer: Timer;

@@ -30,6 +30,8 @@ export interface Discovery {
   /** Whether the known peers are those that seeds have listed. */
   readonly usesSeeds?: boolean;
   readonly registeredSeeds: readonly NodeId[];
+  /** The number of seeds with which the peer must register. */
+  readonly needed?: number;
   /** Lines for `/seeds`. */
   describe(): string[];
   /** With too few neighbors, lists are requested more often. */

@@ -430,12 +430,14 @@ export class Neighbors {
         return this.addOrReconnect(addressOf(id), true, outcome.connection, id);
       }
       case 'refused':
+        this.context.connectFailures.setNewest(id, outcome.reason);
         if (outcome.reason !== 'duplicate' && known !== undefined)
           return this.remove(known, `refused: ${outcome.reason}`);
         // Both ends have dialed, and the other end's connection stays in place of this one.
         if (outcome.reason === 'duplicate' && known === undefined) this.repay();
         return this.candidates.recordRefusal(id, outcome.reason);
       case 'failed':
+        this.context.connectFailures.setNewest(id, outcome.reason);
         // Whether a neighbor is dead is for `Liveness` to find out.
         if (known === undefined) this.candidates.recordFailure(id, outcome.reason, this.size === 0);
     }
@@ -475,6 +477,7 @@ export class Neighbors {
     neighbor.isUnlisted =
       before?.isUnlisted !== false && !isDialedByUs && !this.discovery.knows(id);
     this.all.set(id, neighbor);
+    this.context.connectFailures.delete(id);
     const wasLost = this.candidates.lost.delete(id);
     if (connection !== undefined) this.attach(neighbor, connection);
     if (neighbor === before) return this.events.reconnected(neighbor);

@@ -1,12 +1,10 @@
 /** The figures and the readiness of a peer. */
 
-import type { NodeId } from '@hearsay/common/address';
 import type { PeerStats } from '@hearsay/common/api';
-import { BoundedMap } from '@hearsay/common/bounded-map';
-import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { Monitor } from '@hearsay/common/node/monitor';
 import { isLive } from '@hearsay/service/members/member-entry';
+import { whyNotFirst } from './expected-peers.js';
 import type { ServicePeer } from './service-peer.js';
 
 /** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
@@ -16,14 +14,10 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
   private joinEndMs = 0;
   private seedsNeeded = 0;
   private missed = 0;
-  /** Why the last attempt to connect to an address has failed. */
-  private readonly failures = new BoundedMap<NodeId, string>(LIMITS.namedPeersMax);
 
   override record(record: LogRecord): void {
     super.record(record);
-    if (record.event === 'connect-failed') this.failures.setNewest(record.neighbor, record.reason);
-    else if (record.event === 'neighbor') this.failures.delete(record.neighbor);
-    else if (record.event === 'gap') this.missed += record.missed;
+    if (record.event === 'gap') this.missed += record.missed;
     else if (record.event === 'peer-started') this.missed = 0;
     else if (record.event === 'majority-reached' || record.event === 'majority-lacking')
       this.seedsNeeded = record.needed;
@@ -64,7 +58,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
 
   protected whyNotJoined(members: number): string | undefined {
     if (this.isJoining()) return 'this peer is still looking for other peers';
-    const problem = this.node.agent.neighbors().length > 0 ? undefined : this.whyNotFirst();
+    const problem = this.node.agent.neighbors().length > 0 ? undefined : whyNotFirst(this.node);
     if (problem !== undefined || members <= 1) return problem;
     // Until a member's own record arrives, its topics are unknown, and it may be long dead.
     const live = this.node.agent
@@ -78,28 +72,5 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
     const { agent, context } = this.node;
     if (agent.hasJoined) this.joinEndMs = 0;
     return context.runtime.monotonicMs() < this.joinEndMs;
-  }
-
-  /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
-  private whyNotFirst(): string | undefined {
-    const { agent, discovery } = this.node;
-    if (discovery.isJoining === true) return 'this peer is still looking for other peers';
-    const registered = discovery.registeredSeeds.length;
-    const needed = this.seedsNeeded;
-    if (registered < needed)
-      return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
-    const { ids = discovery.knownPeers, isAnswered = true } = discovery.contacts ?? {};
-    if (!isAnswered) return 'this peer has no neighbor, and the name server has not answered';
-    // A dead member may be alive behind a partition, unless its machine refuses connections.
-    const ended = agent
-      .members()
-      .filter(
-        ({ address, status }) => status === 'left' || this.failures.get(address) === 'refused',
-      )
-      .filter(({ status }) => !isLive(status));
-    const expected = ids.find((id) => !ended.some(({ address }) => address === id));
-    if (expected === undefined) return undefined;
-    const failure = this.failures.get(expected) ?? 'no answer';
-    return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
   }
 }

@@ -1,5 +1,7 @@
 /** A node that only runs discovery through seeds, without the rest of a peer. */
+
 import { formatAddress, type NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Runtime } from '@hearsay/common/node/runtime';
@@ -62,6 +64,7 @@ export class DiscoveryNode extends BaseNode {
         moved: () => {},
         addressDisputed: () => {},
       }),
+      connectFailures: new BoundedMap(1),
       peerStore: undefined,
     };
     const unresolved = Array.from({ length: seedCount - seeds.length }, (_, n) => ({

@@ -17,6 +17,7 @@ import type { Members } from '../members/members.js';
 import type { Streams } from '../streams/streams.js';
 import type { Done, MapWrite } from '../types.js';
 import * as deltas from '../wire/map-delta.js';
+import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
 import { type Entry, Replica } from './replica.js';
 import { pollMs, Replication, type ReplicationHost } from './replication.js';
@@ -42,6 +43,7 @@ export class Maps implements ReplicationHost {
   /** Whether this process alone has some lasting writes, which would end with it. */
   hasOnlyCopy = false;
   readonly replication: Replication;
+  readonly confirmations: Confirmations;
   private readonly journal: JournalWriter | undefined;
   private readonly watchers = new Map<(changes: MapChange[]) => void, (map: string) => boolean>();
   /** The last part of each of this peer's two writers, by whether it is ephemeral. */
@@ -61,6 +63,7 @@ export class Maps implements ReplicationHost {
     const { peer, listeners } = parts.context;
     const replica = store?.data ?? new Replica(peer.limits);
     this.replica = replica;
+    this.confirmations = new Confirmations(parts.context, parts.members.list, replica);
     this.replication = new Replication(parts.streams, this);
     this.absent = new BoundedMap(peer.limits.memberPeersMax);
     this.journal =
@@ -97,6 +100,32 @@ export class Maps implements ReplicationHost {
     if (this.parts.context.isStopped) return done(failure(ended));
     this.waiting.push(done);
     this.peer.runtime.requestBatchEnd();
+  }
+
+  /**
+   * Notes the present state, and asks the neighbors to confirm it.
+   * @returns a function that counts the lasting changes in it that no staying member has confirmed.
+   * Calling it at the end of each turn also asks the neighbors that connect later.
+   */
+  handOver(): () => number {
+    const unconfirmed = this.confirmations.track();
+    const askedMs = new WeakMap<object, number>();
+    const count = () => {
+      this.seal();
+      this.replication.updateLinks();
+      const counts = unconfirmed();
+      if (counts.size > 0) this.replication.askToConfirm([...counts.keys()], askedMs);
+      return [...counts.values()].reduce((sum, one) => sum + one, 0);
+    };
+    count();
+    return count;
+  }
+
+  /** Whether the data file has all lasting changes. Those of this turn are saved first. */
+  get isSaved(): boolean {
+    this.seal();
+    this.journal?.sync();
+    return this.journal?.isFailing === false;
   }
 
   // Writing

@@ -52,11 +52,13 @@ import {
   type WriterName,
 } from '../wire/map-delta.js';
 import type { Frame, MapFrame } from '../wire/stream-message.js';
+import type { Confirmations } from './confirmations.js';
 import { MapLink, mapFrameOf } from './map-link.js';
 import type { Replica, Writer } from './replica.js';
 
 export interface ReplicationHost {
   readonly replica: Replica;
+  readonly confirmations: Confirmations;
   /** The ephemeral entries of a member that does not live are ignored. */
   accepts(writer: WriterName): boolean;
   merge(delta: Delta): void;
@@ -135,6 +137,22 @@ export class Replication {
     this.lookAt(this.noteMs);
   }
 
+  /**
+   * A neighbor answers `missed` with a note if it has the named writes, and else with a fetch.
+   * @param askedMs when the caller has last asked each link.
+   */
+  askToConfirm(writers: readonly Writer[], askedMs: WeakMap<object, number>): void {
+    const { nowMs } = this;
+    const { noteIntervalMs } = this.context.limits;
+    const named = writers.length > notedWritersMax ? [] : writers;
+    for (const link of this.links.values()) {
+      if (nowMs < (askedMs.get(link) ?? -Infinity) + noteIntervalMs) continue;
+      askedMs.set(link, nowMs);
+      link.send(mapFrameOf({ kind: 'missed' }, linesOf(positionsOf(named))));
+    }
+    this.lookAt(nowMs + noteIntervalMs);
+  }
+
   fetchFromAll(): void {
     for (const link of this.links.values()) link.nextFetch = { kind: 'urgent' };
     this.lookAt(this.nowMs);
@@ -174,7 +192,7 @@ export class Replication {
     this.lookAt(Math.min(this.noteMs, ...times));
   }
 
-  private updateLinks(): void {
+  updateLinks(): void {
     const { links, streams } = this;
     if (this.channelRevision === streams.channelRevision) return;
     this.channelRevision = streams.channelRevision;
@@ -190,7 +208,8 @@ export class Replication {
         this.sending.add(link);
       });
       links.set(channel, link);
-      link.send(mapFrameOf({ kind: 'note', sum: this.replica.sum, level: this.level }, []));
+      this.host.confirmations.connected(channel.neighbor);
+      link.send(this.noteOf([]));
       if (this.hasWritten) link.sending = 'skipped';
     }
   }
@@ -209,6 +228,10 @@ export class Replication {
     const writers = this.unnoted.size > notedWritersMax ? [] : [...this.unnoted];
     this.unnoted.clear();
     this.noteMs = Number.POSITIVE_INFINITY;
+    return this.noteOf(writers);
+  }
+
+  private noteOf(writers: readonly Writer[]): Frame {
     const head = { kind: 'note', sum: this.replica.sum, level: this.level } as const;
     return mapFrameOf(head, linesOf(positionsOf(writers)));
   }
@@ -246,7 +269,10 @@ export class Replication {
     const { sum } = this.replica;
     if (said === undefined || link.answer === 'awaited') return Infinity;
     const isEqual = said.sum === sum;
-    if (isEqual) link.level = said.level;
+    if (isEqual) {
+      link.level = said.level;
+      this.host.confirmations.confirmAll(link.channel.neighbor);
+    }
     if (nextFetch.kind === 'urgent') return -Infinity;
     if (nextFetch.kind === 'planned') {
       if (!isEqual && nextFetch.unless?.some(this.isAhead) !== false) return nextFetch.atMs;
@@ -268,6 +294,8 @@ export class Replication {
     const isValid = this.handle(link, frame, body);
     // Most frames are pushes, which call for a fetch only if they leave a gap.
     if (frame.kind === 'push' && link.nextFetch.kind !== 'urgent') return isValid;
+    // A handover may wait for what this frame has confirmed.
+    this.context.runtime.requestBatchEnd();
     const concernsAll = frame.kind === 'answer' || this.level < readyLevel;
     this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(link));
     return isValid;
@@ -283,14 +311,28 @@ export class Replication {
       return parts.length === 1 && this.receivePush(link, parts[0] as Part, body);
     if (kind === 'fetch' || kind === 'audit') return this.receiveRequest(link, frame, parts);
     if (kind === 'note') this.receiveNote(link, frame, parts);
-    else if (kind === 'missed') link.nextFetch = { kind: 'urgent' };
+    else if (kind === 'missed') this.receiveMissed(link, parts);
     else for (const writer of this.writersOf(parts)) link.follows.set(writer, false);
     return true;
+  }
+
+  private receiveMissed(link: MapLink, parts: Part[]): void {
+    if (parts.length === 0 || parts.some(this.isAhead)) link.nextFetch = { kind: 'urgent' };
+    else link.send(this.noteOf(this.writersOf(parts)));
+  }
+
+  /** The neighbor has shown that it has these writes. */
+  private confirm({ channel }: MapLink, parts: readonly Part[]): void {
+    for (const { writer: name, last } of parts) {
+      const writer = this.replica.writers.get(name.id);
+      if (writer !== undefined) this.host.confirmations.confirm(channel.neighbor, writer, last);
+    }
   }
 
   private receiveNote(link: MapLink, { sum = 0, level = 0 }: MapFrame, parts: Part[]): void {
     const { nowMs } = this;
     link.said = { sum, level, atMs: nowMs };
+    this.confirm(link, parts);
     if (link.nextFetch.kind === 'urgent') return;
     const ahead = parts.filter(this.isAhead);
     const isOnItsWay = this.writersOf(ahead).filter(this.hasSource).length === ahead.length;
@@ -327,6 +369,7 @@ export class Replication {
     if (link.answerMark !== undefined) return false;
     for (const part of parts)
       for (const writer of this.writersOf([part])) link.seen.set(writer, part.last);
+    this.confirm(link, parts);
     if (more) return true;
     const delta = replica.deltaAfter(link.seen, kind === 'audit');
     // The neighbor has lacked these writers, so it gets their next writes from this peer too.
@@ -378,6 +421,7 @@ export class Replication {
       if (part.last > last || part.outdated.length > 0) parts.push(part);
     }
     if (parts.length > 0) host.merge({ parts, horizon: delta.horizon });
+    this.confirm(link, delta.parts);
     if (replica.sum !== sum) this.changed(news, noteDelayMs);
     return news;
   }

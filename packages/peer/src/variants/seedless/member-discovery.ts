@@ -156,6 +156,7 @@ export class MemberDiscovery implements Discovery {
       const reason = outcome.kind === 'failed' ? outcome.reason : 'unanswered';
       if (!this.wasUnanswered) log.write({ event: 'connect-failed', neighbor: from, reason });
       this.wasUnanswered = true;
+      this.context.connectFailures.setNewest(from, reason);
       // Older peers that use seeds or form a mesh send no list, but accept neighbors.
       if (reason === 'unanswered' && this.known.size === 0) this.addPeers([from]);
       return;

@@ -1,0 +1,41 @@
+/** Tells a peer that is the only member from one that cannot reach the others. */
+
+import type { NodeId } from '@hearsay/common/address';
+import { isLive } from '@hearsay/service/members/member-entry';
+import type { ServicePeer } from './service-peer.js';
+
+/** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
+export function whyNotFirst(peer: ServicePeer): string | undefined {
+  const { isJoining, registeredSeeds, needed = 0, contacts } = peer.discovery;
+  if (isJoining === true) return 'this peer is still looking for other peers';
+  const registered = registeredSeeds.length;
+  if (registered < needed)
+    return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
+  if (contacts?.isAnswered === false)
+    return 'this peer has no neighbor, and the name server has not answered';
+  const [expected] = withoutEnded(peer, contactsOf(peer));
+  if (expected === undefined) return undefined;
+  const failure = peer.context.connectFailures.get(expected) ?? 'no answer';
+  return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
+}
+
+export function expectsOthers(peer: ServicePeer): boolean {
+  const present = new Set(peer.agent.neighbors().map(({ address }) => address));
+  if (present.size === 0 && whyNotFirst(peer) !== undefined) return true;
+  const named = [...contactsOf(peer), ...peer.agent.members().map(({ address }) => address)];
+  return withoutEnded(peer, named).some((id) => id !== peer.context.selfId && !present.has(id));
+}
+
+export function contactsOf({ discovery }: ServicePeer): readonly NodeId[] {
+  return discovery.contacts?.ids ?? discovery.knownPeers;
+}
+
+/** A dead member may be alive behind a partition, unless its machine refuses connections. */
+function withoutEnded({ agent, context }: ServicePeer, ids: readonly NodeId[]): NodeId[] {
+  const ended = new Set<NodeId>();
+  for (const { address, status } of agent.members()) {
+    const isRefused = context.connectFailures.get(address) === 'refused';
+    if (status === 'left' || (isRefused && !isLive(status))) ended.add(address);
+  }
+  return ids.filter((id) => !ended.has(id));
+}

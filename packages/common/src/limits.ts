@@ -599,6 +599,8 @@ export const LIMITS = {
    * and at a round trip of 40 ms they allow 12 MB per second.
    */
   streamWindowBytes: 524_288,
+  /** Milliseconds for which data may queue on a narrow link: a TLS probe still ends in time. */
+  linkDelayMs: 250,
   /** Bytes that all neighbors may have to read before a publisher waits. */
   sendBufferBytes: 2_097_152,
   /** Milliseconds without progress after which a publisher no longer waits for a neighbor. */

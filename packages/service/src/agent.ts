@@ -24,6 +24,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
 import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
+import type { Lane } from './link/windows.js';
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MessagingService } from './service.js';
@@ -160,9 +161,9 @@ export class Agent {
     };
   }
 
-  /** While a listener has a backlog, the neighbors are told to send no more messages. */
-  setBusy(isBusy: boolean): void {
-    this.run(() => this.service.streams.inflow.setBusy(isBusy));
+  /** While a listener has a backlog, the neighbors are told to send no more of its kind. */
+  setBusy(isBusy: boolean, lane: Lane = 'messages'): void {
+    this.run(() => this.service.streams.inflow.setBusy(isBusy, lane));
   }
 
   get hasLaggingNeighbor(): boolean {

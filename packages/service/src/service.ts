@@ -148,7 +148,12 @@ export class MessagingService implements Service {
     this.streams.flush();
   }
 
+  private stopPacing(): void {
+    for (const { channel } of this.streams.senders.values()) channel.pacer?.release();
+  }
+
   private leave(): void {
+    this.stopPacing();
     this.maps?.flush();
     this.streams.leave();
     this.members.list.leave();
@@ -158,6 +163,7 @@ export class MessagingService implements Service {
   /** Ends all calls that wait. */
   private stop(): void {
     this.context.isStopped = true;
+    this.stopPacing();
     this.queue.refuseAll(ended);
     this.flush();
     this.maps?.stop();

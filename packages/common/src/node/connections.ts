@@ -51,6 +51,9 @@ export interface ConnectionHandler {
 /** Sees the messages of all connections, except those that are forwarded for other nodes. */
 export type TrafficObserver = (way: 'sent' | 'received', on: Connection, text: string) => void;
 
+/** A full packet is longer than this on any network, and the lines of an idle peer are shorter. */
+const bulkBytesMin = 500;
+
 /** One connection. Its handler may change `handler` and `isLineFramed`. */
 export class Connection {
   /** Fingerprint of the other side's key; undefined in plain text and while dialing. */
@@ -62,6 +65,10 @@ export class Connection {
   isClosed = false;
   hasReceived = false;
   receivedBytes = 0;
+  /** A service sets this whenever a transfer advances, which shows that the other side is alive. */
+  progressMs = Number.NEGATIVE_INFINITY;
+  /** Follows the messages of each chunk. Bulk is a long chunk, or a part of a binary frame. */
+  onChunk: ((isBulk: boolean) => void) | undefined;
   /** @internal */ readonly decoder: FrameDecoder;
   /** @internal */ evictionClass: EvictionClass = 'retained';
   /** @internal */ readonly sendQueue = new SendQueue();
@@ -279,6 +286,7 @@ export class Connections {
     for (const event of events) this.deliver(connection, event);
     if (events.length === 0 && connection.isLineFramed && connection.decoder.pendingBytes === 0)
       connection.handler.emptyLineReceived?.(connection);
+    connection.onChunk?.(chunk.length >= bulkBytesMin || connection.decoder.isInBinary);
     this.awaitMessageEnd(connection, nowMs + this.limits.stillnessMs);
   }
 

@@ -10,6 +10,8 @@ import type { Timers } from './timers.js';
 const scoreMax = 8;
 /** One long pause, such as a garbage collection, does not show that the node stays slow. */
 const scorePerWakeMax = 2;
+/** A probe that a congestion has delayed may need this long to fail twice. */
+const congestionMs = 10_000;
 
 export class LocalHealth {
   usesTls = false;
@@ -18,6 +20,7 @@ export class LocalHealth {
   private score = 0;
   private scoredAtMs = 0;
   private overloadedUntilMs = 0;
+  private congestedUntilMs = 0;
 
   constructor(
     private readonly runtime: Runtime,
@@ -46,6 +49,15 @@ export class LocalHealth {
     // After a pause, the node handles its input before it wakes.
     const lateMs = nowMs - (this.timers.nextDueMs() ?? nowMs);
     return nowMs < this.overloadedUntilMs || lateMs >= this.limits.overloadLateMs;
+  }
+
+  recordCongestion(): void {
+    this.congestedUntilMs = this.runtime.monotonicMs() + congestionMs;
+  }
+
+  /** Whether a transfer of this node fills a narrow link, so that new connections may time out. */
+  get isCongested(): boolean {
+    return this.runtime.monotonicMs() < this.congestedUntilMs;
   }
 
   /** Lengthens a timeout by the score, as in Lifeguard (Dadgar, Phillips, Currey, 2018). */

@@ -100,6 +100,10 @@ export class FrameDecoder {
   /** @param bytesMax maximum message size; it can be changed between messages. */
   constructor(public bytesMax: number) {}
 
+  get isInBinary(): boolean {
+    return this.binary !== undefined;
+  }
+
   get pendingBytes(): number {
     return this.bufferedBytes + this.skippedBytes;
   }

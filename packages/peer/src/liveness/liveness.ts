@@ -5,9 +5,9 @@
  * intervals, whether the process was killed or only stopped. `Peer.reportDead` then reports the
  * neighbor, and each seed checks that report in `Membership.examineReport`.
  *
- * Only an answer counts as a sign of life. Before the last strike, the neighbor is also probed at
- * its own address: the connection may be broken, or belong to an impostor. If it answers there, it
- * is removed but not reported.
+ * Only an answer counts as a sign of life, or the progress of a transfer of the service. Before the
+ * last strike, the neighbor is also probed at its own address: the connection may be broken, or
+ * belong to an impostor. If it answers there, it is removed but not reported.
  *
  * With `--detect fast`, a neighbor whose connection closes is probed at its address at once. If its
  * process has ended, the connection is refused, which counts as a strike without waiting for an
@@ -45,6 +45,7 @@ export interface LivenessEvents {
 class Watch {
   strikes = 0;
   isAnswerPending = false;
+  tickedMs = Number.NEGATIVE_INFINITY;
   /** Monotonic time of the last request over the connection. */
   requestedAtMs: number | undefined;
   answeredAtAddress = false;
@@ -173,12 +174,16 @@ export class Liveness {
       runtime.record({ event: 'ping', neighbor: neighbor.id, ms });
       watch.requestedAtMs = undefined;
     }
+    this.acquit(watch);
+    this.neighbors.answered(neighbor);
+    this.addressVerifier.verify(neighbor.id);
+  }
+
+  private acquit(watch: Watch): void {
     watch.strikes = 0;
     watch.isAnswerPending = false;
     watch.answeredAtAddress = false;
-    this.suspicions?.cancel(neighbor);
-    this.neighbors.answered(neighbor);
-    this.addressVerifier.verify(neighbor.id);
+    this.suspicions?.cancel(watch.neighbor);
   }
 
   /** This process was paused, so the requests that are unanswered now count no strike. */
@@ -197,6 +202,8 @@ export class Liveness {
   private tick(watch: Watch, nowMs: number): void {
     const { runtime, settings, limits, health } = this.context;
     const { neighbor } = watch;
+    if (neighbor.progressMs > watch.tickedMs) this.acquit(watch);
+    watch.tickedMs = nowMs;
     if (watch.isAnswerPending) {
       if (watch.answeredAtAddress)
         return this.neighbors.remove(neighbor, 'connection lost, but the peer answers');

@@ -158,10 +158,15 @@ export class Neighbor {
     return this.connection !== undefined || !this.isOlderThanInterval(this.lastSeenMs);
   }
 
-  /** Whether it is connected, and has answered one of its last two liveness requests. */
+  get progressMs(): number {
+    return this.connection?.progressMs ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** Whether it is connected, and has given a sign of life in the last two intervals. */
   get isAnswering(): boolean {
     const { livenessIntervalMs } = this.context.settings;
-    const isRecent = !this.isOlderThanInterval(this.lastSeenMs + livenessIntervalMs);
+    const seenMs = Math.max(this.lastSeenMs, this.progressMs);
+    const isRecent = !this.isOlderThanInterval(seenMs + livenessIntervalMs);
     return this.connection !== undefined && isRecent;
   }
 

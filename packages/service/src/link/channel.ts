@@ -1,7 +1,11 @@
 /**
  * The frames on the connection to one neighbor. A sender has at most a window of bytes on their
  * way, and the receiver acknowledges them when it can take more. That gives backpressure and rate
- * limits without loss, and liveness requests never wait behind more than one window.
+ * limits without loss. Within the window, the `Pacer` keeps the queues of a narrow link short.
+ *
+ * Data can still delay a liveness request or its reply. So the progress of a transfer counts as a
+ * sign of life at both ends: the reader sees the bytes, and tells the sender so in `read` frames.
+ * A neighbor that sends only short lines may be deaf, and must answer the requests.
  *
  * Each end names in its `hello` the frames that it understands, and no other frame is sent to it.
  */
@@ -19,24 +23,39 @@ import {
   frameOf,
   type Hello,
   knownFrames,
+  type Piece,
+  type Read,
   type StreamMessage,
 } from '../wire/stream-message.js';
+import { bytesPerReply, sendUnaskedReply } from './compat/unasked-reply.js';
+import { Pacer } from './pacer.js';
+import type { Uplink } from './uplink.js';
+import { type Lane, lanes, Windows } from './windows.js';
+
+type Watcher = { readonly ack: Ack; notify(): void };
 
 export class Channel {
   /** When the neighbor's process started, by this peer's clock. Undefined until it has said so. */
   startMs: number | undefined;
-  /** When the neighbor last acknowledged bytes. */
+  /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
   /** The parts of the batch that is arriving. */
   parts: Buffer[] = [];
   partBytes = 0;
   partOf: Data | undefined;
   private namedFrames: readonly string[] = [];
-  private sentBytes = 0;
-  private confirmedBytes = 0;
-  private receivedBytes = 0;
-  private grantedBytes = 0;
-  private readonly watchers = new Fifo<{ bytes: number; notify: () => void }>();
+  /** When the neighbor last said that bytes reach it. */
+  readMs = Number.NEGATIVE_INFINITY;
+  /** An older neighbor confirms no pieces, so it has no pacer. */
+  pacer: Pacer | undefined;
+  readonly received = new Windows();
+  private readonly sent = new Windows();
+  private readonly watchers = { messages: new Fifo<Watcher>(), maps: new Fifo<Watcher>() };
+  private bytesSinceReply = 0;
+  private pieceCount = 0;
+  /** The frame that is arriving in pieces. */
+  private joined: { buffer: Buffer; bytes: number; sinceMs: number } | undefined;
+  private reported = { pieces: 0, atMs: Number.NEGATIVE_INFINITY };
 
   /** @param offeredMs when this peer offered the extension. The neighbor answered after that. */
   constructor(
@@ -44,7 +63,10 @@ export class Channel {
     readonly neighbor: Neighbor,
     private readonly connection: Connection,
     readonly offeredMs: number,
-  ) {}
+    private readonly uplink: Uplink,
+  ) {
+    connection.onChunk = (isBulk) => this.heard(isBulk);
+  }
 
   // Greeting
 
@@ -57,6 +79,12 @@ export class Channel {
     if (this.startMs !== undefined) return;
     this.startMs = this.offeredMs - uptimeMs;
     this.namedFrames = frames;
+    if (!this.understands('piece') || !this.understands('read')) return;
+    const { context, connection, uplink } = this;
+    const write = (bytes: Uint8Array) => context.connections.sendBytes(connection, bytes, true);
+    this.pacer = new Pacer(context, uplink, write, context.runtime.monotonicMs() - this.offeredMs);
+    this.sent.isShared = false;
+    this.received.isShared = false;
   }
 
   /** A feature with a newer frame must ask this, and do without the frame if necessary. */
@@ -72,14 +100,37 @@ export class Channel {
   }
 
   get hasRoom(): boolean {
-    return this.sentBytes - this.confirmedBytes < this.context.limits.streamWindowBytes;
+    return this.pacer?.isIdle !== false && !this.isFull(this.sent, 'messages');
   }
 
-  /** Sends a frame that counts against the window. @param notify follows its acknowledgement. */
+  get hasMapRoom(): boolean {
+    return this.pacer?.isIdle !== false && !this.isFull(this.sent, 'maps');
+  }
+
+  get bytesInFlight(): number {
+    return this.pacer?.bytesInFlight ?? 0;
+  }
+
+  private isFull(windows: Windows, lane: Lane): boolean {
+    return windows.openBytes(lane) >= this.context.limits.streamWindowBytes;
+  }
+
+  /** Sends a frame that counts against a window. @param notify follows its acknowledgement. */
   sendCounted(frame: Frame, notify?: () => void): boolean {
+    if (this.pacer && this.understands(frame.name) && !this.isClosed) this.pacer.add(frame.bytes);
+    else if (!this.writeUnpaced(frame)) return false;
+    const lane = frame.name.startsWith('map/') ? 'maps' : 'messages';
+    this.sent.counted[lane] += frame.bytes.length - binaryHeadBytes;
+    if (notify !== undefined) this.watchers[lane].push({ ack: this.sent.complete, notify });
+    return true;
+  }
+
+  private writeUnpaced(frame: Frame): boolean {
     if (!this.write(frame, true)) return false;
-    this.sentBytes += frame.bytes.length - binaryHeadBytes;
-    if (notify !== undefined) this.watchers.push({ bytes: this.sentBytes, notify });
+    this.bytesSinceReply += frame.bytes.length;
+    if (this.bytesSinceReply < bytesPerReply) return true;
+    this.bytesSinceReply = 0;
+    sendUnaskedReply(this.context, this.neighbor);
     return true;
   }
 
@@ -90,11 +141,24 @@ export class Channel {
     return false;
   }
 
-  acknowledged({ bytes }: Ack): void {
-    if (bytes <= this.confirmedBytes || bytes > this.sentBytes) return;
-    this.confirmedBytes = bytes;
-    this.acknowledgedMs = this.context.runtime.monotonicMs();
-    while ((this.watchers.at(0)?.bytes ?? Infinity) <= bytes) this.watchers.shift()?.notify();
+  acknowledged(ack: Ack): void {
+    const before = this.sent.openBytes('messages');
+    this.sent.apply(ack);
+    if (this.sent.openBytes('messages') < before)
+      this.acknowledgedMs = this.context.runtime.monotonicMs();
+    for (const lane of lanes) {
+      const watchers = this.watchers[lane];
+      while (watchers.length > 0 && this.sent.covers(lane, (watchers.at(0) as Watcher).ack))
+        watchers.shift()?.notify();
+    }
+  }
+
+  confirmed(read: Read): void {
+    this.readMs = this.context.runtime.monotonicMs();
+    this.connection.progressMs = this.readMs;
+    // A neighbor whose listener is stuck still reads the maps, which is no reason to wait for it.
+    if (read.isBusy !== true) this.acknowledgedMs = this.readMs;
+    this.pacer?.confirmed(read);
   }
 
   get isClosed(): boolean {
@@ -112,24 +176,61 @@ export class Channel {
     return this.connection.receivedBytes;
   }
 
-  /** Counts a frame against the window. @returns false if the neighbor has ignored the window. */
-  count(payloadBytes: number): boolean {
-    const isWithin = !this.isHeldBack;
-    this.receivedBytes += payloadBytes;
+  private heard(isBulk: boolean): void {
+    const { context, pacer, pieceCount: pieces } = this;
+    const nowMs = this.connection.lastActiveMs;
+    // An older reader reports no progress, so any of its bytes must do during a transfer.
+    if (isBulk || (!pacer && this.sent.openBytes('messages') >= bytesPerReply))
+      this.connection.progressMs = nowMs;
+    pacer?.flush();
+    const pauseMs = Math.min(context.limits.stallMs, context.settings.livenessIntervalMs) / 4;
+    const isDue = isBulk && nowMs >= this.reported.atMs + pauseMs;
+    if (!isDue && pieces === this.reported.pieces) return;
+    if (pacer === undefined) sendUnaskedReply(context, this.neighbor);
+    else {
+      const isBusy = this.isHeldBack || undefined;
+      if (!this.send({ type: 'read', pieces, blockedMs: this.uplink.blockedMs(), isBusy })) return;
+    }
+    this.reported = { pieces, atMs: nowMs };
+  }
+
+  /** @returns the frame that the piece completes, or false if that frame is too long. */
+  join({ more }: Piece, part: Buffer): Buffer | false | undefined {
+    this.pieceCount += 1;
+    if (part.length === 0) return undefined;
+    const { limits, health } = this.context;
+    const nowMs = this.connection.lastActiveMs;
+    this.connection.progressMs = nowMs;
+    const sinceMs = this.joined?.sinceMs ?? nowMs;
+    if (nowMs - sinceMs > limits.dialMs) health.recordCongestion();
+    const { buffer: before = part.subarray(0, 0), bytes: offset = 0 } = this.joined ?? {};
+    const bytes = offset + part.length;
+    this.joined = undefined;
+    if (bytes > limits.frameBytesMax) return false;
+    const buffer = bytes > before.length ? Buffer.concat([before], 2 * bytes) : before;
+    part.copy(buffer, offset);
+    if (more !== true) return buffer.subarray(0, bytes);
+    this.joined = { buffer, bytes, sinceMs };
+    return undefined;
+  }
+
+  /** Counts a frame against its window. @returns false if the neighbor has ignored the window. */
+  count(lane: Lane, payloadBytes: number): boolean {
+    const isWithin = !this.isFull(this.received, lane);
+    this.received.counted[lane] += payloadBytes;
     return isWithin;
   }
 
-  /** Whether the neighbor must wait for an acknowledgement of this peer. */
+  /** Whether the neighbor must wait for an acknowledgement before it sends more messages. */
   get isHeldBack(): boolean {
-    return this.unacknowledgedBytes >= this.context.limits.streamWindowBytes;
+    return this.isFull(this.received, 'messages');
   }
 
-  get unacknowledgedBytes(): number {
-    return this.receivedBytes - this.grantedBytes;
-  }
-
-  acknowledge(): void {
-    if (this.send({ type: 'ack', bytes: this.receivedBytes }))
-      this.grantedBytes = this.receivedBytes;
+  /** @returns false if the acknowledgement has to be tried again. */
+  acknowledge(lane: Lane): boolean {
+    const ack = this.received.ackOf(lane);
+    if (!this.send(ack)) return this.isClosed;
+    this.received.apply(ack);
+    return true;
   }
 }

@@ -87,7 +87,8 @@ export class MapLink {
       const item = this.queue.at(0) as Frame | Iterator<Frame>;
       const frame: Frame | undefined = this.next ?? ('next' in item ? item.next().value : item);
       this.next = frame;
-      if (frame !== undefined && !(this.channel.hasRoom && this.channel.sendCounted(frame))) return;
+      if (frame !== undefined && !(this.channel.hasMapRoom && this.channel.sendCounted(frame)))
+        return;
       this.next = undefined;
       if (frame === item) this.queuedBytes -= frame.bytes.length;
       if (frame === item || frame === undefined) this.queue.shift();

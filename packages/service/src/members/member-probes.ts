@@ -74,15 +74,15 @@ export class MemberProbes {
   }
 
   private probeNext(): void {
-    const { settings, limits } = this.context.peer;
+    const { settings, limits, health } = this.context.peer;
     this.intervalTimer.after(settings.livenessIntervalMs);
     // The handshake would probably time out, and cause a retry and a suspicion.
-    if (this.context.peer.health.isOverloaded) return;
+    if (health.isOverloaded) return;
     if (this.round.length === 0) this.round = this.shuffledOthers();
     const entry = this.round.pop();
     if (entry === undefined || !isLive(entry.status)) return;
     this.turns += 1;
-    const isSkipped = this.turns % limits.neighborProbeIntervals !== 0;
+    const isSkipped = health.isCongested || this.turns % limits.neighborProbeIntervals !== 0;
     if (isSkipped && this.context.isAnswering(entry.claim.address)) return;
     this.probeNow(entry);
   }

@@ -41,7 +41,8 @@ export class UnreachedMembers {
     // The liveness requests decide about a connected neighbor, so it needs no new record.
     if (this.context.isAnswering(address)) {
       const notice = encodeAgentMessage({ kind: 'unreached', address, incarnation: 0 });
-      if (understands) this.context.neighbors.get(address)?.forwardByConnection(notice);
+      if (understands && !health.isCongested)
+        this.context.neighbors.get(address)?.forwardByConnection(notice);
       return;
     }
     if (!understands) return this.list.accuse(address, 'suspect');
@@ -83,7 +84,7 @@ export class UnreachedMembers {
 
   private countOwnFailure(): void {
     const { settings, health } = this.context.peer;
-    if (health.isOverloaded) return;
+    if (health.isOverloaded || health.isCongested) return;
     this.ownFailures += 1;
     // The warning waits, because a peer reads its input before it notices that it was paused.
     if (this.ownFailures >= failuresBeforeWarning && !this.warningTimer.isSet)
@@ -91,8 +92,8 @@ export class UnreachedMembers {
   }
 
   private warn(): void {
-    const { runtime, selfId } = this.context.peer;
-    if (!this.warningRate.take(runtime.monotonicMs())) return;
+    const { runtime, selfId, health } = this.context.peer;
+    if (health.isCongested || !this.warningRate.take(runtime.monotonicMs())) return;
     runtime.record({
       event: 'unreachable',
       advertised: selfId,

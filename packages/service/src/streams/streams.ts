@@ -51,6 +51,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
+import { Uplink } from '../link/uplink.js';
 import type { Batch } from '../wire/batch.js';
 import {
   decodeStreamMessage,
@@ -111,6 +112,7 @@ export class Streams {
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
   private newest: Stream | undefined;
   private readsFromMs: number | undefined;
+  private readonly uplink: Uplink;
   private readonly tickTimer: Timer;
 
   constructor(
@@ -125,6 +127,7 @@ export class Streams {
     this.receiveMap = options.receiveMap;
     this.startMs = runtime.monotonicMs();
     this.retention = new Retention(context);
+    this.uplink = new Uplink(context, this.senders);
     this.inflow = new Inflow(context, this);
     this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
     this.all = new BoundedMap(limits.streamsMax, ({ stream, source }) => {
@@ -264,7 +267,7 @@ export class Streams {
     const offeredMs = this.offeredMs.get(neighbor);
     if (connection === undefined || offeredMs === undefined) return;
     const { runtime, limits } = this.context;
-    const channel = new Channel(this.context, neighbor, connection, offeredMs);
+    const channel = new Channel(this.context, neighbor, connection, offeredMs, this.uplink);
     const sender = new Sender(this, channel);
     const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
@@ -293,11 +296,15 @@ export class Streams {
     for (const { source } of this.all.values()) source.removed(channel);
   }
 
-  private receive(neighbor: Neighbor, payload: Buffer): void {
+  private receive(neighbor: Neighbor, payload: Buffer, isJoined = false): void {
     const sender = this.senders.get(neighbor);
     if (sender === undefined) return;
     const { channel } = sender;
     const { message, part = payload } = decodeStreamMessage(payload) ?? {};
+    if (message?.type === 'piece' && !isJoined) {
+      const whole = channel.join(message, part);
+      if (whole !== false) return whole && this.receive(neighbor, whole, true);
+    }
     const isCounted =
       message?.type === 'data' || message?.type === 'base' || message?.type === 'map';
     const problem = isCounted
@@ -312,8 +319,9 @@ export class Streams {
   /** @returns why the message was dropped, if it was. */
   private handle(sender: Sender, message: StreamMessage | undefined): string | undefined {
     const { channel } = sender;
-    if (message === undefined) return 'malformed stream message';
+    if (message === undefined || message.type === 'piece') return 'malformed stream message';
     if (message.type === 'hello') channel.greeted(message);
+    else if (message.type === 'read') channel.confirmed(message);
     else if (message.type === 'ack') channel.acknowledged(message);
     else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
     else if (message.type === 'lacks') this.find(message.stream)?.source.lacked(channel);

@@ -86,6 +86,24 @@ export interface Ack {
   readonly type: 'ack';
   /** The sender has read this many bytes of `base`, `data` and `map` frames. */
   readonly bytes: number;
+  /** So many of those bytes belong to `map` frames. */
+  readonly mapBytes?: number | undefined;
+}
+
+/** The next bytes of a counted frame follow it. An empty piece only asks for a `read`. */
+export interface Piece {
+  readonly type: 'piece';
+  readonly more?: true | undefined;
+}
+
+/** Bytes reach the sender of this frame, which has read so many pieces. */
+export interface Read {
+  readonly type: 'read';
+  readonly pieces: number;
+  /** This grows by the time for which the sender's program keeps it from reading. */
+  readonly blockedMs: number;
+  /** The sender takes no more messages for now. */
+  readonly isBusy?: true | undefined;
 }
 
 export type StreamMessage =
@@ -98,6 +116,8 @@ export type StreamMessage =
   | Base
   | End
   | Data
+  | Piece
+  | Read
   | Ack;
 
 type Check = (value: unknown) => boolean;
@@ -134,7 +154,9 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   base: { ...positionChecks, ageMs: optional(isCount), streamAgeMs: optional(isCount) },
   end: positionChecks,
   data: { stream: isKey, last: isCount, ageMs: isCount, refused: optional(listOf(isCount)) },
-  ack: { bytes: isCount },
+  ack: { bytes: isCount, mapBytes: optional(isCount) },
+  piece: {},
+  read: { pieces: isCount, blockedMs: isCount },
   map: {
     kind: (value) => mapKinds.some((kind) => kind === value),
     sum: optional(isCount),

@@ -41,8 +41,14 @@ export class StreamCluster extends AgentCluster {
   /** From now on, the frames that all peers send, each with the size of its part of a batch. */
   tapFrames(): (StreamMessage & { bytes: number })[] {
     const frames: (StreamMessage & { bytes: number })[] = [];
-    this.simulator.tapStreams((_, bytes) => {
-      const frame = bytes[0] === 0xff && decodeStreamMessage(Buffer.from(bytes.subarray(5)));
+    const pieces = new Map<unknown, Buffer[]>();
+    this.simulator.tapStreams((socket, bytes) => {
+      let frame = bytes[0] === 0xff && decodeStreamMessage(Buffer.from(bytes.subarray(5)));
+      if (frame && frame.message.type === 'piece' && frame.part.length > 0) {
+        const parts = [...(pieces.get(socket) ?? []), frame.part];
+        pieces.set(socket, frame.message.more ? parts : []);
+        frame = !frame.message.more && decodeStreamMessage(Buffer.concat(parts));
+      }
       if (frame) frames.push({ ...frame.message, bytes: frame.part.length });
     });
     return frames;

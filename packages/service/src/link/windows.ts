@@ -1,0 +1,52 @@
+/**
+ * Counts the unacknowledged bytes in one direction of a channel. Messages and maps have a window
+ * each, so that neither waits for the reader of the other. With an older neighbor they share one.
+ */
+
+import type { Ack } from '../wire/stream-message.js';
+
+export const lanes = ['messages', 'maps'] as const;
+export type Lane = (typeof lanes)[number];
+
+export class Windows {
+  isShared = true;
+  readonly counted = { messages: 0, maps: 0 };
+  private readonly acknowledged = { bytes: 0, mapBytes: 0 };
+
+  openBytes(lane: Lane): number {
+    return this.positionIn(lane, this.complete) - this.positionIn(lane, this.acknowledged);
+  }
+
+  /** The acknowledgement of all bytes so far. */
+  get complete(): Ack {
+    const { messages, maps } = this.counted;
+    return { type: 'ack', bytes: messages + maps, mapBytes: maps || undefined };
+  }
+
+  /** Acknowledges all bytes of one lane, and no further bytes of the other. */
+  ackOf(lane: Lane): Ack {
+    if (this.isShared) return this.complete;
+    const { bytes, mapBytes } = this.acknowledged;
+    const maps = lane === 'maps' ? this.counted.maps : mapBytes;
+    return { type: 'ack', bytes: bytes + this.openBytes(lane), mapBytes: maps || undefined };
+  }
+
+  /** An acknowledgement of nothing new, or of bytes that were never counted, is ignored. */
+  apply(ack: Ack): void {
+    const isValid = lanes.every(
+      (lane) => this.positionIn(lane, ack) <= this.positionIn(lane, this.complete),
+    );
+    if (!isValid || ack.bytes <= this.acknowledged.bytes) return;
+    this.acknowledged.bytes = ack.bytes;
+    this.acknowledged.mapBytes = ack.mapBytes ?? 0;
+  }
+
+  covers(lane: Lane, ack: Ack): boolean {
+    return this.positionIn(lane, ack) <= this.positionIn(lane, this.acknowledged);
+  }
+
+  private positionIn(lane: Lane, { bytes, mapBytes = 0 }: Omit<Ack, 'type'>): number {
+    if (this.isShared) return bytes;
+    return lane === 'maps' ? mapBytes : bytes - mapBytes;
+  }
+}

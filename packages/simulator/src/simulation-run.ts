@@ -21,6 +21,7 @@ import type { SimulatedSocket } from './network/simulated-socket.js';
 import { faultScheduleOf } from './plans/fault-schedule.js';
 import type { Fault, Plan } from './plans/plan.js';
 import type { DeliveryOracle } from './properties/delivery-oracle.js';
+import { closeMsMax } from './properties/handover-monitor.js';
 import { type Breach, nodeLabel, type UnmetProperty } from './properties/properties.js';
 import { unmetProperties } from './properties/recovery-checks.js';
 import { SafetyChecker } from './properties/safety-checker.js';
@@ -89,8 +90,6 @@ export class SimulationRun {
   readonly agent: AgentWorkload | null;
   readonly traceHash = new TraceHash();
   phase: Phase = 'faults';
-  /** Virtual time in ms at which the network was first complete. */
-  formedMs: number | undefined;
   /** Milliseconds of the recovery. */
   recoveredMs: number | undefined;
   /** From the death of a peer to its removal by each seed that had listed it. */
@@ -123,6 +122,7 @@ export class SimulationRun {
     this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
     this.agent = plan.agent && new AgentWorkload(this.cluster, plan.agent, this.safetyChecker);
     this.maps = plan.maps && new MapWorkload(this.cluster, plan.maps, report);
+    if (this.maps) this.safetyChecker.handovers.isContested = this.maps.isContested;
     this.faultInjector = new FaultInjector(
       this.cluster,
       (text) => this.announce(text),
@@ -139,6 +139,11 @@ export class SimulationRun {
   /** Virtual time in milliseconds. */
   get nowMs(): number {
     return this.simulator.nowMs;
+  }
+
+  /** Virtual time in ms at which the network was first complete. */
+  get formedMs(): number | undefined {
+    return this.safetyChecker.troubles.formedMs;
   }
 
   get isOver(): boolean {
@@ -167,18 +172,25 @@ export class SimulationRun {
   }
 
   private get hadWrongClock(): boolean {
-    return this.faults.some(({ kind }) => kind === 'clock');
+    return this.faults.some(
+      (one) => one.kind === 'clock' || (one.kind === 'sleep' && one.behindMs > 0),
+    );
   }
 
   private schedule(): void {
     const { peers, seeds } = this.cluster;
     const { rng, joinMs, forMs, files, agent, maps } = this.plan;
     for (const seed of seeds) this.cluster.start(seed);
+    // A clock that is wrong from the start must be wrong before a peer first reads it.
+    const isFirst = (one: Fault) =>
+      one.kind === 'clock' && one.atMs === 0 && one.rate === 1 && one.forMs;
+    const faults = this.faults.filter(({ atMs }) => atMs < forMs);
+    this.faultInjector.schedule(faults.filter(isFirst));
     const ordered = this.cluster.lan ? new Random(rng).shuffle(peers) : peers;
     ordered.forEach((peer, n) => {
       this.simulator.at(Math.round((joinMs * n) / peers.length), () => this.cluster.start(peer));
     });
-    this.faultInjector.schedule(this.faults.filter(({ atMs }) => atMs < forMs));
+    this.faultInjector.schedule(faults.filter((one) => !isFirst(one)));
     this.simulator.at(joinMs + this.checkMs, () => this.checkWhetherFormed());
     this.simulator.at(forMs, () => this.awaitNext(this.demands()));
     if (files !== null) {
@@ -205,7 +217,8 @@ export class SimulationRun {
 
   private checkWhetherFormed(): void {
     if (this.phase !== 'faults') return;
-    if (unmetProperties(this.cluster).next().done === true) this.formedMs = this.nowMs;
+    if (unmetProperties(this.cluster).next().done === true)
+      this.safetyChecker.troubles.formedMs = this.nowMs;
     else this.simulator.at(this.nowMs + this.checkMs, () => this.checkWhetherFormed());
   }
 
@@ -218,7 +231,8 @@ export class SimulationRun {
     this.phase = 'recovery';
     this.faultInjector.heal();
     this.announce('the faults have ended');
-    const { lan } = this.safetyChecker;
+    const { lan, handovers } = this.safetyChecker;
+    yield { withinMs: closeMsMax, unmet: () => handovers.unfinished() };
     const usualMs =
       recoveryIntervals * plan.peer.livenessIntervalMs +
       recoveryProbes * plan.seed.probeIntervalMs +

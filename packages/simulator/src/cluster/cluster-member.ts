@@ -3,6 +3,7 @@
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Signer } from '@hearsay/common/signatures';
+import type { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
@@ -36,6 +37,8 @@ export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> 
   signer: Signer | undefined;
   /** The current or last process; undefined before the first. */
   instance: SimulatedProcess<N> | undefined;
+  /** Tells whether the process is ready, if the plan has maps, deploys or jobs. */
+  monitor: PeerMonitor | undefined;
   /** The number of this process among all that were ever started, from 0. */
   processNumber = -1;
   /** The number of the first process whose peer store the current one has inherited. */

@@ -10,6 +10,7 @@ import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
+import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
 import { mapFileHeader } from '@hearsay/service/maps/map-file';
@@ -63,6 +64,10 @@ export class SimulatedCluster {
   onSigned?: (seed: SeedMember, text: string, signature: string, isOwnFinding: boolean) => void;
   /** Called for each new process of a peer, before it has handled any event. */
   readonly onPeerStarted: ((peer: PeerMember, node: ServicePeer) => void)[] = [];
+  /** Called when a peer is asked to exit. */
+  readonly onClosing: ((peer: PeerMember) => void)[] = [];
+  /** Each makes the calls of a job, and returns a function that tells whether they have ended. */
+  readonly onJob: ((peer: PeerMember) => () => boolean)[] = [];
 
   /** @param recorder receives the records of all members. */
   constructor(
@@ -90,6 +95,13 @@ export class SimulatedCluster {
     const seedAddresses = this.seeds.map(({ address }) => address);
     this.factory = new NodeFactory(plan, this.limits, seedAddresses);
     this.random = new Random(plan.rng ^ 0x3e5b);
+    if (plan.maps || plan.faults.some(({ kind }) => kind === 'deploy' || kind === 'job')) {
+      this.onPeerStarted.push((peer, node) => {
+        const monitor = new PeerMonitor();
+        peer.monitor = monitor;
+        peer.instance?.run(() => monitor.watch(node));
+      });
+    }
   }
 
   memberAt(id: NodeId): Member | undefined {
@@ -183,8 +195,30 @@ export class SimulatedCluster {
     else this.startPeer(member, keepsState);
   }
 
+  /** Starts a member that is down, at another address if it `moves`. @returns a sentence. */
+  restart(member: Member, how: { keepsState: boolean; moves?: boolean | undefined }): string {
+    const moves = how.moves === true && !isRunning(member);
+    const address = moves ? this.lan?.exchange(member.address) : undefined;
+    if (address !== undefined) this.move(member, address);
+    this.start(member, how.keepsState);
+    return `${member.name} restarts${moves ? ` at ${member.id}` : ''}`;
+  }
+
+  /** Asks a running process to exit, unless it was asked before. */
+  close(member: Member, by: 'SIGTERM' | '/leave'): void {
+    const { instance } = member;
+    if (instance === undefined || instance.isDead || instance.isClosing) return;
+    if (by === 'SIGTERM') instance.interrupt();
+    else instance.type(by);
+    this.lan?.updateRecord(member, -1);
+    member.changedAtMs = this.simulator.nowMs;
+    if (member.role === 'seed') return;
+    instance.isClosing = true;
+    for (const listener of this.onClosing) listener(member);
+  }
+
   /** Gives another address to the next process of a member that is down. */
-  move(member: Member, address: Address): void {
+  private move(member: Member, address: Address): void {
     this.byId.delete(member.id);
     member.address = address;
     member.id = formatAddress(member.address);
@@ -266,7 +300,10 @@ export class SimulatedCluster {
     make: (runtime: Runtime) => N,
   ): SimulatedProcess<N> {
     const { address, role, signer } = member;
-    const recorder = (entry: LogEntry) => this.recorder(member as Member, entry);
+    const recorder = (entry: LogEntry) => {
+      member.monitor?.record(entry.record);
+      this.recorder(member as Member, entry);
+    };
     const shared = this.plan.isClosed ? ['secret'] : undefined;
     const secrets = this.lan?.secretsOf(member as Member) ?? shared;
     const start = (process: SimulatedProcess) => {

@@ -19,6 +19,7 @@ import type { Fault } from '../plans/plan.js';
 import type { Simulator } from '../simulator.js';
 import { forgedFileRequests } from './forged-file-requests.js';
 import { LyingSeed, lieDescriptions } from './lying-seed.js';
+import { Operator } from './operator.js';
 
 /** Minimum milliseconds for a peer to leave and for its last messages to arrive. */
 const leaveMs = 1_000;
@@ -132,6 +133,21 @@ export class FaultInjector {
       case 'crash':
       case 'leave':
         return this.endProcess(fault);
+      case 'close':
+      case 'deploy':
+      case 'job':
+        return new Operator(cluster, this.announce).begin(fault);
+      case 'sleep':
+        return this.sleep(fault);
+      case 'narrow': {
+        const link = { ...fault, node: cluster.memberNamed(fault.node) };
+        simulator.narrowLinks.add(link);
+        this.announce(`the links of ${fault.node} carry ${describeConditions(fault)}`);
+        return this.endLater(fault.forMs, [], () => {
+          simulator.narrowLinks.delete(link);
+          this.announce(`the links of ${fault.node} are as wide as before`);
+        });
+      }
       case 'clock': {
         const member = cluster.memberNamed(fault.node);
         member.instance?.clock.jump(fault.jumpMs);
@@ -193,6 +209,21 @@ export class FaultInjector {
     }
   }
 
+  private sleep({ node, forMs, behindMs }: Fault & { kind: 'sleep' }): void {
+    const member = this.cluster.memberNamed(node);
+    const { instance } = member;
+    if (instance === undefined || instance.isDead || instance.isAsleep) return;
+    instance.sleep();
+    this.announce(`${node} falls asleep`);
+    this.endLater(forMs, [member], () => {
+      instance.wakeUp();
+      this.announce(`${node} wakes up`);
+      if (behindMs === 0 || this.simulator.nowMs >= this.cluster.plan.forMs) return;
+      member.instance?.clock.jump(-forMs);
+      this.keepClockWrong(member, -forMs, behindMs);
+    });
+  }
+
   /** @returns whether the other members must put up with this pause. */
   private addPause(member: Member, forMs: number): boolean {
     const { nowMs } = this.simulator;
@@ -203,7 +234,9 @@ export class FaultInjector {
 
   private keepClockWrong(member: Member, byMs: number, forMs: number): void {
     member.clockErrorMs += byMs;
-    this.endLater(forMs, [member], () => {
+    // Members must refuse a clock that is far off, since they could not recognize its replays.
+    const isRefused = Math.abs(member.clockErrorMs) > this.cluster.limits.clockSkewMs / 2;
+    this.endLater(forMs, isRefused ? [member] : [], () => {
       member.clockErrorMs -= byMs;
       member.instance?.clock.jump(-byMs);
       this.announce(`the clock of ${member.name} is corrected`);
@@ -243,30 +276,21 @@ export class FaultInjector {
     const { instance } = member;
     if (instance === undefined || !isRunning(member)) return;
     if (fault.kind === 'crash') instance.kill(fault.death);
-    else if (this.cluster.lan !== undefined) instance.interrupt();
-    else instance.type('/leave');
-    this.cluster.lan?.updateRecord(member, -1);
+    else this.cluster.close(member, this.cluster.lan ? 'SIGTERM' : '/leave');
+    if (!instance.isClosing) this.cluster.lan?.updateRecord(member, -1);
     if (fault.kind === 'crash' && fault.death === 'silent') {
       member.disk?.losePower(new Random(fault.atMs));
       member.memory = {};
     }
     member.changedAtMs = this.simulator.nowMs;
     this.announce(`${fault.node} ${fault.kind === 'crash' ? 'is killed' : 'leaves'}`);
-    if (fault.forMs === null) {
-      // A peer that leaves still runs while the seeds remove it.
-      member.suspectUntilMs = this.simulator.nowMs + leaveMs;
-      return;
-    }
+    if (fault.forMs === null) return;
     // A peer needs a moment to leave.
     const awayMs = fault.kind === 'leave' ? Math.max(fault.forMs, leaveMs) : fault.forMs;
     this.endLater(awayMs, [member], () => {
-      // A suspended process has not left yet.
+      // A process that is suspended or still hands over has not left yet.
       if (member.instance === instance) instance.kill('ended');
-      const moves = fault.moves === true && !isRunning(member);
-      const address = moves ? this.cluster.lan?.exchange(member.address) : undefined;
-      if (address !== undefined) this.cluster.move(member, address);
-      this.cluster.start(member, fault.keepsState);
-      this.announce(`${fault.node} restarts${moves ? ` at ${member.id}` : ''}`);
+      this.announce(this.cluster.restart(member, fault));
     });
   }
 

@@ -6,7 +6,7 @@ import type { NodeId } from '@hearsay/common/address';
 
 export interface Cut {
   readonly from: ReadonlySet<NodeId>;
-  readonly to: ReadonlySet<NodeId>;
+  readonly to: Pick<ReadonlySet<NodeId>, 'has'>;
   readonly isOneWay: boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
  * The two clocks of one process, derived from the simulator's time. Both may run too fast or too
- * slowly, and the wall clock may jump. The monotonic clock never jumps.
+ * slowly, and the wall clock may jump. The monotonic clock never jumps, but it stands still while
+ * the machine sleeps.
  */
 import type { VirtualClock } from './virtual-clock.js';
 
@@ -10,6 +11,7 @@ export class ProcessClock {
   private rateSinceMs = 0;
   private monotonicThenMs = 0;
   private wallOffsetMs: number;
+  private stoppedAtMs: number | undefined;
 
   /** @param wallStartMs milliseconds since the epoch at the start of the simulation. */
   constructor(
@@ -20,7 +22,7 @@ export class ProcessClock {
   }
 
   monotonicMs(): number {
-    return this.monotonicAt(this.simulatorClock.nowMs);
+    return this.monotonicAt(this.stoppedAtMs ?? this.simulatorClock.nowMs);
   }
 
   wallMs(): number {
@@ -46,6 +48,19 @@ export class ProcessClock {
     this.wallOffsetMs += byMs;
   }
 
+  stop(): void {
+    this.stoppedAtMs ??= this.simulatorClock.nowMs;
+  }
+
+  /** The monotonic clock goes on where it has stopped, and the wall clock catches up. */
+  resume(): void {
+    const { nowMs } = this.simulatorClock;
+    const stoppedMs = nowMs - (this.stoppedAtMs ?? nowMs);
+    this.stoppedAtMs = undefined;
+    this.rateSinceMs += stoppedMs;
+    this.jump(stoppedMs);
+  }
+
   /** Corrects both the rate and the wall clock. */
   correct(): void {
     this.drift(1);
@@ -55,7 +70,7 @@ export class ProcessClock {
   /** Changes the rate of both clocks: 1.001 gains one second in a thousand. */
   drift(rate: number): void {
     this.monotonicThenMs = this.monotonicMs();
-    this.rateSinceMs = this.simulatorClock.nowMs;
+    this.rateSinceMs = this.stoppedAtMs ?? this.simulatorClock.nowMs;
     this.rate = rate;
   }
 }

@@ -47,6 +47,8 @@ export class SimulatedNetwork {
   readonly deliveryQueue = new DeliveryQueue(this.clock);
   /** A firewall drops dials to these addresses, but the nodes there can dial others. */
   readonly firewalled = new Set<NodeId>();
+  /** Each connection of such a node has this bandwidth in each direction. */
+  readonly narrowLinks = new Set<{ node: { readonly id: NodeId }; bytesPerSecond: number }>();
   /** The records of the name server. They may be changed while the network runs. */
   readonly hostNames = new Map<string, readonly string[]>();
   /** Answers a lookup. The default reads `hostNames`. */
@@ -163,6 +165,11 @@ export class SimulatedNetwork {
   /** Ends one cut, or all cuts. */
   heal(cut?: Cut): void {
     this.cuts.heal(cut);
+  }
+
+  bandwidthBetween(one: NodeId, other: NodeId): number {
+    const links = [...this.narrowLinks].filter(({ node }) => node.id === one || node.id === other);
+    return Math.min(...links.map(({ bytesPerSecond }) => bytesPerSecond));
   }
 
   /** Whether no cut blocks this direction. */

@@ -11,9 +11,10 @@ import type { LogEntry } from '@hearsay/common/log/log-line';
 import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { ConnectionId, Node, Runtime } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
+import type { Cut } from './cuts.js';
 import { ProcessClock } from './process-clock.js';
 import { ProcessInbox } from './process-inbox.js';
-import type { Addressable, SimulatedNetwork } from './simulated-network.js';
+import { type Addressable, lateFromMs, type SimulatedNetwork } from './simulated-network.js';
 import type { SimulatedSocket, SocketOwner } from './simulated-socket.js';
 import { SimulatedTrust } from './simulated-trust.js';
 
@@ -64,10 +65,17 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   readonly printed: string[] = [];
   /** Whether the node has asked for its exit. */
   hasExited = false;
+  /** Whether the process was asked to exit. */
+  isClosing = false;
   /** Gives the bytes that are sent in place of each frame of the node. */
   tamper: ((frame: Uint8Array) => Uint8Array) | undefined;
 
   private interceptor: Interceptor | undefined;
+  /** The sockets that the node has closed on its way out. */
+  private readonly lingering: SimulatedSocket[] = [];
+  private isSuspended = false;
+  /** This cuts the machine off while it sleeps. */
+  private sleepCut: Cut | undefined;
   private requestedWakeMs: number | undefined;
   /** The earliest event at which the process checks whether a wake is due. */
   private scheduledWakeMs: number | undefined;
@@ -100,6 +108,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
    */
   kill(death: KillMode = 'reset'): void {
     this.inbox.kill();
+    this.wakeUp();
     this.network.stopListening(this);
     if (death === 'silent') this.network.powerOff(this);
     for (const socket of [...this.sockets.values()]) {
@@ -128,12 +137,35 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
 
   /** Suspends the process like SIGSTOP: connections to it still open, and bytes wait. */
   suspend(): void {
+    this.isSuspended = true;
     this.inbox.suspend();
   }
 
   /** Resumes it like SIGCONT: it gets all that has waited, and then its late wake. */
   resume(): void {
-    this.inbox.resume();
+    this.isSuspended = false;
+    if (!this.isAsleep) this.inbox.resume();
+  }
+
+  get isAsleep(): boolean {
+    return this.sleepCut !== undefined;
+  }
+
+  /** The whole machine stands still: its kernel answers nothing, and its clocks stop. */
+  sleep(): void {
+    if (this.isAsleep || this.isDead) return;
+    this.sleepCut = { from: new Set([this.id]), to: { has: () => true }, isOneWay: false };
+    this.network.cuts.add(this.sleepCut);
+    this.inbox.suspend();
+    this.clock.stop();
+  }
+
+  wakeUp(): void {
+    if (!this.isAsleep) return;
+    this.clock.resume();
+    this.network.heal(this.sleepCut);
+    this.sleepCut = undefined;
+    if (!this.isSuspended) this.inbox.resume();
   }
 
   /** Changes the secret file. Keys that only a removed secret admits lose their connections. */
@@ -177,6 +209,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
 
   /** Asks the process to exit, like SIGTERM and Ctrl-C. */
   interrupt(reason = 'SIGTERM'): void {
+    this.isClosing = true;
     this.run(() => this.node.stopping(reason));
   }
 
@@ -208,7 +241,9 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   }
 
   close(connection: ConnectionId): void {
-    this.sockets.get(connection)?.close();
+    const socket = this.sockets.get(connection);
+    if (socket !== undefined && this.isClosing) this.lingering.push(socket);
+    socket?.close();
   }
 
   sendDatagram(to: Address, bytes: Uint8Array): void {
@@ -243,7 +278,15 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
     this.network.stopListening(this);
   }
 
+  /**
+   * A kernel resets the connection of an ended process as soon as it has or gets a byte for it.
+   * That destroys the unsent bytes, and a program that fails to write drops its unread ones. The
+   * simulator assumes the worst: only bytes that are read promptly survive the exit. A node that
+   * ends inside a running program leaves its sockets to that program.
+   */
   exit(): void {
+    for (const socket of this.isClosing ? [...this.lingering, ...this.sockets.values()] : [])
+      this.network.clock.after(lateFromMs, () => socket.abandon());
     this.hasExited = true;
     this.kill('ended');
   }

@@ -10,6 +10,7 @@ import type { Address, NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
+import { Bottleneck } from './bottleneck.js';
 import type { Cuts } from './cuts.js';
 import type { DeliveryQueue, Segment, Signal } from './delivery-queue.js';
 import type { LinkModel, NetworkOptions, SendDirection } from './link-model.js';
@@ -51,10 +52,12 @@ interface SocketNetwork {
   readonly linkModel: LinkModel;
   readonly cuts: Cuts;
   readonly deliveryQueue: DeliveryQueue;
+  readonly narrowLinks: ReadonlySet<object>;
   readonly coalescer: WriteCoalescer<SimulatedSocket>;
   readonly streamTap: StreamTap | undefined;
   readonly delayTap: DelayTap | undefined;
   coalesce(socket: SimulatedSocket, bytes: Uint8Array): void;
+  bandwidthBetween(one: NodeId, other: NodeId): number;
   isListening(owner: SocketOwner): boolean;
   isPoweredOff(owner: SocketOwner): boolean;
   isLate(arrivalMs: number): boolean;
@@ -72,6 +75,8 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
   private state: 'opening' | 'open' | 'closed' = 'opening';
   private hasSentEnd = false;
   private isReleased = false;
+  private losesUnread = false;
+  private bottleneck: Bottleneck | undefined;
   /** Set by a monitor of the traffic; the network does not use it. */
   monitorIndex: number | undefined;
   firstChunk = -1;
@@ -211,6 +216,11 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
     this.release();
   }
 
+  /** The other process gets a reset in place of the bytes that it has not read yet. */
+  abandon(): void {
+    if (this.other !== undefined) this.other.losesUnread = true;
+  }
+
   /** The machine has no power: the other end notices nothing. */
   losePower(): void {
     this.hasLostPower = true;
@@ -239,6 +249,22 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
   }
 
   private transmit(segment: Segment): void {
+    if (this.network.narrowLinks.size > 0) this.bottleneck ??= this.bottleneckIfNarrow();
+    const isQueued = segment !== 'room' && segment !== 'reset';
+    if (this.bottleneck !== undefined && isQueued) this.bottleneck.add(segment);
+    else this.passCuts(segment);
+  }
+
+  private bottleneckIfNarrow(): Bottleneck | undefined {
+    const { network, owner, other } = this;
+    const bandwidth = () => network.bandwidthBetween(owner.id, (other as SimulatedSocket).owner.id);
+    if (bandwidth() === Infinity) return undefined;
+    return new Bottleneck(network.clock, bandwidth, (piece) => {
+      if (!this.hasSentReset && !this.hasLostPower) this.passCuts(piece);
+    });
+  }
+
+  private passCuts(segment: Segment): void {
     const { cuts } = this.network;
     if (!cuts.hasAny) return this.schedule(segment);
     const other = this.other as SimulatedSocket;
@@ -309,6 +335,7 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
       this.discard(chunk);
       return;
     }
+    if (this.losesUnread) return this.markBroken();
     this.makeRoom(chunk.length);
     this.owner.bytesReceived(this, chunk);
   }

@@ -14,6 +14,7 @@ const time = z.number().min(0).max(1_000_000_000);
 const positive = z.number().gt(0);
 const share = z.number().min(0).max(0.9);
 const node = z.string().regex(/^(seed|peer) [1-9]\d*$/, 'name a node like `seed 1` or `peer 3`');
+const peerNode = node.startsWith('peer', 'this fault needs a peer');
 
 /**
  * A duration that may be random: `20`, a range `[1, 20]`, `{ kind: exponential, mean: 20 }` or
@@ -162,6 +163,7 @@ const agent = z.strictObject({
   validators: share.default(0).describe('share of the processes whose validators ignore spam'),
   old: share.default(0).describe('share of the processes that act like a version without streams'),
   busyMs: time.default(0).describe('time for which a user sometimes reads no messages'),
+  requests: z.boolean().optional().describe('whether users also send requests to single members'),
   lie: z.enum(peerLies).optional().describe('how peer 1 lies to its neighbors for the whole run'),
   settings: z
     .partialRecord(z.enum(['retentionBytes', 'retentionMs', 'messageRate']), positive)
@@ -183,6 +185,7 @@ const keepsState = z
   .default(false)
   .describe('whether a peer continues its message numbers, and a seed its list');
 const moves = z.boolean().optional().describe('whether it restarts at a new IP; only with `lan`');
+const restarts = { atMs, keepsState, moves };
 
 /** The highest rate of a process's clock, compared with the simulator's. */
 export const clockRateMax = 2;
@@ -257,6 +260,32 @@ const faultSchemas = {
   leave: z
     .strictObject({ kind: z.literal('leave'), atMs, forMs: away, node, keepsState, moves })
     .describe('a peer leaves, and is restarted unless `forMs` is null'),
+  close: z
+    .strictObject({ kind: z.literal('close'), ...restarts, forMs: away, nodes: z.array(peerNode) })
+    .describe('peers get SIGTERM at once; each is restarted `forMs` after its exit'),
+  deploy: z
+    .strictObject({ kind: z.literal('deploy'), ...restarts, nodes: z.array(peerNode) })
+    .describe('each peer gets SIGTERM and is restarted, as soon as the one before it is ready'),
+  job: z
+    .strictObject({
+      kind: z.literal('job'),
+      ...restarts,
+      node: peerNode,
+      runs: z.int().min(1).default(1).describe('number of processes, one after the other'),
+    })
+    .describe('a peer gets ready, publishes or writes, and gets SIGTERM when those calls end'),
+  sleep: z
+    .strictObject({
+      kind: z.literal('sleep'),
+      atMs,
+      forMs,
+      node,
+      behindMs: time.default(0).describe('time after the sleep until the wall clock catches up'),
+    })
+    .describe('a machine sleeps: it answers nothing, and its monotonic clock stands still'),
+  narrow: z
+    .strictObject({ kind: z.literal('narrow'), atMs, forMs, node, bytesPerSecond: positive })
+    .describe('each connection of a node has this bandwidth, which must cause no death'),
   slow: z
     .strictObject({
       kind: z.literal('slow'),
@@ -335,7 +364,9 @@ type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
 
 export const faultKinds = Object.keys(faultSchemas) as Fault['kind'][];
 
-const limitNames = Object.keys(LIMITS) as (keyof Limits)[];
+/** Stored plans may name limits that no longer exist. */
+const formerLimitNames = ['idleStreamMs', 'announcedStreamsMax'];
+const limitNames = [...Object.keys(LIMITS), ...formerLimitNames] as (keyof Limits)[];
 
 /** Maximum length of a plan: a thousand peers that come and go for an hour, with every fault. */
 export const planCharactersMax = 16_777_216;
@@ -493,6 +524,7 @@ export type Fault = z.output<FaultSchema>;
 /** The names of the nodes in a fault. */
 export function nodesIn(fault: Fault): readonly string[] {
   if (fault.kind === 'cut') return [...fault.from, ...fault.to];
+  if ('nodes' in fault) return fault.nodes;
   if (fault.kind === 'disconnect') return [fault.node, fault.other];
   return 'node' in fault && fault.node !== undefined ? [fault.node] : [];
 }

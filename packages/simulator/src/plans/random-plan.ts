@@ -6,6 +6,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import type { KillMode } from '../network/simulated-process.js';
+import { drawsFrom } from './draws.js';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
 import {
   lies,
@@ -16,6 +17,11 @@ import {
   peerLies,
   strangerKinds,
 } from './plan.js';
+import { withServiceFaults } from './service-faults.js';
+
+export const randomLanPlan = (rng: number) => withServiceFaults(lanPlan(rng));
+export const randomStreamsPlan = (rng: number) => withServiceFaults(streamsPlan(rng));
+export const randomMapsPlan = (rng: number) => withServiceFaults(mapsPlan(rng));
 
 /** By the value of `lab fuzz --profile`. */
 export const randomPlans = {
@@ -59,16 +65,6 @@ const networkShapes: readonly Pick<Plan, 'transport' | 'overlay'>[] = [
   { transport: 'tls', overlay: 'ranked' },
   { transport: 'tcp', overlay: 'ranked' },
 ];
-
-/** Ways to draw from one random seed. */
-function drawsFrom(rng: number) {
-  const random = new Random(rng);
-  const oneOf = <T>(...choices: readonly T[]): T => random.pick(choices);
-  const between = (min: number, max: number) => min + random.below(max - min + 1);
-  const some = <T>(countMax: number, make: () => T) =>
-    Array.from({ length: between(0, countMax) }, make);
-  return { random, oneOf, between, some };
-}
 
 /** Sizes from a few bytes to some hundred blocks. */
 function randomFiles(rng: number): NonNullable<PlanInput['files']> | null {
@@ -225,7 +221,7 @@ export function randomMajorityPlan(rng: number): Plan {
 }
 
 /** A plan of a closed cluster with `--profile lan`, and the faults that its operators meet. */
-export function randomLanPlan(rng: number): Plan {
+function lanPlan(rng: number): Plan {
   const { random, oneOf, between, some } = drawsFrom(rng ^ 0x1a4);
   const peers = between(2, oneOf(4, 8));
   const forMs = between(15_000, 45_000);
@@ -278,7 +274,7 @@ export function randomLanPlan(rng: number): Plan {
       ...(random.below(3) === 0 && { network: 'shop' }),
     },
     peer: { neighborsMin: between(2, 4) },
-    agent: random.below(4) === 0 ? { largeBytes: [0, 2_000] } : null,
+    agent: random.below(4) < 2 ? { largeBytes: [0, 2_000] } : null,
     faults: [
       ...some(oneOf(1, 6), restart).flat(),
       ...some(oneOf(0, 1), crashLoop).flat(),
@@ -294,7 +290,7 @@ export function randomLanPlan(rng: number): Plan {
 }
 
 /** A plan in which users publish bursts, and check the order of their messages and gaps. */
-export function randomStreamsPlan(rng: number): Plan {
+function streamsPlan(rng: number): Plan {
   const { random, oneOf, between, some } = drawsFrom(rng ^ 0x57e);
   const peers = between(3, oneOf(4, 5, 6, 12));
   // A few plans last long enough for a subscriber to give up waiting for a message.
@@ -333,14 +329,14 @@ export function randomStreamsPlan(rng: number): Plan {
         ...oneOf({}, {}, { messageRate: oneOf(100, 10_000_000) }),
       },
     },
-    faults: some(oneOf(2, 6, 12), fault).filter(({ kind }) => kind !== 'clock'),
+    faults: some(oneOf(2, 6, 12), fault),
   });
 }
 
 /** Users change shared maps. With few tombstones, a short partition acts like a long one. */
-export function randomMapsPlan(rng: number): Plan {
+function mapsPlan(rng: number): Plan {
   const { random, oneOf, between } = drawsFrom(rng ^ 0x3a95);
-  const plan = rng % 4 === 0 ? randomLanPlan(rng) : randomStreamsPlan(rng);
+  const plan = rng % 4 === 0 ? lanPlan(rng) : streamsPlan(rng);
   const { peers, forMs, faults } = plan;
   const from = random.shuffle(nodeNames('peer', peers));
   const to = from.splice(between(1, peers - 1));

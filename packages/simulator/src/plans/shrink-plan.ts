@@ -30,6 +30,9 @@ function simplerPlans(plan: Plan): Plan[] {
   add({ churn: null });
   add({ network: defaults.network });
   add({ limits: {} });
+  const limits = Object.entries(plan.limits);
+  for (const one of limits.length > 1 ? limits : [])
+    add({ limits: Object.fromEntries(limits.filter((other) => other !== one)) });
   for (const size of [2, Math.ceil(peers / 2), peers - 1]) {
     if (size >= 1 && size < peers) add({ peers: size });
   }
@@ -43,7 +46,8 @@ function simplerPlans(plan: Plan): Plan[] {
   }
   add({ joinMs: 0 });
   const halfMs = Math.round(forMs / 2);
-  add({ forMs: halfMs, faults: faults.filter(({ atMs }) => atMs <= halfMs) });
+  if (halfMs >= plan.joinMs)
+    add({ forMs: halfMs, faults: faults.filter(({ atMs }) => atMs <= halfMs) });
   // Shrinking keeps the intervals, since every run would change with them.
   const { gossipIntervalMs, livenessIntervalMs, statusIntervalMs } = plan.peer;
   const timing = { gossipIntervalMs, livenessIntervalMs, statusIntervalMs };
@@ -55,6 +59,7 @@ function simplerPlans(plan: Plan): Plan[] {
 function withoutMissingNodes(plan: Plan): Plan {
   const exists = (name: string) => hasNode(plan, name);
   const faults = plan.faults.flatMap((fault): Fault[] => {
+    if ('nodes' in fault) return [{ ...fault, nodes: fault.nodes.filter(exists) }];
     if (fault.kind !== 'cut') return nodesIn(fault).every(exists) ? [fault] : [];
     const [from, to] = [fault.from.filter(exists), fault.to.filter(exists)];
     return from.length > 0 && to.length > 0 ? [{ ...fault, from, to }] : [];

@@ -10,6 +10,7 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
 import type { ReportBreach, UnmetProperty } from './properties.js';
 import type { Reachability } from './reachability.js';
+import type { Troubles } from './troubles.js';
 
 export class LanMonitor {
   /** For the current process of each member: the last event about each name. */
@@ -18,6 +19,7 @@ export class LanMonitor {
   constructor(
     private readonly cluster: SimulatedCluster,
     private readonly reachability: Reachability,
+    private readonly troubles: Troubles,
     private readonly report: ReportBreach,
   ) {
     cluster.onPeerStarted.push((peer, { agent }) => {
@@ -83,7 +85,9 @@ export class LanMonitor {
     const isCurrent = isRunning(other) && other.id === about.address;
     if (event === 'dead' && !isCurrent && this.listsAsAlive(peer, other))
       return this.report('last-event-true', [peer, other], `${found}, which has moved`);
-    if (!isCurrent || this.reachability.mayMissEachOther(peer, other)) return;
+    // Silence looks like death, unless a third member still hears both.
+    const mayMiss = this.reachability.mayMissEachOther(peer, other);
+    if (!isCurrent || (mayMiss && !this.troubles.isMeshWhole(simulator.nowMs))) return;
     if (event === 'dead') return this.report('dead-if-unreachable', [peer, other], found);
     if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;
     // Any member may have raised the suspicion, and a short pause is enough for one.

@@ -43,11 +43,20 @@ export const properties = {
     'than receivers',
   'in-order-or-gap':
     "a subscriber gets an author's messages in order, and a gap in place of those that it misses",
-  // This is skipped if the plan limits the retention or has old peers.
-  'no-needless-gap': 'only a validator causes a gap while the author runs',
+  'no-needless-gap':
+    'only a validator causes a gap while the author, or the member to which it has handed over, ' +
+    'retains the messages',
+  'gaps-true':
+    "a gap counts only the subscriber's topics and no messages from before its start, and is " +
+    'vague only if the peer cannot know better',
+  'handed-over':
+    'what a peer has accepted before it closes reaches a member that stays, or the peer reports ' +
+    'the loss',
+  'closes-in-time': 'a close ends by its timeout, and a healthy one is quick and reports no loss',
+  'calls-succeed': 'requests and receipts succeed in a mesh, even if one of its links is cut',
   'deleted-stays-deleted': 'a value that a peer has seen deleted or replaced never returns to it',
-  // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret and a pause of
-  // up to five seconds are no exceptions.
+  // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret, a narrow link,
+  // one cut link of a mesh and a pause of up to five seconds are no exceptions.
   'dead-if-unreachable': 'with `lan`, a member is reported dead only if it was unreachable',
   'no-flapping': 'with `lan`, a firewall alone does not make a member suspect',
   'strangers-stay-out': 'with `lan`, no member sends a message to a stranger or reports it',

@@ -16,8 +16,9 @@ export class Reachability {
 
   mayMissEachOther(one: Member, other: Member): boolean {
     const { nowMs } = this.simulator;
+    // A peer that leaves stops listening, and still runs while the others remove it.
     const isAffected = (member: Member) =>
-      member.activeFaults > 0 || member.suspectUntilMs >= nowMs;
+      member.activeFaults > 0 || member.suspectUntilMs >= nowMs || member.instance?.isClosing;
     if (isAffected(one) || isAffected(other)) return true;
     return (this.untilMs.get(pairOf(one.id, other.id)) ?? 0) >= nowMs;
   }

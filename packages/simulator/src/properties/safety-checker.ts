@@ -11,10 +11,12 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
 import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
 import { FileMonitor } from './file-monitor.js';
+import { HandoverMonitor } from './handover-monitor.js';
 import { LanMonitor } from './lan-monitor.js';
 import { type Breach, nodeLabel, type ReportBreach } from './properties.js';
 import { Reachability } from './reachability.js';
 import { StreamMonitor } from './stream-monitor.js';
+import { Troubles } from './troubles.js';
 import { VoteMonitor } from './vote-monitor.js';
 
 /** Maximum number of breaches that are kept, since the first ones explain most. */
@@ -29,18 +31,23 @@ export class SafetyChecker {
   /** Given if the seeds decide by majority. */
   readonly votes: VoteMonitor | undefined;
   readonly lan: LanMonitor | undefined;
+  readonly troubles: Troubles;
+  readonly handovers: HandoverMonitor;
   private readonly reachability: Reachability;
 
   constructor(private readonly cluster: SimulatedCluster) {
     const { simulator, plan } = cluster;
     this.oracle = new DeliveryOracle(cluster);
     this.reachability = new Reachability(simulator);
+    this.troubles = new Troubles(cluster);
+    this.handovers = new HandoverMonitor(cluster, this.troubles, this.report);
     this.streams = new StreamMonitor(cluster, this.report);
     this.datagrams = new DatagramMonitor(cluster, this.report);
     this.files = new FileMonitor(cluster, this.report);
     if (cluster.decidesByMajority)
       this.votes = new VoteMonitor(cluster, this.reachability, this.report);
-    this.lan = cluster.lan && new LanMonitor(cluster, this.reachability, this.report);
+    this.lan =
+      cluster.lan && new LanMonitor(cluster, this.reachability, this.troubles, this.report);
     simulator.tapDatagrams((from, to, bytes) => {
       const monitor = plan.files !== null && isFileMessage(bytes) ? this.files : this.datagrams;
       monitor.sent(from, to, bytes);
@@ -57,6 +64,7 @@ export class SafetyChecker {
   recorded(member: Member, { record }: LogEntry): void {
     const { limits } = this.cluster;
     if (member.role === 'seed') this.votes?.recorded(member, record);
+    else this.handovers.recorded(member, record);
     switch (record.event) {
       case 'gossip-made':
         return this.oracle.addMessage(member, record);
@@ -86,10 +94,11 @@ export class SafetyChecker {
     this.report(property, [member], `${record.message} from ${record.from}, ${wrong}`);
   }
 
-  /** In a mesh only the neighbors of a peer decide whether it is dead. */
+  /** In a mesh only neighbors decide about a death. On a narrow link, one breaks a transfer. */
   private checkNeighborLoss(member: Member, { neighbor, reason }: RecordOf<'neighbor-lost'>): void {
     const other = this.cluster.memberAt(neighbor);
-    if (!this.cluster.isMesh || reason !== 'dead' || other === undefined) return;
+    const matters = this.cluster.isMesh || this.cluster.simulator.narrowLinks.size > 0;
+    if (!matters || reason !== 'dead' || other === undefined) return;
     // In a `lan` cluster, the events that users get are checked instead.
     if (this.lan !== undefined) return;
     if (!isRunning(other) || this.reachability.mayMissEachOther(member, other)) return;

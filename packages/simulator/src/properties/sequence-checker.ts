@@ -7,13 +7,14 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Tags } from '@hearsay/common/api';
+import { peerDefaults } from '@hearsay/peer/settings/options';
 import type { Agent } from '@hearsay/service/agent';
 import type { PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { connectedComponents } from '../cluster/static-graph.js';
-import { mayCauseTimeouts } from '../faults/fault-injector.js';
-import { faultScheduleOf } from '../plans/fault-schedule.js';
-import type { ReportBreach, UnmetProperty } from './properties.js';
+import { clockRateMax } from '../plans/plan.js';
+import type { Property, ReportBreach, UnmetProperty } from './properties.js';
+import type { SafetyChecker } from './safety-checker.js';
 
 /** Validators ignore the messages that begin with this word. */
 export const spam = 'spam';
@@ -31,6 +32,8 @@ export class User {
   readonly readings = new Map<NodeId, Reading[]>();
   /** The index at which it may have guessed that an author's stream begins. */
   readonly guesses = new Map<User, number>();
+  /** When it was last told of a gap of unknown size, which covers all earlier messages. */
+  unknownGapMs = -1;
   tags: Tags = {};
 
   /** @param validates whether it has validators, which ignore spam. */
@@ -47,6 +50,7 @@ export class User {
 export class Publication {
   endedMs = Number.POSITIVE_INFINITY;
   isRefused = false;
+  isAccepted = false;
   readonly receivers: User[] = [];
 
   /** @param topic empty for none. */
@@ -66,28 +70,22 @@ type Place = readonly [min: number, max: number];
 /** A place for each process that has run at one address. */
 type Reading = readonly Place[];
 
-/** Milliseconds by which a message may precede a subscriber's start. */
+/**
+ * Milliseconds by which a message may precede a subscriber's start. Without a common clock, peers
+ * can order the two only up to the time that their frames take, and faults add to that time.
+ */
 const earlyMsMax = 2_000;
 
 export class SequenceChecker {
   /** All honest processes with streams that have ever run. */
   readonly users: User[] = [];
-  private readonly earlyMs: number;
-  /** Whether every message stays available for as long as its author runs. */
-  private readonly keepsAll: boolean;
+  private readonly report: ReportBreach;
 
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly report: ReportBreach,
+    private readonly checker: Pick<SafetyChecker, 'report' | 'troubles' | 'handovers'>,
   ) {
-    const { plan, simulator } = cluster;
-    const { old, lie, busyMs, settings: { retentionBytes, retentionMs } = {} } = plan.agent ?? {};
-    // A new peer begins where its first source is, and almost any trouble can leave that behind.
-    const isCalm = !(old || lie || busyMs || mayCauseTimeouts(simulator.options));
-    const delays = faultScheduleOf(plan).filter(({ kind }) => plan.graph || kind !== 'crash');
-    this.earlyMs = isCalm && delays.length === 0 ? earlyMsMax : Infinity;
-    // The default retention outlasts two minutes of faults and the recovery.
-    this.keepsAll = !(retentionBytes || retentionMs || old) && plan.forMs <= 120_000;
+    this.report = checker.report;
   }
 
   checkMessage(user: User, message: Publication): void {
@@ -115,31 +113,82 @@ export class SequenceChecker {
 
   checkGap(user: User, gap: Gap): void {
     if (!this.users.includes(user)) return;
+    const fail = (property: Property, problem: string) =>
+      this.report(property, [user.peer], `${JSON.stringify(gap)} ${problem}`);
+    if ('unknown' in gap && gap.unknown) {
+      user.unknownGapMs = this.cluster.simulator.nowMs;
+      if (!this.mayForget) fail('gaps-true', 'comes although no table has overflowed');
+      return;
+    }
     const runs = this.runsAt(gap.author);
-    const readingsWith = (authors: readonly User[]) =>
-      this.readingsOf(user, gap.author).flatMap((reading) =>
-        authors.flatMap((author) => {
-          const run = runs.indexOf(author);
-          const [min, max] = this.placeAfter(user, author, reading[run] as Place, gap);
-          return min <= max ? [reading.with(run, [min, max])] : [];
-        }),
-      );
-    const fitting = readingsWith(runs);
-    const found = JSON.stringify(gap);
+    const fitting = this.readingsOf(user, gap.author).flatMap((reading) =>
+      runs.flatMap((author, run) => {
+        const place = reading[run] as Place;
+        const [min, max] = this.placeAfter(user, author, place, gap);
+        const uncovered = author.published.slice(place[0]);
+        return min <= max ? { author, uncovered, next: reading.with(run, [min, max]) } : [];
+      }),
+    );
     const total = Object.values(gap.topics).reduce((sum, count) => sum + count, 0);
     if (fitting.length === 0 || gap.missed < 1 || total !== (gap.exact ? gap.missed : 0))
-      return this.report('in-order-or-gap', [user.peer], `${found} does not fit the messages`);
+      return fail('in-order-or-gap', 'does not fit the messages');
+    if (Object.keys(gap.topics).some((topic) => topic !== '' && !user.topics.has(topic)))
+      fail('gaps-true', 'counts another topic');
+    if (!gap.exact && !fitting.some(({ uncovered }) => this.mayBeVague(user, uncovered, gap)))
+      fail('gaps-true', 'is vaguer than it needs to be');
     const isRefusal = gap.reason === 'refused' && this.users.some((one) => one.validates);
-    // An author that was told to leave sends nothing more, though its process lasts a moment.
-    const ended = runs.filter((one) => one.instance?.isDead || one.peer.changedAtMs > one.startMs);
-    if (this.keepsAll && !isRefusal && readingsWith(ended).length === 0)
-      this.report('no-needless-gap', [user.peer], found);
-    this.keep(user, gap.author, fitting);
+    if (!isRefusal && fitting.every(({ author, uncovered }) => this.isAvailable(author, uncovered)))
+      fail('no-needless-gap', 'is about messages that are still retained');
+    this.keep(
+      user,
+      gap.author,
+      fitting.map(({ next }) => next),
+    );
+  }
+
+  /** Whether there have been more streams than a peer can remember. */
+  private get mayForget(): boolean {
+    const authors = this.users.filter(({ published }) => published.length > 0);
+    // A liar has a stream too, and so has each peer that sends the assignment's gossip.
+    const { plan, limits, processCount } = this.cluster;
+    const count = plan.agent?.burstMax && !plan.agent.lie ? authors.length : processCount;
+    return count > limits.streamsMax;
+  }
+
+  private mayBeVague(user: User, uncovered: readonly Publication[], { missed }: Gap): boolean {
+    const { agent, limits } = this.cluster.plan;
+    // Old peers count no topics, a liar's counts are false, and a full table has lost its counts.
+    if (agent?.old || agent?.lie || this.mayForget || limits.countedTopicsMax) return true;
+    if (this.checker.troubles.haveClocksDisagreed) return true;
+    // No bounded log knows the time of each evicted message, so a start among them is uncertain.
+    const [first] = uncovered;
+    if (first === undefined || first.calledMs > user.startMs + this.doubtMs(user, user.startMs))
+      return false;
+    const recent = uncovered.filter((one) => !this.isBeforeStart(user, one));
+    return 'pastSpansMax' in limits || missed <= recent.length;
+  }
+
+  /** Whether the subscriber could still get all these messages, if it waited for them. */
+  private isAvailable({ instance }: User, [oldest]: readonly Publication[]): boolean {
+    const { plan, simulator } = this.cluster;
+    const { troubles, handovers } = this.checker;
+    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
+    // An old relay cannot be asked, and a peer that has lost its position must not risk duplicates.
+    if (oldest === undefined || retentionBytes || plan.agent?.old || this.mayForget) return false;
+    const rate = troubles.haveClocksDisagreed ? clockRateMax : 1;
+    if (rate * (simulator.nowMs - oldest.calledMs) >= retentionMs) return false;
+    if (!instance?.isDead && !instance?.isClosing) return true;
+    // A subscriber cannot wait for a member that it does not reach, since that may be dead.
+    const isWhole = troubles.since(oldest.calledMs).every(({ kind }) => kind === 'narrow');
+    if (!isWhole || troubles.areConstant || !this.cluster.isMesh) return false;
+    const living = this.users.flatMap((one) =>
+      one.instance?.isClosing || one.instance?.isDead ? [] : one.instance,
+    );
+    return handovers.isInherited(instance, living);
   }
 
   /** Processes that have not heard of a message which a process connected to them has. */
   incomplete(): UnmetProperty[] {
-    const { cluster } = this;
     const living = this.users.filter(({ instance }) => !instance?.isDead);
     const graph = living.map(({ instance }) =>
       living.flatMap(({ address }, n) => (instance?.node.neighbors.get(address) ? n : [])),
@@ -148,31 +197,48 @@ export class SequenceChecker {
       const group = places.map((n) => living[n] as User);
       const isHeld = ({ author, receivers }: Publication) =>
         group.some((one) => one === author || receivers.includes(one));
-      return group.flatMap((user) =>
-        cluster.peers.flatMap((other): UnmetProperty | [] => {
-          const lacking = this.readingsOf(user, other.id).map((reading) =>
-            this.runsAt(other.id).flatMap((author, run) => {
-              const end = author.published.findLastIndex(isHeld) + 1;
-              return this.firstOwed(user, author, reading[run] as Place, end)?.name ?? [];
-            }),
-          );
-          if (lacking.some((names) => names.length === 0)) return [];
-          const found = `it has neither ${lacking[0]?.[0]} nor a gap for it`;
-          return { property: 'nothing-unreported', members: [user.peer, other], found };
+      const processes = group.map(({ instance }) => instance);
+      const isHandedOver = ({ author, isAccepted }: Publication) =>
+        isAccepted && this.checker.handovers.isInherited(author.instance, processes);
+      const unreported = group.flatMap((user) => this.unheard(user, 'nothing-unreported', isHeld));
+      if (unreported.length > 0) return unreported;
+      return group.flatMap((user) => this.unheard(user, 'handed-over', isHandedOver));
+    });
+  }
+
+  private unheard(user: User, property: Property, exists: (message: Publication) => boolean) {
+    const addresses = new Map(this.users.map(({ address, peer }) => [address, peer]));
+    return [...addresses].flatMap(([address, other]): UnmetProperty | [] => {
+      const lacking = this.readingsOf(user, address).map((reading) =>
+        this.runsAt(address).flatMap((author, run) => {
+          const end = author.published.findLastIndex(exists) + 1;
+          return this.firstOwed(user, author, reading[run] as Place, end)?.name ?? [];
         }),
       );
+      if (lacking.some((names) => names.length === 0)) return [];
+      const found = `it has neither ${lacking[0]?.[0]} nor a gap for it`;
+      return { property, members: [user.peer, other], found };
     });
+  }
+
+  private doubtMs(user: User, atMs: number): number {
+    return earlyMsMax + this.checker.troubles.ageErrorMs(atMs, user);
+  }
+
+  private isBeforeStart(user: User, { endedMs }: Publication): boolean {
+    return endedMs < user.startMs && endedMs < user.startMs - this.doubtMs(user, endedMs);
   }
 
   /** Whether a process must hear of a message, may hear of it, or must not. */
   private claimOf(user: User, message: Publication): 'owed' | 'allowed' | 'none' {
-    const { topic, calledMs, endedMs, isRefused, name, author } = message;
-    if (isRefused || author.address === user.address || endedMs < user.startMs - this.earlyMs)
+    const { topic, calledMs, isRefused, name, author } = message;
+    if (isRefused || author.address === user.address || this.isBeforeStart(user, message))
       return 'none';
+    // The message may have arrived before the subscription changed, or after that.
     if (calledMs <= (user.changedMs.get(topic) ?? -1)) return 'allowed';
     if (topic !== '' && !user.topics.has(topic)) return 'none';
     const isIgnored = user.validates && name.startsWith(spam);
-    return calledMs <= user.startMs || isIgnored ? 'allowed' : 'owed';
+    return calledMs <= Math.max(user.startMs, user.unknownGapMs) || isIgnored ? 'allowed' : 'owed';
   }
 
   private firstOwed(user: User, author: User, [, max]: Place, end: number) {
@@ -202,7 +268,10 @@ export class SequenceChecker {
     const beyond = published.findIndex(
       (one, index) => index >= max && this.claimOf(user, one) === 'owed' && !take(unused, one),
     );
-    return [last < 0 ? Number.POSITIVE_INFINITY : last + 1, beyond < 0 ? published.length : beyond];
+    const end = beyond < 0 ? published.length : beyond;
+    // A peer that has lost its position may count messages again that it has had.
+    if (!gap.exact && this.mayForget && gap.missed <= published.length) return [min, end];
+    return [last < 0 ? Number.POSITIVE_INFINITY : last + 1, end];
   }
 
   private runsAt(address: NodeId): User[] {

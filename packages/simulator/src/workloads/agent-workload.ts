@@ -44,8 +44,15 @@ export class AgentWorkload {
   ) {
     this.random = new Random(cluster.plan.rng ^ 0xa6e7);
     this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
-    this.sequences = new SequenceChecker(cluster, checker.report);
+    this.sequences = new SequenceChecker(cluster, checker);
     cluster.onPeerStarted.push((peer, node) => this.addUser(peer, node));
+    cluster.onJob.push((peer) => {
+      const user = this.userOf(peer);
+      const before = user.published.length;
+      if (!peer.instance?.tamper) this.publishBurst(user, 8, false);
+      const calls = user.published.slice(before);
+      return () => calls.every(({ endedMs }) => endedMs < Infinity);
+    });
   }
 
   /** Lets the user of a random peer make a random call. */
@@ -60,6 +67,7 @@ export class AgentWorkload {
       (user) => this.publishLarge(user, this.random.pick([topic, undefined])),
       (user) => this.ask(user, this.random.pick([{ group }, {}])),
       ...(this.options.busyMs > 0 ? [(user: User) => this.stopReading(user)] : []),
+      ...Array(this.options.requests ? 2 : 0).fill((user: User) => this.request(user)),
       ...Array(this.options.burstMax > 0 ? 5 : 0).fill((user: User) => this.publishBurst(user)),
     ]);
     // The pick is undefined while no peer runs. A liar only forwards.
@@ -182,8 +190,11 @@ export class AgentWorkload {
   }
 
   /** Texts and bytes of mixed sizes, with and without topics and receipts. */
-  private publishBurst(user: User): void {
-    const count = this.options.burstMax ** this.random.fraction();
+  private publishBurst(
+    user: User,
+    count = this.options.burstMax ** this.random.fraction(),
+    mayWait = true,
+  ): void {
     for (let n = 0; n < count; n += 1) {
       this.counts.messages += 1;
       const topic = this.random.pick([...this.topics, undefined]);
@@ -193,7 +204,7 @@ export class AgentWorkload {
         '.',
       );
       const content = this.random.pick([text, text, Buffer.from(text)]);
-      this.publish(user, content, { topic, receipts: this.random.below(16) === 0 });
+      this.publish(user, content, { topic, receipts: mayWait && this.random.below(16) === 0 });
     }
   }
 
@@ -225,12 +236,20 @@ export class AgentWorkload {
       // A call that ends without `unconfirmed` in its error has sent nothing.
       publication.isRefused = !result.ok && !result.error.unconfirmed;
       if (!result.ok) return;
+      publication.isAccepted = true;
       const { deliveredTo = 0, missing = [] } = result.value;
       const receivers = publication.receivers.length;
       if (deliveredTo > receivers) {
         const found = `${deliveredTo} receipts for ${name}, which ${receivers} peers have`;
         report('answers-true', [peer], found);
       }
+      // A member that has just unsubscribed sends no receipt.
+      const silent = missing.filter(
+        ({ address, reason }) =>
+          reason === 'silent' && publication.receivers.some((one) => one.address === address),
+      );
+      if (silent.length > 0 && this.checker.troubles.isMeshWhole(nowMs))
+        report('calls-succeed', [peer], `${silent[0]?.address} has not confirmed ${name}`);
       onEnd?.(missing.map(({ address }) => address));
     });
     return name;
@@ -265,6 +284,21 @@ export class AgentWorkload {
         const found = `${answer.address} has not answered ${text} with "${beginning}"`;
         this.checker.report('answers-true', [peer], found);
       }
+    });
+  }
+
+  private request({ peer, agent }: User): void {
+    const { oracle, troubles, report } = this.checker;
+    const other = this.random.pick(this.cluster.peers);
+    const [{ id }, { nowMs }] = [other, this.cluster.simulator];
+    this.counts.queries += 1;
+    const text = `query ${this.counts.queries}`;
+    oracle.addBroadcast(peer, nameOf(text, peer.id));
+    agent.request(id, text, {}, (result) => {
+      if (result.ok && !this.answers.has(`${id} ${text} ${result.value.text}`))
+        report('answers-true', [peer, other], `the answer to ${text} is not what was replied`);
+      if (!result.ok && troubles.isMeshWhole(nowMs))
+        report('calls-succeed', [peer, other], `${text}: ${result.error.message}`);
     });
   }
 

@@ -47,7 +47,21 @@ export class MapWorkload {
     cluster.onPeerStarted.push((peer, { agent }) =>
       this.users.set(peer, { peer, agent, disk: peer.disk, held: new Set(), outdated: new Set() }),
     );
+    cluster.onJob.push((peer) => {
+      const user = this.users.get(peer) as User;
+      this.viewOf(user);
+      for (let left = 8; left > 0; left -= 1) this.write(user);
+      return () => true;
+    });
   }
+
+  /** Whether another write may have replaced this value. */
+  readonly isContested = (value: unknown): boolean => {
+    const { slot, user } = this.writes[value as number] as Write;
+    return this.writes.some(
+      (one, n) => one.slot === slot && (one.user !== user || n > (value as number)),
+    );
+  };
 
   makeRandomCalls(): void {
     const user = this.users.get(this.random.pick(this.cluster.running(this.cluster.peers)));

@@ -211,6 +211,8 @@ test('every property has a test that violates it', () => {
     ...ofStreams,
     ...ofLan,
     ...ofMaps,
+    // These are in service-faults.test.ts.
+    ...['handed-over', 'closes-in-time', 'gaps-true', 'calls-succeed'],
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

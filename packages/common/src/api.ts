@@ -45,8 +45,13 @@ export interface Gap {
   readonly author: string;
   /** Their number. Messages on topics that this peer does not subscribe to are not counted. */
   readonly missed: number;
-  /** False if the peer cannot tell which of the messages were for it. `missed` is then too high. */
+  /** False if the peer cannot tell which messages were for it. `missed` is then a maximum. */
   readonly exact: boolean;
+  /**
+   * An unknown number of messages of any authors may be lost, because the members have forgotten
+   * those authors. `author` is then empty, `missed` is 0, and `exact` is false.
+   */
+  readonly unknown?: true;
   /** The number for each topic, where `''` stands for no topic. It is empty unless `exact`. */
   readonly topics: Readonly<Record<string, number>>;
   /**

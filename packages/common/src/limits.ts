@@ -618,15 +618,17 @@ export const LIMITS = {
   earlyMessagesMax: 4_096,
   /** Streams whose positions a peer remembers. Beyond this, it forgets the one idle longest. */
   streamsMax: 16_384,
-  /** Streams that a peer names to a new neighbor: the newest ones. */
+  /** Forgotten streams of which a peer still keeps the position, in case that they go on. */
+  forgottenStreamsMax: 4_096,
+  /** Streams that a peer names to a new neighbor at once. The others since its start follow. */
   announcedStreamsMax: 1_024,
-  /** Milliseconds without a message after which a stream is no longer named to a new neighbor. */
-  idleStreamMs: 3_600_000,
+  /** Spans in which a peer sums up the evicted messages of a stream, to count a newcomer's gap. */
+  pastSpansMax: 32,
   /** Burst of new streams and of requests from one neighbor: twice those of a new connection. */
   streamRequestsMax: 4_096,
   /** Such requests per second after the burst. */
   streamRequestsPerSecondMax: 200,
-  /** Topics of one stream that are counted separately. With more, its gaps are not exact. */
+  /** Topics of one stream that are counted separately. Gaps on further ones are not exact. */
   countedTopicsMax: 1_200,
   /** Milliseconds for which a message is still flooded to an old node that has just appeared. */
   lateFloodMs: 2_000,

@@ -357,8 +357,17 @@ export const RECORDS = {
   }),
   /** The peer received a topic message or a large message. */
   delivered: info({ topic: 'text?', text: 'text?', bytes: 'number', id: 'text', author: 'text' }),
-  /** The peer will never get `missed` messages of an author, or with `atMost` up to that many. */
-  gap: warning({ author: 'text', missed: 'number', atMost: 'text?', reason: 'text' }),
+  /**
+   * The peer will never get `missed` messages of an author, or with `atMost` up to that many. With
+   * `unknown`, neither their number nor their authors are known.
+   */
+  gap: warning({
+    author: 'text',
+    missed: 'number',
+    atMost: 'text?',
+    unknown: 'text?',
+    reason: 'text',
+  }),
   /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */

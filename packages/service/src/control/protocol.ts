@@ -185,7 +185,8 @@ export function valueText(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-export function gapText({ author, missed, exact, reason }: Gap): string {
+export function gapText({ author, missed, exact, unknown, reason }: Gap): string {
+  if (unknown) return `an unknown number of messages from forgotten authors (${reason})`;
   return `${exact ? '' : 'up to '}${pluralize(missed, 'message')} from ${author} (${reason})`;
 }
 

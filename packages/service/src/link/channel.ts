@@ -17,7 +17,6 @@ import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { firstFrames } from '../wire/compat/first-frames.js';
 import {
   type Ack,
-  type Data,
   type Frame,
   type FrameName,
   frameOf,
@@ -35,14 +34,8 @@ import { type Lane, lanes, Windows } from './windows.js';
 type Watcher = { readonly ack: Ack; notify(): void };
 
 export class Channel {
-  /** When the neighbor's process started, by this peer's clock. Undefined until it has said so. */
-  startMs: number | undefined;
   /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
-  /** The parts of the batch that is arriving. */
-  parts: Buffer[] = [];
-  partBytes = 0;
-  partOf: Data | undefined;
   private namedFrames: readonly string[] = [];
   /** When the neighbor last said that bytes reach it. */
   readMs = Number.NEGATIVE_INFINITY;
@@ -70,14 +63,11 @@ export class Channel {
 
   // Greeting
 
-  greet(uptimeMs: number): void {
-    this.send({ type: 'hello', uptimeMs, frames: knownFrames });
+  greet(fields: Omit<Hello, 'type' | 'frames'>): void {
+    this.send({ type: 'hello', ...fields, frames: knownFrames });
   }
 
-  /** Only the first `hello` of the neighbor counts. */
-  greeted({ uptimeMs, frames = [] }: Hello): void {
-    if (this.startMs !== undefined) return;
-    this.startMs = this.offeredMs - uptimeMs;
+  greeted({ frames = [] }: Hello): void {
     this.namedFrames = frames;
     if (!this.understands('piece') || !this.understands('read')) return;
     const { context, connection, uplink } = this;

@@ -12,13 +12,14 @@ import {
   type Data,
   type End,
   type MapFrame,
-  type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
+import { emptyPast } from './past.js';
 import type { Retention } from './retention.js';
-import type { Source } from './source.js';
+import { clockToleranceMs } from './start-time.js';
 import { refusedOnTheWay, type Stream, type StreamHost } from './stream.js';
-import { unknownPast } from './stream-log.js';
+import type { StreamTable } from './stream-table.js';
+import type { Transfer, Transfers } from './transfers.js';
 
 /** Says why a header cannot be from its author, if so. */
 export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => string | undefined;
@@ -26,12 +27,10 @@ export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => s
 export interface ReceiverHost extends StreamHost {
   readonly inflow: Inflow;
   readonly retention: Retention;
-  find(key: StreamKey): { stream: Stream; source: Source } | undefined;
+  readonly table: StreamTable;
+  readonly transfers: Transfers;
   receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
 }
-
-/** Two clocks may differ by this much before a position is doubted. */
-const clockToleranceMs = 1_000;
 
 export class Receiver {
   private readonly context: HostContext;
@@ -56,18 +55,24 @@ export class Receiver {
     if (message.type === 'map')
       return this.streams.receiveMap(channel, message, part) ? undefined : 'malformed map message';
     if (message.type === 'base') return this.receiveBase(channel, message);
-    channel.parts.push(part);
-    channel.partBytes += part.length;
-    channel.partOf = message;
-    const isTooLarge = channel.partBytes > limits.contentBytesMax + limits.frameBytesMax;
-    if (message.more === true && !isTooLarge) return undefined;
-    const { parts } = channel;
-    [channel.parts, channel.partBytes, channel.partOf] = [[], 0, undefined];
-    return isTooLarge ? 'too long' : this.receiveBatch(channel, message, parts);
+    const { transfers } = this.streams;
+    const transfer = transfers.add(channel, message, part);
+    if (transfer.bytes > limits.contentBytesMax + limits.frameBytesMax) {
+      transfers.end(channel, transfer);
+      return 'too long';
+    }
+    if (message.more !== true) return this.receiveBatch(channel, message, transfer);
+    return void this.streams.table.find(message.stream)?.source.brings(channel, message.last);
   }
 
-  private receiveBatch(channel: Channel, data: Data, parts: Buffer[]): string | undefined {
-    const { stream, source } = this.streams.find(data.stream) ?? {};
+  private receiveBatch(
+    channel: Channel,
+    data: Data,
+    { parts, isResumed }: Transfer,
+  ): string | undefined {
+    const { stream: live, source } = this.streams.table.find(data.stream) ?? {};
+    const older = data.last < (live?.log.first ?? 0) ? source?.olderFrom(channel) : undefined;
+    const stream = older ?? live;
     // The batch was on its way when this peer changed its source.
     if (data.last < (stream?.nextToReceive ?? 0)) return undefined;
     if (!stream || !source || stream.nextToReceive === 0) {
@@ -80,12 +85,13 @@ export class Receiver {
     const whole = parts.length === 1 ? (parts[0] as Buffer) : Buffer.from(bytes);
     const batch = decodeBatch(whole, this.verify !== undefined);
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
-      return 'malformed batch';
+      return isResumed ? void source.dropped(channel, data.last) : 'malformed batch';
     const { neighbor } = channel;
     const { entries } = batch;
     const isNext = batch.first <= stream.nextToReceive && lastOf(batch) >= stream.nextToReceive;
-    const isAllowed = data.refused === undefined || source.mayLose(channel);
-    if (!isNext || !isAllowed || !this.isGenuine(stream, batch, neighbor)) {
+    if (isNext && data.refused && !older && !source.acceptLoss(channel, 'refused'))
+      return undefined;
+    if (!isNext || !this.isGenuine(stream, batch, neighbor)) {
       source.dropped(channel, data.last);
       return undefined;
     }
@@ -114,22 +120,23 @@ export class Receiver {
   }
 
   private receiveBase(channel: Channel, base: Base): string | undefined {
-    const { stream, source } = this.streams.find(base.stream) ?? {};
+    const { stream: live, source } = this.streams.table.find(base.stream) ?? {};
+    const older = source?.olderFrom(channel);
+    const stream = older ?? live;
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
     if (!stream || source?.current?.channel !== channel || next <= stream.nextToReceive)
       return undefined;
     const provenAt = this.provenTime(stream, base, channel.neighbor);
     if (provenAt === undefined) return 'position without proof';
-    const isFirst = stream.nextToDeliver === 0;
+    const isFirst = stream.nextToReceive === 0;
     const isDoubtful =
       isFirst && this.isAfterStart(provenAt) && channel.neighbor.id !== stream.author;
-    if ((isDoubtful || (!isFirst && next > stream.nextToDeliver)) && !source.mayLose(channel)) {
-      source.lacked(channel);
+    if (!older && (isDoubtful || !isFirst) && !source.acceptLoss(channel, 'missing'))
       return undefined;
-    }
     const nowMs = this.context.runtime.monotonicMs();
     if (streamAgeMs !== undefined) stream.beganMs ??= nowMs - streamAgeMs;
-    if (isDoubtful) stream.jump(1, unknownPast);
+    if (isFirst) stream.isVague = isDoubtful || base.vague === true;
+    if (isDoubtful) stream.jump(1, emptyPast());
     else if (isFirst && base.totals === undefined) stream.guessedFirst = next;
     stream.jump(next, {
       totals: base.totals && new Map(base.totals),
@@ -140,13 +147,14 @@ export class Receiver {
   }
 
   receiveEnd({ neighbor }: Channel, end: End): void {
-    const { stream, source } = this.streams.find(end.stream) ?? {};
+    const { stream, source } = this.streams.table.find(end.stream) ?? {};
     if (stream?.author !== neighbor.id || this.provenTime(stream, end, neighbor) === undefined)
       return;
     const { next, totals, proof } = end;
     const lastMs = this.context.runtime.monotonicMs();
     source?.endsAt(next, () => {
-      if (stream.nextToDeliver === 0) stream.jump(1, unknownPast);
+      stream.isVague ||= stream.nextToReceive === 0;
+      stream.jump(1, emptyPast());
       stream.jump(next, { totals: totals && new Map(totals), lastMs, proof });
     });
   }

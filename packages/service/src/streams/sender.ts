@@ -7,6 +7,8 @@ import type { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
 import { type Base, type Frame, frameOf, type Note, type Want } from '../wire/stream-message.js';
+import type { Start } from './start-time.js';
+import { clockOffsetOf, sleepIn } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
 
@@ -14,7 +16,7 @@ import type { Stored } from './stream-log.js';
 interface Cursor {
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
-  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss'>;
+  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume'>;
 }
 
 export interface SenderHost {
@@ -23,12 +25,18 @@ export interface SenderHost {
   readonly frames: BoundedMap<string, Frame>;
   noteOf(stream: Stream): Note;
   /** Fetches older messages than the log has. @returns false if that cannot be done. */
-  backfill(stream: Stream, asker: Channel): boolean;
+  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean): boolean;
 }
 
 const notesPerFrameMax = 512;
 
 export class Sender {
+  /** This is undefined until the neighbor has sent its `hello`. */
+  start: Start | undefined;
+  /** The messages that the neighbor has acknowledged, by a note or by sending them. */
+  readonly held = new WeakMap<Stream, { first: number; last: number }>();
+  /** The streams that the neighbor has yet to hear of. The last ones are named first. */
+  unannounced: Stream[] = [];
   private readonly cursors = new Map<Stream, Cursor>();
   /** The streams with a cursor that may have something to send. The first one has its turn. */
   private readonly ready = new Set<Stream>();
@@ -58,7 +66,17 @@ export class Sender {
     this.ready.add(stream);
   }
 
-  noted(stream: Stream, last: number, isSeeking: boolean): void {
+  holds(stream: Stream, first: number, last: number): void {
+    if (last === 0) return;
+    const known = this.held.get(stream) ?? { first, last };
+    this.held.set(stream, {
+      first: Math.min(known.first, first),
+      last: Math.max(known.last, last),
+    });
+  }
+
+  noted(stream: Stream, [, first, last, isSeeking]: Note): void {
+    this.holds(stream, first, last);
     const cursor = this.cursors.get(stream);
     if (!isSeeking) {
       this.supplied.add(stream);
@@ -82,6 +100,7 @@ export class Sender {
   forget(stream: Stream): void {
     this.cursors.delete(stream);
     this.ready.delete(stream);
+    if (this.current?.stream === stream && this.isRecent) this.current = undefined;
   }
 
   /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
@@ -97,14 +116,26 @@ export class Sender {
   }
 
   get hasWork(): boolean {
-    return this.hasUrgentWork || this.laterNotes.size > 0 || this.current !== undefined;
+    return (
+      this.hasUrgentWork ||
+      this.laterNotes.size + this.unannounced.length > 0 ||
+      this.current !== undefined
+    );
+  }
+
+  /** Names more streams, at a pace that leaves the neighbor room for its requests. */
+  announceMore(): void {
+    const { streamRequestsPerSecondMax, noteIntervalMs } = this.host.context.limits;
+    const count = Math.ceil((streamRequestsPerSecondMax * noteIntervalMs) / 1_000 / 3);
+    if (!this.channel.neighbor.isAnswering) return;
+    for (const stream of this.unannounced.splice(-count)) this.noteSoon(stream);
   }
 
   /** @param isTick whether the notes that could wait are due. */
   flush(isTick = false): void {
     this.sendNotes(this.urgentNotes);
     if (isTick) this.sendNotes(this.laterNotes);
-    if (this.channel.startMs === undefined) return;
+    if (this.start === undefined) return;
     while (this.channel.hasRoom) {
       if (this.current !== undefined) {
         if (!this.sendPart(this.current)) return;
@@ -139,8 +170,8 @@ export class Sender {
     const { log } = stream;
     const { historyMs, acceptsLoss } = cursor.want;
     const isStart = cursor.next === 0;
-    if (log.next === 0 || (isStart ? stream.isBackfilling : cursor.next >= log.next)) return 'idle';
-    const sinceMs = (this.channel.startMs as number) - historyMs;
+    if (log.next === 0 || cursor.next >= log.next) return 'idle';
+    const sinceMs = (this.start as Start).earliestMs - historyMs;
     const stored = log.find(cursor.next);
     const isMissing = isStart ? log.evictedMs >= sinceMs : stored === undefined;
     if ((isMissing || stored?.refused !== undefined) && !acceptsLoss) {
@@ -149,9 +180,11 @@ export class Sender {
       this.noteSoon(stream);
       return 'idle';
     }
-    if (isMissing && this.host.backfill(stream, this.channel)) return 'idle';
+    if (isMissing && this.host.backfill(stream, (other) => other !== this.channel)) return 'idle';
     if (stored !== undefined) {
-      this.current = { stream, stored, offset: 0 };
+      const [last, bytes = 0] = cursor.want.resume ?? [];
+      const offset = last === stored.last && bytes < stored.bytes.length ? bytes : 0;
+      this.current = { stream, stored, offset };
       cursor.next = stored.last + 1;
       return 'more';
     }
@@ -161,13 +194,21 @@ export class Sender {
     return 'more';
   }
 
-  /** If messages for the neighbor were evicted, it begins at 1, and its next step is a gap. */
+  /** If messages for the neighbor were evicted, it begins before them, and its next step is a gap. */
   private startOf(stream: Stream, sinceMs: number): Base {
-    const { log, beganMs = -Infinity, key } = stream;
-    const startMs = this.channel.startMs as number;
-    if (log.evictedMs < startMs) return this.baseAt(stream, log.firstSince(sinceMs));
-    const totals = beganMs >= startMs ? [] : undefined;
-    return { type: 'base', stream: key, next: 1, streamAgeMs: this.ageOf(beganMs), totals };
+    const { earliestMs, latestMs } = this.start as Start;
+    const span = stream.log.spanSince(earliestMs);
+    const base = this.baseAt(stream, span?.first ?? stream.log.firstSince(sinceMs));
+    const firstMs = span?.firstMs ?? stream.log.find(base.next)?.publishedMs ?? Infinity;
+    // If this peer has slept, the messages are older than they seem.
+    const sleptMs = sleepIn(clockOffsetOf(this.host.context.runtime) - stream.openedClockMs);
+    if (firstMs - sleptMs >= latestMs) return base;
+    return { ...base, vague: true, ...(span && !this.isRecent && { totals: undefined }) };
+  }
+
+  /** A node of 29134f90 ignores `vague` and `offset`. */
+  private get isRecent(): boolean {
+    return this.channel.understands('forgot');
   }
 
   private baseAt({ log, key, beganMs = -Infinity }: Stream, next: number): Base {
@@ -181,9 +222,17 @@ export class Sender {
     const { bytes, last, refused, publishedMs, onSent } = stored;
     const end = Math.min(bytes.length, offset + this.host.context.limits.framePartBytesMax);
     const more = end < bytes.length || undefined;
-    const frame = this.host.frames.getOrCreate(`${stream.key} ${stored.offset + offset}`, () => {
+    const frame = this.host.frames.getOrCreate(`${stream.key} ${last} ${offset}`, () => {
       const ageMs = this.ageOf(publishedMs) as number;
-      const data = { type: 'data', stream: stream.key, last, ageMs, refused, more } as const;
+      const data = {
+        type: 'data',
+        stream: stream.key,
+        last,
+        ageMs,
+        refused,
+        more,
+        offset,
+      } as const;
       return frameOf(data, bytes.subarray(offset, end));
     });
     const notify = onSent && (() => onSent(offset / bytes.length, end / bytes.length));

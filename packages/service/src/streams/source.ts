@@ -4,7 +4,9 @@ import { Backoff } from '@hearsay/common/backoff';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Channel } from '../link/channel.js';
+import type { Note } from '../wire/stream-message.js';
 import type { Stream } from './stream.js';
+import type { Transfers } from './transfers.js';
 
 /** What a neighbor has said about the stream, and how well it has served. */
 export interface Supplier {
@@ -16,24 +18,36 @@ export interface Supplier {
   failedMs: number;
   /** It cannot send this message without loss. */
   lacks: number | undefined;
-  /** The terms of the last request. They outlast a gap, and also a change of the source. */
-  terms: Terms;
+  lackedMs: number;
   /** It was asked for the messages before this one. */
   backfilledBefore?: number;
 }
-
-/** On the terms `skipping`, a supplier may jump over messages that it lacks or has refused. */
-type Terms = 'lossless' | 'skipping';
 
 type SourceState =
   /** No neighbor sends the stream. Each says at once when it has more than this peer. */
   | { readonly kind: 'seeking' }
   /** One neighbor sends each batch as soon as it has it. */
   | { readonly kind: 'following'; readonly from: Supplier }
+  /** No neighbor had the message `at`, so this one goes on past what it lacks or has refused. */
+  | { readonly kind: 'skipping'; readonly from: Supplier; readonly at: number }
+  /** The neighbor sends the messages before the log into a second stream, which has no reader. */
+  | { readonly kind: 'backfilling'; readonly from: Supplier; readonly older: Stream }
   /** This peer has discarded data of that neighbor, so the transfer must begin anew. */
   | { readonly kind: 'interrupted'; readonly from: Supplier };
 
-const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, terms: 'lossless' } as const;
+export interface SourceHost {
+  readonly context: HostContext;
+  readonly transfers: Transfers;
+  noteOf(stream: Stream, isSeeking: boolean): Note;
+  changed(stream: Stream): void;
+}
+
+const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, lackedMs: -Infinity };
+const allHistoryMs = Number.MAX_SAFE_INTEGER;
+/** A source that sends this many bytes a second is slow, and one that sends fewer has stalled. */
+const slowBytesPerSecondMin = 1_000;
+/** The narrow link may be this peer's own, so a slow source is replaced rarely, and ever less. */
+const slowSourceMs = 20_000;
 
 /** A neighbor that has said nothing of loss gets two tries before loss is accepted from another. */
 const lossPenalty = 1.5;
@@ -44,25 +58,31 @@ export class Source {
   /** The bytes of new batches that have arrived. */
   private bytes = 0;
   /** The state when the source was given some time to catch up. */
-  private watched = { last: 0, bytes: 0 };
+  private watched = { last: 0, bytes: 0, heardBytes: 0, ms: 0 };
+  private slow: { sinceMs: number; forMs: number } | undefined;
   /** The author has left. What no other neighbor has up to this message is lost. */
   private end: { last: number; giveUp: () => void } | undefined;
+  private readonly context: HostContext;
   private readonly patience: Backoff;
   private readonly timer: Timer;
 
-  /**
-   * @param seek tells a neighbor to stop sending, and to say at once when it has more.
-   * @param earliestMs no neighbor is asked before this time.
-   */
+  /** @param earliestMs no neighbor is asked before this time. */
   constructor(
-    private readonly context: HostContext,
+    private readonly host: SourceHost,
     private readonly stream: Stream,
-    private readonly seek: (channel: Channel) => void,
     private readonly earliestMs: number,
   ) {
-    const { limits, timers } = context;
+    this.context = host.context;
+    const { limits, timers } = host.context;
     this.patience = new Backoff(limits.sourcePatienceMs, limits.sourcePatienceMsMax);
     this.timer = timers.create(() => this.check());
+  }
+
+  /** The last message that any neighbor has named. */
+  get knownLast(): number {
+    let last = this.end?.last ?? 0;
+    for (const supplier of this.suppliers.values()) last = Math.max(last, supplier.last);
+    return last;
   }
 
   get current(): Supplier | undefined {
@@ -79,7 +99,7 @@ export class Source {
     // A source that is sending writes no notes, so this one has stopped, or was not asked yet.
     const mayTake = this.current === supplier ? isAhead : this.current === undefined && isAhead;
     const isBetter = isAuthor && this.current !== supplier && last > 0;
-    if ((mayTake || isBetter) && !this.lacksNext(supplier)) this.take(supplier, supplier.terms);
+    if ((mayTake || isBetter) && !this.lacksNext(supplier)) this.take(supplier);
     this.watch();
   }
 
@@ -88,6 +108,7 @@ export class Source {
     const supplier = this.suppliers.get(channel);
     if (supplier === undefined || supplier !== this.current) return;
     supplier.lacks = this.stream.nextToReceive;
+    supplier.lackedMs = this.nowMs;
     this.replace();
   }
 
@@ -106,106 +127,199 @@ export class Source {
     this.bytes += bytes;
     if (this.current?.channel !== channel) return;
     this.current.failures = 0;
-    this.state = { kind: 'following', from: this.current };
+    if (this.state.kind === 'interrupted') this.state = { kind: 'following', from: this.current };
+  }
+
+  /** A part of the batch that ends with this message has arrived. */
+  brings(channel: Channel, last: number): void {
+    if (this.current?.channel === channel) this.current.last = Math.max(this.current.last, last);
   }
 
   dropped(channel: Channel, last: number): void {
-    if (this.current?.channel !== channel) return;
+    if (this.current?.channel !== channel || this.state.kind === 'backfilling') return;
     this.state = { kind: 'interrupted', from: this.current };
-    this.current.last = Math.max(this.current.last, last);
+    this.brings(channel, last);
     this.watch();
   }
 
-  mayLose(channel: Channel): boolean {
-    return this.current?.channel === channel && this.current.terms === 'skipping';
+  /**
+   * Decides whether the neighbor may leave out the next messages, and otherwise asks another one.
+   * Each loss is decided anew, unless the other neighbors have just refused messages as well.
+   */
+  acceptLoss(channel: Channel, cause: 'refused' | 'missing'): boolean {
+    const { state, stream, current } = this;
+    if (current?.channel !== channel) return false;
+    const sinceMs = this.nowMs - this.context.limits.sourcePatienceMsMax;
+    const mayHave = (one: Supplier) =>
+      one !== current &&
+      one.first <= stream.nextToReceive &&
+      (cause === 'missing' || Math.max(one.lackedMs, one.failedMs) < sinceMs);
+    if (
+      state.kind === 'skipping' &&
+      (state.at === stream.nextToReceive || !this.ranked().some(mayHave))
+    )
+      return true;
+    this.seek(channel);
+    this.lacked(channel);
+    return false;
   }
 
-  /** Fetches the stream anew from a neighbor with older messages, if there is one. */
-  backfill(asker: Channel): boolean {
-    const { first } = this.stream.log;
-    const older = [...this.suppliers.values()].filter(
-      (one) => one.channel !== asker && one.first < first && one.last >= first - 1,
-    );
-    // A source that has joined late too can ask its own source, so it gets one try.
-    const mayAsk = this.current?.channel !== asker && this.current?.backfilledBefore !== first;
-    const [best = mayAsk ? this.current : undefined] = older.sort((a, b) => a.first - b.first);
-    if (best === undefined || !this.stream.backfill()) return false;
-    best.backfilledBefore = first;
-    if (best === this.current) this.state = { kind: 'interrupted', from: best };
-    this.take(best, 'skipping');
+  // Backfilling
+
+  /**
+   * Fetches the messages before the log, and gives each neighbor one try at that.
+   * @returns false if no neighbor is left that may have them.
+   */
+  backfill(mayAsk: (channel: Channel) => boolean, createOlder: () => Stream): boolean {
+    if (this.state.kind === 'backfilling') return true;
+    const { key, log } = this.stream;
+    // A source that has joined late too can ask its own source.
+    const [best] = [...this.suppliers.values()]
+      .filter((one) => mayAsk(one.channel) && one.backfilledBefore !== log.first)
+      .filter((one) => (one.first < log.first && one.last >= log.first - 1) || one === this.current)
+      .sort((a, b) => a.first - b.first);
+    if (best === undefined) return false;
+    best.backfilledBefore = log.first;
+    if (this.current !== undefined) this.seek(this.current.channel);
+    this.state = { kind: 'backfilling', from: best, older: createOlder() };
+    best.channel.send({
+      type: 'want',
+      stream: key,
+      from: 0,
+      historyMs: allHistoryMs,
+      acceptsLoss: true,
+    });
+    this.timer.clear();
+    this.watch();
     return true;
+  }
+
+  /** The stream for the older messages, if this neighbor is sending them. */
+  olderFrom(channel: Channel): Stream | undefined {
+    const { state } = this;
+    return state.kind === 'backfilling' && state.from.channel === channel ? state.older : undefined;
+  }
+
+  /** The log stays as it is until the older messages reach up to it. */
+  olderChanged(): void {
+    const { state, stream } = this;
+    if (state.kind !== 'backfilling' || state.older.log.next < stream.log.first) return;
+    if (state.older.log.next === stream.log.first) stream.log.prepend(state.older.log);
+    this.replace(state.from);
   }
 
   stop(): void {
     this.timer.clear();
+    if (this.state.kind === 'backfilling') this.state.older.stop();
   }
 
-  private replace(): void {
+  // Choosing
+
+  /** Tells a neighbor to stop sending, and to say at once when it has more. */
+  private seek(channel: Channel): void {
+    channel.send({ type: 'notes', notes: [this.host.noteOf(this.stream, true)] });
+  }
+
+  /** @param fallback becomes the source if no neighbor is ahead. */
+  private replace(fallback?: Supplier): void {
+    if (this.state.kind === 'backfilling') {
+      this.stop();
+      this.seek(this.state.from.channel);
+      this.host.changed(this.stream);
+    }
     this.state = { kind: 'seeking' };
-    const [best] = this.ranked().filter((one) => !this.lacksNext(one));
-    if (best !== undefined) this.take(best, 'lossless');
+    const [best = fallback] = this.ranked().filter((one) => !this.lacksNext(one));
+    if (best !== undefined) this.take(best);
     else for (const channel of this.suppliers.keys()) this.seek(channel);
     this.watch();
   }
 
-  private take(supplier: Supplier, terms: Terms): void {
-    const { settings, runtime } = this.context;
-    if (runtime.monotonicMs() < this.earliestMs) return;
-    const { key, nextToReceive, isBackfilling } = this.stream;
+  private take(supplier: Supplier): void {
+    const { settings } = this.context;
+    const { state, current } = this;
+    if (this.nowMs < this.earliestMs || state.kind === 'backfilling') return;
+    const { key, nextToReceive: from } = this.stream;
     // A running transfer never moves back, so an interrupted one is stopped first.
-    if (supplier !== this.current || this.state.kind === 'interrupted') {
-      if (this.current !== undefined) this.seek(this.current.channel);
+    if (supplier !== current || state.kind === 'interrupted') {
+      if (current !== undefined) this.seek(current.channel);
       this.timer.clear();
+      this.state = { kind: 'following', from: supplier };
     }
-    this.state = { kind: 'following', from: supplier };
-    supplier.terms = terms;
-    const acceptsLoss = terms === 'skipping';
-    const historyMs = settings.wantsHistory || isBackfilling ? settings.retentionMs : 0;
+    if (this.lacksNext(supplier)) this.state = { kind: 'skipping', from: supplier, at: from };
     supplier.channel.send({
       type: 'want',
       stream: key,
-      from: nextToReceive,
-      historyMs,
-      acceptsLoss,
+      from,
+      historyMs: settings.wantsHistory ? settings.retentionMs : 0,
+      acceptsLoss: this.state.kind === 'skipping',
+      resume: this.host.transfers.resumeOf(key, from, supplier.channel),
     });
     this.watch();
   }
 
   private watch(): void {
     if (this.timer.isSet) return;
-    let last = this.end?.last ?? 0;
-    for (const supplier of this.suppliers.values()) last = Math.max(last, supplier.last);
-    if (last === 0 || last < this.stream.nextToReceive) return this.patience.reset();
-    this.watched = { last, bytes: this.arrivedBytes };
-    this.timer.after(this.patience.pauseMs);
+    const last = this.knownLast;
+    const isBackfilling = this.state.kind === 'backfilling';
+    if (!isBackfilling && (last === 0 || last < this.stream.nextToReceive)) {
+      this.slow = undefined;
+      return this.patience.reset();
+    }
+    const ms = isBackfilling ? this.context.limits.stallMs : this.patience.pauseMs;
+    const heardBytes = this.current?.channel.heardBytes ?? 0;
+    this.watched = { last, bytes: this.arrivedBytes, heardBytes, ms };
+    this.timer.after(ms);
   }
 
   private check(): void {
     const { current, watched } = this;
-    const bytesMin = (this.context.limits.contentBytesPerSecondMin * this.patience.pauseMs) / 1_000;
+    const bytesMin = (this.context.limits.contentBytesPerSecondMin * watched.ms) / 1_000;
     const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
-    if (this.stream.nextToReceive > watched.last || isWorking) this.patience.reset();
-    else if (current?.channel.isHeldBack !== true) {
-      if (current !== undefined) {
+    const isHeldBack = current?.channel.isHeldBack === true;
+    if (this.state.kind === 'backfilling') {
+      if (!isWorking && !isHeldBack && !this.toleratesSlow(this.state.from)) this.replace();
+    } else if (this.stream.nextToReceive > watched.last || isWorking) this.patience.reset();
+    else if (!isHeldBack) {
+      const isKept =
+        current !== undefined && this.mayBeSending(current) && this.toleratesSlow(current);
+      if (current !== undefined) this.patience.grow();
+      if (current !== undefined && !isKept) {
         current.failures += 1;
-        current.failedMs = this.context.runtime.monotonicMs();
-        this.patience.grow();
+        current.failedMs = this.nowMs;
       }
-      const [best] = this.ranked();
+      const [best] = isKept ? [current] : this.ranked();
       if (best === undefined) this.end?.giveUp();
-      else if (this.lacksNext(best)) this.take(best, 'skipping');
-      else this.take(best, best === current ? best.terms : 'lossless');
+      else this.take(best);
     }
     this.watch();
   }
 
+  private mayBeSending(source: Supplier): boolean {
+    const hasMore = this.isAhead(source) || source.channel.neighbor.id === this.stream.author;
+    return hasMore && this.state.kind !== 'interrupted';
+  }
+
+  /** Whether bytes still arrive from the source, and its time as a slow one is not yet over. */
+  private toleratesSlow({ channel }: Supplier): boolean {
+    const { watched, nowMs } = this;
+    if (channel.heardBytes - watched.heardBytes < (slowBytesPerSecondMin * watched.ms) / 1_000)
+      return false;
+    this.slow ??= { sinceMs: nowMs, forMs: slowSourceMs };
+    if (nowMs < this.slow.sinceMs + this.slow.forMs) return true;
+    this.slow = { sinceMs: nowMs, forMs: 2 * this.slow.forMs };
+    return false;
+  }
+
   /** This includes the parts of a large batch that the source is still sending. */
   private get arrivedBytes(): number {
-    const channel = this.current?.channel;
-    const isNew =
-      channel?.partOf?.stream === this.stream.key &&
-      channel.partOf.last >= this.stream.nextToReceive;
-    return this.bytes + (isNew ? channel.partBytes : 0);
+    const { current, stream, host } = this;
+    const part =
+      current && host.transfers.resumeOf(stream.key, stream.nextToReceive, current.channel);
+    return this.bytes + (part?.[1] ?? 0);
+  }
+
+  private get nowMs(): number {
+    return this.context.runtime.monotonicMs();
   }
 
   private ranked(): Supplier[] {

@@ -4,13 +4,15 @@
  */
 
 import { Fifo } from '@hearsay/common/fifo';
+import type { Limits } from '@hearsay/common/limits';
 import { type Batch, lastOf } from '../wire/batch.js';
-
-/** The number of messages on each topic, where `''` stands for no topic. */
-export type Totals = Map<string, number>;
+import type { Past, Span } from './past.js';
+import { addSpan, emptyPast, unknownPast } from './past.js';
+import type { Totals } from './totals.js';
+import { add, difference, subtract } from './totals.js';
 
 export interface Stored {
-  readonly log: StreamLog;
+  log: StreamLog;
   /** The batch may begin before `first`, if the log had those messages already. */
   readonly first: number;
   readonly last: number;
@@ -27,20 +29,6 @@ export interface Stored {
   onSent: ((before: number, after: number) => void) | undefined;
 }
 
-/** What is known about the messages before a position. */
-export interface Past {
-  readonly totals: Totals | undefined;
-  /** When the last of them was published, and the header of its batch. */
-  readonly lastMs: number;
-  readonly proof: string | undefined;
-}
-
-/** Nothing is known about the earlier messages. */
-export const unknownPast: Past = { totals: undefined, lastMs: -Infinity, proof: undefined };
-
-/** There are no earlier messages. */
-export const emptyPast = (): Past => ({ ...unknownPast, totals: new Map() });
-
 export class StreamLog {
   /** The number of the next message. It is 0 until the peer knows where it begins to read. */
   next = 0;
@@ -50,9 +38,10 @@ export class StreamLog {
   offset = 0;
   hasEvicted = false;
   private batches = new Fifo<Stored>();
-  private evicted: Omit<Past, 'totals'> = { lastMs: -Infinity, proof: undefined };
+  /** These cover all messages before `first`. */
+  private spans: Span[] = [];
 
-  constructor(private readonly topicsMax: number) {}
+  constructor(private readonly limits: Limits) {}
 
   /** The number of the oldest message that is retained, or `next`. */
   get first(): number {
@@ -60,11 +49,24 @@ export class StreamLog {
   }
 
   /** Drops all batches, and goes on at another number. */
-  restart(next: number, { totals, lastMs, proof }: Past): void {
-    this.batches = new Fifo();
+  restart(next: number, past: Past, beganMs = -Infinity): void {
+    this.evictUpTo(this.next);
+    const first = Math.max(1, this.next);
+    if (next > first) {
+      const totals = difference(past.totals, first > 1 ? this.totals : new Map(), next - first);
+      const firstMs = Math.max(beganMs, this.evictedMs);
+      addSpan(this.spans, { ...past, first, firstMs, totals }, this.limits.pastSpansMax);
+    }
     this.next = next;
-    this.totals = totals;
-    this.evicted = { lastMs, proof };
+    this.totals = past.totals;
+  }
+
+  /** Takes over a log that ends where this one begins. */
+  prepend({ batches, spans }: StreamLog): void {
+    for (let at = 0; at < batches.length; at += 1) (batches.at(at) as Stored).log = this;
+    while (this.batches.length > 0) batches.push(this.batches.shift() as Stored);
+    this.batches = batches;
+    this.spans = spans;
   }
 
   /** @param batch must have the message `next`. */
@@ -91,17 +93,29 @@ export class StreamLog {
     this.batches.push(stored);
     this.next = last + 1;
     this.offset += bytes.length;
-    if (this.totals !== undefined) count(this.totals, stored, 1);
-    if ((this.totals?.size ?? 0) > this.topicsMax) this.totals = undefined;
+    const { totals, limits } = this;
+    if (totals === undefined) return stored;
+    for (const [topic, number] of countsOf(stored))
+      if (totals.has(topic) || totals.size < limits.countedTopicsMax || topic === '')
+        add(totals, topic, number);
     return stored;
   }
 
   /** Does nothing if the batch was dropped by `restart`. */
-  evict(stored: Stored): void {
-    if (this.batches.at(0) !== stored) return;
-    this.batches.shift();
-    this.hasEvicted = true;
-    this.evicted = { lastMs: stored.publishedMs, proof: headerOf(stored) };
+  evict({ last }: Stored): void {
+    this.hasEvicted ||= last >= this.first;
+    this.evictUpTo(last);
+  }
+
+  private evictUpTo(last: number): void {
+    while ((this.batches.at(0)?.last ?? Infinity) <= last) {
+      const stored = this.batches.shift() as Stored;
+      const { first, publishedMs: lastMs } = stored;
+      const totals =
+        this.totals && new Map(countsOf(stored).filter(([topic]) => this.totals?.has(topic)));
+      const span = { first, firstMs: lastMs, lastMs, totals, proof: headerOf(stored) };
+      addSpan(this.spans, span, this.limits.pastSpansMax);
+    }
   }
 
   /** The batch with this message, if it is retained. */
@@ -120,24 +134,33 @@ export class StreamLog {
 
   /** When the newest message that is not retained was published. */
   get evictedMs(): number {
-    return this.evicted.lastMs;
+    return this.spans.at(-1)?.lastMs ?? -Infinity;
   }
 
-  /** @param position the first message of a retained batch, or `next`. */
+  /** The oldest span with a message that was published at this time or later. */
+  spanSince(sinceMs: number): Span | undefined {
+    return this.spans.find(({ lastMs }) => lastMs >= sinceMs);
+  }
+
+  /** @param position the first message of a span or of a retained batch, or `next`. */
   pastOf(position: number): Past {
+    if (position === 1) return emptyPast();
     const start = this.indexOf(position);
-    const totals = this.totals && new Map(this.totals);
-    for (let index = start; totals !== undefined && index < this.batches.length; index += 1)
-      count(totals, this.batches.at(index) as Stored, -1);
+    const later = this.spans.filter(({ first }) => first >= position);
+    const isCounted = this.totals !== undefined && later.every((span) => span.totals);
+    const totals = isCounted ? new Map(this.totals) : undefined;
+    if (totals !== undefined) {
+      for (const span of later) subtract(totals, span.totals ?? []);
+      for (let index = start; index < this.batches.length; index += 1)
+        subtract(totals, countsOf(this.batches.at(index) as Stored));
+    }
     const before = this.batches.at(start - 1);
     if (before) return { totals, lastMs: before.publishedMs, proof: headerOf(before) };
+    const { lastMs, proof } = this.spans.at(-1 - later.length) ?? unknownPast;
     // A later batch proves as well that the earlier messages exist.
     const oldest = this.batches.at(0);
-    return {
-      totals,
-      lastMs: this.evictedMs,
-      proof: this.evicted.proof ?? (oldest && headerOf(oldest)),
-    };
+    const laterProof = oldest ? headerOf(oldest) : later.at(-1)?.proof;
+    return { totals, lastMs, proof: proof ?? laterProof };
   }
 
   private indexOf(number: number): number {
@@ -163,13 +186,6 @@ function topicsOf({ entries }: Batch, start: number): Stored['topics'] {
   return totals;
 }
 
-function count(totals: Totals, { topics, first, last }: Stored, sign: 1 | -1): void {
-  if (typeof topics === 'string') add(totals, topics, sign * (last - first + 1));
-  else for (const [topic, number] of topics) add(totals, topic, sign * number);
-}
-
-export function add(totals: Totals, topic: string, number: number): void {
-  const sum = (totals.get(topic) ?? 0) + number;
-  if (sum === 0) totals.delete(topic);
-  else totals.set(topic, sum);
+export function countsOf({ topics, first, last }: Stored): [topic: string, count: number][] {
+  return typeof topics === 'string' ? [[topics, last - first + 1]] : [...topics];
 }

@@ -8,7 +8,12 @@ import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
 import { type StreamKey, streamKeyOf } from '../wire/stream-message.js';
-import { add, type Past, type Stored, StreamLog, type Totals, unknownPast } from './stream-log.js';
+import type { Past } from './past.js';
+import { unknownPast } from './past.js';
+import { clockOffsetOf } from './start-time.js';
+import { countsOf, type Stored, StreamLog } from './stream-log.js';
+import type { Totals } from './totals.js';
+import { difference } from './totals.js';
 
 /** A verified batch with the facts of its arrival. */
 export interface Arrived {
@@ -35,8 +40,13 @@ export interface StreamReader {
   judge(arrived: Arrived, done: () => void): void;
   /** @param start the index of the first message that the reader has not had. */
   deliver(arrived: Arrived, start: number): void;
-  /** @param topics the number on each topic, if it is known. */
-  skipped(author: NodeId, count: number, topics: Totals | undefined): void;
+  /**
+   * @param topics the number on each counted topic, if it is known.
+   * @param isVague whether some of the messages may not be owed to the reader.
+   */
+  skipped(author: NodeId, count: number, topics: Totals | undefined, isVague: boolean): void;
+  /** The reader may have missed any number of messages of any authors. */
+  lostTrack(): void;
 }
 
 export interface StreamHost {
@@ -45,19 +55,20 @@ export interface StreamHost {
   readonly startMs: number;
   /** The bytes of the batches that wait for a verdict. */
   unjudgedBytes: number;
-  /** The wall time of the last message in any stream that this peer has forgotten. */
-  readonly forgottenAt: number;
   /** The log has another end, and with `stored` a new batch. */
   changed(stream: Stream, stored?: Stored, from?: Neighbor): void;
 }
 
-type LogState =
-  /** The reader has had everything up to the end of the log. */
-  | { readonly kind: 'in-step' }
-  /** The log is filled again from an earlier message, while the reader waits at `next`. */
-  | { readonly kind: 'backfilling'; readonly next: number; readonly totals: Totals | undefined };
+/**
+ * A stream that seems new may be one whose position the peer has lost. The reader may have had a
+ * batch of it if the batch is within both bounds, one by its author's clock and one by this peer's.
+ */
+export interface Doubt {
+  readonly sentAt: number;
+  readonly untilMs: number;
+}
 
-const inStep: LogState = { kind: 'in-step' };
+export const noDoubt: Doubt = { sentAt: -Infinity, untilMs: -Infinity };
 
 export class Stream {
   readonly key: StreamKey;
@@ -70,37 +81,32 @@ export class Stream {
   nextToReceive = 0;
   /** The first message for the reader, if the peer could not learn which ones it should get. */
   guessedFirst = 0;
+  /** The next messages may precede this peer's start, or the reader may have had them. */
+  isVague = false;
+  /** The highest time on any of its batches, by the author's clock. */
+  sentAt = Number.NEGATIVE_INFINITY;
+  /** The difference between this peer's clocks when it heard of the stream. Sleep increases it. */
+  readonly openedClockMs: number;
   private lowestSeen = Number.POSITIVE_INFINITY;
-  private state: LogState = inStep;
   /** The batches that wait for a verdict or for earlier ones, in order. */
   private readonly waiting: Arrived[] = [];
   /** A jump that waits for the verdicts on the batches before it. */
   private jumps: { next: number; past: Past }[] = [];
   private isAdvancing = false;
-  /** The reader may have had the messages up to this time, before the stream was forgotten. */
-  private readonly doubtfulAt: number;
   private readonly holeTimer: Timer;
 
   constructor(
     private readonly host: StreamHost,
     readonly author: NodeId,
     readonly run: number,
+    private readonly doubt = noDoubt,
   ) {
-    const { timers, limits } = host.context;
+    const { timers, limits, runtime } = host.context;
     this.key = streamKeyOf(author, run);
     this.idAt = idsOfStream(this.key);
-    this.doubtfulAt = host.forgottenAt;
-    this.log = new StreamLog(limits.countedTopicsMax);
+    this.openedClockMs = clockOffsetOf(runtime);
+    this.log = new StreamLog(limits);
     this.holeTimer = timers.create(() => this.giveUpHole());
-  }
-
-  /** The number of the next message for the reader, or 0 if it has not begun. */
-  get nextToDeliver(): number {
-    return this.state.kind === 'backfilling' ? this.state.next : this.nextToReceive;
-  }
-
-  get isBackfilling(): boolean {
-    return this.state.kind === 'backfilling';
   }
 
   /** Goes on at a later message. The reader hears of a gap, unless this is its beginning. */
@@ -112,14 +118,11 @@ export class Stream {
     this.advance();
   }
 
-  /** Empties the log, so that it can begin at an earlier message for a neighbor that needs it. */
-  backfill(): boolean {
-    const { log } = this;
-    if (this.isBackfilling || this.nextToReceive !== log.next) return false;
-    this.state = { kind: 'backfilling', next: log.next, totals: log.totals };
-    this.nextToReceive = 0;
-    log.restart(0, unknownPast);
-    return true;
+  /** Drops what waits, so that the reader gets nothing after the end of the log. */
+  stop(): void {
+    this.waiting.length = 0;
+    this.jumps = [];
+    this.holeTimer.clear();
   }
 
   /** Unless the peer learns in time where to begin, it begins at the lowest number it has seen. */
@@ -184,19 +187,24 @@ export class Stream {
   }
 
   private commit(arrived: Arrived): void {
-    const { log, host, state } = this;
-    const readerNext = state.kind === 'backfilling' ? state.next : 0;
+    const { log, host, doubt } = this;
     const { batch, bytes, publishedMs, refusals } = arrived;
-    const start = Math.max(log.next, readerNext) - batch.first;
+    const start = log.next - batch.first;
     const refused = refusals.size > 0 ? [...refusals.keys()] : undefined;
     const storedMs = host.context.runtime.monotonicMs();
     const stored = log.append(batch, { bytes, publishedMs, storedMs, refused });
     if (batch.first === 1) this.beganMs = publishedMs;
-    this.activeMs = publishedMs;
-    if (log.next >= readerNext) this.state = inStep;
-    const count = batch.entries.length - start;
-    if (count > 0 && batch.sentAt > this.doubtfulAt) host.reader.deliver(arrived, start);
-    else if (count > 0) host.reader.skipped(this.author, count, undefined);
+    this.activeMs = Math.max(this.activeMs, publishedMs);
+    this.sentAt = Math.max(this.sentAt, batch.sentAt);
+    this.isVague = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
+    if (this.isVague)
+      host.reader.skipped(
+        this.author,
+        lastOf(batch) - stored.first + 1,
+        new Map(countsOf(stored)),
+        true,
+      );
+    else host.reader.deliver(arrived, start);
     host.changed(this, stored, arrived.neighbor);
   }
 
@@ -206,21 +214,20 @@ export class Stream {
     const { next, past } = jump;
     const { log, host } = this;
     if (next <= log.next) return true;
-    const reader =
-      this.state.kind === 'backfilling' ? this.state : { next: log.next, totals: log.totals };
-    if (next >= reader.next) this.state = inStep;
-    if (reader.next > 0 && next > reader.next) {
-      const count = next - reader.next;
-      host.reader.skipped(this.author, count, difference(past.totals, reader.totals, count));
-    }
-    log.restart(next, past);
+    if (log.next > 0) {
+      const count = next - log.next;
+      const topics = difference(past.totals, log.totals, count);
+      host.reader.skipped(this.author, count, topics, this.isVague);
+      this.isVague = false;
+    } else this.isVague ||= this.doubt.untilMs > (this.beganMs ?? -Infinity);
+    log.restart(next, past, this.beganMs);
     host.changed(this);
     return true;
   }
 
   /** Nodes without streams forward numbered lines, but cannot say which ones are lost for good. */
   private giveUpHole(): void {
-    if (this.nextToDeliver === 0) {
+    if (this.nextToReceive === 0) {
       this.guessedFirst = this.lowestSeen;
       // The guess holds only for this peer. A neighbor that is older may have missed messages.
       const lastMs = this.host.startMs - 1;
@@ -234,14 +241,4 @@ export class Stream {
     const next = this.waiting.find(({ batch }) => batch.first > this.nextToReceive);
     if (next?.dueMs !== undefined) this.holeTimer.set(next.dueMs);
   }
-}
-
-/** The totals come from a neighbor, so they count only if they agree with the numbers. */
-function difference(after: Totals | undefined, before: Totals | undefined, count: number) {
-  if (after === undefined || before === undefined) return undefined;
-  const missed = new Map(after);
-  for (const [topic, number] of before) add(missed, topic, -number);
-  const numbers = [...missed.values()];
-  const isSound = numbers.every((one) => one > 0) && numbers.reduce((a, b) => a + b, 0) === count;
-  return isSound ? missed : undefined;
 }

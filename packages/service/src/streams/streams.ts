@@ -43,34 +43,39 @@
  * wire/stream-message.ts has the frames, and the transcripts `stream-*.txt` show them at work.
  */
 
-import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import { LIMITS } from '@hearsay/common/limits';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import { closedBy } from '@hearsay/common/options/node-options';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
 import { Uplink } from '../link/uplink.js';
 import type { Batch } from '../wire/batch.js';
+import type { Hello } from '../wire/stream-message.js';
 import {
   decodeStreamMessage,
   type Frame,
   type MapFrame,
   type Note,
   parseStreamKey,
-  type StreamKey,
   type StreamMessage,
   streamKeyOf,
   streamsExtension,
 } from '../wire/stream-message.js';
 import { OwnStream } from './own-stream.js';
+import { emptyPast } from './past.js';
 import { Receiver } from './receiver.js';
 import { Retention } from './retention.js';
 import { Sender } from './sender.js';
-import { Source } from './source.js';
+import { StartTime } from './start-time.js';
+import type { StreamHost } from './stream.js';
 import { Stream, type StreamReader } from './stream.js';
-import { emptyPast, type Stored } from './stream-log.js';
+import type { Stored } from './stream-log.js';
+import { StreamTable } from './stream-table.js';
+import { Transfers } from './transfers.js';
 
 export interface StreamsOptions {
   readonly reader: StreamReader;
@@ -80,8 +85,6 @@ export interface StreamsOptions {
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
 const runsMax = 999_983;
-/** The history waits, so that a program can still subscribe when its peer has joined. */
-const historyDelayMs = 1_000;
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;
 
@@ -90,6 +93,8 @@ export class Streams {
   readonly context: HostContext;
   readonly senders = new Map<Neighbor, Sender>();
   readonly frames = new BoundedMap<string, Frame>(sharedFramesMax);
+  readonly table: StreamTable;
+  readonly transfers: Transfers;
   readonly retention: Retention;
   readonly inflow: Inflow;
   readonly receiver: Receiver;
@@ -101,18 +106,16 @@ export class Streams {
   /** This number grows whenever a channel opens or closes. */
   channelRevision = 0;
   unjudgedBytes = 0;
-  forgottenAt = Number.NEGATIVE_INFINITY;
   isActive = false;
   /** This is undefined until the peer publishes. */
   own: OwnStream | undefined;
-  /** The stream that changed longest ago comes first. */
-  private readonly all: BoundedMap<StreamKey, { stream: Stream; source: Source }>;
   /** When this peer offered the extension to each neighbor. */
   readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
-  private newest: Stream | undefined;
-  private readsFromMs: number | undefined;
   private readonly uplink: Uplink;
+  private readonly startTime: StartTime;
+  /** Neighbors have named these runs of the earlier processes at this address. */
+  private readonly formerRuns = new BoundedMap<number, true>(2 * LIMITS.streamsMax);
   private readonly tickTimer: Timer;
 
   constructor(
@@ -120,23 +123,23 @@ export class Streams {
     options: StreamsOptions,
   ) {
     const { peer: context, signer } = service;
-    const { runtime, limits, timers } = context;
+    const { runtime, settings, timers } = context;
     this.context = context;
     this.reader = options.reader;
     this.sign = signer && ((text) => service.signed(text));
     this.receiveMap = options.receiveMap;
-    this.startMs = runtime.monotonicMs();
+    this.startTime = new StartTime(runtime);
+    this.startMs = this.startTime.ms;
     this.retention = new Retention(context);
     this.uplink = new Uplink(context, this.senders);
     this.inflow = new Inflow(context, this);
     this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
-    this.all = new BoundedMap(limits.streamsMax, ({ stream, source }) => {
-      source.stop();
-      const activeAt = runtime.wallMs() - (runtime.monotonicMs() - stream.activeMs);
-      this.forgottenAt = Math.max(this.forgottenAt, Math.ceil(activeAt));
-      for (const sender of this.senders.values()) sender.forget(stream);
+    this.table = new StreamTable(this);
+    this.transfers = new Transfers(signer === undefined || closedBy(settings) !== undefined);
+    this.tickTimer = timers.create(() => {
+      for (const sender of this.senders.values()) sender.announceMore();
+      this.flush(true);
     });
-    this.tickTimer = timers.create(() => this.flush(true));
   }
 
   /** Offers the extension to all neighbors. @param others further names for the same line. */
@@ -155,8 +158,8 @@ export class Streams {
     if (this.own !== undefined) return this.own;
     const { runtime, selfId } = this.context;
     let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
-    // Neighbors have named the streams of the earlier processes at this address.
-    while (this.all.has(streamKeyOf(selfId, run))) run = 1 + (run % runsMax);
+    while (this.formerRuns.has(run) || this.table.find(streamKeyOf(selfId, run)))
+      run = 1 + (run % runsMax);
     const stream = new Stream(this, selfId, run);
     stream.log.restart(1, emptyPast());
     stream.beganMs = runtime.monotonicMs();
@@ -179,46 +182,44 @@ export class Streams {
     return stored;
   }
 
-  /** The stream of another process. It is created if it is new. */
-  open(author: NodeId, run: number) {
-    return this.all.getOrCreate(streamKeyOf(author, run), () => {
-      const stream = new Stream(this, author, run);
-      const seek = (channel: Channel) =>
-        channel.send({ type: 'notes', notes: [this.noteOf(stream, true)] });
-      const { settings, runtime } = this.context;
-      this.readsFromMs ??= runtime.monotonicMs() + (settings.wantsHistory ? historyDelayMs : 0);
-      return { stream, source: new Source(this.context, stream, seek, this.readsFromMs) };
-    });
-  }
-
-  find(key: StreamKey) {
-    return this.all.get(key);
-  }
-
   changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
     if (stored !== undefined) this.retention.add(stored);
-    const known = this.all.get(stream.key);
-    if (known !== undefined && stream !== this.newest) this.all.setNewest(stream.key, known);
-    this.newest = stream;
+    this.table.changed(stream);
     let isUrgent = stream === this.own?.stream;
     for (const [neighbor, sender] of this.senders) {
-      // The source needs no note of a batch that it has sent itself.
-      const isSource = neighbor === from && sender.channel === known?.source.current?.channel;
-      if (!isSource || sender.positionIn(stream) !== undefined) sender.changed(stream);
+      if (stored !== undefined && neighbor === from)
+        sender.holds(stream, stored.first, stored.last);
+      sender.changed(stream);
       isUrgent ||= sender.hasUrgentWork;
     }
     if (isUrgent) this.context.runtime.requestBatchEnd();
     else this.tickSoon();
   }
 
-  noteOf(stream: Stream, isSeeking = this.find(stream.key)?.source.current === undefined): Note {
+  noteOf(
+    stream: Stream,
+    isSeeking = this.table.find(stream.key)?.source.current === undefined,
+  ): Note {
     const { key, log } = stream;
     return [key, log.first, Math.max(0, log.next - 1), isSeeking && stream !== this.own?.stream];
   }
 
   /** Only a peer that joined late can get older messages. Those that it evicted would go again. */
-  backfill(stream: Stream, asker: Channel): boolean {
-    return !stream.log.hasEvicted && this.find(stream.key)?.source.backfill(asker) === true;
+  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean): boolean {
+    const source = this.table.find(stream.key)?.source;
+    if (source === undefined || stream.log.hasEvicted) return false;
+    const { context, startMs, reader } = this;
+    const host: StreamHost = {
+      context,
+      startMs,
+      unjudgedBytes: 0,
+      reader: { judge: reader.judge.bind(reader), deliver() {}, skipped() {}, lostTrack() {} },
+      changed: (_, stored) => {
+        if (stored !== undefined) this.retention.add(stored);
+        source.olderChanged();
+      },
+    };
+    return source.backfill(mayAsk, () => new Stream(host, stream.author, stream.run));
   }
 
   /** Sends what is due. This runs at the end of each turn in which a stream has changed. */
@@ -266,25 +267,26 @@ export class Streams {
     this.activate();
     const offeredMs = this.offeredMs.get(neighbor);
     if (connection === undefined || offeredMs === undefined) return;
-    const { runtime, limits } = this.context;
+    const { limits } = this.context;
     const channel = new Channel(this.context, neighbor, connection, offeredMs, this.uplink);
     const sender = new Sender(this, channel);
     const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
     this.senders.set(neighbor, sender);
     this.channelRevision += 1;
-    channel.greet(Math.ceil(runtime.monotonicMs() - this.startMs));
-    for (const stream of this.streamsToAnnounce(neighbor.id)) sender.noteSoon(stream);
+    const runs = this.table.runsAt(neighbor.id);
+    channel.greet({ ...this.startTime.greeting, ...(runs.length > 0 && { runs }) });
+    if (this.own !== undefined) sender.noteSoon(this.own.stream);
     sender.flush();
   }
 
-  /** Each short-lived publisher leaves a stream behind, so idle streams are left out. */
-  private streamsToAnnounce(to: NodeId): Stream[] {
-    const { runtime, limits, settings } = this.context;
-    const sinceMs = runtime.monotonicMs() - Math.max(limits.idleStreamMs, settings.retentionMs);
-    const all = [...this.all.values()].map(({ stream }) => stream);
-    const recent = all.filter(({ activeMs, author }) => activeMs >= sinceMs || author === to);
-    return [...recent.slice(-limits.announcedStreamsMax), ...(this.own ? [this.own.stream] : [])];
+  /** Only the first `hello` of a neighbor counts. */
+  private greeted(sender: Sender, hello: Hello): void {
+    if (sender.start !== undefined) return;
+    sender.channel.greeted(hello);
+    sender.start = this.startTime.read(hello, sender.channel.offeredMs);
+    if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);
+    this.table.announce(sender);
   }
 
   neighborRemoved(neighbor: Neighbor): void {
@@ -292,8 +294,9 @@ export class Streams {
     this.offeredMs.delete(neighbor);
     if (channel === undefined) return;
     this.senders.delete(neighbor);
+    this.startTime.channelClosed();
     this.channelRevision += 1;
-    for (const { source } of this.all.values()) source.removed(channel);
+    for (const { source } of this.table.values()) source.removed(channel);
   }
 
   private receive(neighbor: Neighbor, payload: Buffer, isJoined = false): void {
@@ -320,35 +323,38 @@ export class Streams {
   private handle(sender: Sender, message: StreamMessage | undefined): string | undefined {
     const { channel } = sender;
     if (message === undefined || message.type === 'piece') return 'malformed stream message';
-    if (message.type === 'hello') channel.greeted(message);
+    if (message.type === 'hello') this.greeted(sender, message);
+    else if (message.type === 'forgot') this.table.receiveSamples(message.streams);
     else if (message.type === 'read') channel.confirmed(message);
     else if (message.type === 'ack') channel.acknowledged(message);
     else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
-    else if (message.type === 'lacks') this.find(message.stream)?.source.lacked(channel);
+    else if (message.type === 'lacks') this.table.find(message.stream)?.source.lacked(channel);
     else if (message.type === 'notes') {
       if (!message.notes.every((note) => this.noted(sender, note))) return 'too many new streams';
     } else if (message.type === 'want') {
       if (!this.takeRequest(channel)) return 'too many requests for streams';
       const isOwn = message.stream === this.own?.stream.key;
-      const stream = isOwn ? this.own?.stream : this.find(message.stream)?.stream;
+      const stream = isOwn ? this.own?.stream : this.table.find(message.stream)?.stream;
       if (stream !== undefined) sender.wanted(stream, message);
     }
     this.context.runtime.requestBatchEnd();
     return undefined;
   }
 
-  private noted(sender: Sender, [key, first, last, isSeeking]: Note): boolean {
+  private noted(sender: Sender, note: Note): boolean {
+    const [key, first, last] = note;
     if (key === this.own?.stream.key) {
-      sender.noted(this.own.stream, last, isSeeking);
+      sender.noted(this.own.stream, note);
       return true;
     }
-    let known = this.find(key);
+    if (this.table.isDoneWith(key, last)) return true;
+    let known = this.table.find(key);
     if (known === undefined) {
       const name = parseStreamKey(key);
       if (name === undefined || !this.takeRequest(sender.channel)) return false;
-      known = this.open(name.author, name.run);
+      known = this.table.open(name.author, name.run);
     }
-    sender.noted(known.stream, last, isSeeking);
+    sender.noted(known.stream, note);
     known.source.noted(sender.channel, first, last);
     return true;
   }

@@ -2,6 +2,7 @@
  * Gives the messages of the streams to the users of this peer. Every peer carries all messages, and
  * only subscribers see them. A message that a subscriber will never get is reported as a gap.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Message } from '@hearsay/common/api';
 import { messageIdOf } from '@hearsay/common/protocol/message';
@@ -10,7 +11,8 @@ import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Answers } from '../queries/answers.js';
 import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
-import { add, type Totals } from '../streams/stream-log.js';
+import type { Totals } from '../streams/totals.js';
+import { add, sumOf } from '../streams/totals.js';
 import { type Entry, idOf } from '../wire/batch.js';
 import type { TopicTotals } from '../wire/stream-message.js';
 import { subscribes, TopicLimiter } from './topic-limits.js';
@@ -104,10 +106,28 @@ export class Delivery implements StreamReader {
       this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
   }
 
-  skipped(author: NodeId, count: number, totals: Totals | undefined): void {
+  skipped(author: NodeId, count: number, totals: Totals | undefined, isVague: boolean): void {
     if (author === this.context.peer.selfId) return;
-    const wanted = totals && [...totals].filter(([topic]) => this.subscribes(topic || undefined));
-    this.report(author, wanted ?? count, 'expired');
+    const wanted = [...(totals ?? [])].filter(
+      ([topic, some]) => some > 0 && this.subscribes(topic || undefined),
+    );
+    const areCounted =
+      totals && Object.keys(this.members.profile.topics ?? {}).every((topic) => totals.has(topic));
+    const uncounted = areCounted ? 0 : count - sumOf(totals ?? []);
+    this.report(author, isVague || uncounted > 0 ? sumOf(wanted) + uncounted : wanted, 'expired');
+  }
+
+  lostTrack(): void {
+    const fields = { author: '', missed: 0, reason: 'expired' } as const;
+    this.context.peer.runtime.record({
+      event: 'gap',
+      ...fields,
+      unknown: 'an unknown number of messages',
+    });
+    this.context.emit({
+      event: 'gap',
+      gap: { ...fields, exact: false, topics: {}, unknown: true },
+    });
   }
 
   /** @param isLogged is false for gossip, which has a record of its own. */
@@ -131,7 +151,7 @@ export class Delivery implements StreamReader {
   /** @param lost the number on each topic, or the number of all messages that may be concerned. */
   private report(author: NodeId, lost: TopicTotals | number, reason: Gap['reason']): void {
     const exact = typeof lost !== 'number';
-    const missed = exact ? lost.reduce((sum, [, count]) => sum + count, 0) : lost;
+    const missed = exact ? sumOf(lost) : lost;
     if (missed === 0) return;
     const gap = { author, missed, exact, topics: exact ? Object.fromEntries(lost) : {}, reason };
     const doubt = !gap.exact && { atMost: 'yes' };

@@ -8,8 +8,8 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { MemberList } from '../members/member-list.js';
 import type { SentListener } from '../streams/own-stream.js';
+import { emptyPast } from '../streams/past.js';
 import type { Arrived } from '../streams/stream.js';
-import { emptyPast } from '../streams/stream-log.js';
 import type { Streams } from '../streams/streams.js';
 import {
   type Batch,
@@ -87,14 +87,14 @@ export class NumberedLines implements Route {
     if (head === undefined || head.author === selfId) return 'unordered';
     const { author, run, first } = head;
     const isYounger = (this.members.entries.get(author)?.claim.profile.run ?? 0) >= this.startedAt;
-    const { stream, source } = this.streams.open(author, run);
+    const { stream, source } = this.streams.table.open(author, run);
     this.streams.activate();
     const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.senders.has(neighbor));
-    if (stream.nextToDeliver === 0 && (first === 1 || (isYounger && !canAsk)))
+    if (stream.nextToReceive === 0 && (first === 1 || (isYounger && !canAsk)))
       stream.jump(1, emptyPast());
     // Old nodes do not keep the order, and repair brings the history only after some seconds.
     const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
-    if (stream.nextToDeliver === 0) stream.guessLater(first, waitMs);
+    if (stream.nextToReceive === 0) stream.guessLater(first, waitMs);
     if (first < stream.guessedFirst) return 'unordered';
     return first < stream.nextToReceive ? 'known' : 'new';
   }
@@ -107,9 +107,12 @@ export class NumberedLines implements Route {
     const bytes = this.streams.retention.join(line, data);
     const batch = decodeBatch(Buffer.from(bytes), this.context.signer !== undefined);
     if (batch === undefined) return false;
-    // A flooded line has no age, and repair may have brought it late.
-    const publishedMs = runtime.monotonicMs() - Math.max(0, runtime.wallMs() - batch.sentAt);
-    const { stream, source } = this.streams.open(batch.author, batch.run);
+    // A flooded line has no age. A wrong clock must not make it seem older than a subscriber, so
+    // its time counts only where no stream could have brought it before repair did.
+    const isFresh = batch.form === 'Gossip' && neighbor && this.streams.senders.has(neighbor);
+    const ageMs = isFresh ? 0 : Math.max(0, runtime.wallMs() - batch.sentAt);
+    const publishedMs = runtime.monotonicMs() - ageMs;
+    const { stream, source } = this.streams.table.open(batch.author, batch.run);
     const arrived = { stream, batch, bytes, publishedMs, from, neighbor, refusals: new Map() };
     stream.add({ ...arrived, isJudged: false }, source.current !== undefined);
     return true;

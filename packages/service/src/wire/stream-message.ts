@@ -20,9 +20,19 @@ export type Note = readonly [stream: StreamKey, first: number, last: number, isS
 /** The number of messages on each topic, where `''` stands for no topic. */
 export type TopicTotals = readonly (readonly [topic: string, count: number])[];
 
+/** A stream that the sender cannot serve. It is owed if it was active since the receiver's start. */
+export type Sample = readonly [stream: StreamKey, last: number, ageMs: number, isOwed: boolean];
+
 export interface Hello {
   readonly type: 'hello';
+  /** The time since the sender's start, with and without the time that it may have slept. */
   readonly uptimeMs: number;
+  readonly awakeMs?: number;
+  /** The sender's wall clock, and its start by the wall clock of its first neighbor. */
+  readonly wallMs?: number;
+  readonly startedAt?: number | undefined;
+  /** The runs of earlier processes at the receiver's address, which it must not use again. */
+  readonly runs?: readonly number[];
   /** The names of the frames that the sender understands. */
   readonly frames?: readonly string[];
 }
@@ -35,6 +45,8 @@ export interface Want {
   readonly historyMs: number;
   /** The sender has found no better source, so it accepts that messages are missing or refused. */
   readonly acceptsLoss: boolean;
+  /** The sender has the first bytes of the batch that ends with this message. */
+  readonly resume?: readonly [last: number, bytes: number] | undefined;
 }
 
 /** The following batches of the stream begin with the message `next`. */
@@ -49,6 +61,8 @@ export interface Base {
   readonly totals?: TopicTotals | undefined;
   /** The header of a batch, which proves that the author has come this far. */
   readonly proof?: string | undefined;
+  /** Some messages from `next` on may be older than the receiver. */
+  readonly vague?: true;
 }
 
 /** The author leaves, and its last message is the one before `next`. */
@@ -65,6 +79,8 @@ export interface Data {
   readonly ageMs: number;
   /** The indexes of the messages that a peer on the way has refused. */
   readonly refused?: readonly number[] | undefined;
+  /** The bytes of the batch before this part. Without it, the part follows the previous one. */
+  readonly offset?: number;
   /** The batch goes on in the next `data` frame. */
   readonly more?: true | undefined;
 }
@@ -110,6 +126,7 @@ export type StreamMessage =
   | MapFrame
   | Hello
   | { readonly type: 'notes'; readonly notes: readonly Note[] }
+  | { readonly type: 'forgot'; readonly streams: readonly Sample[] }
   | Want
   /** The sender cannot serve a `want` without loss. */
   | { readonly type: 'lacks'; readonly stream: StreamKey }
@@ -147,13 +164,33 @@ const positionChecks: Record<string, Check> = {
 };
 
 const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
-  hello: { uptimeMs: isCount, frames: optional(listOf(isKey)) },
+  hello: {
+    uptimeMs: isCount,
+    awakeMs: optional(isCount),
+    wallMs: optional(Number.isSafeInteger),
+    startedAt: optional(Number.isSafeInteger),
+    runs: optional(listOf(isCount)),
+    frames: optional(listOf(isKey)),
+  },
   notes: { notes: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
-  want: { stream: isKey, from: isCount, historyMs: isCount, acceptsLoss: isFlag },
+  forgot: { streams: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
+  want: {
+    stream: isKey,
+    from: isCount,
+    historyMs: isCount,
+    acceptsLoss: isFlag,
+    resume: optional(tupleOf(isCount, isCount)),
+  },
   lacks: { stream: isKey },
   base: { ...positionChecks, ageMs: optional(isCount), streamAgeMs: optional(isCount) },
   end: positionChecks,
-  data: { stream: isKey, last: isCount, ageMs: isCount, refused: optional(listOf(isCount)) },
+  data: {
+    stream: isKey,
+    last: isCount,
+    ageMs: isCount,
+    refused: optional(listOf(isCount)),
+    offset: optional(isCount),
+  },
   ack: { bytes: isCount, mapBytes: optional(isCount) },
   piece: {},
   read: { pieces: isCount, blockedMs: isCount },

@@ -1,0 +1,49 @@
+/**
+ * What a peer remembers about the messages that it no longer has. They are summed up in spans, so
+ * that it can still tell where a stream stood when a neighbor started.
+ */
+
+import { add, type Totals } from './totals.js';
+
+/** What is known about the messages before a position. */
+export interface Past {
+  readonly totals: Totals | undefined;
+  /** When the last of them was published, and the header of its batch. */
+  readonly lastMs: number;
+  readonly proof: string | undefined;
+}
+
+/** Nothing is known about the earlier messages. */
+export const unknownPast: Past = { totals: undefined, lastMs: -Infinity, proof: undefined };
+
+/** There are no earlier messages. */
+export const emptyPast = (): Past => ({ ...unknownPast, totals: new Map() });
+
+/** The messages from `first` up to the next span. `totals` counts only these. */
+export interface Span extends Past {
+  readonly first: number;
+  /** None of them was published before this time. */
+  readonly firstMs: number;
+}
+
+/** If there are too many spans, this joins the two that are shortest for their age. */
+export function addSpan(spans: Span[], span: Span, spansMax: number): void {
+  const lastMs = Math.max(span.lastMs, spans.at(-1)?.lastMs ?? -Infinity);
+  if (spans.push({ ...span, lastMs }) <= spansMax) return;
+  let [best, lowest] = [0, Infinity];
+  for (let at = 0; at + 1 < spans.length; at += 1) {
+    const endMs = (spans[at + 1] as Span).lastMs;
+    const cost = (endMs - (spans[at] as Span).firstMs) / (lastMs - endMs + youngestMs);
+    if (cost < lowest) [best, lowest] = [at, cost];
+  }
+  spans.splice(best, 2, joined(spans[best] as Span, spans[best + 1] as Span));
+}
+
+/** Each span counts as this much older, so that the last moments do not take all spans. */
+const youngestMs = 60_000;
+
+function joined(early: Span, late: Span): Span {
+  const totals = late.totals && early.totals;
+  if (totals) for (const [topic, number] of late.totals ?? []) add(totals, topic, number);
+  return { ...late, first: early.first, firstMs: early.firstMs, totals };
+}

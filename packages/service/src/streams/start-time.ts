@@ -1,0 +1,72 @@
+/**
+ * A peer is owed what was published since its start. That time is needed only until the peer has a
+ * position in a stream. No single clock can be trusted with it: the monotonic clock stands still
+ * while a machine sleeps, and a wall clock can be wrong or jump. So a message counts as older than
+ * a peer only if all clocks say so. Where they disagree, it is owed, and a gap for it is not exact.
+ */
+
+import type { Runtime } from '@hearsay/common/node/runtime';
+import type { Hello } from '../wire/stream-message.js';
+
+/** The start of a neighbor's process lies between these times of this peer's monotonic clock. */
+export interface Start {
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+/** Clocks that differ by less than this agree. */
+export const clockToleranceMs = 1_000;
+/** A peer meets its first neighbors within this time. Their clocks differ, but it has not slept. */
+const meetingMs = 3_000;
+
+export function clockOffsetOf(runtime: Runtime): number {
+  return runtime.wallMs() - runtime.monotonicMs();
+}
+
+/** The part of a difference between clocks that may stem from sleep. */
+export function sleepIn(differenceMs: number): number {
+  return differenceMs > clockToleranceMs ? differenceMs : 0;
+}
+
+export class StartTime {
+  readonly ms: number;
+  private readonly offsetMs: number;
+  /** The start by the wall clock of the first neighbor, and the time from which it is told. */
+  private witnessed: { startedAt: number; fromMs: number } | undefined;
+
+  constructor(private readonly runtime: Runtime) {
+    this.ms = runtime.monotonicMs();
+    this.offsetMs = clockOffsetOf(runtime);
+  }
+
+  /** What this peer tells a new neighbor about its start. */
+  get greeting(): Pick<Hello, 'uptimeMs' | 'awakeMs' | 'wallMs' | 'startedAt'> {
+    const { runtime, witnessed } = this;
+    const nowMs = runtime.monotonicMs();
+    const awakeMs = Math.ceil(nowMs - this.ms);
+    return {
+      uptimeMs: awakeMs + Math.ceil(sleepIn(clockOffsetOf(runtime) - this.offsetMs)),
+      awakeMs,
+      wallMs: Math.round(runtime.wallMs()),
+      startedAt: witnessed && witnessed.fromMs <= nowMs ? witnessed.startedAt : undefined,
+    };
+  }
+
+  channelClosed(): void {
+    if (this.witnessed !== undefined) this.witnessed.fromMs = -Infinity;
+  }
+
+  /** @param offeredMs the neighbor has written its `hello` after this time. */
+  read({ uptimeMs, awakeMs = uptimeMs, wallMs, startedAt }: Hello, offeredMs: number): Start {
+    const nowMs = this.runtime.monotonicMs();
+    if (wallMs !== undefined)
+      this.witnessed ??= { startedAt: wallMs - this.greeting.uptimeMs, fromMs: nowMs + meetingMs };
+    const toldMs = offeredMs - uptimeMs;
+    // Both clocks of a paused virtual machine stand still, but that of this peer has gone on.
+    const witnessedMs = (startedAt ?? Infinity) - clockOffsetOf(this.runtime);
+    return {
+      earliestMs: toldMs - sleepIn(toldMs - witnessedMs),
+      latestMs: offeredMs - awakeMs + sleepIn(nowMs - offeredMs),
+    };
+  }
+}

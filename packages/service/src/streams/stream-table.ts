@@ -1,0 +1,241 @@
+/**
+ * The streams of other processes. Each short-lived publisher leaves one behind, so the table is
+ * bounded, and it makes sure that what it forgets is no silent loss:
+ * - A forgotten stream leaves its position behind for a while, and goes on from there.
+ * - The latest forgotten streams are named to each neighbor, as samples of all earlier ones. A
+ *   neighbor that has missed a sample reports a gap of unknown size, and passes the samples on.
+ * - When a position is lost too, messages that the reader may have had become a gap (`Doubt`).
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { Neighbor } from '@hearsay/common/node/service';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { Sample, StreamKey } from '../wire/stream-message.js';
+import { parseStreamKey, streamKeyOf } from '../wire/stream-message.js';
+import type { Past } from './past.js';
+import type { Sender } from './sender.js';
+import type { SourceHost } from './source.js';
+import { Source } from './source.js';
+import type { Start } from './start-time.js';
+import { clockToleranceMs } from './start-time.js';
+import type { Doubt, StreamHost } from './stream.js';
+import { noDoubt, Stream } from './stream.js';
+
+export interface KnownStream {
+  readonly stream: Stream;
+  readonly source: Source;
+}
+
+interface Forgotten {
+  /** The messages up to this one were delivered, reported or not owed. */
+  readonly last: number;
+  readonly activeMs: number;
+  /** A peer has this only if it has read the stream itself. */
+  readonly position?:
+    | {
+        readonly next: number;
+        readonly past: Past;
+        readonly doubt: Doubt;
+        readonly isVague: boolean;
+      }
+    | undefined;
+}
+
+export interface TableHost extends StreamHost, Omit<SourceHost, 'changed'> {
+  readonly senders: ReadonlyMap<Neighbor, Sender>;
+}
+
+/** The history waits, so that a program can still subscribe when its peer has joined. */
+const historyDelayMs = 1_000;
+const samplesMax = 256;
+
+export class StreamTable {
+  /** The stream that changed longest ago comes first. */
+  private readonly known: BoundedMap<StreamKey, KnownStream>;
+  private readonly forgotten: BoundedMap<StreamKey, Forgotten>;
+  /** Another neighbor gets some time to bring these streams. */
+  private readonly missed = new BoundedMap<StreamKey, Forgotten & { isOwed: boolean }>(
+    samplesMax,
+    ({ isOwed }) => {
+      this.hasLostTrack ||= isOwed;
+    },
+  );
+  private hasLostTrack = false;
+  /** Samples up to this time were passed on already, and must not go round in circles. */
+  private passedOnMs = Number.NEGATIVE_INFINITY;
+  private doubt = noDoubt;
+  private newest: Stream | undefined;
+  private readsFromMs: number | undefined;
+  private readonly timer: Timer;
+
+  constructor(private readonly host: TableHost) {
+    const { limits, timers } = host.context;
+    this.known = new BoundedMap(limits.streamsMax, (one) => this.forget(one));
+    this.forgotten = new BoundedMap(limits.forgottenStreamsMax, ({ position }) => {
+      this.doubt = widest(this.doubt, position?.doubt ?? noDoubt);
+    });
+    this.timer = timers.create(() => this.giveUp());
+  }
+
+  values(): KnownStream[] {
+    return [...this.known.values()];
+  }
+
+  find(key: StreamKey): KnownStream | undefined {
+    return this.known.get(key);
+  }
+
+  /** Whether this peer has read a stream up to this message, and forgotten it since. */
+  isDoneWith(key: StreamKey, last: number): boolean {
+    return !this.known.has(key) && last < (this.forgotten.get(key)?.position?.next ?? 0);
+  }
+
+  /** The stream is created if it is new. */
+  open(author: NodeId, run: number): KnownStream {
+    const key = streamKeyOf(author, run);
+    const found = this.known.get(key);
+    if (found !== undefined) return found;
+    const { settings } = this.host.context;
+    const position = this.forgotten.get(key)?.position;
+    this.forgotten.delete(key);
+    const stream = new Stream(
+      this.host,
+      author,
+      run,
+      position?.isVague === false ? noDoubt : this.doubt,
+    );
+    this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
+    const known = { stream, source: new Source(this.host, stream, this.readsFromMs) };
+    this.known.set(key, known);
+    if (position === undefined) return known;
+    stream.jump(position.next, position.past);
+    [stream.sentAt, stream.isVague] = [position.doubt.sentAt, position.isVague];
+    return known;
+  }
+
+  changed(stream: Stream): void {
+    const known = stream === this.newest ? undefined : this.known.get(stream.key);
+    if (known !== undefined) this.known.setNewest(stream.key, known);
+    this.newest = stream;
+  }
+
+  /** The runs of the earlier processes at an address. */
+  runsAt(author: NodeId): number[] {
+    const keys = [...this.known.keys(), ...this.forgotten.keys()];
+    return keys
+      .filter((key) => key.startsWith(`${author}/`))
+      .map((key) => Number(key.slice(author.length + 1)));
+  }
+
+  // Telling neighbors
+
+  /** A new neighbor hears of the newest streams at once, and later of all since its start. */
+  announce(sender: Sender): void {
+    const all = this.values().map(({ stream }) => stream);
+    all.sort((a, b) => a.activeMs - b.activeMs);
+    for (const stream of all.splice(-this.host.context.limits.announcedStreamsMax))
+      sender.noteSoon(stream);
+    const isOwed = ({ activeMs }: Stream) => activeMs >= (sender.start as Start).earliestMs;
+    sender.unannounced = all.filter(isOwed);
+    // A neighbor that is too young for the other streams may meet a peer that is not.
+    const omitted = all.filter((stream) => !isOwed(stream)).slice(-samplesMax);
+    const samples = omitted.map(
+      ({ key, log, activeMs }) => [key, { last: log.next - 1, activeMs }] as const,
+    );
+    this.tell(sender, [...this.forgotten, ...samples]);
+    this.passedOnMs = -Infinity;
+  }
+
+  private tell({ channel, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
+    if (start === undefined || !channel.understands('forgot')) return;
+    const streams = all
+      .filter(([, { last, activeMs }]) => last > 0 && activeMs > -Infinity)
+      .sort(([, a], [, b]) => a.activeMs - b.activeMs)
+      .slice(-samplesMax)
+      .map(
+        ([key, { last, activeMs }]): Sample => [
+          key,
+          last,
+          Math.floor(this.nowMs - activeMs),
+          activeMs >= start.earliestMs,
+        ],
+      );
+    if (streams.length > 0) channel.send({ type: 'forgot', streams });
+  }
+
+  // Forgetting
+
+  private forget({ stream, source }: KnownStream): void {
+    const { key, log, activeMs, sentAt, isVague } = stream;
+    const { next } = log;
+    const last = Math.max(source.knownLast, stream.nextToReceive - 1);
+    if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
+    source.stop();
+    stream.stop();
+    // A batch seems younger by the time that it has spent on the way.
+    const doubt = { sentAt, untilMs: activeMs + this.host.context.limits.repairWindowMs };
+    const entry = {
+      last: next - 1,
+      activeMs,
+      position: { next, past: log.pastOf(next), doubt, isVague },
+    };
+    if (next > 0) this.forgotten.setNewest(key, entry);
+    for (const sender of this.host.senders.values()) {
+      sender.forget(stream);
+      if ((sender.held.get(stream)?.last ?? 0) < entry.last) this.tell(sender, [[key, entry]]);
+    }
+  }
+
+  /** A neighbor can no longer serve these streams. */
+  receiveSamples(samples: readonly Sample[]): void {
+    for (const [key, last, ageMs, isOwed] of samples) {
+      const author = parseStreamKey(key)?.author;
+      if (author === undefined || this.accountsFor(key, last)) continue;
+      this.miss(
+        key,
+        { last, activeMs: this.nowMs - ageMs },
+        isOwed && author !== this.host.context.selfId,
+      );
+    }
+  }
+
+  private accountsFor(key: StreamKey, last: number): boolean {
+    const next = this.known.get(key)?.stream.nextToReceive ?? 0;
+    return last < next || last <= (this.forgotten.get(key)?.last ?? 0);
+  }
+
+  private miss(key: StreamKey, entry: Forgotten, isOwed: boolean): void {
+    const known = this.missed.get(key);
+    const later = known !== undefined && known.last > entry.last ? known : entry;
+    this.missed.set(key, { ...later, isOwed: isOwed || known?.isOwed === true });
+    if (!this.timer.isSet) this.timer.after(this.host.context.limits.stallMs);
+  }
+
+  private giveUp(): void {
+    const lost = [...this.missed].filter(([key, { last }]) => !this.accountsFor(key, last));
+    this.missed.clear();
+    for (const [key, { last, activeMs, isOwed }] of lost) {
+      this.forgotten.setNewest(key, {
+        last,
+        activeMs,
+        position: this.forgotten.get(key)?.position,
+      });
+      this.hasLostTrack ||= isOwed;
+    }
+    if (this.hasLostTrack) this.host.reader.lostTrack();
+    this.hasLostTrack = false;
+    const newestMs = Math.max(...lost.map(([, { activeMs }]) => activeMs));
+    if (newestMs <= this.passedOnMs + clockToleranceMs) return;
+    this.passedOnMs = newestMs;
+    for (const sender of this.host.senders.values()) this.tell(sender, lost);
+  }
+
+  private get nowMs(): number {
+    return this.host.context.runtime.monotonicMs();
+  }
+}
+
+function widest(a: Doubt, b: Doubt): Doubt {
+  return { sentAt: Math.max(a.sentAt, b.sentAt), untilMs: Math.max(a.untilMs, b.untilMs) };
+}

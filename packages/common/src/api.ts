@@ -62,6 +62,14 @@ export interface Gap {
   readonly reason: 'expired' | 'refused' | 'unread';
 }
 
+/** What a peer could not hand over to a member that stays. Some of it may still have arrived. */
+export interface Loss {
+  /** The messages, including those that this peer held for other authors. */
+  readonly messages: number;
+  /** The lasting entries and deletions of the shared maps. */
+  readonly entries: number;
+}
+
 /**
  * A peer neither delivers nor forwards a message after `ignore` or `reject`. After 5 rejected
  * messages it slows their author, and after 10 it disconnects the author if that is a neighbor.

@@ -21,6 +21,7 @@ import type * as api from './types.js';
 
 const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
 const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 });
+const handoverTimeouts = duration({ min: 0, max: 24 * 3_600_000, example: 20_000 });
 const memberCounts = integer({ min: 1, max: LIMITS.memberPeersMax, example: 3 });
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
@@ -92,6 +93,12 @@ export function readReadyOptions(given: api.ReadyOptions) {
   const timeoutMs =
     timeout === undefined ? Infinity : readValue('timeout', timeout, readyTimeouts, 'ms');
   return { members: readValue('members', members, memberCounts), timeoutMs, signal };
+}
+
+export function readHandoverTimeout(given: api.HandoverOptions): number | undefined {
+  checkNames(given, ['timeout']);
+  const { timeout } = given;
+  return timeout === undefined ? undefined : readValue('timeout', timeout, handoverTimeouts, 'ms');
 }
 
 export function readOwnerOptions(key: string, given: api.OwnerOptions): api.OwnerOptions {

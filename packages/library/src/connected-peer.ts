@@ -1,10 +1,12 @@
 /** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a control socket. */
+
 import { isObject } from '@hearsay/common/json';
 import { tagsProblem } from '@hearsay/common/options/profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
 import { connectControl } from '@hearsay/service/cli/connect-control';
 import { bodyOf, type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
+import { lossText } from '@hearsay/service/control/protocol';
 import type { AgentEvent } from '@hearsay/service/types';
 import { errorOf, readAskOptions, readPublishOptions, readRequest } from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
@@ -80,7 +82,7 @@ export class PeerClient
   }
 
   async leave(): Promise<void> {
-    await settled(this.#client.leave());
+    await settled(this.#client.leave((lost) => this.emit('warning', lossText(lost))));
     await this.#ended;
   }
 

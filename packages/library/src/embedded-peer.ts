@@ -5,6 +5,7 @@
 
 import { inspect } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
@@ -13,6 +14,8 @@ import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { joinMs, PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
+import { lossText } from '@hearsay/service/control/protocol';
+import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
 import { isLive } from '@hearsay/service/members/member-entry';
 import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/service/types';
@@ -21,6 +24,7 @@ import {
   errorOf,
   orThrow,
   readAskOptions,
+  readHandoverTimeout,
   readOwnerOptions,
   readPublishOptions,
   readReadyOptions,
@@ -40,8 +44,6 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
-/** The longest wait for neighbors that keep reading. One that has stalled is not waited for. */
-const sendMs = 20_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
@@ -61,6 +63,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   readonly #lastingTopics: Set<string>;
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
   #maps: Maps | undefined;
+  #closeTimeoutMs: number | undefined;
+  #loss: api.Loss | undefined;
   #backlogBytes = 0;
   #isBusy = false;
   #removeResponder: (() => void) | undefined;
@@ -404,7 +408,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected handleRecord(record: LogRecord): void {
-    if (record.event === 'neighbor') {
+    if (record.event === 'handover-failed')
+      this.warn(`${lossText(record)}: ${record.remedy}`, true);
+    else if (record.event === 'neighbor') {
       this.notify(() => {
         if (!this.closed) this.node.lookUp(record.neighbor);
         this.emit('neighbor', { address: record.neighbor });
@@ -439,15 +445,31 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     }
   }
 
+  async flush(given: api.HandoverOptions = {}): Promise<void> {
+    const timeoutMs = readHandoverTimeout(given);
+    await this.#call<undefined>((done) => this.#openAgent.flush(done, timeoutMs), true);
+  }
+
+  override close(options: api.HandoverOptions): Promise<api.Loss | undefined>;
+  override close(): Promise<void>;
+  override async close(given?: api.HandoverOptions): Promise<unknown> {
+    // As a listener, this method gets the name of a signal or an event.
+    if (isObject(given) && 'timeout' in given) this.#closeTimeoutMs ??= readHandoverTimeout(given);
+    await super.close();
+    return this.#loss;
+  }
+
   protected override async onClosing(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
     agent.refuseWaiting(closedError('publish()'));
-    if (!agent.isSent)
-      await this.environment.waitUntil(() => running.hasExited || agent.isSent, sendMs);
-    if (!running.hasExited && agent.hasLaggingNeighbor)
-      this.warn('this peer leaves before a slow neighbor has all messages: use `receipts`', true);
-    if (!running.hasExited && this.#maps?.hasOnlyCopy)
-      this.warn('no other member has the last changes of the maps: keep them with `dataDir`', true);
+    let isHandedOver = false;
+    const done: HandoverDone = (loss) => {
+      [isHandedOver, this.#loss] = [true, loss];
+    };
+    const timeoutMs = this.#closeTimeoutMs ?? this.#values.closeTimeoutMs;
+    if (!running.hasExited) agent.handOver(done, timeoutMs);
+    await this.environment.waitUntil(() => running.hasExited || isHandedOver, timeoutMs);
+    if (!running.hasExited) agent.handOver(done, 0);
     if (!running.hasExited) {
       running.node.flushGossip();
       // After the goodbye, a neighbor refuses the datagrams that are still on their way.

@@ -137,6 +137,11 @@ export interface ReadyOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface HandoverOptions {
+  /** The longest wait for another member. Default: the option `closeTimeout`, which is 20 s. */
+  readonly timeout?: Duration | undefined;
+}
+
 export interface ConnectOptions {
   /** Port, address or name of the peer. Default: the only one that runs. */
   readonly peer?: number | string | undefined;
@@ -149,7 +154,7 @@ export interface ConnectedPeerEvents extends api.MemberEvents {
    */
   message: [message: api.Message];
   gap: [gap: api.Gap];
-  /** It reports a gap if no listener does. */
+  /** It reports a gap if no listener does, and what `leave` could not hand over. */
   warning: [text: string];
   /** The last event: the connection has ended. */
   close: [reason: string];
@@ -164,8 +169,8 @@ export interface NodeEvents {
 
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
   /**
-   * Another peer has published a message. Each arrives at most once and in order. The guide
-   * docs/guides/library.md lists the losses that cause no `gap`.
+   * Another peer has published a message. Each arrives at most once and in order, or is covered by
+   * a `gap`. The guide docs/guides/library.md has the limits.
    */
   message: [message: api.Message];
   /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
@@ -225,8 +230,8 @@ interface Node extends AsyncDisposable {
   /** True from the call of `close` on. */
   readonly closed: boolean;
   /**
-   * Sends what was published, leaves the network, completes the log file, and frees ports and
-   * timers. `await using` calls it too. It may be called again.
+   * Leaves the network, completes the log file, and frees ports and timers. `await using` calls it
+   * too. It may be called again.
    */
   close(): Promise<void>;
 }
@@ -307,6 +312,17 @@ export interface Peer
    * Rejects with a `TimeoutError` that gives the reason, with an `AbortError`, or with `CLOSED`.
    */
   ready(options?: ReadyOptions): Promise<void>;
+  /**
+   * Resolves when a member that stays has acknowledged this peer's messages and all changes of the
+   * maps so far. Rejects with a `TimeoutError` that counts the rest, or with `CLOSED`.
+   */
+  flush(options?: HandoverOptions): Promise<void>;
+  /**
+   * Waits like `flush`, and then closes in any case. If something could not be handed over, the
+   * peer emits a `warning`, and the call resolves with the loss.
+   */
+  close(options: HandoverOptions): Promise<api.Loss | undefined>;
+  close(): Promise<void>;
   /** The figures that `/metrics` serves. It sends nothing. */
   stats(): api.PeerStats;
 }

@@ -151,7 +151,7 @@ test('close warns if it leaves before a neighbor has all messages', async () => 
   network.partition([receiver]);
   await publish([Buffer.alloc(1_500_000)]);
   await sender.close();
-  expect(warnings).toEqual([expect.stringContaining('leaves before a slow neighbor has all')]);
+  expect(warnings).toEqual([expect.stringContaining('1 message')]);
 });
 
 test('receipts are a choice for each message, and the profile lan waits for none', async () => {

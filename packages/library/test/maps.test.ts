@@ -200,7 +200,7 @@ describe('a member that leaves', () => {
     const warnings = warningsOf(peer);
     await peer.map('m').set('key', 1);
     await peer.close();
-    expect(warnings).toEqual([expect.stringContaining('no other member has the last changes')]);
+    expect(warnings).toEqual([expect.stringContaining('1 change of the maps')]);
   });
 });
 

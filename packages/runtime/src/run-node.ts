@@ -79,6 +79,7 @@ class NodeRun {
   private node: Node | undefined;
   private prompt: Prompt | undefined;
   private control: ControlSocket | undefined;
+  private isStopping = false;
   private isEnding = false;
   private readonly mover: NodeMover | undefined;
   private httpUrl: string | undefined;
@@ -147,7 +148,8 @@ class NodeRun {
   }
 
   private moverFor(move: NonNullable<RunOptions['move']>): NodeMover {
-    const canMove = async () => (await move.isPossible(this.node as Node)) && !this.isEnding;
+    const canMove = async () =>
+      (await move.isPossible(this.node as Node)) && !this.isEnding && !this.isStopping;
     const leave = async () => {
       this.node?.stopping('address-lost');
       this.node = undefined;
@@ -231,7 +233,7 @@ class NodeRun {
 
   /** Ctrl-C. A second one exits at once. */
   private onInterrupt(): void {
-    if (this.isEnding) process.exit(130);
+    if (this.isStopping || this.isEnding) process.exit(130);
     this.stop('SIGINT');
   }
 
@@ -247,8 +249,9 @@ class NodeRun {
 
   private stop(reason: string): void {
     if (this.isEnding) return;
+    this.isStopping = true;
     this.node?.stopping(reason);
-    void this.end();
+    if (this.node === undefined || this.mover?.isMoving) void this.end();
   }
 
   private async end(): Promise<void> {

@@ -24,7 +24,10 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
 import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
+import { lossText } from './control/protocol.js';
+import type { HandoverDone } from './handover/handover.js';
 import type { Lane } from './link/windows.js';
+
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MessagingService } from './service.js';
@@ -130,7 +133,7 @@ export class Agent {
       const cause = 'an entry names its author, which --diffusion hides';
       return done(checks.invalidOption(`${cause}: use a peer without it`));
     }
-    const maps = this.context.isStopped ? failure(ended) : this.useMaps(write.map);
+    const maps = this.context.isClosing ? failure(ended) : this.useMaps(write.map);
     if (maps.ok) maps.value.write(write, done);
     else done(maps);
   }
@@ -164,16 +167,6 @@ export class Agent {
   /** While a listener has a backlog, the neighbors are told to send no more of its kind. */
   setBusy(isBusy: boolean, lane: Lane = 'messages'): void {
     this.run(() => this.service.streams.inflow.setBusy(isBusy, lane));
-  }
-
-  get hasLaggingNeighbor(): boolean {
-    return this.service.streams.own?.isComplete === false;
-  }
-
-  /** Whether no message waits in this peer, except for neighbors that have stopped reading. */
-  get isSent(): boolean {
-    const { streams, maps } = this.service;
-    return this.service.queue.bytes === 0 && !streams.own?.unsentBytes && maps?.isSent !== false;
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */
@@ -252,7 +245,7 @@ export class Agent {
         : this.diffusionRefusal(hasNoTopic && options.waitsForTurn ? bytes : undefined);
     const problem = refusal ?? (receipts === true ? this.diffusionRefusal() : undefined);
     if (problem !== undefined) return done(problem);
-    if (this.context.isStopped) return done(failure(ended));
+    if (this.context.isClosing) return done(failure(ended));
     // The caller may change its bytes afterwards.
     const content = isShort ? given : Buffer.from(given);
     const wantsReceipt = receipts === 'large' ? !isShort : receipts;
@@ -330,6 +323,27 @@ export class Agent {
 
   get hasJoined(): boolean {
     return this.context.hasJoined;
+  }
+
+  get isClosing(): boolean {
+    return this.context.isClosing;
+  }
+
+  /** Waits until a member that stays has this peer's messages and all map entries so far. */
+  flush(done: types.Done<undefined>, timeoutMs = this.context.peer.settings.closeTimeoutMs): void {
+    if (this.context.isStopped) return done(failure(ended));
+    this.service.handover.flush(timeoutMs, (loss) => {
+      if (loss === undefined) return done(success(undefined));
+      const message = `${lossText(loss)}: check that another member runs and can be reached`;
+      const code = this.context.isStopped ? 'CLOSED' : 'TIMEOUT';
+      done(failure({ code, message, unconfirmed: true }));
+    });
+  }
+
+  /** This precedes each end of the peer, which takes no more messages or writes from now on. */
+  handOver(done: HandoverDone, timeoutMs = this.context.peer.settings.closeTimeoutMs): void {
+    this.service.handover.close(timeoutMs, done);
+    this.service.host.timersChanged();
   }
 
   leave(): void {

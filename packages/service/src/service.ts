@@ -21,6 +21,7 @@ import { ended } from './checks.js';
 import { Bridge } from './compat/bridge.js';
 import { OldNodes } from './compat/old-nodes.js';
 import { ServiceContext, type SigningOptions } from './context.js';
+import { Handover } from './handover/handover.js';
 import { Broadcasts } from './link/broadcasts.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
@@ -64,6 +65,7 @@ export class MessagingService implements Service {
   readonly delivery: Delivery;
   readonly lines: NumberedLines;
   readonly queue: PublishQueue;
+  readonly handover: Handover;
   readonly oldNodes: OldNodes;
   readonly bridge: Bridge;
   /** This is undefined until a user or a neighbor uses a map. */
@@ -93,6 +95,7 @@ export class MessagingService implements Service {
     this.delivery = new Delivery(context, list, this.answers, (one) => this.lines.addToGossip(one));
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
+      receiveIntent: (sender, intent) => this.handover.receive(sender, intent),
       receiveMap: (...frame) => this.useMaps().replication.receive(...frame),
     });
     this.lines = new carriers.NumberedLines(context, list, this.streams);
@@ -102,6 +105,7 @@ export class MessagingService implements Service {
     });
     this.bridge = new carriers.Bridge(this);
     this.queue = new PublishQueue(this);
+    this.handover = new Handover(this);
   }
 
   useMaps(): Maps {
@@ -146,6 +150,7 @@ export class MessagingService implements Service {
     this.broadcasts.forwardPending();
     this.maps?.flush();
     this.streams.flush();
+    this.handover.check();
   }
 
   private stopPacing(): void {

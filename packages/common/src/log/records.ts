@@ -368,6 +368,10 @@ export const RECORDS = {
     unknown: 'text?',
     reason: 'text',
   }),
+  /** A closing peer still waits for a member to acknowledge these messages and map entries. */
+  'handover-waiting': warning({ messages: 'number', entries: 'number' }),
+  /** The peer ends although no member that stays has acknowledged these. */
+  'handover-failed': warning({ messages: 'number', entries: 'number', remedy: 'text' }),
   /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */

@@ -96,6 +96,6 @@ export interface Node {
   batchEnded(): void;
   /** The user has entered a line; it comes without its line end. */
   lineEntered(line: string): void;
-  /** The process is about to end (Ctrl-C, SIGTERM). The node writes its last records. */
+  /** The process should end (Ctrl-C, SIGTERM). The node calls `exit` when it is done. */
   stopping(reason: string): void;
 }

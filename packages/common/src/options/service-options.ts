@@ -47,6 +47,10 @@ export const serviceOptions = {
     help: 'time for which published messages are kept',
     isNeverGuessed: true,
   }),
+  closeTimeoutMs: time('--close-timeout TIME', '20s', ['0s', '24h'], {
+    help: 'longest wait at the end for another member to acknowledge messages and maps',
+    isNeverGuessed: true,
+  }),
   messageRate: count('--message-rate N', '1000', [1, 100_000_000], {
     help: 'messages per second to accept from a neighbor, and to publish; no limit if closed',
     isNeverGuessed: true,

@@ -57,6 +57,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
   }
 
   protected whyNotJoined(members: number): string | undefined {
+    if (this.node.agent.isClosing) return 'this node is leaving';
     if (this.isJoining()) return 'this peer is still looking for other peers';
     const problem = this.node.agent.neighbors().length > 0 ? undefined : whyNotFirst(this.node);
     if (problem !== undefined || members <= 1) return problem;

@@ -23,6 +23,7 @@ export class ServicePeer extends Peer {
   readonly agent: Agent;
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;
+  private hasStopped = false;
 
   constructor(options: ServicePeerOptions) {
     super(options);
@@ -60,9 +61,19 @@ export class ServicePeer extends Peer {
     };
   }
 
+  override leave(): void {
+    this.agent.handOver(() => super.leave());
+  }
+
   protected override onStop(reason: string): void {
-    this.onStopping?.();
-    super.onStop(reason);
+    const stop = () => {
+      if (this.hasStopped) return;
+      this.hasStopped = true;
+      this.onStopping?.();
+      super.onStop(reason);
+    };
+    // Without its IP, the peer can reach no other member.
+    this.agent.handOver(stop, reason === 'address-lost' ? 0 : undefined);
   }
 
   // The library needs the rest to join and to leave without losing a message.

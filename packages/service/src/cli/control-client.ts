@@ -4,6 +4,7 @@ import { connect, type Socket } from 'node:net';
 import type {
   AskResult,
   ForgetResult,
+  Loss,
   MemberInfo,
   PublishResult,
   TagChanges,
@@ -155,14 +156,16 @@ export class ControlClient {
   }
 
   /** Resolves when the peer has left the network and closed its socket. */
-  async leave(): Promise<void> {
-    await this.request('leave', {});
-    if (this.endReason !== undefined) return;
+  async leave(onLoss?: (lost: Loss) => void): Promise<Loss | undefined> {
+    const { lost } = await this.request<'leave', { lost?: Loss }>('leave', {});
+    if (lost !== undefined) onLoss?.(lost);
+    if (this.endReason !== undefined) return lost;
     // No result comes for this ID, so it ends with the connection or with the peer's silence.
     const end = await new Promise<ControlError>((reject) => {
       this.pending.set('end', { resolve: () => {}, reject });
     });
     if (end.code === 'TIMEOUT') throw asUnconfirmed(end);
+    return lost;
   }
 
   /** Stops reading events until `ready` resolves, for a listener whose output is full. */

@@ -3,6 +3,7 @@
 import { repeatable } from '@hearsay/common/options/builders';
 import { mergeTags, parseTag, tagsProblem, unless } from '@hearsay/common/options/profile';
 import { printable } from '@hearsay/runtime/cli/printable';
+import { lossText } from '../control/protocol.js';
 import { ask } from './ask.js';
 import { ControlError } from './control-client.js';
 import { controlCommand, exitCodes, tagTexts } from './control-command.js';
@@ -50,11 +51,12 @@ const leave = controlCommand(
     },
     options: {},
   },
-  async ({ json }, { cli, connect }) => {
+  async ({ json }, { cli, connect, tell }) => {
     const client = await connect();
     const { name, address } = await client.greeting;
-    await client.leave();
-    if (json) cli.printJson({ name, address, status: 'left' });
+    const lost = await client.leave();
+    if (lost !== undefined) tell(`${lossText(lost)}: see the peer's log`);
+    if (json) cli.printJson({ name, address, status: 'left', lost });
     else cli.print([printable(`${name} has left`)]);
     return exitCodes.done;
   },

@@ -3,6 +3,7 @@
  * Each of them is next to a newer peer or behind another old node, and that peer says so in its
  * member record. A lost old node still counts for as long as repair could bring it messages.
  */
+import { addressOf } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
@@ -14,6 +15,7 @@ export class OldNodes {
   private readonly neighbors = new Set<Neighbor>();
   /** This runs while an old neighbor that was lost still counts. */
   private readonly lostTimer: Timer;
+  private readonly probes = new WeakMap<Neighbor, 'sent' | 'answered' | 'ignores' | 'refused'>();
   private revision = -1;
   private isNamed = false;
   private namedUntilMs = Number.NEGATIVE_INFINITY;
@@ -37,6 +39,41 @@ export class OldNodes {
     return this.neighbors.has(neighbor);
   }
 
+  get isAnyAnswering(): boolean {
+    return [...this.neighbors].some((one) => one.isAnswering || one.kind === 'classic');
+  }
+
+  /** The neighbors without a channel that may still get one. */
+  undecided(): Neighbor[] {
+    const { context, streams, probes } = this;
+    return [...context.neighbors.list()].filter(
+      (one) =>
+        !(streams.senders.has(one) || this.has(one) || context.closing.has(one)) &&
+        probes.get(one) !== 'refused',
+    );
+  }
+
+  /**
+   * A closing peer cannot wait for the next liveness request. A neighbor is old if it has answered
+   * a probe, and at the next call still has not answered the offer on its connection.
+   */
+  probeUndecided(): void {
+    const { context, probes } = this;
+    for (const neighbor of this.undecided()) {
+      if (probes.get(neighbor) === 'answered' && neighbor.connection !== undefined) {
+        probes.set(neighbor, 'ignores');
+        this.look(neighbor);
+      }
+      if (probes.has(neighbor)) continue;
+      probes.set(neighbor, 'sent');
+      context.neighbors.probe(addressOf(neighbor.id), context.peer.limits.stallMs, (outcome) => {
+        if (outcome.kind !== 'failed') probes.set(neighbor, 'answered');
+        else if (outcome.reason === 'refused') probes.set(neighbor, 'refused');
+        else probes.delete(neighbor);
+      });
+    }
+  }
+
   /** Decides about a neighbor by what it has sent so far. */
   look(neighbor: Neighbor): void {
     const { streams, context } = this;
@@ -54,10 +91,12 @@ export class OldNodes {
     const offeredMs = this.streams.offeredMs.get(neighbor) ?? Infinity;
     // An earlier answer may have been on its way when the offer was sent.
     const lateMs = offeredMs + this.context.peer.settings.livenessIntervalMs / 2;
-    return !this.streams.senders.has(neighbor) && neighbor.answeredMs > lateMs;
+    const hasAnswered = neighbor.answeredMs > lateMs || this.probes.get(neighbor) === 'ignores';
+    return !this.streams.senders.has(neighbor) && hasAnswered;
   }
 
   neighborRemoved(neighbor: Neighbor): void {
+    this.probes.delete(neighbor);
     if (this.neighbors.delete(neighbor))
       this.lostTimer.after(this.context.peer.limits.repairWindowMs);
   }

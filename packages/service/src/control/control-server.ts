@@ -102,8 +102,10 @@ export class ControlServer {
         session.wantsGaps ||= params.gaps === true;
         return this.addMonitor(session);
       case 'leave':
-        done(success({}));
-        return this.peer.leave();
+        return agent.handOver((lost) => {
+          done(success({ lost }));
+          this.peer.leave();
+        });
       default:
         return handleMapRequest(agent, method, params, session, done);
     }

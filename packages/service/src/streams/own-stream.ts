@@ -121,10 +121,6 @@ export class OwnStream {
     return senders.reduce((sum, one) => sum + (this.unreadBytesOf(one) ?? 0), this.bytes);
   }
 
-  get isComplete(): boolean {
-    return [...this.host.senders.values()].every((one) => this.unreadBytesOf(one) === 0);
-  }
-
   /** Decides whether the peer may go on. This follows each turn and each acknowledgement. */
   check(): void {
     const { runtime, limits, settings } = this.host.context;

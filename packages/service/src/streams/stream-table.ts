@@ -8,8 +8,8 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { Neighbor } from '@hearsay/common/node/service';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Sample, StreamKey } from '../wire/stream-message.js';
 import { parseStreamKey, streamKeyOf } from '../wire/stream-message.js';

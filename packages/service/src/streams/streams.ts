@@ -54,7 +54,7 @@ import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
 import { Uplink } from '../link/uplink.js';
 import type { Batch } from '../wire/batch.js';
-import type { Hello } from '../wire/stream-message.js';
+import type { Hello, Intent } from '../wire/stream-message.js';
 import {
   decodeStreamMessage,
   type Frame,
@@ -81,6 +81,7 @@ export interface StreamsOptions {
   readonly reader: StreamReader;
   /** The shared maps use the same channels. This returns false for an invalid frame. */
   receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
+  receiveIntent(sender: Sender, intent: Intent): void;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
@@ -120,7 +121,7 @@ export class Streams {
 
   constructor(
     protected readonly service: ServiceContext,
-    options: StreamsOptions,
+    private readonly options: StreamsOptions,
   ) {
     const { peer: context, signer } = service;
     const { runtime, settings, timers } = context;
@@ -273,6 +274,7 @@ export class Streams {
     const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
     this.senders.set(neighbor, sender);
+    this.service.closing.delete(neighbor);
     this.channelRevision += 1;
     const runs = this.table.runsAt(neighbor.id);
     channel.greet({ ...this.startTime.greeting, ...(runs.length > 0 && { runs }) });
@@ -290,13 +292,19 @@ export class Streams {
   }
 
   neighborRemoved(neighbor: Neighbor): void {
-    const channel = this.senders.get(neighbor)?.channel;
+    const sender = this.senders.get(neighbor);
     this.offeredMs.delete(neighbor);
-    if (channel === undefined) return;
+    if (sender === undefined) return;
     this.senders.delete(neighbor);
     this.startTime.channelClosed();
     this.channelRevision += 1;
-    for (const { source } of this.table.values()) source.removed(channel);
+    const known = this.table.values();
+    for (const { source } of known) source.removed(sender.channel);
+    if (this.service.closing.has(neighbor)) return;
+    for (const { stream } of this.own ? [this.own, ...known] : known) {
+      const { last = 0 } = sender.held.get(stream) ?? {};
+      stream.acknowledged.byAbsent = Math.max(stream.acknowledged.byAbsent, last);
+    }
   }
 
   private receive(neighbor: Neighbor, payload: Buffer, isJoined = false): void {
@@ -329,7 +337,12 @@ export class Streams {
     else if (message.type === 'ack') channel.acknowledged(message);
     else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
     else if (message.type === 'lacks') this.table.find(message.stream)?.source.lacked(channel);
-    else if (message.type === 'notes') {
+    else if (message.type === 'closing' || message.type === 'staying')
+      this.options.receiveIntent(sender, message);
+    else if (message.type === 'keep') {
+      const stream = this.table.find(message.stream)?.stream;
+      if (stream !== undefined) this.backfill(stream, (other) => other === channel);
+    } else if (message.type === 'notes') {
       if (!message.notes.every((note) => this.noted(sender, note))) return 'too many new streams';
     } else if (message.type === 'want') {
       if (!this.takeRequest(channel)) return 'too many requests for streams';

@@ -96,7 +96,8 @@ export class Delivery implements StreamReader {
         this.reportRefused(author, refused);
         this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
       } else if (!isVerdict(error)) add(refused, topic ?? '', 1);
-      if (!wantsReceipt) continue;
+      // A closing program no longer reads its messages.
+      if (!wantsReceipt || this.context.isClosing) continue;
       const last = receipts.at(-1);
       if (last && last.start + last.count === index && last.error === error) last.count += 1;
       else receipts.push({ start: index, count: 1, error });

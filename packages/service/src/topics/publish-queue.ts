@@ -22,13 +22,14 @@ const overheadBytes = 256;
 
 export class PublishQueue {
   /** The memory that the waiting messages take. */
-  bytes = 0;
+  private bytes = 0;
   /** Gives the rate limit that holds at the moment, if there is one. */
   allowance: () => Allowance | undefined = () => undefined;
   private readonly publisher: Publisher;
   private readonly waiting = new Fifo<Outgoing>();
   private readonly timer: Timer;
   private meetingEndMs: number;
+  private addedCount = 0;
   private isSending = false;
   private closing: AgentError | undefined;
 
@@ -59,12 +60,19 @@ export class PublishQueue {
     }
     this.bytes = bytes;
     this.waiting.push(message);
+    this.addedCount += 1;
     if (this.waiting.length === 1) this.sendWaiting();
+  }
+
+  /** @returns a function that says how many of the messages that wait now are still waiting. */
+  countDown(): () => number {
+    const { addedCount } = this;
+    return () => Math.max(0, this.waiting.length - (this.addedCount - addedCount));
   }
 
   /** From now on, a message is refused unless it waits only for room in the send buffer. */
   close(error: AgentError): void {
-    this.closing = error;
+    this.closing ??= error;
     this.sendWaiting();
   }
 

@@ -122,6 +122,11 @@ export interface Read {
   readonly isBusy?: true | undefined;
 }
 
+/** A peer that is about to leave sends `closing`, and a neighbor that is not answers `staying`. */
+export interface Intent {
+  readonly type: 'closing' | 'staying';
+}
+
 export type StreamMessage =
   | MapFrame
   | Hello
@@ -132,6 +137,9 @@ export type StreamMessage =
   | { readonly type: 'lacks'; readonly stream: StreamKey }
   | Base
   | End
+  | Intent
+  /** The receiver should fetch the messages from before its start, since the sender may end. */
+  | { readonly type: 'keep'; readonly stream: StreamKey }
   | Data
   | Piece
   | Read
@@ -184,6 +192,9 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   lacks: { stream: isKey },
   base: { ...positionChecks, ageMs: optional(isCount), streamAgeMs: optional(isCount) },
   end: positionChecks,
+  closing: {},
+  staying: {},
+  keep: { stream: isKey },
   data: {
     stream: isKey,
     last: isCount,

@@ -135,7 +135,7 @@ test('handlers beyond the concurrency limit wait, the oldest event first, and bl
 });
 
 test('4,096 events wait for a handler; of more, the oldest are dropped and counted', () => {
-  const { publish, started, texts, reasons, server } = network(['message=deploy']);
+  const { publish, started, texts, reasons, server, run } = network(['message=deploy']);
   for (let index = 0; index <= HANDLER_LIMITS.waitingEventsMax + 100; index += 1) {
     publish(`${index}`, undefined, 2);
   }
@@ -143,6 +143,7 @@ test('4,096 events wait for a handler; of more, the oldest are dropped and count
   expect(texts()).toEqual(['0', '101']);
   expect(reasons()).toEqual(Array(20).fill('not run: too many events wait for this handler'));
   server.node.stopping('SIGTERM');
+  run(20);
   expect(reasons().at(-1)).toBe(`not run: the peer has ended; nor were ${80 + 4_094} before it`);
 });
 
@@ -256,9 +257,10 @@ test('no variable of an event is an option of a peer, is too long, or has a NUL 
 });
 
 test('a peer that ends also ends its handlers, and says which events were not run', () => {
-  const { publish, server, started, reasons } = network(['message=deploy']);
+  const { publish, server, started, reasons, run } = network(['message=deploy']);
   for (const text of ['1', '2']) publish(text);
   server.node.stopping('SIGTERM');
+  run(20);
   expect(started).toMatchObject([{ isAbandoned: true }]);
   expect(reasons()).toEqual(['ended with the peer', 'not run: the peer has ended']);
 });

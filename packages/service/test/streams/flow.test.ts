@@ -93,10 +93,15 @@ describe('backpressure', () => {
     expect(cluster.messagesAt(2).length * 900).toBeLessThan(streamWindowBytes + 2 * batchBytesMax);
     expect(cluster.acceptedCount * 900).toBeGreaterThan(sendBufferBytes);
     expect(cluster.acceptedCount).toBeLessThan(3_200);
-    expect(cluster.agent(1).isSent).toBe(false);
+    let isFlushed = false;
+    cluster.agent(1).flush(({ ok }) => {
+      isFlushed = ok;
+    });
+    cluster.wait(100);
+    expect(isFlushed).toBe(false);
     cluster.agent(2).setBusy(false);
     expect(cluster.wait(100).streamAt(2)).toEqual(['0', ...kilobytes(5_000)]);
-    expect(cluster.agent(1).isSent).toBe(true);
+    expect(isFlushed).toBe(true);
   });
 
   test('stallMs: a frozen subscriber stops the publisher only for a while', () => {
@@ -171,21 +176,4 @@ describe('a neighbor that breaks the rules', () => {
     cluster.wait(100).start(3, [1, 2]).burst(2, ['b']).wait(10_000);
     expect(cluster.textsAt(1)).toEqual(['a', 'b']);
   });
-});
-
-test('announcedStreamsMax, idleStreamMs: a new neighbor hears only of the recent streams', () => {
-  const cluster = new StreamCluster({
-    limits: { announcedStreamsMax: 2, idleStreamMs: 20_000 },
-    peer: { retentionMs: 1_000 },
-  }).line(subscriber);
-  for (const port of [2, 3, 4])
-    cluster.start(port, [1]).burst(port, ['x']).wait(1_000).agent(port).leave();
-  const wantedBy = (port: number) => {
-    const frames = cluster.tapFrames();
-    cluster.start(port, [1]).wait(100).agent(port).leave();
-    return frames.flatMap((frame) => (frame.type === 'want' ? frame.stream.split('/')[0] : []));
-  };
-  expect(wantedBy(5)).toEqual([idAt(3), idAt(4)]);
-  cluster.wait(20_000);
-  expect(wantedBy(6)).toEqual([]);
 });

@@ -143,21 +143,10 @@ test('a frozen subscriber learns what it has missed from an author that has left
   const texts = numbered(1, 2_000, 500);
   cluster.agent(2).setBusy(true);
   cluster.burst(1, texts).wait(100).agent(1).leave();
-  const [, ...rest] = cluster.wait(2_000).streamAt(2);
+  const [, ...rest] = cluster.wait(22_000).streamAt(2);
   const missed = rest.pop() as number;
   expect(missed).toBeGreaterThan(500);
   expect(rest).toEqual(texts.slice(0, -missed));
-});
-
-test('countedTopicsMax: with more topics, a gap says that it is not exact', () => {
-  const cluster = new StreamCluster({
-    limits: { countedTopicsMax: 2 },
-    peer: { retentionMs: 1_000 },
-  });
-  cluster.line({}, subscriber).wait(3_000).cut([1], [2]).wait(10_000);
-  for (const name of ['t', 'u', 'v']) cluster.burst(1, ['x'], { topic: name });
-  meetAgain(cluster.wait(5_000), 2);
-  expect(cluster.wait(1_000).gapsAt(2)).toMatchObject([{ missed: 3, exact: false, topics: {} }]);
 });
 
 describe('a validator on the way', () => {

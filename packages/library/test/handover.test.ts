@@ -1,0 +1,138 @@
+/** `flush` and `close` wait until a member that stays has everything, or say what is lost. */
+import { describe, expect, test } from 'vitest';
+import { createNetwork } from '../src/testing/index.js';
+import type { Peer, PeerOptions } from '../src/types.js';
+
+async function pair(options: PeerOptions = {}) {
+  const network = createNetwork();
+  const [texts, warnings]: [string[], string[]] = [[], []];
+  const join = (...others: Peer[]) =>
+    network.createPeer({
+      profile: 'lan',
+      topics: ['t'],
+      ...options,
+      ...(others.length > 0 && { connect: others.map(({ address }) => address) }),
+    });
+  const reader = await join();
+  const author = await join(reader);
+  reader.on('message', ({ text }) => texts.push(text));
+  author.on('warning', (text) => warnings.push(text));
+  await author.map('m').ready();
+  const write = () =>
+    Promise.all([
+      author.publish('a', { topic: 't' }),
+      author.publish('b', { topic: 't' }),
+      author.map('m').set('key', 1),
+    ]);
+  return { network, join, reader, author, texts, warnings, write };
+}
+
+describe('close', () => {
+  test('takes a few round trips in a healthy network, and reports nothing', async () => {
+    const { network, reader, author, texts, warnings, write } = await pair();
+    await write();
+    const began = network.elapsed;
+    expect(await author.close()).toBeUndefined();
+    expect(network.elapsed - began).toBeLessThan(20);
+    expect([texts, reader.map('m').get('key'), warnings]).toEqual([['a', 'b'], 1, []]);
+  });
+
+  test('outlasts a partition in which the other member counts as dead', async () => {
+    const { network, reader, author, texts, write } = await pair({ closeTimeout: '2m' });
+    network.partition([author]);
+    await write();
+    network.after('30s', () => network.heal());
+    expect(await author.close()).toBeUndefined();
+    expect([texts, reader.map('m').get('key')]).toEqual([['a', 'b'], 1]);
+  });
+
+  test('ends after its timeout, and tells the caller and the log only what is lost', async () => {
+    const records: unknown[] = [];
+    const { network, author, warnings, write } = await pair({
+      logger: { info() {}, warn: (_, { record }) => records.push(record) },
+    });
+    await write();
+    await network.run('3s');
+    network.partition([author]);
+    await write();
+    const [began, loss] = [network.elapsed, { messages: 2, entries: 1 }];
+    expect(await author.close({ timeout: '15s' })).toEqual(loss);
+    expect(network.elapsed - began).toBeLessThan(16_000);
+    expect(warnings).toHaveLength(1);
+    for (const event of ['handover-waiting', 'handover-failed'])
+      expect(records).toContainEqual(expect.objectContaining({ event, ...loss }));
+  });
+
+  test('does not rely on a member that closes at the same moment', async () => {
+    const { network, reader, author, write } = await pair();
+    await write();
+    await network.run('3s');
+    const losses = await Promise.all([author.close(), reader.close()]);
+    expect(losses).toContainEqual({ messages: 0, entries: 1 });
+  });
+
+  test('is not held up by one unreachable member of three', async () => {
+    const { network, join, reader, author, texts, write } = await pair();
+    await (await join(reader)).ready({ members: 3 });
+    await network.run('1s');
+    network.partition([reader]);
+    await write();
+    const began = network.elapsed;
+    expect(await author.close()).toBeUndefined();
+    expect(network.elapsed - began).toBeLessThan(1_000);
+    network.heal();
+    await network.run('30s');
+    expect(texts).toEqual(['a', 'b']);
+  });
+
+  test('passes messages for an absent member on through two deploys', async () => {
+    const { network, join, reader, author, texts, write } = await pair();
+    network.partition([reader]);
+    await write();
+    let old = author;
+    for (let round = 0; round < 2; round += 1) {
+      await network.run('10s');
+      const next = await join(old, reader);
+      await next.ready();
+      expect(await old.close()).toBeUndefined();
+      old = next;
+    }
+    network.heal();
+    await network.run('1m');
+    expect(texts).toEqual(['a', 'b']);
+  });
+});
+
+describe('flush', () => {
+  test('makes calls that were not awaited survive a power failure', async () => {
+    const { network, reader, author, texts, write } = await pair();
+    network.partition([author]);
+    network.after('2s', () => network.heal());
+    void write();
+    await author.flush();
+    network.crash(author, { silent: true });
+    await network.run('1s');
+    expect([texts, reader.map('m').get('key')]).toEqual([['a', 'b'], 1]);
+  });
+
+  test('rejects in a partition, and can be repeated afterwards', async () => {
+    const { network, author, texts, write } = await pair();
+    network.partition([author]);
+    await write();
+    await expect(author.flush({ timeout: '1s' })).rejects.toMatchObject({
+      code: 'TIMEOUT',
+      unconfirmed: true,
+    });
+    network.heal();
+    await author.flush();
+    expect(texts).toEqual(['a', 'b']);
+  });
+
+  test('is not starved by later messages', async () => {
+    const { network, author, write } = await pair();
+    network.setConditions({ delay: 20 });
+    network.every(5, () => void write());
+    await network.run(500);
+    await expect(author.flush({ timeout: 200 })).resolves.toBeUndefined();
+  });
+});

@@ -1,0 +1,215 @@
+/**
+ * Handed over means acknowledged. `flush` and `close` wait until a member that stays has said that
+ * it has the messages and the map entries, and otherwise count what is lost.
+ *
+ * A closing peer also hands over what it holds for others, since their authors may have relied on
+ * it. It first sends `closing` to all neighbors, and waits for each to answer `staying`, or
+ * `closing` too. So two members that close at the same moment never rely on each other.
+ */
+
+import type { Loss } from '@hearsay/common/api';
+import type { Timer } from '@hearsay/common/node/timers';
+import { ended } from '../checks.js';
+import type { OldNodes } from '../compat/old-nodes.js';
+import type { ServiceContext } from '../context.js';
+import type { Maps } from '../maps/maps.js';
+import type { Sender } from '../streams/sender.js';
+import type { Streams } from '../streams/streams.js';
+import type { PublishQueue } from '../topics/publish-queue.js';
+import type { Intent } from '../wire/stream-message.js';
+import type { Heirs } from './stream-handover.js';
+import { StreamHandover } from './stream-handover.js';
+
+export interface HandoverParts {
+  readonly context: ServiceContext;
+  readonly streams: Streams;
+  readonly queue: PublishQueue;
+  readonly maps: Maps | undefined;
+  readonly oldNodes: OldNodes;
+}
+
+/** This gets undefined if nothing is lost. */
+export type HandoverDone = (loss: Loss | undefined) => void;
+
+interface Wait {
+  readonly isClose: boolean;
+  readonly startMs: number;
+  endMs: number;
+  readonly done: HandoverDone;
+  /** These count the messages that still wait in the queue, and the entries that are not safe. */
+  readonly queued: () => number;
+  readonly entries: () => number;
+  /** This is undefined until all messages have left the queue. */
+  streams?: StreamHandover[];
+  repeatMs: number;
+}
+
+/** A question is repeated when the time of the wait has doubled, within these bounds. */
+const repeatMsMin = 10;
+const repeatMsMax = 1_000;
+/** A healthy neighbor has answered after this time. */
+const answerMs = 250;
+
+export class Handover {
+  private readonly waits = new Set<Wait>();
+  /** Whether each neighbor that was sent `closing` has answered. */
+  private readonly told = new WeakMap<Sender, boolean>();
+  private readonly closers: HandoverDone[] = [];
+  private closing: Wait | undefined;
+  private outcome: { loss: Loss | undefined } | undefined;
+  private hasLoggedWait = false;
+  private readonly timer: Timer;
+
+  constructor(private readonly parts: HandoverParts) {
+    const { timers, runtime } = parts.context.peer;
+    this.timer = timers.create(() => runtime.requestBatchEnd());
+  }
+
+  flush(timeoutMs: number, done: HandoverDone): void {
+    this.begin(false, timeoutMs, done);
+    this.parts.context.peer.runtime.requestBatchEnd();
+  }
+
+  /** A further call gets the same result, and can shorten the wait. */
+  close(timeoutMs: number, done: HandoverDone): void {
+    const { context, queue, streams } = this.parts;
+    if (this.outcome !== undefined) return done(this.outcome.loss);
+    this.closers.push(done);
+    context.isClosing = true;
+    queue.close(ended);
+    this.closing ??= this.begin(true, timeoutMs, (loss) => this.closed(loss));
+    this.closing.endMs = Math.min(this.closing.endMs, this.nowMs + timeoutMs);
+    // The authors learn what this peer has received.
+    streams.flush(true);
+    this.check();
+  }
+
+  receive(sender: Sender, { type }: Intent): void {
+    const { context } = this.parts;
+    if (type === 'closing') context.closing.add(sender.channel.neighbor);
+    if (type === 'staying') this.told.set(sender, true);
+    else if (!context.isClosing) sender.channel.send({ type: 'staying' });
+  }
+
+  /** This runs at the end of each turn. */
+  check(): void {
+    if (this.waits.size === 0) return;
+    const { context, streams } = this.parts;
+    const senders = [...streams.senders.values()];
+    for (const sender of context.isClosing ? senders : []) {
+      if (this.told.has(sender) || !sender.channel.understands('closing')) continue;
+      if (sender.channel.send({ type: 'closing' })) this.told.set(sender, false);
+    }
+    const heirs = {
+      staying: senders.filter(({ channel }) => !context.closing.has(channel.neighbor)),
+      isAnyAbsent: this.isAnyAbsent(),
+    };
+    let dueMs = Infinity;
+    for (const wait of this.waits) {
+      const loss = this.advance(wait, heirs);
+      const isOver = this.nowMs >= wait.endMs || context.isStopped;
+      if (isOver || (wait.isClose ? this.mayClose(wait, heirs, loss) : loss === undefined)) {
+        this.waits.delete(wait);
+        wait.done(loss);
+      } else dueMs = Math.min(dueMs, wait.repeatMs, wait.endMs);
+    }
+    if (dueMs < Infinity) this.timer.set(dueMs);
+  }
+
+  private begin(isClose: boolean, timeoutMs: number, done: HandoverDone): Wait {
+    const { queue, maps } = this.parts;
+    const startMs = this.nowMs;
+    const times = { startMs, endMs: startMs + timeoutMs, repeatMs: startMs + repeatMsMin };
+    const entries = maps?.handOver() ?? (() => 0);
+    const wait = { isClose, ...times, done, queued: queue.countDown(), entries };
+    this.waits.add(wait);
+    return wait;
+  }
+
+  /** Asks the neighbors what is due. @returns what would be lost if this peer ended now. */
+  private advance(wait: Wait, heirs: Heirs): Loss | undefined {
+    const { maps, oldNodes } = this.parts;
+    const waitedMs = this.nowMs - wait.startMs;
+    const isRepeated = this.nowMs >= wait.repeatMs;
+    if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
+    let messages = wait.queued();
+    if (messages === 0) wait.streams ??= this.streamsOf(wait.isClose);
+    // A node without streams acknowledges nothing, so it only gets the messages as lines.
+    const hasOnlyOld = heirs.staying.length === 0 && oldNodes.isAnyAnswering;
+    for (const stream of hasOnlyOld ? [] : (wait.streams ?? this.streamsOf(false))) {
+      const count = stream.unsafeCount(heirs);
+      messages += count;
+      if (count === 0 || wait.streams === undefined) continue;
+      if (isRepeated) stream.repeat(heirs, waitedMs >= answerMs);
+      stream.ask(heirs);
+    }
+    const entries = isLast(heirs) && maps?.isSaved ? 0 : wait.entries();
+    if (messages + entries === 0) return undefined;
+    if (isRepeated && waitedMs >= answerMs) oldNodes.probeUndecided();
+    return { messages, entries };
+  }
+
+  private streamsOf(hasForeign: boolean): StreamHandover[] {
+    const { own, table } = this.parts.streams;
+    own?.seal();
+    const foreign = hasForeign
+      ? table.values().filter(({ stream: { log } }) => log.first < log.next)
+      : [];
+    return [...(own ? [own] : []), ...foreign].map(({ stream }) => new StreamHandover(stream));
+  }
+
+  private mayClose(wait: Wait, heirs: Heirs, loss: Loss | undefined): boolean {
+    const { context, streams, maps } = this.parts;
+    const { runtime, limits } = context.peer;
+    const waitedMs = this.nowMs - wait.startMs;
+    if (isLast(heirs) && wait.queued() === 0) return true;
+    if (loss !== undefined) {
+      // A supervisor may kill the process before its time is over.
+      if (waitedMs >= limits.stallMs && !this.hasLoggedWait) {
+        this.hasLoggedWait = true;
+        runtime.record({ event: 'handover-waiting', ...loss });
+      }
+      return false;
+    }
+    if (maps === undefined && wait.streams?.length === 0) return true;
+    // A neighbor that still reads may have no other way to the member that has the messages.
+    if (streams.own?.unsentBytes) return false;
+    const answers = heirs.staying.map((sender) => this.told.get(sender));
+    return (
+      !answers.includes(false) || waitedMs >= (answers.includes(true) ? answerMs : limits.stallMs)
+    );
+  }
+
+  private closed(loss: Loss | undefined): void {
+    const { context, maps } = this.parts;
+    this.outcome = { loss };
+    if (loss !== undefined) {
+      const isLate = this.nowMs >= (this.closing as Wait).endMs;
+      const remedy = isLate
+        ? 'check the network, or raise --close-timeout'
+        : 'start another member before the last one closes';
+      const onMaps = maps?.isSaved
+        ? '; the entries are still in --data-dir'
+        : '; --data-dir keeps the maps';
+      context.peer.runtime.record({
+        event: 'handover-failed',
+        ...loss,
+        remedy: remedy + (loss.entries > 0 ? onMaps : ''),
+      });
+    }
+    for (const done of this.closers.splice(0)) done(loss);
+  }
+
+  private isAnyAbsent(): boolean {
+    const { context, oldNodes } = this.parts;
+    return oldNodes.undecided().length > 0 || context.neighbors.expectsOthers();
+  }
+
+  private get nowMs(): number {
+    return this.parts.context.peer.runtime.monotonicMs();
+  }
+}
+
+function isLast({ staying, isAnyAbsent }: Heirs): boolean {
+  return staying.length === 0 && !isAnyAbsent;
+}

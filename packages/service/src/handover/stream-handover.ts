@@ -1,0 +1,80 @@
+/** Finds out whether a member that stays has the messages of one stream, up to their present end. */
+
+import type { Sender } from '../streams/sender.js';
+import type { Stream } from '../streams/stream.js';
+import type { Note } from '../wire/stream-message.js';
+
+export interface Heirs {
+  /** The neighbors that are not closing. */
+  readonly staying: readonly Sender[];
+  /** Whether a member may be alive that has no channel to this peer. */
+  readonly isAnyAbsent: boolean;
+}
+
+export class StreamHandover {
+  private readonly last: number;
+  private readonly asked = new Set<Sender>();
+  /** This latecomer was asked to fetch the messages from before its start. */
+  private keeper: Sender | undefined;
+
+  constructor(private readonly stream: Stream) {
+    this.last = stream.log.next - 1;
+  }
+
+  /** Counts the messages that would be lost if this peer ended now. */
+  unsafeCount({ staying, isAnyAbsent }: Heirs): number {
+    const { stream, last } = this;
+    const { log, acknowledged } = stream;
+    if (staying.length === 0 && !isAnyAbsent) return Math.max(0, last - acknowledged.byAny);
+    // If all members have come this far, none of them needs the messages any more.
+    if (!isAnyAbsent && staying.every((one) => this.lastAt(one) >= last)) return 0;
+    const safeUpTo = Math.max(
+      Math.min(log.first - 1, acknowledged.byAny),
+      staying.length === 0 ? acknowledged.byAbsent : 0,
+      ...staying.filter((one) => !this.isLatecomer(one)).map((one) => this.lastAt(one)),
+    );
+    const heldLater = staying.map((one) => {
+      const { first = Infinity } = one.held.get(stream) ?? {};
+      return Math.min(last, this.lastAt(one)) - Math.max(first - 1, safeUpTo);
+    });
+    return Math.max(0, last - safeUpTo - Math.max(0, ...heldLater));
+  }
+
+  /**
+   * Asks each neighbor for its position, as soon as it has been sent all messages. Any version
+   * answers a seeking note at once if it is ahead, so the first note leaves one message out.
+   */
+  ask({ staying }: Heirs): void {
+    const { stream, last } = this;
+    const { key, log } = stream;
+    for (const sender of staying) {
+      if (this.asked.has(sender) || (sender.positionIn(stream) ?? Infinity) <= last) continue;
+      const notes: Note[] = [
+        [key, log.first, last - 1, true],
+        [key, log.first, last, false],
+      ];
+      if (sender.channel.send({ type: 'notes', notes })) this.asked.add(sender);
+    }
+  }
+
+  /** @param isLate whether the members that should have the messages have had their time. */
+  repeat({ staying }: Heirs, isLate: boolean): void {
+    this.asked.clear();
+    if (!isLate || (this.keeper !== undefined && staying.includes(this.keeper))) return;
+    this.keeper = staying.find((one) => this.isLatecomer(one) && one.channel.understands('keep'));
+    this.keeper?.channel.send({ type: 'keep', stream: this.stream.key });
+  }
+
+  private lastAt(sender: Sender): number {
+    return sender.held.get(this.stream)?.last ?? 0;
+  }
+
+  /** A latecomer has a position in the stream, but not the messages from before its start. */
+  private isLatecomer({ held, start }: Sender): boolean {
+    const { log } = this.stream;
+    const { publishedMs = Infinity } = log.find(log.first) ?? {};
+    return (
+      (held.get(this.stream)?.first ?? 0) > log.first && publishedMs < (start?.earliestMs ?? 0)
+    );
+  }
+}

@@ -1,0 +1,131 @@
+/** What a subscriber is owed follows from its position, and each gap tells the truth. */
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
+import { patternBytes } from '../helpers/agent-cluster.js';
+import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
+
+const forgetful = { retentionMs: 1_000 };
+const jobPorts = [11, 12, 13, 14, 15, 16];
+
+/** Each job publishes its port through peer 1, and leaves. */
+function runJobs(cluster: StreamCluster): StreamCluster {
+  for (const port of jobPorts)
+    cluster
+      .start(port, [1])
+      .burst(port, [`${port}`])
+      .wait(1_500)
+      .agent(port)
+      .leave();
+  return cluster.wait(1_000);
+}
+
+describe('after a partition in which many authors have come and gone', () => {
+  const cutOff = (limits: object) => {
+    const cluster = new StreamCluster({ limits }).line({}, subscriber, subscriber);
+    return runJobs(cluster.cut([1], [2, 3]).wait(10_000));
+  };
+
+  test('a subscriber hears of more of them than are announced at once', () => {
+    const cluster = cutOff({ announcedStreamsMax: 2 }).heal().wait(90_000);
+    expect(cluster.streamAt(3).sort()).toEqual(jobPorts.map(String));
+  });
+
+  test('those that are forgotten are a gap of unknown size, also behind a relay', () => {
+    const cluster = cutOff({ streamsMax: 2, forgottenStreamsMax: 2 }).heal().wait(90_000);
+    for (const port of [2, 3]) {
+      expect(cluster.textsAt(port)).toEqual(['15', '16']);
+      expect(cluster.gapsAt(port)).toMatchObject([{ unknown: true, exact: false }]);
+      expect(recordsOf(cluster.peerAt(port), 'gap')).toHaveLength(1);
+    }
+  });
+
+  test('a member that has replaced the only witness still tells of them', () => {
+    const cluster = cutOff({ announcedStreamsMax: 2 }).cut([4], [2, 3]).start(4, [1, 2]);
+    cluster.wait(5_000).peerAt(1).kill();
+    const gaps = cluster.heal().wait(90_000).gapsAt(2);
+    expect(gaps.map(({ unknown, missed }) => unknown ?? missed).sort()).toEqual([1, 1, true]);
+  });
+});
+
+test('forgotten authors are no gap for a subscriber that has read them, or is younger', () => {
+  const cluster = runJobs(new StreamCluster({ limits: { streamsMax: 2 } }).line({}, subscriber));
+  cluster.start(3, [1, 2], subscriber).cut([1], [2]).wait(10_000).heal().wait(90_000);
+  expect([cluster.streamAt(2), cluster.streamAt(3)]).toEqual([jobPorts.map(String), []]);
+});
+
+test('a forgotten author that publishes again goes on without a gap', () => {
+  const cluster = new StreamCluster({ limits: { streamsMax: 2 } }).line(subscriber, {});
+  runJobs(cluster.burst(2, ['a']).wait(500))
+    .burst(2, ['b'])
+    .wait(3_000);
+  expect(cluster.streamAt(1)).toEqual(['a', ...jobPorts.map(String), 'b']);
+});
+
+describe.each(['tcp', 'tls'] as const)('the gap of a newcomer over %s', (transport) => {
+  function gapsWith(pastSpansMax: number) {
+    const cluster = new StreamCluster({
+      transport,
+      peer: forgetful,
+      limits: { pastSpansMax },
+    }).line({});
+    for (const text of numbered(1, 50)) cluster.burst(1, [text]).wait(100);
+    cluster.wait(5_000).cut([1], [2]).start(2, [1], subscriber);
+    cluster.burst(1, numbered(1, 5)).burst(1, ['x'], { topic: 'other' });
+    return cluster.wait(10_000).heal().wait(60_000).gapsAt(2);
+  }
+
+  test('counts nothing from before its start, and no other topic', () => {
+    expect(gapsWith(4)).toMatchObject([{ missed: 5, exact: true }]);
+  });
+
+  test('is only a maximum if its start lies within a span', () => {
+    expect(gapsWith(1)).toMatchObject([{ missed: 55, exact: false }]);
+  });
+});
+
+test.each([
+  ['counted', ['t', 'u', 'v', 'w'], { missed: 1, exact: true }],
+  ['not counted', ['u', 'v', 'w', 't'], { missed: 2, exact: false, topics: {} }],
+])('with too many topics, a gap on one that is %s says what is known', (_, names, gap) => {
+  const cluster = new StreamCluster({ limits: { countedTopicsMax: 2 }, peer: forgetful });
+  cluster.line({}, subscriber).wait(3_000).cut([1], [2]).wait(10_000);
+  for (const name of names) cluster.burst(1, ['x'], { topic: name });
+  expect(cluster.wait(5_000).heal().wait(60_000).gapsAt(2)).toMatchObject([gap]);
+});
+
+test('a late relay keeps its messages if the author dies before it has the older ones', () => {
+  const cluster = new StreamCluster({ peer: { livenessIntervalMs: 60_000 } }).line({}, subscriber);
+  cluster.burst(1, ['1']).wait(500).cut([1, 3], [2]).burst(1, ['2']).wait(2_000);
+  cluster.start(3, [1, 2]).wait(500).burst(1, ['3']).wait(500).peerAt(1).kill('silent');
+  expect(cluster.heal().wait(200_000).streamAt(2)).toEqual(['1', 1, '3']);
+});
+
+test('a source that was allowed one loss may not skip what another neighbor has', () => {
+  const small = { settings: { retentionBytes: 65_536 } };
+  const cluster = new StreamCluster({ peer: fast }).line({}, small, subscriber);
+  cluster
+    .agent(2)
+    .validate(topic, ({ text }, decide) => decide(text === 'b' ? 'ignore' : 'accept'));
+  cluster.burst(1, ['b']).wait(2_000).start(4, [1, 3]).wait(500).agent(3).setBusy(true);
+  const texts = numbered(1, 40, 30_000);
+  for (const text of texts) cluster.burst(1, [text]).wait(20);
+  cluster.wait(2_000).agent(3).setBusy(false);
+  const heads = cluster
+    .wait(5_000)
+    .streamAt(3)
+    .map((one) => (typeof one === 'string' ? Number.parseInt(one, 10) : -one));
+  expect(heads).toEqual([-1, ...numbered(1, 40).map(Number)]);
+});
+
+test.each(['tcp', 'tls'] as const)(
+  'a large message resumes where its %s connection broke',
+  (transport) => {
+    const cluster = new StreamCluster({ transport }).line({}, subscriber).burst(1, ['0']).wait(500);
+    const [frames, content] = [cluster.tapFrames(), patternBytes(800_000)];
+    cluster.agent(2).setBusy(true);
+    cluster.burst(1, [content]).wait(500).cut([1], [2]).wait(20_000).agent(2).setBusy(false);
+    const { data, author } = cluster.heal().wait(60_000).messagesAt(2).at(-1) ?? {};
+    expect([author, content.equals(data as Buffer)]).toEqual([idAt(1), true]);
+    expect(frames.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(810_000);
+  },
+);

@@ -176,3 +176,21 @@ test('a seed with `dataDir` has its members again after it was closed', async ()
   expect(second.members()).toEqual([{ address: peer.address }]);
   await second.close();
 });
+
+test('a sleeping peer gets a message only when it wakes up, and then knows the time', async () => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network);
+  const [texts, stamps] = [textsOf(receiver), [] as number[]];
+  network.sleep(receiver, '10s');
+  expect(() => network.sleep(receiver, '1s')).toThrow('awake');
+  await sender.publish('news');
+  await network.run('9s');
+  expect(texts).toEqual([]);
+  await network.run('2s');
+  expect(texts).toEqual(['news']);
+  sender.on('message', ({ sentAt }) => stamps.push(sentAt));
+  const now = network.now();
+  await receiver.publish('awake');
+  await network.run('1s');
+  expect(stamps).toEqual([now]);
+});

@@ -18,8 +18,9 @@ import { Scheduler } from './scheduler.js';
 
 interface StartedNode {
   readonly role: NodeRole;
-  readonly process: SimulatedProcess;
-  readonly listener: NodeListener;
+  /** These are dropped when the node has ended, so that its memory can be freed. */
+  readonly process?: SimulatedProcess;
+  readonly listener?: NodeListener;
 }
 
 const firstPorts = { seed: 5_001, peer: 6_001 };
@@ -96,15 +97,17 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
       get hasExited() {
         return process.isDead;
       },
-      release: async () => {},
+      release: async () => {
+        if (this.nodes.get(process.id)?.process === process) this.nodes.set(process.id, { role });
+      },
     };
   }
 
   crash(id: NodeId, mode: KillMode): void {
     const node = this.nodes.get(id);
-    if (node === undefined || node.process.isDead) return;
+    if (node?.process?.isDead !== false) return;
     node.process.kill(mode);
-    node.listener.crashed();
+    node.listener?.crashed();
   }
 
   monotonicMs(): number {
@@ -119,7 +122,9 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
     const wanted = setup.listen.map(({ ip, port }) =>
       ownAddressOf(setup, { ip, port: port || this.unusedPort(ip, setup.role) }),
     );
-    const free = wanted.find((one) => this.nodes.get(formatAddress(one))?.process.isDead !== false);
+    const free = wanted.find(
+      (one) => this.nodes.get(formatAddress(one))?.process?.isDead !== false,
+    );
     if (free !== undefined) return free;
     const errors = wanted.map((address) => ({ address, code: 'EADDRINUSE' }));
     throw cannotListen(setup, errors);

@@ -32,8 +32,8 @@ export class TestNetwork implements Network {
   readonly #simulator: Simulator;
   readonly #environment: SimulatedEnvironment;
   readonly #partitions = new Set<Partition>();
-  readonly #peers: Peer[] = [];
-  readonly #seeds: Seed[] = [];
+  readonly #peers = new Set<Peer>();
+  readonly #seeds = new Set<Seed>();
   #isClosed = false;
 
   constructor(options: NetworkOptions) {
@@ -55,9 +55,10 @@ export class TestNetwork implements Network {
   readonly createPeer = (options: PeerOptions = {}): Promise<Peer> =>
     this.#add(this.#peers, EmbeddedPeer.start(this.#environment, options));
 
-  async #add<N extends Seed | Peer>(nodes: N[], starting: Promise<N>): Promise<N> {
+  async #add<N extends Seed | Peer>(nodes: Set<N>, starting: Promise<N>): Promise<N> {
     const node = await starting;
-    nodes.push(node);
+    nodes.add(node);
+    (node as Seed).once('close', () => nodes.delete(node));
     if (this.#isClosed) await node.close();
     return node;
   }
@@ -68,8 +69,8 @@ export class TestNetwork implements Network {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.#peers.map((peer) => peer.close()));
-    await Promise.all(this.#seeds.map((seed) => seed.close()));
+    await Promise.all([...this.#peers].map((peer) => peer.close()));
+    await Promise.all([...this.#seeds].map((seed) => seed.close()));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -156,6 +157,15 @@ export class TestNetwork implements Network {
   crash(node: NodeName, options: CrashOptions = {}): void {
     checkNames(options, ['silent']);
     this.#environment.crash(this.#idOf(node), options.silent ? 'silent' : 'ended');
+  }
+
+  sleep(node: NodeName, time: Duration): void {
+    const id = this.#idOf(node);
+    const untilMs = this.elapsed + msOf('time', time);
+    const process = this.#environment.nodes.get(id)?.process;
+    if (process?.isAsleep) throw invalidOption('node', id, 'Use a node that is awake.');
+    process?.sleep();
+    this.#simulator.at(untilMs, () => process?.wakeUp());
   }
 
   #planCrash(crash: PlannedCrash): void {

@@ -78,6 +78,11 @@ export interface Network extends AsyncDisposable {
   heal(): void;
   /** Ends a node without a goodbye. A new node can take its port. */
   crash(node: NodeName, options?: CrashOptions): void;
+  /**
+   * Lets a node's machine sleep for a time, like a closed laptop. It answers nothing, its timers
+   * stand still, and its wall clock is right when it wakes up. The call itself lets no time pass.
+   */
+  sleep(node: NodeName, time: Duration): void;
   setConditions(conditions: Conditions): void;
   /** A hash over all that the nodes have logged: runs with the same hash are the same. */
   traceHash(): string;

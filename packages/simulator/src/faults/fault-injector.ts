@@ -140,11 +140,10 @@ export class FaultInjector {
       case 'sleep':
         return this.sleep(fault);
       case 'narrow': {
-        const link = { ...fault, node: cluster.memberNamed(fault.node) };
-        simulator.narrowLinks.add(link);
+        const widen = simulator.narrow(cluster.memberNamed(fault.node), fault.bytesPerSecond);
         this.announce(`the links of ${fault.node} carry ${describeConditions(fault)}`);
         return this.endLater(fault.forMs, [], () => {
-          simulator.narrowLinks.delete(link);
+          widen();
           this.announce(`the links of ${fault.node} are as wide as before`);
         });
       }

@@ -6,15 +6,21 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { Segment } from './delivery-queue.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-/** A few packets. Single packets would show nothing more, and take longer to simulate. */
-const pieceBytes = 4_096;
+/** The payload of a TCP packet on Ethernet. */
+const pieceBytes = 1_460;
+
+/** One direction of a narrow link. Its connections take turns, packet by packet. */
+export interface Lane {
+  readonly bytesPerSecond: number;
+  freeAtMs: number;
+}
 
 export class Bottleneck {
-  private readonly waiting = new Fifo<Segment>();
+  private waiting = new Fifo<Segment>();
 
   constructor(
     private readonly clock: VirtualClock,
-    private readonly bytesPerSecond: () => number,
+    private readonly currentLane: () => Lane | undefined,
     private readonly send: (segment: Segment) => void,
   ) {}
 
@@ -28,11 +34,19 @@ export class Bottleneck {
     if (wasIdle) this.sendNext();
   }
 
+  /** Drops the bytes of a connection that has broken. */
+  clear(): void {
+    this.waiting = new Fifo();
+  }
+
   private sendNext(): void {
     const piece = this.waiting.at(0);
     if (piece === undefined) return;
-    this.clock.after(Math.round((1_000 * piece.length) / this.bytesPerSecond()), () => {
-      this.waiting.shift();
+    const lane = this.currentLane() ?? { bytesPerSecond: Infinity, freeAtMs: 0 };
+    const durationMs = (1_000 * piece.length) / lane.bytesPerSecond;
+    lane.freeAtMs = Math.max(lane.freeAtMs, this.clock.nowMs) + durationMs;
+    this.clock.at(Math.floor(lane.freeAtMs), () => {
+      if (this.waiting.shift() === undefined) return;
       this.send(piece);
       this.sendNext();
     });

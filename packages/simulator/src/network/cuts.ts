@@ -6,7 +6,7 @@ import type { NodeId } from '@hearsay/common/address';
 
 export interface Cut {
   readonly from: ReadonlySet<NodeId>;
-  readonly to: Pick<ReadonlySet<NodeId>, 'has'>;
+  readonly to: ReadonlySet<NodeId>;
   readonly isOneWay: boolean;
 }
 
@@ -17,12 +17,14 @@ interface DelayedSend {
 }
 
 export class Cuts {
+  /** A machine that sleeps is cut off from all others. */
+  readonly sleeping = new Set<NodeId>();
   private readonly active = new Set<Cut>();
   private delayed: DelayedSend[] = [];
 
   /** Lets callers skip the other checks in the common case of no cut. */
   get hasAny(): boolean {
-    return this.active.size > 0;
+    return this.active.size + this.sleeping.size > 0;
   }
 
   add(cut: Cut): void {
@@ -33,6 +35,15 @@ export class Cuts {
   heal(cut?: Cut): void {
     if (cut === undefined) this.active.clear();
     else this.active.delete(cut);
+    this.retransmit();
+  }
+
+  wake(id: NodeId): void {
+    this.sleeping.delete(id);
+    this.retransmit();
+  }
+
+  private retransmit(): void {
     const delayed = this.delayed;
     this.delayed = [];
     for (const { from, to, send } of delayed) this.whenReachable(from, to, send);
@@ -45,6 +56,7 @@ export class Cuts {
   }
 
   blocks(from: NodeId, to: NodeId): boolean {
+    if (this.sleeping.has(from) || this.sleeping.has(to)) return true;
     for (const cut of this.active) {
       if (cut.from.has(from) && cut.to.has(to)) return true;
       if (!cut.isOneWay && cut.from.has(to) && cut.to.has(from)) return true;

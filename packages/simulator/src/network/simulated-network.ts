@@ -9,6 +9,7 @@ import { type Address, formatAddress, type NodeId } from '@hearsay/common/addres
 import { LIMITS } from '@hearsay/common/limits';
 import type { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
+import type { Lane } from './bottleneck.js';
 import { type Cut, Cuts } from './cuts.js';
 import { DeliveryQueue } from './delivery-queue.js';
 import { LinkModel, type NetworkOptions } from './link-model.js';
@@ -47,8 +48,7 @@ export class SimulatedNetwork {
   readonly deliveryQueue = new DeliveryQueue(this.clock);
   /** A firewall drops dials to these addresses, but the nodes there can dial others. */
   readonly firewalled = new Set<NodeId>();
-  /** Each connection of such a node has this bandwidth in each direction. */
-  readonly narrowLinks = new Set<{ node: { readonly id: NodeId }; bytesPerSecond: number }>();
+  readonly narrowLinks = new Set<{ node: { readonly id: NodeId }; up: Lane; down: Lane }>();
   /** The records of the name server. They may be changed while the network runs. */
   readonly hostNames = new Map<string, readonly string[]>();
   /** Answers a lookup. The default reads `hostNames`. */
@@ -167,9 +167,19 @@ export class SimulatedNetwork {
     this.cuts.heal(cut);
   }
 
-  bandwidthBetween(one: NodeId, other: NodeId): number {
-    const links = [...this.narrowLinks].filter(({ node }) => node.id === one || node.id === other);
-    return Math.min(...links.map(({ bytesPerSecond }) => bytesPerSecond));
+  /** Lets all connections of a node share a bandwidth. @returns a function that ends this. */
+  narrow(node: { readonly id: NodeId }, bytesPerSecond: number): () => void {
+    const lane = { bytesPerSecond, freeAtMs: 0 };
+    const link = { node, up: lane, down: { ...lane } };
+    this.narrowLinks.add(link);
+    return () => this.narrowLinks.delete(link);
+  }
+
+  /** The narrowest link on the way, if there is one. */
+  laneBetween(from: NodeId, to: NodeId): Lane | undefined {
+    return [...this.narrowLinks]
+      .flatMap(({ node, up, down }) => (node.id === from ? up : node.id === to ? down : []))
+      .sort((a, b) => a.bytesPerSecond - b.bytesPerSecond)[0];
   }
 
   /** Whether no cut blocks this direction. */

@@ -11,7 +11,6 @@ import type { LogEntry } from '@hearsay/common/log/log-line';
 import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { ConnectionId, Node, Runtime } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
-import type { Cut } from './cuts.js';
 import { ProcessClock } from './process-clock.js';
 import { ProcessInbox } from './process-inbox.js';
 import { type Addressable, lateFromMs, type SimulatedNetwork } from './simulated-network.js';
@@ -67,6 +66,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   hasExited = false;
   /** Whether the process was asked to exit. */
   isClosing = false;
+  isAsleep = false;
   /** Gives the bytes that are sent in place of each frame of the node. */
   tamper: ((frame: Uint8Array) => Uint8Array) | undefined;
 
@@ -74,8 +74,6 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   /** The sockets that the node has closed on its way out. */
   private readonly lingering: SimulatedSocket[] = [];
   private isSuspended = false;
-  /** This cuts the machine off while it sleeps. */
-  private sleepCut: Cut | undefined;
   private requestedWakeMs: number | undefined;
   /** The earliest event at which the process checks whether a wake is due. */
   private scheduledWakeMs: number | undefined;
@@ -147,15 +145,11 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
     if (!this.isAsleep) this.inbox.resume();
   }
 
-  get isAsleep(): boolean {
-    return this.sleepCut !== undefined;
-  }
-
   /** The whole machine stands still: its kernel answers nothing, and its clocks stop. */
   sleep(): void {
     if (this.isAsleep || this.isDead) return;
-    this.sleepCut = { from: new Set([this.id]), to: { has: () => true }, isOneWay: false };
-    this.network.cuts.add(this.sleepCut);
+    this.isAsleep = true;
+    this.network.cuts.sleeping.add(this.id);
     this.inbox.suspend();
     this.clock.stop();
   }
@@ -163,8 +157,8 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   wakeUp(): void {
     if (!this.isAsleep) return;
     this.clock.resume();
-    this.network.heal(this.sleepCut);
-    this.sleepCut = undefined;
+    this.isAsleep = false;
+    this.network.cuts.wake(this.id);
     if (!this.isSuspended) this.inbox.resume();
   }
 

@@ -10,7 +10,7 @@ import type { Address, NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
-import { Bottleneck } from './bottleneck.js';
+import { Bottleneck, type Lane } from './bottleneck.js';
 import type { Cuts } from './cuts.js';
 import type { DeliveryQueue, Segment, Signal } from './delivery-queue.js';
 import type { LinkModel, NetworkOptions, SendDirection } from './link-model.js';
@@ -52,12 +52,12 @@ interface SocketNetwork {
   readonly linkModel: LinkModel;
   readonly cuts: Cuts;
   readonly deliveryQueue: DeliveryQueue;
-  readonly narrowLinks: ReadonlySet<object>;
+  readonly narrowLinks: { readonly size: number };
   readonly coalescer: WriteCoalescer<SimulatedSocket>;
   readonly streamTap: StreamTap | undefined;
   readonly delayTap: DelayTap | undefined;
   coalesce(socket: SimulatedSocket, bytes: Uint8Array): void;
-  bandwidthBetween(one: NodeId, other: NodeId): number;
+  laneBetween(from: NodeId, to: NodeId): Lane | undefined;
   isListening(owner: SocketOwner): boolean;
   isPoweredOff(owner: SocketOwner): boolean;
   isLate(arrivalMs: number): boolean;
@@ -224,6 +224,7 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
   /** The machine has no power: the other end notices nothing. */
   losePower(): void {
     this.hasLostPower = true;
+    this.bottleneck?.clear();
     this.network.coalescer.take(this);
     this.release();
   }
@@ -245,6 +246,7 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
     if (this.hasSentReset || this.network.isPoweredOff(this.owner)) return;
     this.flush();
     this.hasSentReset = true;
+    this.bottleneck?.clear();
     this.transmit('reset');
   }
 
@@ -257,11 +259,8 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
 
   private bottleneckIfNarrow(): Bottleneck | undefined {
     const { network, owner, other } = this;
-    const bandwidth = () => network.bandwidthBetween(owner.id, (other as SimulatedSocket).owner.id);
-    if (bandwidth() === Infinity) return undefined;
-    return new Bottleneck(network.clock, bandwidth, (piece) => {
-      if (!this.hasSentReset && !this.hasLostPower) this.passCuts(piece);
-    });
+    const lane = () => network.laneBetween(owner.id, (other as SimulatedSocket).owner.id);
+    return lane() && new Bottleneck(network.clock, lane, (piece) => this.passCuts(piece));
   }
 
   private passCuts(segment: Segment): void {
@@ -298,6 +297,7 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
 
   private receiveSignal(signal: Signal): void {
     if (signal === 'opened') return this.accept();
+    if (signal === 'reset') this.bottleneck?.clear();
     if (this.state === 'closed') return;
     if (signal === 'ended') return this.deliver(() => this.owner.ended(this));
     if (signal === 'room') return this.deliver(() => this.owner.drained(this));

@@ -285,7 +285,7 @@ const faultSchemas = {
     .describe('a machine sleeps: it answers nothing, and its monotonic clock stands still'),
   narrow: z
     .strictObject({ kind: z.literal('narrow'), atMs, forMs, node, bytesPerSecond: positive })
-    .describe('each connection of a node has this bandwidth, which must cause no death'),
+    .describe('all connections of a node share this bandwidth in each direction'),
   slow: z
     .strictObject({
       kind: z.literal('slow'),

@@ -53,7 +53,8 @@ export const properties = {
     'what a peer has accepted before it closes reaches a member that stays, or the peer reports ' +
     'the loss',
   'closes-in-time': 'a close ends by its timeout, and a healthy one is quick and reports no loss',
-  'calls-succeed': 'requests and receipts succeed in a mesh, even if one of its links is cut',
+  'calls-succeed':
+    'requests, queries and receipts succeed in a mesh, even if one of its links is cut',
   'deleted-stays-deleted': 'a value that a peer has seen deleted or replaced never returns to it',
   // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret, a narrow link,
   // one cut link of a mesh and a pause of up to five seconds are no exceptions.

@@ -275,7 +275,12 @@ export class AgentWorkload {
     this.counts.queries += 1;
     const text = `query ${this.counts.queries}`;
     this.checker.oracle.addBroadcast(peer, nameOf(text, peer.id));
+    const { nowMs } = this.cluster.simulator;
     agent.ask(text, { tags }, (result) => {
+      // A member whose tag has just changed does not answer a query for its former group.
+      const [silent] = result.ok && tags.group === undefined ? result.value.silent : [];
+      if (silent !== undefined && this.checker.troubles.isMeshWhole(nowMs))
+        this.checker.report('calls-succeed', [peer], `${silent.address} is silent on ${text}`);
       for (const answer of result.ok ? result.value.answers : []) {
         this.counts.answers += 1;
         onAnswer?.(answer.address);

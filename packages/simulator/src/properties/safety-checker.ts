@@ -97,8 +97,17 @@ export class SafetyChecker {
   /** In a mesh only neighbors decide about a death. On a narrow link, one breaks a transfer. */
   private checkNeighborLoss(member: Member, { neighbor, reason }: RecordOf<'neighbor-lost'>): void {
     const other = this.cluster.memberAt(neighbor);
-    const matters = this.cluster.isMesh || this.cluster.simulator.narrowLinks.size > 0;
-    if (!matters || reason !== 'dead' || other === undefined) return;
+    const isGivenUp =
+      this.cluster.simulator.narrowLinks.size > 0
+        ? reason === 'dead' || reason === 'connection lost, but the peer answers'
+        : reason === 'dead' && this.cluster.isMesh;
+    if (!isGivenUp || other === undefined) return;
+    // A version without streams lets its liveness replies wait behind data.
+    if (
+      this.cluster.plan.agent?.old &&
+      this.troubles.since(0).some(({ kind }) => kind === 'narrow')
+    )
+      return;
     // In a `lan` cluster, the events that users get are checked instead.
     if (this.lan !== undefined) return;
     if (!isRunning(other) || this.reachability.mayMissEachOther(member, other)) return;

@@ -125,6 +125,8 @@ const extensionFigures = [
 const securityFigures = [count(2 * LIMITS.mapTombstonesMax), mebibytes(2 * LIMITS.mapBytesMax)];
 
 const mapFigures = [
+  `${LIMITS.mapReadyMs / 1_000} seconds`,
+  `${LIMITS.silentContactMs / 1_000} seconds`,
   count(LIMITS.mapTombstonesMax),
   bytes(LIMITS.mapKeyBytesMax),
   `${LIMITS.mapValueBytesMax / 1_024} KiB`,

@@ -645,6 +645,19 @@ export const LIMITS = {
   mapEntriesMax: 250_000,
   /** Bytes of their lines. */
   mapBytesMax: 67_108_864,
+  /**
+   * Members that write at once or during a partition can exceed those two limits. Confirmed entries
+   * are removed only beyond this many times the limits, which still fits into a heap of 1 GB.
+   */
+  mapOverfillMax: 4,
+  /** Milliseconds without progress after which a call gives up waiting for the maps. */
+  mapReadyMs: 30_000,
+  /** Milliseconds for which new peers wait for a silent contact, whose machine may be off. */
+  silentContactMs: 20_000,
+  /** Milliseconds for which they wait for a lost source, or if no contact admits them. */
+  lostSourceMs: 300_000,
+  /** Milliseconds after which a peer logs why it cannot catch up. A usual start is much quicker. */
+  unreadyWarningMs: 10_000,
   /** Tombstones of lasting entries, and again of ephemeral ones. The oldest is forgotten first. */
   mapTombstonesMax: 10_000,
   /** Writers whose last numbers are remembered although none of their writes is left. */

@@ -203,7 +203,10 @@ export interface MapEvents<T> {
 export interface SharedMap<T = unknown> extends EventEmitter<MapEvents<T>>, Iterable<[string, T]> {
   readonly name: string;
   readonly size: number;
-  /** Resolves when this peer has caught up with a neighbor, or is alone. */
+  /**
+   * Resolves when this peer has caught up with the other members, or is the first member. Rejects
+   * with a `TimeoutError` that gives the reason after 30 seconds without progress.
+   */
   ready(): Promise<void>;
   get(key: string): T | undefined;
   has(key: string): boolean;
@@ -309,6 +312,7 @@ export interface Peer
   /**
    * Resolves when the peer has joined and knows enough members. A peer has joined if it has a
    * neighbor, or if it is the first member, because its `connect` or its seeds name no other peer.
+   * It must also have the shared maps, and a clock that the other members accept.
    * Rejects with a `TimeoutError` that gives the reason, with an `AbortError`, or with `CLOSED`.
    */
   ready(options?: ReadyOptions): Promise<void>;

@@ -77,6 +77,10 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
       const loss = `the newest entries of ${record.author} are lost (${record.evicted})`;
       return { text: `the maps are full, so ${loss}: delete some keys`, subject: record.event };
     }
+    case 'not-ready':
+      return { text: `not ready, because ${record.reason}` };
+    case 'maps-incomplete':
+      return { text: `${record.reason}, and waits no longer: the maps may lack entries` };
     case 'maps-unsupported':
       return { text: `not all members share the maps: ${record.remedy}` };
     case 'control-lost':

@@ -174,10 +174,10 @@ describe('a member that joins', () => {
     },
   );
 
-  test('is ready if it is alone, and hands its writes to the first member that it meets', async () => {
+  test('can write before its contact runs, and hands its writes to the first member that it meets', async () => {
     const network = createNetwork();
     const early = await network.createPeer({ ...lan, connect: [7000] });
-    await early.map('m').ready();
+    await expect(early.map('m').ready()).rejects.toMatchObject({ code: 'TIMEOUT' });
     await early.map('m').set('key', 1);
     const late = await network.createPeer({ ...lan, port: 7000 });
     await network.runUntil(() => late.map('m').get('key') === 1, { within: '30s' });

@@ -321,6 +321,11 @@ export class Agent {
     return success({ address, wasKnown });
   }
 
+  /** Why a peer that has joined cannot serve yet, if it cannot. */
+  whyNotCaughtUp(): string | undefined {
+    return this.service.members.clocks.problem ?? this.service.catchUp.whyNot();
+  }
+
   get hasJoined(): boolean {
     return this.context.hasJoined;
   }

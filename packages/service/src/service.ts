@@ -23,6 +23,7 @@ import { OldNodes } from './compat/old-nodes.js';
 import { ServiceContext, type SigningOptions } from './context.js';
 import { Handover } from './handover/handover.js';
 import { Broadcasts } from './link/broadcasts.js';
+import { CatchUp } from './maps/catch-up.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
 import { Members } from './members/members.js';
@@ -68,6 +69,7 @@ export class MessagingService implements Service {
   readonly handover: Handover;
   readonly oldNodes: OldNodes;
   readonly bridge: Bridge;
+  readonly catchUp: CatchUp;
   /** This is undefined until a user or a neighbor uses a map. */
   maps: Maps | undefined;
   /** These get the gossip that belongs to no stream. */
@@ -82,10 +84,12 @@ export class MessagingService implements Service {
     const { profile = { version: 'unknown' }, carriers = usualCarriers } = options;
     const context = new ServiceContext(host, options);
     this.context = context;
+    this.catchUp = new CatchUp(this);
     this.mapStore = options.mapStore;
     this.members = new Members(context, profile, () => {
       this.streams.activate([agentExtension]);
       for (const neighbor of host.neighbors.list()) this.oldNodes.look(neighbor);
+      this.catchUp.changed();
     });
     const { list } = this.members;
     this.broadcasts = new Broadcasts(context);
@@ -97,6 +101,13 @@ export class MessagingService implements Service {
       reader: this.delivery,
       receiveIntent: (sender, intent) => this.handover.receive(sender, intent),
       receiveMap: (...frame) => this.useMaps().replication.receive(...frame),
+      receiveLevel: (channel, level) => {
+        this.members.clocks.greeted(
+          channel.neighbor,
+          this.streams.startMs - (channel.startMs ?? 0),
+        );
+        this.catchUp.heard(channel, level);
+      },
     });
     this.lines = new carriers.NumberedLines(context, list, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {
@@ -113,6 +124,7 @@ export class MessagingService implements Service {
     if (this.oldNodes.arePresent) this.oldNodes.warnOfMaps();
     this.maps = new Maps(this, this.mapStore);
     if (!this.context.isStopped) this.members.list.activate();
+    this.catchUp.mapsStarted();
     this.context.peer.runtime.requestBatchEnd();
     return this.maps;
   }
@@ -149,6 +161,7 @@ export class MessagingService implements Service {
   private flush(): void {
     this.broadcasts.forwardPending();
     this.maps?.flush();
+    this.catchUp.flush();
     this.streams.flush();
     this.handover.check();
   }
@@ -179,6 +192,7 @@ export class MessagingService implements Service {
   // Neighbors
 
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
+    if (change !== 'answered' || !this.streams.isActive) this.catchUp.changed();
     switch (change) {
       case 'added':
       case 'answered':
@@ -191,6 +205,7 @@ export class MessagingService implements Service {
       case 'left':
         return this.members.neighborGone(neighbor.id, change);
       case 'removed':
+        this.members.clocks.neighborRemoved(neighbor);
         this.streams.neighborRemoved(neighbor);
         return this.removePartner(neighbor);
     }
@@ -207,6 +222,7 @@ export class MessagingService implements Service {
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
     this.streams.handleExtensions(neighbor, names);
     if (names.includes(agentExtension)) this.addPartner(neighbor);
+    this.catchUp.offered(neighbor);
     this.oldNodes.look(neighbor);
   }
 
@@ -244,6 +260,8 @@ export class MessagingService implements Service {
   receive(text: string, source: LineSource): boolean {
     // A peer that exchanges no members still answers that it is not the probed one.
     if (!this.members.list.isActive && !text.startsWith(probeTitle)) return false;
+    if (source.neighbor && text.startsWith('Liveness Request:'))
+      this.members.clocks.read(source.neighbor, text);
     const isTooLong = this.bridge.contents.isTooLong(text);
     if (!isTooLong && !hasAgentTitle(text)) return false;
     const problem = isTooLong ? 'too long' : this.handle(text, source);

@@ -376,6 +376,10 @@ export const RECORDS = {
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */
   'maps-full': warning({ evicted: 'number', author: 'text' }),
+  /** The peer cannot catch up, or its clock is wrong. */
+  'not-ready': warning({ reason: 'text' }),
+  /** The peer has stopped waiting for a member that may have maps. */
+  'maps-incomplete': warning({ reason: 'text' }),
   /** Maps are in use, but an older version or a classic program is in the network. */
   'maps-unsupported': warning({ remedy: 'text' }),
   /** The peer refused a query, topic message or large message. */

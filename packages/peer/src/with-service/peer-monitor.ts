@@ -59,7 +59,8 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
   protected whyNotJoined(members: number): string | undefined {
     if (this.node.agent.isClosing) return 'this node is leaving';
     if (this.isJoining()) return 'this peer is still looking for other peers';
-    const problem = this.node.agent.neighbors().length > 0 ? undefined : whyNotFirst(this.node);
+    const isAlone = this.node.agent.neighbors().length === 0;
+    const problem = (isAlone && whyNotFirst(this.node)) || this.node.agent.whyNotCaughtUp();
     if (problem !== undefined || members <= 1) return problem;
     // Until a member's own record arrives, its topics are unknown, and it may be long dead.
     const live = this.node.agent

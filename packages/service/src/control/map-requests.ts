@@ -32,7 +32,7 @@ export function handleMapRequest(
     done(result.ok ? success(maps.list(map, key).map(changeToJson)) : result);
   // The changes of one merge count as one unread line, since there can be very many.
   const sendChanges = (changes: MapChange[]) => client.send(Buffer.concat(changes.map(lineOf)));
-  maps.whenReady((ready) => {
+  const answer: Done<undefined> = (ready) => {
     if (!ready.ok) done(ready);
     else if (isAboutAll) {
       const sizes = [...maps.replica.maps].map(([name, { size }]) => ({ map: name, size }));
@@ -47,7 +47,8 @@ export function handleMapRequest(
       const bytes = base64 !== undefined && { value: Buffer.from(base64, 'base64') };
       agent.writeMap({ map, key: key ?? '', ...content, ...bytes }, sendEntries);
     }
-  });
+  };
+  maps.whenReady(answer, method !== 'mapList' && method !== 'mapWatch');
 }
 
 /** Parsing the request may have rounded such a number, which is often a 64-bit ID. */

@@ -34,6 +34,8 @@ import { type Lane, lanes, Windows } from './windows.js';
 type Watcher = { readonly ack: Ack; notify(): void };
 
 export class Channel {
+  /** When the neighbor's process started, by this peer's clock and not counting any sleep. */
+  startMs: number | undefined;
   /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
   private namedFrames: readonly string[] = [];
@@ -67,7 +69,8 @@ export class Channel {
     this.send({ type: 'hello', ...fields, frames: knownFrames });
   }
 
-  greeted({ frames = [] }: Hello): void {
+  greeted({ frames = [], uptimeMs, awakeMs = uptimeMs }: Hello): void {
+    this.startMs = this.offeredMs - awakeMs;
     this.namedFrames = frames;
     if (!this.understands('piece') || !this.understands('read')) return;
     const { context, connection, uplink } = this;

@@ -36,8 +36,10 @@ export class Confirmations {
     });
   }
 
-  /** A new connection may lead to a restarted process. */
+  /** A new connection may lead to a restarted process. Former neighbors are then forgotten too. */
   connected(neighbor: Neighbor): void {
+    for (const id of this.copies.keys())
+      if (!this.context.neighbors.get(id)) this.copies.delete(id);
     const copy = { neighbor, run: undefined, equal: new Map(), later: new WeakMap() };
     this.copies.setNewest(neighbor.id, copy);
   }

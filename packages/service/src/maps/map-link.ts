@@ -9,6 +9,9 @@ import type { Writer } from './replica.js';
 
 export type Head = Omit<MapFrame, 'type'>;
 
+/** A broken connection loses the frame that is on its way, so long answers have small ones. */
+export const longFrameBytes = (limits: Limits) => limits.framePartBytesMax / 4;
+
 export function mapFrameOf(head: Head, lines: Iterable<string> | Buffer): Frame {
   const body = Buffer.isBuffer(lines) ? lines : Buffer.from([...lines].join(''));
   return frameOf({ type: 'map', ...head }, body);
@@ -101,8 +104,8 @@ export class MapLink {
     for (const line of linesOf(parts)) {
       lines.push(line);
       bytes += Buffer.byteLength(line);
-      if (bytes < this.limits.framePartBytesMax) continue;
-      yield mapFrameOf({ kind: head.kind, more: true }, lines.splice(0));
+      if (bytes < longFrameBytes(this.limits)) continue;
+      yield mapFrameOf({ kind: head.kind, resumes: head.resumes, more: true }, lines.splice(0));
       bytes = 0;
     }
     yield mapFrameOf(head, lines);

@@ -7,16 +7,13 @@ import type { NodeId } from '@hearsay/common/address';
 import type { MapChange } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { JournalWriter } from '@hearsay/common/node/journal';
-import type { Neighbor } from '@hearsay/common/node/service';
 import { failure, success } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { ended, refusal } from '../checks.js';
-import type { ServiceContext } from '../context.js';
 import { isLive } from '../members/member-entry.js';
-import type { Members } from '../members/members.js';
-import type { Streams } from '../streams/streams.js';
 import type { Done, MapWrite } from '../types.js';
 import * as deltas from '../wire/map-delta.js';
+import type { CatchUp, CatchUpParts } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
 import { type Entry, Replica } from './replica.js';
@@ -30,18 +27,12 @@ const notSaved = failure({
   unconfirmed: true,
 } as const);
 
-export interface MapsParts {
-  readonly context: ServiceContext;
-  readonly members: Members;
-  readonly streams: Streams;
-  /** These neighbors will never get a channel. */
-  readonly oldNodes: { has(neighbor: Neighbor): boolean };
+export interface MapsParts extends CatchUpParts {
+  readonly catchUp: CatchUp;
 }
 
 export class Maps implements ReplicationHost {
   readonly replica: Replica;
-  /** Whether this process alone has some lasting writes, which would end with it. */
-  hasOnlyCopy = false;
   readonly replication: Replication;
   readonly confirmations: Confirmations;
   private readonly journal: JournalWriter | undefined;
@@ -51,10 +42,13 @@ export class Maps implements ReplicationHost {
   /** The writes of this turn travel together. */
   private unsent: { part: deltas.Part; bytes: number } | undefined;
   private readonly writing: { done: Done<undefined>; isLasting: boolean }[] = [];
-  private readonly waiting: Done<undefined>[] = [];
+  private readonly waiting = new Set<{
+    done: Done<undefined>;
+    sinceMs: number;
+    isWrite: boolean;
+  }>();
   /** The ephemeral entries of these members must be fetched if they turn out to live. */
   private readonly absent: BoundedMap<NodeId, true>;
-  private clock = 0;
 
   constructor(
     private readonly parts: MapsParts,
@@ -63,6 +57,7 @@ export class Maps implements ReplicationHost {
     const { peer, listeners } = parts.context;
     const replica = store?.data ?? new Replica(peer.limits);
     this.replica = replica;
+    replica.useClock(() => Math.floor(1_000 * parts.members.clocks.latestMs));
     this.confirmations = new Confirmations(parts.context, parts.members.list, replica);
     this.replication = new Replication(parts.streams, this);
     this.absent = new BoundedMap(peer.limits.memberPeersMax);
@@ -96,9 +91,10 @@ export class Maps implements ReplicationHost {
     return () => this.watchers.delete(listener);
   }
 
-  whenReady(done: Done<undefined>): void {
+  /** @param isWrite whether the caller waits only for the neighbors that this peer can reach. */
+  whenReady(done: Done<undefined>, isWrite = false): void {
     if (this.parts.context.isStopped) return done(failure(ended));
-    this.waiting.push(done);
+    this.waiting.add({ done, isWrite, sinceMs: this.peer.runtime.monotonicMs() });
     this.peer.runtime.requestBatchEnd();
   }
 
@@ -130,10 +126,6 @@ export class Maps implements ReplicationHost {
 
   // Writing
 
-  get isSent(): boolean {
-    return this.writing.length === 0;
-  }
-
   /** Applies a checked write at once. It ends when the write is saved, and sent to a neighbor. */
   write({ map, key, value, ephemeral = false }: MapWrite, done: Done<undefined>): void {
     const values = this.replica.entriesAt(map, key).filter(({ write }) => !write.isDeletion);
@@ -144,7 +136,6 @@ export class Maps implements ReplicationHost {
     if (problem !== undefined) return done(problem);
     // A lasting write also ends the ephemeral entry of this peer.
     if (isHeld && !isEphemeral) this.add(map, key, undefined, true);
-    this.hasOnlyCopy ||= !isEphemeral && this.journal === undefined;
     this.writing.push({ done, isLasting: !isEphemeral });
     this.peer.runtime.requestBatchEnd();
   }
@@ -154,15 +145,16 @@ export class Maps implements ReplicationHost {
     const { limits, runtime } = this.peer;
     const { writer, last } = this.positionOf(isEphemeral);
     const rivals = replica.entriesAt(map, key);
-    const seen = Math.max(this.clock, replica.horizon, ...rivals.map(({ write }) => write.stamp));
+    const seen = Math.max(replica.horizon, ...rivals.map(({ write }) => write.stamp));
     const stamp = Math.max(seen + 1, Math.floor(1_000 * runtime.wallMs()));
     if (!Number.isSafeInteger(stamp))
       return refusal('INVALID_ENTRY', 'a member has forged the time of this key: use another key');
     const write = deltas.writeOf(last + 1, stamp, map, key, value);
     const old = rivals.find((one) => one.writer.holder === writer.holder && !one.write.isDeletion);
+    const addedBytes = write.bytes - (old?.write.bytes ?? 0);
     const isFull =
-      replica.count + (old ? 0 : 1) > limits.mapEntriesMax ||
-      replica.bytes + write.bytes - (old?.write.bytes ?? 0) > limits.mapBytesMax;
+      (!old && replica.count >= limits.mapEntriesMax) ||
+      (addedBytes > 0 && replica.bytes + addedBytes > limits.mapBytesMax);
     if (isFull && !write.isDeletion) {
       const room = `${limits.mapEntriesMax} entries and ${exactBytesText(limits.mapBytesMax)}`;
       return refusal('MAPS_FULL', `all maps together may have ${room}: delete some keys first`);
@@ -173,7 +165,7 @@ export class Maps implements ReplicationHost {
     this.unsent ??= { part: deltas.emptyPart(writer, last), bytes: 0 };
     this.unsent.part.writes.push(write);
     this.unsent.bytes += write.bytes;
-    this.apply({ parts: [part] });
+    replica.merge({ parts: [part] });
     if (this.unsent.bytes >= limits.framePartBytesMax) this.seal();
     return undefined;
   }
@@ -196,15 +188,6 @@ export class Maps implements ReplicationHost {
     this.replication.push(part);
   }
 
-  /** A clock that is far ahead affects only the keys that it has written. */
-  private apply(delta: deltas.Delta): void {
-    const stampMax = 1_000 * (this.peer.runtime.wallMs() + this.peer.limits.clockSkewMs);
-    for (const { writes } of delta.parts)
-      for (const { stamp } of writes)
-        if (stamp > this.clock && stamp < stampMax) this.clock = stamp;
-    this.replica.merge(delta);
-  }
-
   private save(delta: deltas.Delta): void {
     if (delta.parts.some(({ writer }) => writer.holder === undefined))
       this.journal?.append(deltaText(delta));
@@ -216,36 +199,47 @@ export class Maps implements ReplicationHost {
     this.seal();
     replication.flush();
     journal?.sync();
-    if (writing.length + waiting.length === 0 && !this.hasOnlyCopy) return;
-    const { isHandedOver } = replication;
-    if (isHandedOver) this.hasOnlyCopy = false;
-    if (isHandedOver || (replication.links.size === 0 && replication.isReady)) {
+    if (writing.length + waiting.size === 0) return;
+    if (replication.isSent || (replication.links.size === 0 && this.catchUp.hasAllChannels)) {
       for (const { done, isLasting } of writing.splice(0))
         done(isLasting && journal?.isFailing ? notSaved : success(undefined));
     }
-    if (replication.isReady) for (const done of waiting.splice(0)) done(success(undefined));
-    if (writing.length + waiting.length > 0)
+    if (waiting.size > 0) this.answerWaiting();
+    if (writing.length + waiting.size > 0)
       replication.lookAt(this.peer.runtime.monotonicMs() + pollMs);
+  }
+
+  private answerWaiting(): void {
+    const { catchUp, replication } = this;
+    const { runtime, limits } = this.peer;
+    const problem = catchUp.whyNotReadable();
+    const mayWrite =
+      catchUp.hasAllChannels && [...replication.links.values()].every(({ level }) => level >= 0);
+    for (const call of this.waiting) {
+      const isReady = problem === undefined || (call.isWrite && mayWrite);
+      const stalledMs = runtime.monotonicMs() - Math.max(call.sinceMs, replication.progressMs);
+      if (!isReady && stalledMs < limits.mapReadyMs) continue;
+      this.waiting.delete(call);
+      call.done(
+        isReady ? success(undefined) : refusal('TIMEOUT', `the maps are not ready: ${problem}`),
+      );
+    }
   }
 
   stop(): void {
     for (const { done } of this.writing.splice(0)) done(failure({ ...ended, unconfirmed: true }));
-    for (const done of this.waiting.splice(0)) done(failure(ended));
+    for (const call of this.waiting) if (this.waiting.delete(call)) call.done(failure(ended));
   }
 
   // Neighbors and members
 
   merge(delta: deltas.Delta): void {
-    this.apply(delta);
+    this.replica.merge(delta);
     this.save(delta);
   }
 
-  hasAllChannels(): boolean {
-    const { context, members, streams, oldNodes } = this.parts;
-    return (
-      members.isSettled &&
-      [...context.neighbors.list()].every((one) => streams.senders.has(one) || oldNodes.has(one))
-    );
+  get catchUp(): CatchUp {
+    return this.parts.catchUp;
   }
 
   accepts({ author, holder }: deltas.WriterName): boolean {

@@ -42,7 +42,6 @@ export class Replica {
   readonly maps = new Map<string, Map<string, Entry>>();
   /** This checksum covers the writes that the replica has seen, and the values that it holds. */
   sum = 0;
-  horizon = 0;
   count = 0;
   bytes = 0;
   removedBytes = 0;
@@ -51,9 +50,29 @@ export class Replica {
   /** A key has at most one lasting entry, and one of each holder. */
   private readonly slots = new Map<string, Entry[]>();
   private readonly tombstones = { lasting: new Set<Entry>(), ephemeral: new Set<Entry>() };
+  /** These tombstones were due to be forgotten, but the horizon cannot stand for them yet. */
+  private readonly futureTombstones = new Set<Entry>();
+  private forgottenStamp = 0;
+  /** While the data file is read, the stamp of the last deletion stands for the time. */
+  private deletedStamp = 0;
+  private stampNow: (() => number) | undefined;
   private readonly touched = new Map<string, Entry>();
 
   constructor(private readonly limits: Limits) {}
+
+  useClock(stampNow: () => number): void {
+    this.stampNow = stampNow;
+  }
+
+  /**
+   * New writes of all keys must beat this stamp, which stands for the forgotten deletions. It is
+   * never in the future, or else one wrong clock would decide the conflicts of all keys.
+   */
+  get horizon(): number {
+    if (this.forgottenStamp > 0 && this.stampNow)
+      this.forgottenStamp = Math.max(0, Math.min(this.forgottenStamp, this.stampNow()));
+    return this.forgottenStamp;
+  }
 
   lastOf({ id }: WriterName): number {
     return this.writers.get(id)?.last ?? 0;
@@ -77,6 +96,7 @@ export class Replica {
     if (this.isOverfull) this.evict();
     this.forgetTombstones(this.tombstones.lasting);
     this.forgetTombstones(this.tombstones.ephemeral);
+    this.forgetTombstones(this.futureTombstones);
     if (this.writers.size > writerCount) this.forgetWriters();
     this.show();
   }
@@ -130,7 +150,7 @@ export class Replica {
   }
 
   private raiseHorizon(stamp: number): void {
-    if (stamp > this.horizon && stamp < horizonMax) this.horizon = stamp;
+    if (stamp > this.forgottenStamp && stamp < horizonMax) this.forgottenStamp = stamp;
   }
 
   private add(entry: Entry): void {
@@ -141,8 +161,9 @@ export class Replica {
     this.slots.set(slot, this.slots.get(slot)?.concat(entry) ?? [entry]);
     this.touched.set(slot, entry);
     entry.writer.entries.add(entry);
-    if (entry.write.isDeletion) this.tombstonesLike(entry).add(entry);
-    else this.countValue(entry, 1);
+    if (!entry.write.isDeletion) return this.countValue(entry, 1);
+    this.tombstonesLike(entry).add(entry);
+    this.deletedStamp = entry.write.stamp;
   }
 
   private remove(entry: Entry): void {
@@ -153,8 +174,8 @@ export class Replica {
     this.touched.set(slot, entry);
     this.removedBytes += entry.write.bytes;
     entry.writer.entries.delete(entry);
-    if (entry.write.isDeletion) this.tombstonesLike(entry).delete(entry);
-    else this.countValue(entry, -1);
+    if (!entry.write.isDeletion) this.countValue(entry, -1);
+    else if (!this.tombstonesLike(entry).delete(entry)) this.futureTombstones.delete(entry);
   }
 
   private countValue({ writer, write }: Entry, sign: 1 | -1): void {
@@ -198,12 +219,16 @@ export class Replica {
   // Limits
 
   private get isOverfull(): boolean {
-    return this.count > this.limits.mapEntriesMax || this.bytes > this.limits.mapBytesMax;
+    return this.hasTooMany || this.bytes > this.limits.mapOverfillMax * this.limits.mapBytesMax;
+  }
+
+  private get hasTooMany(): boolean {
+    return this.count > this.limits.mapOverfillMax * this.limits.mapEntriesMax;
   }
 
   /** The largest writer loses its newest values, so a flood does not push the others out. */
   private evict(): void {
-    const measure = this.count > this.limits.mapEntriesMax ? 'count' : 'bytes';
+    const measure = this.hasTooMany ? 'count' : 'bytes';
     for (const writer of highestFirst(this.writers.values(), measure)) {
       if (!this.isOverfull) return;
       const values = [...writer.entries].filter(({ write }) => !write.isDeletion);
@@ -218,12 +243,19 @@ export class Replica {
     return this.tombstones[writer.holder === undefined ? 'lasting' : 'ephemeral'];
   }
 
-  private forgetTombstones(all: ReadonlySet<Entry>): void {
+  private forgetTombstones(all: Set<Entry>): void {
     if (all.size <= this.limits.mapTombstonesMax) return;
+    const stampMax =
+      all === this.futureTombstones ? Infinity : (this.stampNow?.() ?? this.deletedStamp);
     for (const entry of all) {
-      entry.writer.forgotten = Math.max(entry.writer.forgotten, entry.write.number);
-      this.raiseHorizon(entry.write.stamp);
-      this.remove(entry);
+      if (entry.write.stamp > stampMax) {
+        all.delete(entry);
+        this.futureTombstones.add(entry);
+      } else {
+        entry.writer.forgotten = Math.max(entry.writer.forgotten, entry.write.number);
+        this.raiseHorizon(entry.write.stamp);
+        this.remove(entry);
+      }
       if (all.size === this.limits.mapTombstonesMax) return;
     }
   }

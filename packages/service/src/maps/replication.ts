@@ -23,14 +23,14 @@
  *    the changed numbers. If it has left out frames for a slow neighbor, it sends `missed`.
  * 4. A peer that stays behind a note, finds a hole or reads `missed` sends its version vector in a
  *    `fetch`. The `answer` has the later writes that are still current. The peer reads one answer
- *    at a time, and gives it up for another neighbor if it is too slow.
+ *    at a time. If that stalls or breaks off, the next request continues it (`BrokenAnswers`).
  * 5. If the checksums still differ after a pause, the peer sends an `audit`. That answer also names
  *    the outdated writes, as does any answer to a peer that has missed a forgotten deletion.
  *    For that, each writer has the number of its last forgotten tombstone.
- * 6. A peer is ready when it reaches `readyLevel`, or is alone.
+ * 6. Notes and requests also show who has a write (`Confirmations`) and who is ready (`CatchUp`).
  * 7. When a member ends, each peer drops its ephemeral writer, and fetches it again if it returns.
  *
- * Limits: A write counts as handed over when it is sent, without an acknowledgement. An overfull
+ * Limits: Full maps refuse new writes, but still merge those of others. Beyond `mapOverfillMax`, a
  * replica evicts values, which then count as outdated everywhere. A deleted key can return beyond
  * `mapTombstonesMax` tombstones or `mapIdleWritersMax` writers without entries.
  *
@@ -52,7 +52,9 @@ import {
   type WriterName,
 } from '../wire/map-delta.js';
 import type { Frame, MapFrame } from '../wire/stream-message.js';
+import { BrokenAnswers } from './broken-answers.js';
 import type { Confirmations } from './confirmations.js';
+import { Fetch } from './fetch.js';
 import { MapLink, mapFrameOf } from './map-link.js';
 import type { Replica, Writer } from './replica.js';
 
@@ -62,16 +64,11 @@ export interface ReplicationHost {
   /** The ephemeral entries of a member that does not live are ignored. */
   accepts(writer: WriterName): boolean;
   merge(delta: Delta): void;
-  /** Whether no further neighbor is about to get a channel. */
-  hasAllChannels(): boolean;
+  readonly catchUp: { readonly level: number; changed(): void; flush(): void };
 }
 
-/**
- * A peer has caught up once it has the state of a neighbor at this level. If there is none, as in a
- * new network, its level is one above the lowest of its neighbors. So new peers that meet each
- * other first still wait for the state of a member that is up to three hops away.
- */
-const readyLevel = 3;
+/** A peer at this level has caught up. */
+export const readyLevel = 3;
 /** With more changed writers than this, a note has only the checksum. */
 const notedWritersMax = 512;
 /** No event tells that the members have settled, or that a full connection has room again. */
@@ -81,9 +78,14 @@ export class Replication {
   readonly links = new Map<Channel, MapLink>();
   private readonly context: HostContext;
   private readonly replica: Replica;
-  private level = 0;
+  /** The level in the last note to all neighbors. */
+  private notedLevel = 0;
   private hasWritten = false;
-  private fetch: { link: MapLink; reader: DeltaReader; startMs: number } | undefined;
+  private fetch: Fetch | undefined;
+  private readonly broken: BrokenAnswers;
+  private brokenMs = Number.NEGATIVE_INFINITY;
+  /** When the last part of a long answer arrived. */
+  progressMs = Number.NEGATIVE_INFINITY;
   private readonly patience: Backoff;
   /** The neighbor that pushes the writes of each writer. */
   private readonly sources = new WeakMap<Writer, Channel>();
@@ -105,17 +107,14 @@ export class Replication {
   ) {
     this.context = streams.context;
     this.replica = host.replica;
+    this.broken = new BrokenAnswers(host.replica);
     this.patience = new Backoff(this.context.limits.stallMs, this.context.limits.repairWindowMs);
     this.auditedMs = this.nowMs;
     this.timer = this.context.timers.create(() => this.context.runtime.requestBatchEnd());
   }
 
-  get isReady(): boolean {
-    return this.level === readyLevel || (this.links.size === 0 && this.host.hasAllChannels());
-  }
-
   /** Whether all writes of this peer have been sent to at least one neighbor. */
-  get isHandedOver(): boolean {
+  get isSent(): boolean {
     return [...this.links.values()].some(({ isIdle, sending }) => isIdle && sending === 'complete');
   }
 
@@ -171,6 +170,11 @@ export class Replication {
     this.updateLinks();
     const { replica, nowMs } = this;
     if (nowMs >= this.lookMs) this.look(nowMs);
+    this.host.catchUp.flush();
+    if (nowMs >= this.noteMs || this.level !== this.notedLevel) {
+      const note = this.takeNote();
+      for (const link of this.links.values()) link.send(note);
+    }
     for (const link of this.sending) {
       link.flush();
       if (link.isIdle || !this.links.has(link.channel)) this.sending.delete(link);
@@ -184,12 +188,12 @@ export class Replication {
   private look(nowMs: number): void {
     const links = [...this.links.values()];
     const times = links.map((link) => this.compare(link, nowMs));
-    this.updateLevel(nowMs);
-    if (this.level < readyLevel && links.length > 0) times.push(nowMs + pollMs);
-    const note = nowMs >= this.noteMs ? this.takeNote() : undefined;
-    if (note !== undefined) for (const link of links) link.send(note);
+    this.host.catchUp.changed();
+    if (this.noteMs > nowMs) times.push(this.noteMs);
+    if (!this.fetch && nowMs - this.brokenMs > this.context.limits.lostSourceMs)
+      this.broken.clear();
     this.lookMs = Number.POSITIVE_INFINITY;
-    this.lookAt(Math.min(this.noteMs, ...times));
+    this.lookAt(Math.min(...times));
   }
 
   updateLinks(): void {
@@ -197,10 +201,13 @@ export class Replication {
     if (this.channelRevision === streams.channelRevision) return;
     this.channelRevision = streams.channelRevision;
     this.lookAt(this.nowMs);
-    for (const channel of links.keys())
-      if (streams.senders.get(channel.neighbor)?.channel !== channel) links.delete(channel);
-    if (this.fetch !== undefined && !links.has(this.fetch.link.channel)) this.fetch = undefined;
-    if (links.size === 0) this.level = 0;
+    for (const channel of links.keys()) {
+      if (streams.senders.get(channel.neighbor)?.channel === channel) continue;
+      links.delete(channel);
+      for (const writer of this.replica.writers.values())
+        if (this.sources.get(writer) === channel) this.sources.delete(writer);
+    }
+    if (this.fetch !== undefined && !links.has(this.fetch.link.channel)) this.breakOff(this.fetch);
     for (const { channel } of streams.senders.values()) {
       if (links.has(channel)) continue;
       const link = new MapLink(channel, this.context.limits, () => {
@@ -214,19 +221,10 @@ export class Replication {
     }
   }
 
-  private updateLevel(nowMs: number): void {
-    if (this.level === readyLevel || this.links.size === 0) return;
-    const levels = [...this.links.values()].map(({ level }) => level);
-    const lowest = this.host.hasAllChannels() ? Math.min(...levels) : -1;
-    const level = Math.max(...levels) >= readyLevel ? readyLevel : lowest + 1;
-    if (level <= this.level) return;
-    this.level = level;
-    this.noteMs = nowMs;
-  }
-
   private takeNote(): Frame {
     const writers = this.unnoted.size > notedWritersMax ? [] : [...this.unnoted];
     this.unnoted.clear();
+    this.notedLevel = this.level;
     this.noteMs = Number.POSITIVE_INFINITY;
     return this.noteOf(writers);
   }
@@ -242,25 +240,32 @@ export class Replication {
   private compare(link: MapLink, nowMs: number): number {
     const { fetch, patience } = this;
     const dueMs = this.dueMsOf(link);
-    const earnedMs =
-      (1_000 * (fetch?.reader.bytes ?? 0)) / this.context.limits.contentBytesPerSecondMin;
-    // Another neighbor may finish its answer first, unless it is too slow.
-    const atMs = fetch ? Math.max(dueMs, fetch.startMs + earnedMs + patience.pauseMs) : dueMs;
+    // Another neighbor may finish its answer first, unless it has stalled.
+    const atMs = fetch ? Math.max(dueMs, fetch.lastProgressMs(nowMs) + patience.pauseMs) : dueMs;
     if (nowMs < atMs) return atMs;
     if (fetch !== undefined) {
       fetch.link.nextFetch = { kind: 'urgent' };
       patience.grow();
+      this.breakOff(fetch);
     }
-    const kind = link.nextFetch.kind === 'none' ? 'audit' : 'fetch';
-    if (kind === 'audit') {
+    const positions = this.broken.positions();
+    const isAudit = link.nextFetch.kind === 'none';
+    const kind = isAudit || this.broken.needsAudit(link.channel) ? 'audit' : 'fetch';
+    if (isAudit) {
       link.audited = [this.replica.sum, link.said?.sum];
       this.auditedMs = nowMs;
     }
-    this.fetch = { link, reader: new DeltaReader(), startMs: nowMs };
+    this.fetch = new Fetch(link, this.context.limits, nowMs);
     link.nextFetch = { kind: 'none' };
     link.answer = 'awaited';
-    link.sendLong({ kind }, positionsOf([...this.replica.writers.values()]));
+    link.sendLong({ kind, ...(!this.broken.isEmpty && { resumes: true }) }, positions);
     return Infinity;
+  }
+
+  private breakOff({ link, reader }: Fetch): void {
+    this.broken.keep(link.channel, reader.parts);
+    this.brokenMs = this.nowMs;
+    this.fetch = undefined;
   }
 
   /** Cancels a fetch that has become needless. @returns the time for a fetch or an audit. */
@@ -296,7 +301,7 @@ export class Replication {
     if (frame.kind === 'push' && link.nextFetch.kind !== 'urgent') return isValid;
     // A handover may wait for what this frame has confirmed.
     this.context.runtime.requestBatchEnd();
-    const concernsAll = frame.kind === 'answer' || this.level < readyLevel;
+    const concernsAll = frame.kind === 'answer' || this.level < readyLevel || link.level < 0;
     this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(link));
     return isValid;
   }
@@ -364,12 +369,12 @@ export class Replication {
     return true;
   }
 
-  private receiveRequest(link: MapLink, { kind, more }: MapFrame, parts: Part[]): boolean {
+  private receiveRequest(link: MapLink, { kind, more, resumes }: MapFrame, parts: Part[]): boolean {
     const { replica, level } = this;
     if (link.answerMark !== undefined) return false;
     for (const part of parts)
       for (const writer of this.writersOf([part])) link.seen.set(writer, part.last);
-    this.confirm(link, parts);
+    if (!resumes) this.confirm(link, parts);
     if (more) return true;
     const delta = replica.deltaAfter(link.seen, kind === 'audit');
     // The neighbor has lacked these writers, so it gets their next writes from this peer too.
@@ -387,19 +392,22 @@ export class Replication {
 
   private receiveAnswer(link: MapLink, frame: MapFrame, body: Buffer): boolean {
     const { more, horizon, sum = 0, level = 0 } = frame;
-    const reader = this.fetch?.link === link ? this.fetch.reader : undefined;
+    const { fetch } = this;
     if (!more) link.answer = 'complete';
-    if (reader === undefined) return true;
-    const isValid = [...linesIn(body)].every((line) => reader.add(line));
+    if (fetch?.link !== link) return true;
+    const isValid = fetch.read(body, this.nowMs);
+    if (more) this.progressMs = this.nowMs;
     if (isValid && more) return true;
     this.fetch = undefined;
     if (!isValid) return false;
     this.patience.reset();
     // The answer includes all that the neighbor has sent before it.
     link.said = { sum, level, atMs: this.nowMs };
-    link.level = level;
     if (link.nextFetch.kind !== 'urgent') link.nextFetch = { kind: 'none' };
-    const news = this.merge(link, { parts: reader.parts, horizon }, 0);
+    const parts = this.broken.complete(link.channel, fetch.reader.parts);
+    const news = this.merge(link, { parts, horizon }, 0);
+    this.broken.prune();
+    if (!parts.some(this.isAhead)) link.level = level;
     for (const writer of this.writersOf(news)) this.sources.set(writer, link.channel);
     return true;
   }
@@ -429,13 +437,16 @@ export class Replication {
   private readonly isAhead = ({ writer, last }: Part) =>
     last > this.replica.lastOf(writer) && this.host.accepts(writer);
 
-  private readonly hasSource = (writer: Writer) =>
-    this.links.has(this.sources.get(writer) as Channel);
+  private readonly hasSource = (writer: Writer) => this.sources.has(writer);
 
   private writersOf(parts: readonly Part[]): Writer[] {
     return parts
       .map(({ writer }) => this.replica.writers.get(writer.id))
       .filter((one) => one !== undefined);
+  }
+
+  private get level(): number {
+    return this.host.catchUp.level;
   }
 
   private get nowMs(): number {

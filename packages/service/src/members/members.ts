@@ -11,6 +11,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
 import { type MemberStatus, probeAnswers } from '../wire/agent-message.js';
+import { Clocks } from './clocks.js';
 import { isLive, type MemberEntry, memberOf, nameOf } from './member-entry.js';
 import { MemberList } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
@@ -18,6 +19,7 @@ import { UnreachedMembers } from './unreached-members.js';
 
 export class Members {
   readonly list: MemberList;
+  readonly clocks: Clocks;
   readonly unreached: UnreachedMembers;
   private readonly probes: MemberProbes;
   private readonly settleTimer: Timer;
@@ -34,6 +36,7 @@ export class Members {
   ) {
     const { runtime, limits, timers } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
+    this.clocks = new Clocks(context);
     this.list = new MemberList(context, profile, {
       activated: () => {
         onActivated();

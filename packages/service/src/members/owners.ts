@@ -16,7 +16,9 @@ export class Owners {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: Members,
-  ) {}
+  ) {
+    members.clocks.onChange = () => this.check();
+  }
 
   /** Reports the first owner once the members are known, and then each change. */
   watch(key: string, options: OwnerOptions, listener: (owner: MemberInfo | undefined) => void) {
@@ -42,7 +44,9 @@ export class Owners {
 
   of(key: string, { tags = {}, quorum = 0 }: OwnerOptions): MemberInfo | undefined {
     const { members } = this;
-    const live = members.all().filter(({ status }) => isLive(status));
+    const { problem, refused } = members.clocks;
+    if (problem !== undefined) return undefined;
+    const live = members.all().filter((one) => isLive(one.status) && !refused.has(one.address));
     const described = live.filter(({ version }) => version !== undefined);
     // Until the first list has arrived, some members are known only by their addresses. That is
     // enough to choose among them, unless tags matter.

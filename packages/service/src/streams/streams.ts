@@ -82,6 +82,8 @@ export interface StreamsOptions {
   /** The shared maps use the same channels. This returns false for an invalid frame. */
   receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
   receiveIntent(sender: Sender, intent: Intent): void;
+  /** The neighbor has sent its greeting, or its level of readiness. */
+  receiveLevel(channel: Channel, level?: number): void;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
@@ -331,7 +333,10 @@ export class Streams {
   private handle(sender: Sender, message: StreamMessage | undefined): string | undefined {
     const { channel } = sender;
     if (message === undefined || message.type === 'piece') return 'malformed stream message';
-    if (message.type === 'hello') this.greeted(sender, message);
+    if (message.type === 'hello') {
+      this.greeted(sender, message);
+      this.options.receiveLevel(channel);
+    } else if (message.type === 'level') this.options.receiveLevel(channel, message.level);
     else if (message.type === 'forgot') this.table.receiveSamples(message.streams);
     else if (message.type === 'read') channel.confirmed(message);
     else if (message.type === 'ack') channel.acknowledged(message);

@@ -132,6 +132,12 @@ type WriterRow = [kind: string, id: string, after: number, last: number, forgott
 
 const isFrom = (min: number, value: unknown) => Number.isSafeInteger(value) && Number(value) >= min;
 
+/** Besides the values, a delta has writers, tombstones and ranges. */
+export function fitsDelta(lines: number, bytes: number): boolean {
+  const { mapOverfillMax, mapEntriesMax, mapBytesMax } = LIMITS;
+  return lines <= 4 * mapOverfillMax * mapEntriesMax && bytes <= (mapOverfillMax + 1) * mapBytesMax;
+}
+
 /** Collects the lines of one delta. It accepts no more than full maps can need. */
 export class DeltaReader {
   readonly parts: Part[] = [];
@@ -144,8 +150,7 @@ export class DeltaReader {
     const bytes = Buffer.byteLength(line);
     this.lineCount += 1;
     this.bytes += bytes;
-    if (this.lineCount > 4 * LIMITS.mapEntriesMax || this.bytes > 2 * LIMITS.mapBytesMax)
-      return false;
+    if (!fitsDelta(this.lineCount, this.bytes)) return false;
     const row: unknown = attempt(() => JSON.parse(line));
     if (!Array.isArray(row)) return false;
     if (row[0] === 'writer') return this.addPart(row as WriterRow);

@@ -93,6 +93,8 @@ export interface MapFrame {
   readonly kind: (typeof mapKinds)[number];
   /** The request or the answer goes on in the next frame. */
   readonly more?: true;
+  /** The numbers of this request include writes that the sender has not merged yet. */
+  readonly resumes?: true | undefined;
   readonly sum?: number;
   readonly level?: number;
   readonly horizon?: number | undefined;
@@ -129,6 +131,8 @@ export interface Intent {
 
 export type StreamMessage =
   | MapFrame
+  /** The sender has no maps, and this is its level of readiness. */
+  | { readonly type: 'level'; readonly level: number }
   | Hello
   | { readonly type: 'notes'; readonly notes: readonly Note[] }
   | { readonly type: 'forgot'; readonly streams: readonly Sample[] }
@@ -205,6 +209,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   ack: { bytes: isCount, mapBytes: optional(isCount) },
   piece: {},
   read: { pieces: isCount, blockedMs: isCount },
+  level: { level: isCount },
   map: {
     kind: (value) => mapKinds.some((kind) => kind === value),
     sum: optional(isCount),

@@ -32,8 +32,17 @@ test('mapBytesMax: full maps refuse a value that is one byte larger', () => {
   expect(cluster.entriesAt(1)).toEqual({ a: 'xx' });
 });
 
-test('two sides that have each filled the maps agree on what fits, and say what is lost', () => {
-  const cluster = new MapCluster({ limits: { mapEntriesMax: 4 } }).line({}, {});
+test('two sides that have each filled the maps keep all entries, and refuse only new keys', () => {
+  const cluster = new MapCluster({ limits: { mapEntriesMax: 2 } }).line({}, {});
+  cluster.cut([1], [2]).write(1, ['a', 'b'], 1).write(2, ['x', 'y'], 1);
+  cluster.wait(10_000).heal().wait(20_000);
+  expect(cluster.errorOfWrite(1, 'c', 1)).toMatchObject({ code: 'MAPS_FULL' });
+  cluster.write(1, ['x'], 2).write(2, ['b'], undefined).wait(100);
+  for (const port of [1, 2]) expect(cluster.entriesAt(port)).toEqual({ a: 1, x: 2, y: 1 });
+});
+
+test('beyond mapOverfillMax, two sides agree on what fits, and say what is lost', () => {
+  const cluster = new MapCluster({ limits: { mapEntriesMax: 4, mapOverfillMax: 1 } }).line({}, {});
   cluster.cut([1], [2]).wait(10_000).write(1, ['a', 'b'], 1).write(2, ['w', 'x', 'y', 'z'], 1);
   cluster.wait(1_000).heal().wait(120_000);
   for (const port of [1, 2]) expect(cluster.entriesAt(port)).toEqual({ a: 1, b: 1, w: 1, x: 1 });
@@ -42,15 +51,15 @@ test('two sides that have each filled the maps agree on what fits, and say what 
 });
 
 test.each<Partial<Limits>>([{ mapEntriesMax: 10 }, { mapBytesMax: 1_000 }])(
-  'a flood stops at %j, and pushes out no entry of a smaller writer',
+  'a flood stops at a multiple of %j, and pushes out no entry of a smaller writer',
   (limits) => {
     const { cluster, push } = withScript(limits);
     for (let number = 1; number <= 100; number += 1)
       push([writerRow('x', number - 1, number), [number, 1, 'm', `${number}`, 'x'.repeat(100)]]);
-    const { mapEntriesMax, mapBytesMax } = { ...LIMITS, ...limits };
+    const { mapEntriesMax, mapBytesMax, mapOverfillMax } = { ...LIMITS, ...limits };
     for (const port of [1, 2]) {
-      expect(cluster.maps(port).replica.count).toBeLessThanOrEqual(mapEntriesMax);
-      expect(cluster.maps(port).replica.bytes).toBeLessThanOrEqual(mapBytesMax);
+      expect(cluster.maps(port).replica.count).toBeLessThanOrEqual(mapOverfillMax * mapEntriesMax);
+      expect(cluster.maps(port).replica.bytes).toBeLessThanOrEqual(mapOverfillMax * mapBytesMax);
       expect(cluster.entriesAt(port)).toMatchObject({ a: 1, b: 1, 1: 'x'.repeat(100) });
     }
   },

@@ -80,10 +80,10 @@ test.each([
   expect(() => read(text)).toThrow(problem);
 });
 
-test('a delta ends at twice the bytes that full maps can have', () => {
+test('a delta ends beyond the bytes that overfull maps can need', () => {
   const reader = new DeltaReader();
   reader.add('["writer","10.0.0.1:7000/1/a",0,9,0]');
   const line = (number: number) => `[${number},1,"m","k",1]`;
-  reader.bytes = 2 * LIMITS.mapBytesMax - line(1).length;
+  reader.bytes = (LIMITS.mapOverfillMax + 1) * LIMITS.mapBytesMax - line(1).length;
   expect([reader.add(line(1)), reader.add(line(2))]).toEqual([true, false]);
 });

@@ -143,15 +143,6 @@ test('new peers up to three hops away are not ready until a slow member has answ
   expect(ready.sort()).toEqual([2, 3, 4]);
 });
 
-test('a peer that has written alone counts as the only copy until a neighbor has fetched', () => {
-  const cluster = new MapCluster(patient).start(1).write(1, ['key'], 1).wait(3_000);
-  const script = cluster.script(9, 1, 'streams');
-  sendFrame(script, { kind: 'note', sum: 0, level: 0 });
-  expect(cluster.wait(1_000).maps(1).hasOnlyCopy).toBe(true);
-  sendFrame(script, { kind: 'fetch' });
-  expect(cluster.wait(10).maps(1).hasOnlyCopy).toBe(false);
-});
-
 describe('with mapTombstonesMax at one', () => {
   /** Peer 3 is cut off while peer 1 deletes two keys, and so forgets the first deletion. */
   function afterForgottenDeletion() {
@@ -197,6 +188,31 @@ describe('with mapTombstonesMax at one', () => {
     cluster.write(1, ['key'], undefined).wait(3_000).cut([1, 2], [3]).wait(10_000);
     cluster.write(1, ['other'], undefined).wait(100).write(2, ['key'], 1).wait(100);
     expect(cluster.start(4, [3]).start(5, [4, 1]).wait(10_000).entriesAt(3)).toEqual({ key: 1 });
+  });
+
+  test.each([
+    ['a deletion that is a year ahead', 365 * 86_400_000, 'deletion'],
+    ['a deletion that is four minutes ahead', 240_000, 'deletion'],
+    ['the spoiled horizon of an older version', 365 * 86_400_000, 'horizon'],
+  ])('%s does not decide the conflict of another key', (_, aheadMs, kind) => {
+    const cluster = new MapCluster({ ...patient, limits: { mapTombstonesMax: 1 } }).line({}, {});
+    const stamp = 1_000 * (cluster.simulator.wallMs + aheadMs);
+    const script = cluster.script(9, 1, 'streams');
+    sendFrame(script, { kind: 'note', sum: 1, level: 3 });
+    cluster.wait(10);
+    const rows = [writerRow('x', 0, 1), [1, kind === 'deletion' ? stamp : 1, 'm', 'old']];
+    sendFrame(script, { kind: 'answer', horizon: kind === 'horizon' ? stamp : 0 }, rows);
+    cluster.wait(100).write(1, ['a', 'b'], undefined).wait(100).cut([1], [2]);
+    cluster.write(1, ['flag', 'flag'], 'earlier').wait(1_000).write(2, ['flag'], 'later');
+    expect(cluster.heal().wait(10_000).entriesAt(1)).toEqual({ flag: 'later' });
+  });
+
+  test('a key that was deleted with a fast clock can be set again after later deletions', () => {
+    const cluster = new MapCluster({ ...patient, limits: { mapTombstonesMax: 1 } }).line({}, {});
+    cluster.peerAt(2).clock.jump(240_000);
+    cluster.write(2, ['key'], undefined).wait(100);
+    cluster.write(1, ['other'], undefined).write(1, ['key'], 1).wait(10_000);
+    for (const port of [1, 2]) expect(cluster.entriesAt(port)).toEqual({ key: 1 });
   });
 
   test('a write that the deletion has not seen wins once the tombstone is forgotten', () => {

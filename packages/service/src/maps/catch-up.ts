@@ -1,0 +1,266 @@
+/**
+ * Decides whether this peer has the maps of its network, or knows that there are none.
+ *
+ * Each peer tells its neighbors a level: in its notes, or in a `level` frame while it has no maps.
+ * It reaches `readyLevel` once it has the state of a neighbor at that level. Without one, as in
+ * a new network, its level is one above the lowest of its neighbors. So new peers that meet each
+ * other first still wait for the state of a member that is up to three hops away. They also wait
+ * for a lost source and for contacts that may be running, and warn if they give up on those.
+ *
+ * The level begins anew with the first use of maps, and whenever the last channel closes. For its
+ * users the peer stays caught up, unless it is cut off, or meets a network that it has missed.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Connection } from '@hearsay/common/node/connections';
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import { isAdmissionFailure } from '@hearsay/common/reasons';
+import type { ServiceContext } from '../context.js';
+import type { Channel } from '../link/channel.js';
+import type { Members } from '../members/members.js';
+import type { Streams } from '../streams/streams.js';
+import type { MapLink } from './map-link.js';
+import type { Replica } from './replica.js';
+import { pollMs, type Replication, readyLevel } from './replication.js';
+
+export interface CatchUpParts {
+  readonly context: ServiceContext;
+  readonly members: Members;
+  readonly streams: Streams;
+  /** These neighbors will never get a channel. */
+  readonly oldNodes: { has(neighbor: Neighbor): boolean };
+  readonly maps: { readonly replica: Replica; readonly replication: Replication } | undefined;
+}
+
+const fetching = 'this peer is still fetching the maps';
+const awaitingNeighbors = 'this peer waits to hear from a neighbor that has caught up';
+const sourceLost = 'this peer has lost the neighbor with the maps before they arrived';
+
+export class CatchUp {
+  level = 0;
+  private state: 'new' | 'caught up' | 'cut off' = 'new';
+  private reason = awaitingNeighbors;
+  /** Whether the peer has caught up by its own decision, and with no older member since. */
+  private isFounder = false;
+  private wasAlone = false;
+  /** The levels that the two ends have given without maps. */
+  private readonly levels = new WeakMap<Channel, { own?: number; said: number; fromMs: number }>();
+  /** What arrives over these connections was written after they opened. */
+  private readonly withoutMaps = new WeakSet<Connection>();
+  /** When each neighbor whose entries have yet to arrive was last connected. */
+  private readonly sources: BoundedMap<NodeId, number>;
+  /** Since when the peer has had neighbors without having caught up. */
+  private waitingMs: number | undefined;
+  private readonly warnings = new Set<string>();
+  private isDue = false;
+  private readonly timer: Timer;
+
+  constructor(private readonly parts: CatchUpParts) {
+    const { timers, limits } = parts.context.peer;
+    this.sources = new BoundedMap(limits.countedNeighborsMax);
+    this.timer = timers.create(() => this.changed());
+  }
+
+  /** Why the peer has not caught up, if it has not. This sends nothing. */
+  whyNot(): string | undefined {
+    if (this.state !== 'caught up') this.update();
+    return this.state === 'caught up' ? undefined : this.reason;
+  }
+
+  /** A reader of a map also waits after a reconnection, but not during a partition. */
+  whyNotReadable(): string | undefined {
+    const isAlone = this.parts.streams.senders.size === 0 && this.hasAllChannels;
+    return this.level === readyLevel || (isAlone && this.state !== 'new') ? undefined : this.reason;
+  }
+
+  /** Whether no further neighbor is about to get a channel. */
+  get hasAllChannels(): boolean {
+    const { context, members, streams, oldNodes } = this.parts;
+    return (
+      members.isSettled &&
+      [...context.neighbors.list()].every((one) => streams.senders.has(one) || oldNodes.has(one))
+    );
+  }
+
+  // Events
+
+  /** The neighbors or their maps have changed. A peer without streams sets no timer. */
+  changed(): void {
+    this.isDue = true;
+    if (this.parts.streams.isActive) this.parts.context.peer.runtime.requestBatchEnd();
+    else if (this.state !== 'caught up' && this.parts.context.hasJoined) this.update();
+  }
+
+  mapsStarted(): void {
+    this.level = 0;
+    this.wasAlone = false;
+    this.changed();
+  }
+
+  /** A neighbor that offers no streams has no maps. */
+  offered(neighbor: Neighbor): void {
+    if (neighbor.connection && !this.parts.streams.senders.has(neighbor))
+      this.withoutMaps.add(neighbor.connection);
+    this.changed();
+  }
+
+  /** @param said is undefined for the greeting. */
+  heard(channel: Channel, said?: number): void {
+    const known = this.levels.get(channel);
+    if (said !== undefined) this.levels.set(channel, { ...known, said, fromMs: -Infinity });
+    else if (channel.understands('level')) this.levels.set(channel, { said: -1, fromMs: 0 });
+    else {
+      // An older version gives no level, but it sends a note at once if it has maps.
+      const fromMs = this.nowMs + this.parts.context.peer.limits.memberSettleMs;
+      this.levels.set(channel, { said: readyLevel, fromMs });
+    }
+    if (said !== undefined && channel.neighbor.connection)
+      this.withoutMaps.add(channel.neighbor.connection);
+    this.tell(channel);
+    this.changed();
+  }
+
+  /** This must run at the end of each turn. */
+  flush(): void {
+    const { streams, context } = this.parts;
+    if (!this.isDue || !streams.isActive || context.isStopped) return;
+    this.isDue = false;
+    this.update();
+    for (const { channel } of streams.senders.values()) this.tell(channel);
+    if (streams.senders.size > 0 && this.level < readyLevel) this.timer.after(pollMs);
+    else if (this.state !== 'caught up') this.timer.after(context.peer.limits.noteIntervalMs);
+    const isLate = this.nowMs - (this.waitingMs ?? Infinity) > context.peer.limits.unreadyWarningMs;
+    if (isLate && this.reason !== fetching) this.warn('not-ready', this.reason);
+  }
+
+  private tell(channel: Channel): void {
+    const known = this.levels.get(channel);
+    const level = this.state === 'caught up' ? readyLevel : this.level;
+    if (this.parts.maps || !known || known.own === level || !channel.understands('level')) return;
+    if (channel.send({ type: 'level', level })) known.own = level;
+  }
+
+  // Deciding
+
+  private update(): void {
+    const { context, streams } = this.parts;
+    const isAlone = [...context.neighbors.ids()].length === 0;
+    if (streams.senders.size === 0) {
+      this.wasAlone ||= isAlone || this.level > 0;
+      this.level = 0;
+    }
+    this.noteSources();
+    const problem = isAlone ? context.neighbors.whyNotFirst() : undefined;
+    if (problem !== undefined && this.state === 'caught up') this.state = 'cut off';
+    if (problem !== undefined) this.waitingMs = undefined;
+    else if (this.state !== 'caught up') this.waitingMs ??= this.nowMs;
+    const reason = problem ?? this.advance();
+    this.reason = reason ?? awaitingNeighbors;
+    if (reason !== undefined) return;
+    this.state = 'caught up';
+    this.waitingMs = undefined;
+    this.sources.clear();
+    this.warnings.clear();
+    if (streams.senders.size === 0) return;
+    this.level = readyLevel;
+    this.wasAlone = false;
+  }
+
+  /** A restarted first member is ready but empty, so the oldest source is the one that counts. */
+  private noteSources(): void {
+    const { maps, streams } = this.parts;
+    const links = [...(maps?.replication.links.values() ?? [])];
+    for (const { level, channel } of links)
+      if (level >= 0) this.sources.delete(channel.neighbor.id);
+    const holders = links.filter(({ said }) => said?.sum);
+    const awaited = holders.filter(({ level }) => level < 0);
+    const startOf = ({ channel }: MapLink) => channel.startMs ?? Infinity;
+    const oldestMs = Math.min(...awaited.map(startOf), this.isFounder ? streams.startMs : Infinity);
+    if (holders.some((link) => link.level >= readyLevel && startOf(link) <= oldestMs)) {
+      this.isFounder = false;
+      return this.sources.clear();
+    }
+    for (const link of awaited) {
+      const { id, connection } = link.channel.neighbor;
+      const isOlder = this.isFounder && startOf(link) < streams.startMs;
+      const isNews = connection !== undefined && !this.withoutMaps.has(connection);
+      if (isNews && (isOlder || maps?.replica.sum === 0)) [this.state, this.level] = ['new', 0];
+      if (this.state === 'new') this.sources.set(id, this.nowMs);
+    }
+  }
+
+  /** Raises the level. @returns why the peer cannot reach `readyLevel` now. */
+  private advance(): string | undefined {
+    const { context, streams, maps } = this.parts;
+    if (this.level === readyLevel || (this.state === 'caught up' && !maps)) return undefined;
+    const channels = [...streams.senders.values()].map(({ channel }) => channel);
+    if (channels.some(({ neighbor }) => this.sources.has(neighbor.id))) return fetching;
+    if (this.sources.size > 0) {
+      const lostMs = this.nowMs - Math.max(...this.sources.values());
+      if (lostMs < context.peer.limits.lostSourceMs) return sourceLost;
+      this.warn('maps-incomplete', sourceLost);
+    }
+    const levels = channels.map((channel) => this.levelAt(channel));
+    if (Math.max(...levels) >= readyLevel) return undefined;
+    const absence = this.state === 'new' && streams.isActive ? this.awaitContacts() : undefined;
+    if (absence !== undefined) return absence;
+    const hasHeardAll =
+      maps && channels.length > 0
+        ? this.hasAllChannels
+        : [...context.neighbors.list()].every((one) => this.hasOffered(one));
+    const lowest = hasHeardAll ? Math.min(...levels) : -1;
+    // The neighbors may wait for contacts that this peer has already outlived.
+    const isBack = this.state !== 'new' && this.wasAlone && lowest >= 0;
+    if (!isBack && lowest + 1 < readyLevel) {
+      this.level = Math.max(this.level, lowest + 1);
+      return awaitingNeighbors;
+    }
+    this.isFounder ||= this.state === 'new';
+    return undefined;
+  }
+
+  private levelAt(channel: Channel): number {
+    const { maps } = this.parts;
+    if (maps) return maps.replication.links.get(channel)?.level ?? -1;
+    const { said = -1, fromMs = 0 } = this.levels.get(channel) ?? {};
+    return this.nowMs >= fromMs ? said : -1;
+  }
+
+  private hasOffered(neighbor: Neighbor): boolean {
+    const { streams, oldNodes } = this.parts;
+    if (neighbor.connection && this.withoutMaps.has(neighbor.connection)) return true;
+    if (streams.isActive) return streams.senders.has(neighbor) || oldNodes.has(neighbor);
+    return neighbor.hasAnswered || neighbor.kind === 'classic';
+  }
+
+  /** @returns the reason while the peer waits for a contact that may be running with the maps. */
+  private awaitContacts(): string | undefined {
+    const { neighbors, peer } = this.parts.context;
+    const { entries } = this.parts.members.list;
+    const contacts = neighbors.contacts();
+    const isReached = (id: NodeId) =>
+      neighbors.get(id) || (entries.get(id)?.status ?? 'dead') !== 'dead';
+    const absent = contacts.filter((id) => !isReached(id));
+    const failures = absent
+      .flatMap((id) => neighbors.failureAt(id) ?? (neighbors.isJoining() ? 'no answer' : []))
+      .filter((failure) => !['refused', 'self', 'classic'].includes(failure));
+    if (failures.length === 0) return undefined;
+    const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
+    const isShutOut = absent.length === contacts.length || failures.some(isAdmissionFailure);
+    const patienceMs = isShutOut ? peer.limits.lostSourceMs : peer.limits.silentContactMs;
+    if (this.nowMs - (this.waitingMs as number) < patienceMs) return reason;
+    return void this.warn('maps-incomplete', reason);
+  }
+
+  private warn(event: 'not-ready' | 'maps-incomplete', reason: string): void {
+    if (this.warnings.has(event)) return;
+    this.warnings.add(event);
+    this.parts.context.peer.runtime.record({ event, reason });
+  }
+
+  private get nowMs(): number {
+    return this.parts.context.peer.runtime.monotonicMs();
+  }
+}

@@ -16,6 +16,8 @@ services:
     deploy:
       replicas: 3
     restart: unless-stopped
+    # A member takes up to 20 seconds to hand its messages and maps over.
+    stop_grace_period: 30s
     # An init process collects the processes that handlers leave behind.
     init: true
     read_only: true

@@ -79,7 +79,7 @@ export class AbortError extends HearsayError<'ABORT_ERR'> {
   override readonly name: string = 'AbortError';
 }
 
-/** The time is over for `ready`, `flush` or `request`, or for the condition of a test's `runUntil`. */
+/** The time is over for `ready`, `flush` or `request`, or for a test's `runUntil`. */
 export class TimeoutError extends HearsayError<'TIMEOUT'> {
   override readonly name: string = 'TimeoutError';
 }

@@ -92,7 +92,9 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
 
 export function gapWarning(gap: Gap): string {
   const remedy = {
-    expired: 'raise `retentionSize` and `retentionTime` at all peers',
+    expired: gap.unknown
+      ? 'publish from fewer short-lived peers'
+      : 'raise `retentionSize` and `retentionTime` at all peers',
     refused: 'give all peers the same validators and topic limits',
     unread: 'read faster or raise `queueSize`',
   }[gap.reason];

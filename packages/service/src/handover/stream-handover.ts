@@ -1,4 +1,4 @@
-/** Finds out whether a member that stays has the messages of one stream, up to their present end. */
+/** Finds out whether a member that stays has one stream up to its present end. */
 
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';

@@ -42,6 +42,8 @@ export class Sender {
   private readonly ready = new Set<Stream>();
   /** The streams that the neighbor takes from another peer, so that their notes can wait. */
   private readonly supplied = new WeakSet<Stream>();
+  /** The first note on a stream never waits, since the neighbor seeks only where it has one. */
+  private readonly named = new WeakSet<Stream>();
   private readonly urgentNotes = new Set<Stream>();
   private readonly laterNotes = new Set<Stream>();
   /** The batch of which a part has been sent. No other data may come before its rest. */
@@ -91,7 +93,8 @@ export class Sender {
 
   changed(stream: Stream): void {
     if (this.cursors.has(stream)) this.ready.add(stream);
-    else (this.supplied.has(stream) ? this.laterNotes : this.urgentNotes).add(stream);
+    else if (this.supplied.has(stream) && this.named.has(stream)) this.laterNotes.add(stream);
+    else this.urgentNotes.add(stream);
   }
 
   noteSoon(stream: Stream): void {
@@ -160,6 +163,7 @@ export class Sender {
       if (!this.channel.send({ type: 'notes', notes })) return;
       for (const stream of some) {
         streams.delete(stream);
+        this.named.add(stream);
         this.laterNotes.delete(stream);
         // The neighbor now knows that there is more, and will ask for it if it has no source.
         if (stream.log.next > 1) this.supplied.add(stream);
@@ -195,7 +199,7 @@ export class Sender {
     return 'more';
   }
 
-  /** If messages for the neighbor were evicted, it begins before them, and its next step is a gap. */
+  /** If messages for the neighbor were evicted, it begins before them, and a gap follows. */
   private startOf(stream: Stream, sinceMs: number): Base {
     const { earliestMs, latestMs } = this.start as Start;
     const span = stream.log.spanSince(earliestMs);

@@ -45,7 +45,7 @@ export interface SourceHost {
 const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, lackedMs: -Infinity };
 const allHistoryMs = Number.MAX_SAFE_INTEGER;
 /** A source that sends this many bytes a second is slow, and one that sends fewer has stalled. */
-const slowBytesPerSecondMin = 1_000;
+const slowBytesPerSecondMin = 400;
 /** The narrow link may be this peer's own, so a slow source is replaced rarely, and ever less. */
 const slowSourceMs = 20_000;
 

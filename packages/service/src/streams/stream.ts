@@ -9,7 +9,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
 import { type StreamKey, streamKeyOf } from '../wire/stream-message.js';
 import type { Past } from './past.js';
-import { unknownPast } from './past.js';
+import { emptyPast, unknownPast } from './past.js';
 import { clockOffsetOf } from './start-time.js';
 import { countsOf, type Stored, StreamLog } from './stream-log.js';
 import type { Totals } from './totals.js';
@@ -127,8 +127,12 @@ export class Stream {
     this.holeTimer.clear();
   }
 
-  /** Unless the peer learns in time where to begin, it begins at the lowest number it has seen. */
-  guessLater(number: number, waitMs: number): void {
+  /**
+   * Unless the peer learns in time where to begin, it begins at the lowest number it has seen.
+   * @param isTold whether a neighbor should tell it. The earlier messages are then a gap.
+   */
+  guessLater(number: number, waitMs: number, isTold: boolean): void {
+    this.isVague ||= isTold;
     this.lowestSeen = Math.min(this.lowestSeen, number);
     if (!this.holeTimer.isSet) this.holeTimer.after(waitMs);
   }
@@ -229,6 +233,7 @@ export class Stream {
 
   /** Nodes without streams forward numbered lines, but cannot say which ones are lost for good. */
   private giveUpHole(): void {
+    if (this.isVague) this.jump(1, emptyPast());
     if (this.nextToReceive === 0) {
       this.guessedFirst = this.lowestSeen;
       // The guess holds only for this peer. A neighbor that is older may have missed messages.

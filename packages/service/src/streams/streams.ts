@@ -15,12 +15,13 @@
  *   quarter of the window, unless it is busy. `OwnStream` decides how long an author waits for it.
  *
  * Algorithm:
- * 1. On a new channel, both ends send `hello` with their uptime, and `notes` on their streams.
+ * 1. On a new channel, both ends send `hello` with their start (`StartTime`), and then `notes` on
+ *    all streams that were active since the other's start (`StreamTable`).
  * 2. A peer without a source sends `want` to the first neighbor that is ahead. It prefers the
  *    author, which also sends its first batches to its neighbors unasked (`Source`).
  * 3. The source sends `data` from the wanted number on. For a newcomer, it first names in `base`
  *    the first message that was published after the newcomer's start, or within the history
- *    that it wants. If some of those are evicted, it names 1, and step 6 follows (`Sender`).
+ *    that it wants. If some of those are evicted, step 6 follows (`Sender`).
  * 4. The peer verifies each batch and its signature (`Receiver`). It lets the validators judge it,
  *    appends it to the log with their refusals marked, and delivers it (`Stream`). It then serves
  *    the neighbors whose source it is.
@@ -29,16 +30,15 @@
  *    source with a note that says that it seeks one.
  * 6. A source that lacks the next message, or has refused it, answers `lacks`. When no better
  *    neighbor is left, the peer asks again and accepts loss. A jump by `base` is then a gap.
- * 7. If that source has merely joined late, it first tries to backfill: it empties its log, and
- *    fetches the stream from an earlier message on, without delivering anything twice.
- * 8. An author that leaves sends `end` to the neighbors that are behind. They report a gap for
- *    what no other neighbor has.
+ * 7. If that source has merely joined late, it first tries to backfill: it fetches the older
+ *    messages into a second log, and joins the logs when they meet.
+ * 8. Notes are also the acknowledgements for which `Handover` waits. An author that leaves sends
+ *    `end` to the neighbors that are behind. They report a gap for what no other neighbor has.
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
  *    the messages before it, and after `holeMs` the hole becomes a gap.
  *
- * Limits: A peer reports only the loss of messages that it has heard of. Step 1 leaves out idle
- * streams and those beyond `announcedStreamsMax`, and a log stays empty if its backfill never
- * arrives. Beyond `streamsMax`, a peer forgets positions, so its gaps can be too large.
+ * Limits: A peer reports only the loss of messages that some member has heard of. So the last
+ * messages of an author that crashes can vanish without a gap.
  *
  * wire/stream-message.ts has the frames, and the transcripts `stream-*.txt` show them at work.
  */

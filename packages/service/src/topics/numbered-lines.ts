@@ -94,7 +94,7 @@ export class NumberedLines implements Route {
       stream.jump(1, emptyPast());
     // Old nodes do not keep the order, and repair brings the history only after some seconds.
     const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
-    if (stream.nextToReceive === 0) stream.guessLater(first, waitMs);
+    if (stream.nextToReceive === 0) stream.guessLater(first, waitMs, canAsk === true);
     if (first < stream.guessedFirst) return 'unordered';
     return first < stream.nextToReceive ? 'known' : 'new';
   }
@@ -109,12 +109,13 @@ export class NumberedLines implements Route {
     if (batch === undefined) return false;
     // A flooded line has no age. A wrong clock must not make it seem older than a subscriber, so
     // its time counts only where no stream could have brought it before repair did.
-    const isFresh = batch.form === 'Gossip' && neighbor && this.streams.senders.has(neighbor);
+    const hasStreams = neighbor !== undefined && this.streams.senders.has(neighbor);
+    const isFresh = batch.form === 'Gossip' && hasStreams;
     const ageMs = isFresh ? 0 : Math.max(0, runtime.wallMs() - batch.sentAt);
     const publishedMs = runtime.monotonicMs() - ageMs;
     const { stream, source } = this.streams.table.open(batch.author, batch.run);
     const arrived = { stream, batch, bytes, publishedMs, from, neighbor, refusals: new Map() };
-    stream.add({ ...arrived, isJudged: false }, source.current !== undefined);
+    stream.add({ ...arrived, isJudged: false }, source.current !== undefined || hasStreams);
     return true;
   }
 

@@ -20,7 +20,7 @@ export type Note = readonly [stream: StreamKey, first: number, last: number, isS
 /** The number of messages on each topic, where `''` stands for no topic. */
 export type TopicTotals = readonly (readonly [topic: string, count: number])[];
 
-/** A stream that the sender cannot serve. It is owed if it was active since the receiver's start. */
+/** The sender will not name this stream. It is owed if it has grown since the receiver's start. */
 export type Sample = readonly [stream: StreamKey, last: number, ageMs: number, isOwed: boolean];
 
 export interface Hello {

@@ -676,6 +676,10 @@ export const LIMITS = {
   answerBytesMax: 16_384,
   /** Peers that are dialed at once to send them answers. */
   answerLinksMax: 256,
+  /** Milliseconds until a request or an answer also takes a detour: TCP has resent it by then. */
+  detourMs: 250,
+  /** Requests that are remembered, so that no copy runs. A copy that comes later is refused. */
+  seenRequestsMax: 32_768,
   /** Consecutive messages that one receipt confirms. The author looks up each of them. */
   receiptMessagesMax: 1_024,
 

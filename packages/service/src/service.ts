@@ -28,6 +28,7 @@ import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
 import { Members } from './members/members.js';
 import { Answers } from './queries/answers.js';
+import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
 import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
@@ -74,6 +75,7 @@ export class MessagingService implements Service {
   maps: Maps | undefined;
   /** These get the gossip that belongs to no stream. */
   readonly gossipListeners = new Set<(message: Message) => void>();
+  private readonly detours: Detours;
   private readonly topicLists: TopicLists;
   private readonly mapStore: MapStore | undefined;
 
@@ -93,13 +95,18 @@ export class MessagingService implements Service {
     });
     const { list } = this.members;
     this.broadcasts = new Broadcasts(context);
-    this.answers = new Answers(context, list);
+    this.detours = new Detours(context, list, {
+      channelTo: (neighbor) => this.streams.senders.get(neighbor)?.channel,
+      deliver: (...direct) => this.deliverDirect(...direct),
+    });
+    this.answers = new Answers(context, list, this.detours);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
     this.topicLists = new TopicLists(context.peer, list, this.answers);
     this.delivery = new Delivery(context, list, this.answers, (one) => this.lines.addToGossip(one));
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
       receiveIntent: (sender, intent) => this.handover.receive(sender, intent),
+      receiveDetour: (...frame) => this.detours.receive(...frame),
       receiveMap: (...frame) => this.useMaps().replication.receive(...frame),
       receiveLevel: (channel, level) => {
         this.members.clocks.greeted(
@@ -164,6 +171,7 @@ export class MessagingService implements Service {
     this.catchUp.flush();
     this.streams.flush();
     this.handover.check();
+    this.detours.flush();
   }
 
   private stopPacing(): void {
@@ -269,7 +277,7 @@ export class MessagingService implements Service {
     return true;
   }
 
-  /** This method and the next two return why the message was dropped, if it was. */
+  /** This method and the next three return why the message was dropped, if it was. */
   private handle(text: string, source: LineSource): string | undefined {
     const { connection, neighbor } = source;
     if (neighbor !== undefined && this.broadcasts.receiveCopy(text, neighbor)) return undefined;
@@ -283,19 +291,23 @@ export class MessagingService implements Service {
   }
 
   private handleDirect(part: DirectMessage, { connection, neighbor }: LineSource) {
-    const { queries, answers, topicLists } = this;
     const isOwnName =
       neighbor === undefined
         ? this.context.trust.maySignFor(part.from, connection.fingerprint)
         : neighbor.id === part.from;
     if (!isOwnName) return "in another peer's name";
-    const whole = answers.join(connection, part);
+    const whole = this.answers.join(connection, part);
     if (whole === undefined) return undefined;
     // A peer that is no neighbor can claim any address, so rate limits count its socket's IP.
     const source = neighbor?.id ?? connection.remote.ip;
+    return this.deliverDirect(whole, source, connection.fingerprint);
+  }
+
+  private deliverDirect(whole: DirectMessage, source: string, signer: string | undefined) {
+    const { queries, answers, topicLists } = this;
     if (whole.type === 'Answer') return void answers.receive(whole);
     if (whole.type === 'Request')
-      return queries.receiveRequest(whole, source, connection.fingerprint);
+      return queries.receiveRequest(whole, source, signer);
     return queries.refusalOf(`topics ${source}`) ?? topicLists.receive(whole.from, whole.body.text);
   }
 

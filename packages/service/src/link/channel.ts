@@ -92,6 +92,11 @@ export class Channel {
     return this.write(frameOf(message), false);
   }
 
+  /** Sends a frame behind this peer's own lines, and outside of the windows. */
+  forward(frame: Frame): boolean {
+    return this.write(frame, true);
+  }
+
   get hasRoom(): boolean {
     return this.pacer?.isIdle !== false && !this.isFull(this.sent, 'messages');
   }
@@ -119,7 +124,7 @@ export class Channel {
   }
 
   private writeUnpaced(frame: Frame): boolean {
-    if (!this.write(frame, true)) return false;
+    if (!this.forward(frame)) return false;
     this.bytesSinceReply += frame.bytes.length;
     if (this.bytesSinceReply < bytesPerReply) return true;
     this.bytesSinceReply = 0;

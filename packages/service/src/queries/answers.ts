@@ -1,6 +1,7 @@
 /**
  * Answers, receipts and other direct messages. A peer sends them to their receiver over the
  * connection to a neighbor, and otherwise over a new one, which they share until it has opened.
+ * `Detours` takes over where neither works.
  */
 
 import { addressOf, type NodeId } from '@hearsay/common/address';
@@ -16,6 +17,7 @@ import type { MemberList } from '../members/member-list.js';
 import type { Reply } from '../types.js';
 import { type DirectMessage, encodeAgentMessage } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
+import type { Detours } from './detours.js';
 
 /** A dial that times out is repeated, since it may only have lost a packet. */
 const attemptsMax = 3;
@@ -37,8 +39,11 @@ interface Collection {
 
 type Outgoing = Omit<DirectMessage, 'kind' | 'from'>;
 
-/** The lines that wait for the connection to one peer, and the IDs of their messages. */
-type Parcel = { text: string; readonly ids: MessageId[] };
+/** The lines that wait for the connection to one peer, and their messages without a detour. */
+type Parcel = { text: string; messages: DirectMessage[]; isLate: boolean };
+
+/** A topic list is too long for a frame, and any other neighbor can supply it. */
+const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
 
 export class Answers {
   private readonly collections = new Map<MessageId, Collection>();
@@ -49,6 +54,7 @@ export class Answers {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
+    private readonly detours: Detours,
   ) {
     context.listeners.add((change) => {
       // A member that is dead or has left will not answer.
@@ -128,18 +134,31 @@ export class Answers {
     }
   }
 
-  sendTo(peer: NodeId, message: Outgoing): void {
-    const { answerLinksMax, linkQueueBytesMax } = this.context.peer.limits;
+  sendTo(peer: NodeId, outgoing: Outgoing): void {
+    const { limits, selfId, settings } = this.context.peer;
+    const message = { kind: 'direct', from: selfId, ...outgoing } as const;
     const text = this.linesOf(message).join('\n');
     const neighbor = this.context.neighbors.get(peer);
-    if (neighbor && this.context.partners.has(neighbor) && neighbor.send(text)) return;
-    const parcel = this.parcels.get(peer);
-    if (parcel === undefined && this.parcels.size < answerLinksMax) {
-      this.dial(peer, { text, ids: [message.id] }, 1);
-    } else if (parcel !== undefined && parcel.text.length < linkQueueBytesMax) {
+    if (neighbor && this.context.partners.has(neighbor) && neighbor.send(text)) {
+      if (mayDetour(message)) this.detours.watch(neighbor, message);
+      return;
+    }
+    let parcel = this.parcels.get(peer);
+    if (parcel === undefined && this.parcels.size < limits.answerLinksMax) {
+      // In a mesh, the link to a member that is not connected has failed already.
+      parcel = { text, messages: [message], isLate: settings.overlay === 'mesh' };
+      this.dial(peer, parcel, 1);
+    } else if (parcel !== undefined && parcel.text.length < limits.linkQueueBytesMax) {
       parcel.text += `\n${text}`;
-      parcel.ids.push(message.id);
-    } else this.logFailure(message.id, peer, 'too many answers at once');
+      parcel.messages.push(message);
+    } else if (!parcel?.isLate || !mayDetour(message) || !this.detours.send(peer, [message]))
+      this.logFailure(message.id, peer, 'too many answers at once');
+    if (parcel?.isLate) this.divert(peer, parcel);
+  }
+
+  private divert(peer: NodeId, parcel: Parcel): void {
+    parcel.isLate = this.detours.send(peer, parcel.messages.filter(mayDetour));
+    if (parcel.isLate) parcel.messages = parcel.messages.filter((one) => !mayDetour(one));
   }
 
   private logFailure(id: MessageId, peer: NodeId, reason: string): void {
@@ -158,8 +177,7 @@ export class Answers {
   }
 
   /** Splits a message into parts that each fit into a line. */
-  private linesOf({ body: reply, type, id }: Outgoing): string[] {
-    const head = { kind: 'direct', type, id, from: this.context.peer.selfId } as const;
+  private linesOf({ body: reply, ...head }: DirectMessage): string[] {
     const whole = encodeAgentMessage({ ...head, body: reply });
     if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
     // In JSON a character takes up to six bytes, but printable ASCII at most two.
@@ -179,12 +197,16 @@ export class Answers {
       isLineFramed: true,
       answerTimeoutMs: this.context.peer.limits.dialMs,
     };
+    const lateTimer = this.context.peer.timers.create(() => this.divert(peer, parcel));
+    lateTimer.after(2 * this.context.peer.limits.detourMs);
     new OneShotRequest(this.context.peer, request, (outcome) => {
+      lateTimer.clear();
       this.parcels.delete(peer);
       if (outcome.kind !== 'failed') return;
       if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
       const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;
-      for (const id of parcel.ids) this.logFailure(id, peer, reason);
+      this.divert(peer, parcel);
+      for (const { id } of parcel.messages) this.logFailure(id, peer, reason);
     });
   }
 }

@@ -22,6 +22,7 @@ import type { Done, QueryOptions, Reply, Responder } from '../types.js';
 import type { Broadcast, BroadcastBody, DirectMessage } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
 import type { Answers } from './answers.js';
+import { SeenRequests } from './seen-requests.js';
 
 type Request = Pick<DirectMessage, 'id' | 'from' | 'body'>;
 type QueryBody = Omit<BroadcastBody & { readonly type: 'Query' }, 'type'>;
@@ -31,6 +32,7 @@ const unavailable = (message: string) => refusal('MEMBER_UNAVAILABLE', message);
 export class Queries {
   readonly responders = new Set<Responder>();
   private readonly rates: RateLimiter;
+  private readonly seen: SeenRequests;
   private requestCount = 0;
 
   constructor(
@@ -40,6 +42,7 @@ export class Queries {
     private readonly answers: Answers,
   ) {
     const { queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax } = context.peer.limits;
+    this.seen = new SeenRequests(context.peer.limits);
     this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax);
   }
 
@@ -124,7 +127,8 @@ export class Queries {
     };
     const expected = [found.value];
     this.answers.collect({ id }, { expected, timeoutMs: body.ms, onAnswer: () => {}, onEnd });
-    if (address !== from) this.answers.sendTo(address, { type: 'Request', id, body });
+    const once = [own.run, this.requestCount, entries.get(address)?.claim.profile.run ?? 0] as const;
+    if (address !== from) this.answers.sendTo(address, { type: 'Request', id, body: { ...body, once } });
     else this.receiveRequest({ id, from, body }, from, this.context.signer?.fingerprint);
   }
 
@@ -144,6 +148,13 @@ export class Queries {
 
   /** @returns why the request was dropped, if it was. */
   receiveRequest({ id, from: author, body }: Request, source: string, signer?: string) {
+    if (body.once !== undefined) {
+      const [run, number, receiverRun] = body.once;
+      // The former process at this address may have run another copy.
+      if (receiverRun !== this.members.list.own.run) return 'request for another process';
+      const state = this.seen.add(`${author} ${run}`, number);
+      if (state !== 'new') return state === 'seen' ? undefined : 'request too late';
+    }
     if (!this.takeRequest(`from ${source}`, 2)) return 'too many requests';
     const { text, ms = this.context.peer.limits.queryMs } = body;
     const data = body.base64 === true ? Buffer.from(text, 'base64') : undefined;

@@ -56,6 +56,7 @@ import { Uplink } from '../link/uplink.js';
 import type { Batch } from '../wire/batch.js';
 import type { Hello, Intent } from '../wire/stream-message.js';
 import {
+  type Detour,
   decodeStreamMessage,
   type Frame,
   type MapFrame,
@@ -79,6 +80,7 @@ import { Transfers } from './transfers.js';
 
 export interface StreamsOptions {
   readonly reader: StreamReader;
+  receiveDetour(neighbor: Neighbor, frame: Detour, body: Buffer): void;
   /** The shared maps use the same channels. This returns false for an invalid frame. */
   receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
   receiveIntent(sender: Sender, intent: Intent): void;
@@ -314,6 +316,7 @@ export class Streams {
     if (sender === undefined) return;
     const { channel } = sender;
     const { message, part = payload } = decodeStreamMessage(payload) ?? {};
+    if (message?.type === 'detour') return this.options.receiveDetour(neighbor, message, part);
     if (message?.type === 'piece' && !isJoined) {
       const whole = channel.join(message, part);
       if (whole !== false) return whole && this.receive(neighbor, whole, true);

@@ -75,6 +75,8 @@ export interface DirectMessage {
     /** The timeout of a request, and whether its text is the Base64 of bytes. */
     readonly ms?: number;
     readonly base64?: boolean;
+    /** This identifies a request, and the only process that may run it. */
+    readonly once?: readonly [run: number, number: number, receiverRun: number];
   };
 }
 
@@ -113,6 +115,8 @@ const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
   value === undefined || isValid(value);
 const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => (value: unknown) =>
   isObject(value) && Object.entries(value).every(([key, one]) => isName(key) && isValid(one));
+const isThreeIntegers = (value: unknown) =>
+  Array.isArray(value) && value.length === 3 && value.every(Number.isSafeInteger);
 const isTags = isMapOf(isKey, isPrintable);
 export const isTopics = isMapOf(
   isTopic,
@@ -182,6 +186,7 @@ function decodeDirect(text: string): DirectMessage | undefined {
   if (!isAbsentOr(fields.error, isPrintable)) return;
   if (!isAbsentOr(fields.count, (count) => isIntegerUpTo(count, LIMITS.receiptMessagesMax))) return;
   if (!isAbsentOr(fields.ms, (ms) => isIntegerUpTo(ms, LIMITS.queryMsMax))) return;
+  if (!isAbsentOr(fields.once, isThreeIntegers)) return;
   return { kind: 'direct', type, id, from, body: fields } as DirectMessage;
 }
 

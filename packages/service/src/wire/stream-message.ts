@@ -129,6 +129,14 @@ export interface Intent {
   readonly type: 'closing' | 'staying';
 }
 
+/** Requests, answers and receipts follow it, as lines. It has crossed `hops` links. */
+export interface Detour {
+  readonly type: 'detour';
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly hops: number;
+}
+
 export type StreamMessage =
   | MapFrame
   /** The sender has no maps, and this is its level of readiness. */
@@ -145,6 +153,7 @@ export type StreamMessage =
   /** The receiver should fetch the messages from before its start, since the sender may end. */
   | { readonly type: 'keep'; readonly stream: StreamKey }
   | Data
+  | Detour
   | Piece
   | Read
   | Ack;
@@ -155,6 +164,7 @@ const isCount: Check = (value) => Number.isSafeInteger(value) && (value as numbe
 const isText: Check = (value) => typeof value === 'string';
 const isFlag: Check = (value) => typeof value === 'boolean';
 const isKey: Check = (value) => typeof value === 'string' && value.length <= 64;
+const isAddress: Check = (value) => isKey(value) && parseNodeId(value as string) === value;
 const optional =
   (check: Check): Check =>
   (value) =>
@@ -207,6 +217,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     offset: optional(isCount),
   },
   ack: { bytes: isCount, mapBytes: optional(isCount) },
+  detour: { from: isAddress, to: isAddress, hops: isCount },
   piece: {},
   read: { pieces: isCount, blockedMs: isCount },
   level: { level: isCount },

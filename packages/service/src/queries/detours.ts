@@ -1,0 +1,164 @@
+/**
+ * Carries requests, answers and receipts through other members when the direct link fails. A link
+ * that was just cut gives no error, so the peer asks the neighbor to confirm what it was sent, and
+ * takes the detour if that confirmation is late. Both copies may arrive: a second answer is
+ * ignored, and `SeenRequests` recognizes a second request.
+ *
+ * A relay that is connected to the receiver delivers the frame, and any other passes it on. With
+ * TLS, the author signs the lines and both addresses with the key of its member record.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Neighbor } from '@hearsay/common/node/service';
+import { RateLimiter } from '@hearsay/common/token-bucket';
+import type { ServiceContext } from '../context.js';
+import type { Channel } from '../link/channel.js';
+import { isLive } from '../members/member-entry.js';
+import type { MemberList } from '../members/member-list.js';
+import { type DirectMessage, decodeAgentMessage, encodeAgentMessage } from '../wire/agent-message.js';
+import { type Detour, frameOf } from '../wire/stream-message.js';
+
+export interface DetourHost {
+  channelTo(neighbor: Neighbor): Channel | undefined;
+  /** @returns why the message was dropped, if it was. */
+  deliver(message: DirectMessage, relay: NodeId, signer: string | undefined): string | undefined;
+}
+
+/** One relay may have died unnoticed. */
+const relaysMax = 2;
+const hopsMax = 3;
+
+export class Detours {
+  /** These were sent directly, and will share one confirmation. */
+  private readonly unconfirmed = new Map<Channel, DirectMessage[]>();
+  /** The lines of this turn share frames and signatures. */
+  private readonly unsent = new Map<NodeId, string>();
+  /** When a message to or from a member has last needed a detour. */
+  private readonly failedMs: BoundedMap<NodeId, number>;
+  private readonly rates: RateLimiter;
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: MemberList,
+    private readonly host: DetourHost,
+  ) {
+    const { neighborMessagesPerSecondMax: rate, countedNeighborsMax } = context.peer.limits;
+    this.failedMs = new BoundedMap(countedNeighborsMax);
+    this.rates = new RateLimiter(2 * rate, rate, countedNeighborsMax);
+  }
+
+  /** The message was sent to this neighbor, and takes a detour unless it arrives soon. */
+  watch(neighbor: Neighbor, message: DirectMessage): void {
+    const { timers, limits } = this.context.peer;
+    const channel = this.host.channelTo(neighbor);
+    if (channel?.pacer === undefined) return;
+    if (!this.unconfirmed.has(channel)) {
+      this.unconfirmed.set(channel, []);
+      timers.create(() => this.confirm(channel)).after(limits.detourMs / 2);
+    }
+    const hasFailed = (this.failedMs.get(neighbor.id) ?? -Infinity) > channel.readMs;
+    if (!hasFailed || !this.send(neighbor.id, [message]))
+      this.unconfirmed.get(channel)?.push(message);
+  }
+
+  private confirm(channel: Channel): void {
+    const { timers, limits, runtime } = this.context.peer;
+    const { pacer, neighbor } = channel;
+    const messages = this.unconfirmed.get(channel) ?? [];
+    this.unconfirmed.delete(channel);
+    if (!pacer?.sendPiece()) return void this.send(neighbor.id, messages);
+    const { sentPieces } = pacer;
+    const timer = timers.create((nowMs) => {
+      if (pacer.readPieces >= sentPieces) return;
+      // Copies would only add to the load of a link that is slow.
+      const patienceMs = channel.readMs > askedMs ? limits.stallMs / 2 : 0;
+      if (nowMs < channel.readMs + patienceMs) return timer.set(channel.readMs + patienceMs);
+      this.failedMs.setNewest(neighbor.id, nowMs);
+      this.send(neighbor.id, messages);
+    });
+    const askedMs = runtime.monotonicMs();
+    timer.after(limits.detourMs + Math.min(2 * pacer.roundTripMs, limits.stallMs / 2));
+  }
+
+  /** @returns false if there is no other way. */
+  send(to: NodeId, messages: readonly DirectMessage[]): boolean {
+    const { runtime, limits } = this.context.peer;
+    const status = this.members.entries.get(to)?.status ?? 'dead';
+    if (!isLive(status) || this.relaysBut(to).length === 0) return false;
+    for (const message of messages) {
+      const lines = `${this.unsent.get(to) ?? ''}${encodeAgentMessage(message)}\n`;
+      this.unsent.set(to, lines);
+      // A character takes up to three bytes.
+      if (3 * lines.length >= limits.framePartBytesMax) this.flush();
+    }
+    runtime.requestBatchEnd();
+    return true;
+  }
+
+  flush(): void {
+    for (const [to, lines] of this.unsent) {
+      const head = { type: 'detour', from: this.context.peer.selfId, to, hops: 1 } as const;
+      const signature = this.context.signer?.sign(titleOf(head) + lines) ?? '';
+      this.pass(head, Buffer.from(lines + signature), this.relaysBut(to));
+      this.unsent.delete(to);
+    }
+  }
+
+  /** A bad frame is no offence, because the neighbor may only have passed it on. */
+  receive({ id }: Neighbor, head: Detour, body: Buffer): void {
+    const problem = this.handle(id, head, body);
+    if (problem) this.context.peer.log.recordDropped(problem, titleOf(head), id, body.length);
+  }
+
+  private handle(relay: NodeId, head: Detour, body: Buffer): string | undefined {
+    const { runtime, selfId } = this.context.peer;
+    const { type, from, to, hops } = head;
+    if (!this.rates.take(relay, runtime.monotonicMs())) return 'too many detours';
+    if (to === selfId) return this.deliver(head, body.toString(), relay);
+    const receiver = this.context.neighbors.get(to);
+    const last = receiver && this.host.channelTo(receiver);
+    const next = last ? [last] : hops < hopsMax ? this.relaysBut(from, relay) : [];
+    this.pass({ type, from, to, hops: hops + 1 }, body, next);
+    return undefined;
+  }
+
+  private deliver(head: Detour, text: string, relay: NodeId): string | undefined {
+    const { readSigned, signer, peer } = this.context;
+    const record = this.members.entries.get(head.from)?.claim.record;
+    if (record === undefined) return 'detour from an unknown member';
+    const proof = signer && readSigned(titleOf(head) + text);
+    if (signer && !(proof?.signer === readSigned(record)?.signer && proof?.isGenuine()))
+      return 'signature missing or wrong';
+    this.failedMs.setNewest(head.from, peer.runtime.monotonicMs());
+    let problem: string | undefined;
+    for (const line of text.split('\n').slice(0, -1)) {
+      const message = decodeAgentMessage(line);
+      if (message?.kind !== 'direct' || message.type === 'Topics') return 'malformed detour';
+      if (message.from !== head.from) return "in another peer's name";
+      if (message.body.text.length > 2 * peer.limits.answerBytesMax) return 'too long';
+      problem = this.host.deliver(message, relay, proof?.signer) ?? problem;
+    }
+    return problem;
+  }
+
+  private pass(head: Detour, body: Buffer, candidates: readonly Channel[]): void {
+    const { random, log, limits } = this.context.peer;
+    const frame = frameOf(head, body);
+    // The next peer would blame this one for a frame that is too long.
+    const fitting = frame.bytes.length <= limits.frameBytesMax ? candidates : [];
+    const chosen = random.shuffle(fitting).slice(0, relaysMax);
+    if (chosen.filter((one) => one.understands('detour') && one.forward(frame)).length > 0) return;
+    const [id = ''] = /[0-9a-f]{16}/.exec(body.toString('latin1', 0, 32)) ?? [];
+    log.write({ event: 'answer-failed', id, reason: 'no way for a detour', peer: head.to });
+  }
+
+  private relaysBut(...excluded: NodeId[]): Channel[] {
+    return [...this.context.partners]
+      .filter(({ id, isAnswering }) => isAnswering && !excluded.includes(id))
+      .flatMap((neighbor) => this.host.channelTo(neighbor) ?? [])
+      .filter((channel) => channel.understands('detour'));
+  }
+}
+
+const titleOf = ({ from, to }: Detour) => `Detour:${from}:${to}\n`;

@@ -65,8 +65,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   #maps: Maps | undefined;
   #closeTimeoutMs: number | undefined;
   #loss: api.Loss | undefined;
-  #backlogBytes = 0;
-  #isBusy = false;
+  readonly #backlogBytes = { messages: 0, maps: 0 };
+  readonly #isBusy = { messages: false, maps: false };
   #removeResponder: (() => void) | undefined;
   #controlSocket: { close(): void } | undefined;
 
@@ -204,7 +204,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       await (environment.sleep?.(pauseMs) ?? environment.waitUntil(() => false, pauseMs));
     }
     // The events that have made the peer ready come first.
-    await new Promise<void>(this.inbox.add);
+    await new Promise<void>((resolve) => this.inbox.add(resolve));
   }
 
   protected get monitor(): PeerMonitor {
@@ -224,14 +224,15 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
    * The promise settles after the callbacks that the call has deferred.
    * @param mayOvertake whether it skips a backlog that is long, or that a loop has no room for.
    */
-  #call<T>(start: (done: Done<T>) => void, mayOvertake = false): Promise<T> {
+  #call<T>(start: (done: Done<T>) => void, mayOvertake = false, isOfMaps = false): Promise<T> {
     return new Promise((resolve, reject) => {
       let state: 'starting' | 'pending' | 'done' = 'starting';
       const done: Done<T> = (result) => {
         const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
         const isFull = this.#queue.hasReaders && this.inbox.size >= this.#queue.room;
-        if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
-        else this.inbox.addResult(settle);
+        const isBusy = this.#isBusy.maps || (this.#isBusy.messages && !isOfMaps);
+        if (mayOvertake && (isFull || isBusy)) this.environment.defer(settle);
+        else this.inbox.addResult(settle, isOfMaps);
         state = 'done';
         this.#pendingCalls.delete(done);
       };
@@ -252,7 +253,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
         Boolean(this.#sharedMaps.get(one)?.listenerCount('change'));
       if (this.#maps === undefined) maps.watch(isWatched, (changes) => this.#emitChanges(changes));
       this.#maps = maps;
-      const call: MapCall = (start) => this.#call((done) => start(this.#openAgent, done), true);
+      const call: MapCall = (start) =>
+        this.#call((done) => start(this.#openAgent, done), true, true);
       this.#sharedMaps.set(name, new SharedMap(name, maps, call));
     }
     return this.#sharedMaps.get(name) as api.SharedMap<T>;
@@ -263,11 +265,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     for (const change of changes) {
       const { value = '' } = change;
       const bytes = 1_000 + (typeof value === 'string' ? value.length : bytesIn(value));
-      this.#addBacklog(bytes);
-      this.notify(() => {
-        this.#addBacklog(-bytes);
+      this.#addBacklog(bytes, 'maps');
+      this.inbox.add(() => {
+        this.#addBacklog(-bytes, 'maps');
         this.#sharedMaps.get(change.map)?.emit('change', change);
-      });
+      }, true);
     }
   }
 
@@ -371,9 +373,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const { topic = '' } = message;
     const wasValidated = this.#validators.get(topic) !== undefined;
     const bytes = 1_000 + (message.data ?? message.text).length;
-    if (!this.closed) this.#addBacklog(bytes);
+    if (!this.closed) this.#addBacklog(bytes, 'messages');
     this.notify(() => {
-      this.#addBacklog(-bytes);
+      this.#addBacklog(-bytes, 'messages');
       const validator = this.#validators.get(topic);
       if (wasValidated || validator === undefined) return this.#deliver(message);
       // The message has arrived during the start, before the program could call `validate`.
@@ -383,11 +385,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     });
   }
 
-  #addBacklog(bytes: number): void {
-    this.#backlogBytes += bytes;
-    const isBusy = this.#backlogBytes > (this.#isBusy ? backlogBytesMax / 2 : backlogBytesMax);
-    if (isBusy !== this.#isBusy) this.node.agent.setBusy(isBusy);
-    this.#isBusy = isBusy;
+  #addBacklog(bytes: number, lane: 'messages' | 'maps'): void {
+    const wasBusy = this.#isBusy[lane];
+    this.#backlogBytes[lane] += bytes;
+    this.#isBusy[lane] = this.#backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1);
+    if (this.#isBusy[lane] !== wasBusy) this.node.agent.setBusy(!wasBusy, lane);
   }
 
   #deliver(message: api.Message): void {

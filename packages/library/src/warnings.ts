@@ -55,6 +55,11 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
       const others = record.seeds.length > 0 ? 'no seed can' : 'other members cannot';
       return { text: `${others} reach ${record.advertised}: ${record.remedy}` };
     }
+    case 'link-stalled': {
+      const { neighbor, reason, remedy } = record;
+      const text = `the link to ${neighbor} makes no progress (${reason}): ${remedy}`;
+      return { text, isCause: true };
+    }
     case 'clock-differs':
       return { text: `this clock differs by ${record.aheadMs} ms: ${record.remedy}` };
     case 'gossip-refused': {

@@ -152,6 +152,7 @@ export class Peer extends BaseNode {
         this.service?.neighborChanged(neighbor, 'disconnected');
         this.liveness.disconnected(neighbor);
       },
+      stalled: (id, hasClosed) => this.service?.dialStalled(id, hasClosed),
       reconnected: (neighbor) => this.liveness.reconnected(neighbor),
       extensionsFor: (neighbor) => [
         ...this.extensions.flatMap((one) => one.extensionNameFor(neighbor) ?? []),

@@ -23,6 +23,7 @@ import { OldNodes } from './compat/old-nodes.js';
 import { ServiceContext, type SigningOptions } from './context.js';
 import { Handover } from './handover/handover.js';
 import { Broadcasts } from './link/broadcasts.js';
+import { StalledLinks } from './link/stalled-links.js';
 import { CatchUp } from './maps/catch-up.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
@@ -76,6 +77,7 @@ export class MessagingService implements Service {
   /** These get the gossip that belongs to no stream. */
   readonly gossipListeners = new Set<(message: Message) => void>();
   private readonly detours: Detours;
+  private readonly stalledLinks: StalledLinks;
   private readonly topicLists: TopicLists;
   private readonly mapStore: MapStore | undefined;
 
@@ -95,6 +97,8 @@ export class MessagingService implements Service {
     });
     const { list } = this.members;
     this.broadcasts = new Broadcasts(context);
+    const runAt = (address: NodeId) => list.entries.get(address)?.claim.profile.run;
+    this.stalledLinks = new StalledLinks(context.peer, runAt);
     this.detours = new Detours(context, list, {
       channelTo: (neighbor) => this.streams.senders.get(neighbor)?.channel,
       deliver: (...direct) => this.deliverDirect(...direct),
@@ -201,6 +205,8 @@ export class MessagingService implements Service {
 
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
     if (change !== 'answered' || !this.streams.isActive) this.catchUp.changed();
+    const hasEnded = change === 'disconnected' || change === 'removed';
+    if (hasEnded && this.streams.isActive) this.stalledLinks.ended(neighbor);
     switch (change) {
       case 'added':
       case 'answered':
@@ -219,7 +225,17 @@ export class MessagingService implements Service {
     }
   }
 
+  dialStalled(address: NodeId, hasClosed: boolean): void {
+    const { overlay, transport } = this.context.peer.settings;
+    // A classic peer that is full gives no answer either.
+    const isMember =
+      overlay === 'mesh' || transport === 'tls' || this.members.list.entries.has(address);
+    const reason = hasClosed ? 'connections close at once' : 'connections get no answer';
+    if (isMember && this.streams.isActive) this.stalledLinks.failed(address, reason);
+  }
+
   extensionsFor(neighbor: Neighbor): string[] {
+    this.stalledLinks.connected(neighbor);
     const streams = this.streams.extensionNameFor(neighbor);
     // A new connection may lead to a restarted process.
     this.removePartner(neighbor);
@@ -306,8 +322,7 @@ export class MessagingService implements Service {
   private deliverDirect(whole: DirectMessage, source: string, signer: string | undefined) {
     const { queries, answers, topicLists } = this;
     if (whole.type === 'Answer') return void answers.receive(whole);
-    if (whole.type === 'Request')
-      return queries.receiveRequest(whole, source, signer);
+    if (whole.type === 'Request') return queries.receiveRequest(whole, source, signer);
     return queries.refusalOf(`topics ${source}`) ?? topicLists.receive(whole.from, whole.body.text);
   }
 

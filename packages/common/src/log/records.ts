@@ -408,6 +408,8 @@ export const RECORDS = {
     silent: 'list',
     ms: 'number',
   }),
+  /** Connections to a member open, but make no progress. */
+  'link-stalled': warning({ neighbor: 'text', reason: 'text', remedy: 'text' }),
   /** The peer could not send an answer or a receipt. */
   'answer-failed': warning({ id: 'text', reason: 'text', peer: 'text' }),
   /** A handler printed this line. */

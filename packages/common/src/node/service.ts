@@ -15,6 +15,8 @@ import type { PeerStore } from './peer-store.js';
 export interface Service {
   peerChanged(change: PeerChange): void;
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void;
+  /** A peer has accepted a connection, but has not answered the handshake or the request. */
+  dialStalled(address: NodeId, hasClosed: boolean): void;
   /** Returns the names of the extensions to offer over a new connection. */
   extensionsFor(neighbor: Neighbor): string[];
   /** The neighbor has offered these extensions. */

@@ -5,9 +5,10 @@
  */
 import type { Address } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import { isTimeout } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
-import type { CloseReason, ConnectRefusal } from '@hearsay/common/reasons';
+import type { CloseReason, ConnectRefusal, RequestFailure } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { FirstContact, type FirstContactOptions } from './first-contact.js';
 import { probeAddress } from './probe.js';
@@ -17,8 +18,8 @@ export type ConnectOutcome =
   | { readonly kind: 'accepted'; readonly connection?: Connection; readonly isTagged?: boolean }
   /** It is alive but refused. `duplicate`: there is already a connection. */
   | { readonly kind: 'refused'; readonly reason: ConnectRefusal }
-  /** It could not be reached, or did not answer in time. */
-  | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
+  /** It could not be reached, or did not answer in time. A stalled dial has found a listener. */
+  | { readonly kind: 'failed'; readonly reason: RequestFailure; readonly isStalled?: boolean };
 
 export interface Attempt {
   readonly hasSentRequest: boolean;
@@ -60,9 +61,11 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
     this.contact = new FirstContact(context, options, this);
     this.answerTimer = context.timers.create(() => {
       this.cancel();
-      this.done({ kind: 'failed', reason: 'unanswered' });
+      this.done({ kind: 'failed', reason: 'unanswered', isStalled: this.hasSentRequest });
     });
-    this.answerTimer.after(context.limits.connectAnswerMs);
+    // Only the runtime's own timeout can tell a stalled handshake from a silent address.
+    if (context.settings.transport !== 'tls')
+      this.answerTimer.after(context.limits.connectAnswerMs);
   }
 
   opened(connection: Connection): void {
@@ -91,7 +94,9 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
 
   closed(_connection: Connection, reason: CloseReason): void {
     this.answerTimer.clear();
-    this.done({ kind: 'failed', reason });
+    const isStalled = ['closed', 'hung-up', 'handshake-timed-out'].includes(reason);
+    const isLate = isTimeout({ kind: 'failed', reason });
+    this.done({ kind: 'failed', reason: isLate ? 'unanswered' : reason, isStalled });
   }
 
   cancel(): void {

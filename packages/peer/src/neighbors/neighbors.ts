@@ -45,6 +45,8 @@ export interface NeighborEvents {
   /** The connection closed, but the node is still a neighbor. */
   disconnected(neighbor: Neighbor): void;
   reconnected(neighbor: Neighbor): void;
+  /** A dial has reached a listener, which gave no answer. */
+  stalled(id: NodeId, hasClosed: boolean): void;
   /** The names of the extensions to offer over a new connection. */
   extensionsFor(neighbor: Neighbor): readonly string[];
 }
@@ -389,6 +391,8 @@ export class Neighbors {
       // After any outcome but a refused dial, the classic peer is past its start.
       if (outcome.kind !== 'failed' || outcome.reason !== 'refused')
         this.classicRequesters.delete(id);
+      if (outcome.kind === 'failed' && outcome.isStalled)
+        this.events.stalled(id, outcome.reason !== 'unanswered');
       this.handleOutcome(id, outcome);
       this.connectMore();
     };

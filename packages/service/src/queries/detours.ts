@@ -16,7 +16,11 @@ import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
-import { type DirectMessage, decodeAgentMessage, encodeAgentMessage } from '../wire/agent-message.js';
+import {
+  type DirectMessage,
+  decodeAgentMessage,
+  encodeAgentMessage,
+} from '../wire/agent-message.js';
 import { type Detour, frameOf } from '../wire/stream-message.js';
 
 export interface DetourHost {

@@ -127,8 +127,13 @@ export class Queries {
     };
     const expected = [found.value];
     this.answers.collect({ id }, { expected, timeoutMs: body.ms, onAnswer: () => {}, onEnd });
-    const once = [own.run, this.requestCount, entries.get(address)?.claim.profile.run ?? 0] as const;
-    if (address !== from) this.answers.sendTo(address, { type: 'Request', id, body: { ...body, once } });
+    const once = [
+      own.run,
+      this.requestCount,
+      entries.get(address)?.claim.profile.run ?? 0,
+    ] as const;
+    if (address !== from)
+      this.answers.sendTo(address, { type: 'Request', id, body: { ...body, once } });
     else this.receiveRequest({ id, from, body }, from, this.context.signer?.fingerprint);
   }
 

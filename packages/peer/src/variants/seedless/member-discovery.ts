@@ -158,7 +158,8 @@ export class MemberDiscovery implements Discovery {
       this.wasUnanswered = true;
       this.context.connectFailures.setNewest(from, reason);
       // Older peers that use seeds or form a mesh send no list, but accept neighbors.
-      if (reason === 'unanswered' && this.known.size === 0) this.addPeers([from]);
+      const isSilent = reason === 'unanswered' || reason === 'handshake-timed-out';
+      if (isSilent && this.known.size === 0) this.addPeers([from]);
       return;
     }
     this.wasUnanswered = false;

@@ -1,0 +1,77 @@
+/**
+ * Warns of a link that connects again and again, but carries next to nothing. Each single failure
+ * looks like a death or a restart, from which the peer recovers in silence.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Connection } from '@hearsay/common/node/connections';
+import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+
+/** A connection that closes is tried again at once, so more of those failures are usual. */
+const symptoms = {
+  'connections get no answer': {
+    failuresMin: 3,
+    remedy: 'check that its process is not frozen, any proxy in between, and the MTU of the path',
+  },
+  'connections fall silent': {
+    failuresMin: 2,
+    remedy: 'large packets may be lost: lower the MTU or clamp the TCP MSS, and check any proxy',
+  },
+  'connections close at once': {
+    failuresMin: 4,
+    remedy: 'check any proxy or firewall in between, and the log of that member',
+  },
+};
+
+/** A connection works if the neighbor gives signs of life for so many liveness intervals. */
+const workingIntervals = 3;
+
+export class StalledLinks {
+  private readonly open = new WeakMap<Neighbor, { connection: Connection; sinceMs: number }>();
+  /** Counts the failures with one process since a connection to it has worked. */
+  private readonly failures: BoundedMap<NodeId, { run: number | undefined; count: number }>;
+  private readonly warnedMs: BoundedMap<NodeId, number>;
+
+  constructor(
+    private readonly context: HostContext,
+    private readonly runAt: (address: NodeId) => number | undefined,
+  ) {
+    this.failures = new BoundedMap(context.limits.countedNeighborsMax);
+    this.warnedMs = new BoundedMap(context.limits.countedNeighborsMax);
+  }
+
+  connected(neighbor: Neighbor): void {
+    const { connection } = neighbor;
+    const sinceMs = this.context.runtime.monotonicMs();
+    if (connection !== undefined) this.open.set(neighbor, { connection, sinceMs });
+  }
+
+  ended(neighbor: Neighbor): void {
+    const { connection, sinceMs = 0 } = this.open.get(neighbor) ?? {};
+    if (connection === undefined) return;
+    this.open.delete(neighbor);
+    const workedMs = Math.max(neighbor.answeredMs, connection.progressMs) - sinceMs;
+    // One of the two has ended a connection on purpose if the neighbor still answers.
+    if (neighbor.isAnswering) return void this.failures.delete(neighbor.id);
+    const { settings, runtime } = this.context;
+    const workingMs = workingIntervals * settings.livenessIntervalMs;
+    if (workedMs >= workingMs) return void this.failures.delete(neighbor.id);
+    const isSilent = runtime.monotonicMs() - sinceMs >= workingMs;
+    this.failed(neighbor.id, isSilent ? 'connections fall silent' : 'connections close at once');
+  }
+
+  failed(neighbor: NodeId, reason: keyof typeof symptoms): void {
+    const { runtime, limits, log, health } = this.context;
+    if (health.isOverloaded) return;
+    const run = this.runAt(neighbor);
+    const before = this.failures.get(neighbor);
+    const count = before !== undefined && before.run === run ? before.count + 1 : 1;
+    this.failures.setNewest(neighbor, { run, count });
+    const { failuresMin, remedy } = symptoms[reason];
+    const quietMs = runtime.monotonicMs() - (this.warnedMs.get(neighbor) ?? -Infinity);
+    if (count < failuresMin || quietMs < limits.unreachableWarningMs) return;
+    this.warnedMs.setNewest(neighbor, runtime.monotonicMs());
+    log.write({ event: 'link-stalled', neighbor, reason, remedy });
+  }
+}

@@ -1,0 +1,107 @@
+/** Transfers over narrow links, and what must go on beside them. */
+
+import { LIMITS } from '@hearsay/common/limits';
+import { encodeStreamMessage } from '@hearsay/service/wire/stream-message';
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
+import { patternBytes } from '../helpers/agent-cluster.js';
+import { MapCluster } from '../helpers/map-cluster.js';
+import { fast, numbered, subscriber } from '../helpers/stream-cluster.js';
+
+const peer = { ...fast, livenessIntervalMs: 1_000 };
+const large = patternBytes(200_000);
+const pair = () => new MapCluster({ peer }).line({}, subscriber).burst(1, ['0']).wait(500);
+const strikesIn = (cluster: MapCluster) =>
+  [1, 2].flatMap((port) => recordsOf(cluster.peerAt(port), 'strike'));
+
+function narrow(cluster: MapCluster): MapCluster {
+  Object.assign(cluster.simulator.options, { bytesPerSecond: 8_000, chunkBytes: 1_400 });
+  return cluster;
+}
+
+describe('at 64 kbit/s', () => {
+  test('linkDelayMs: a large message fills the link, but a query does not wait behind it', () => {
+    const cluster = narrow(pair()).burst(1, [large]).wait(5_000);
+    expect(cluster.ask(1, 'q', { timeoutMs: 3 * LIMITS.linkDelayMs }).silent).toEqual([]);
+    expect(large.equals(cluster.wait(23_000).messagesAt(2)[1]?.data as Buffer)).toBe(true);
+    expect(strikesIn(cluster)).toEqual([]);
+  });
+
+  test('maps arrive without a strike', () => {
+    const cluster = narrow(pair()).write(1, numbered(1, 200), 'x'.repeat(1_000)).wait(35_000);
+    expect(Object.keys(cluster.entriesAt(2))).toHaveLength(200);
+    expect(strikesIn(cluster)).toEqual([]);
+  });
+
+  test('both ends see progress although the link was fast when its buffers were filled', () => {
+    const cluster = pair().burst(1, [large, large]).wait(200);
+    const [sender] = narrow(cluster).burst(1, [large]).serviceAt(1).streams.senders.values();
+    const seenMs = numbered(1, 20).map(() => cluster.wait(1_000) && sender?.channel.acknowledgedMs);
+    expect(new Set(seenMs).size).toBe(20);
+    expect(cluster.wait(10_000).messagesAt(2)).toHaveLength(4);
+    expect(strikesIn(cluster)).toEqual([]);
+  });
+
+  test.each([
+    [1, 2],
+    [2, 1],
+  ])('a cut from %i to %i alone is found by both ends during a transfer', (from, to) => {
+    const cluster = narrow(pair()).burst(1, [large]).wait(5_000);
+    cluster.simulator.cut([cluster.peerAt(from)], [cluster.peerAt(to)], true);
+    cluster.wait(4_000 + 2 * LIMITS.linkDelayMs);
+    for (const port of [1, 2])
+      expect(recordsOf(cluster.peerAt(port), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
+  });
+
+  test('an older sender gets liveness replies while its own requests wait behind its data', () => {
+    const cluster = new MapCluster({ peer }).line(subscriber);
+    const { client } = cluster.script(9, 1, 'streams');
+    const lines = narrow(cluster).tapLines();
+    client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 1 }, Buffer.alloc(100_000)));
+    expect(recordsOf(cluster.wait(10_000).peerAt(1), 'strike')).toEqual([]);
+    const isReply = (line: string) => line.startsWith('Liveness Reply') && line.endsWith(idAt(1));
+    expect(lines.filter(isReply).length).toBeGreaterThan(10);
+  });
+});
+
+describe('a link is not taken for a narrow one', () => {
+  test.each([1, 2])('if the program of peer %i blocks it again and again', (port) => {
+    const cluster = pair().burst(1, Array(10).fill(large));
+    for (let turn = 0; turn < 30; turn += 1) {
+      cluster.wait(1).peerAt(port).suspend();
+      cluster.wait(600).peerAt(port).resume();
+    }
+    expect(cluster.messagesAt(2)).toHaveLength(11);
+  });
+
+  test('if its path has become longer', () => {
+    const cluster = pair();
+    cluster.simulator.options.latencyMs = 300;
+    expect(cluster.burst(1, Array(5).fill(large)).wait(20_000).messagesAt(2)).toHaveLength(6);
+  });
+});
+
+test.each(['messages', 'maps'] as const)('a busy reader of %s holds back nothing else', (lane) => {
+  const cluster = pair().write(1, ['1'], 0).wait(500);
+  cluster.agent(2).setBusy(true, lane);
+  cluster.burst(1, numbered(2, 50, 30_000)).write(1, numbered(1, 50), 'x'.repeat(30_000));
+  const counts = () => ({
+    messages: cluster.wait(5_000).messagesAt(2).length,
+    maps: Object.keys(cluster.entriesAt(2)).length,
+  });
+  const { [lane]: held, ...other } = counts();
+  expect(held).toBeLessThan(25);
+  expect(Object.values(other)).toEqual([50]);
+  cluster.agent(2).setBusy(false, lane);
+  expect(counts()).toEqual({ messages: 50, maps: 50 });
+});
+
+test.each([
+  ['add up to more than a frame', Buffer.alloc(LIMITS.frameBytesMax / 2 + 1), true, 1],
+  ['contain pieces', Buffer.from('{"type":"piece"}\n'), undefined, 2],
+] as const)('pieces that %s are dropped', (_, part, more, count) => {
+  const cluster = new MapCluster().line(subscriber);
+  const piece = encodeStreamMessage({ type: 'piece', more }, part);
+  cluster.script(9, 1, 'streams').client.send(Buffer.concat([piece, piece]));
+  expect(recordsOf(cluster.wait(50).peerAt(1), 'dropped')).toHaveLength(count);
+});

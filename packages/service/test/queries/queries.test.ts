@@ -152,10 +152,24 @@ describe('a query during a split', () => {
     expect(errorOf(cluster.tryAsk(1, 'load', tooLong))?.code).toBe('INVALID_OPTION');
   });
 
-  test('that only blocks the way back is logged by the peer that cannot answer', () => {
+  test('that only blocks the direct way back is answered through another member', () => {
     const cluster = answering(new AgentCluster().line({}, {}, web(3)), [3]).cut([1], [3]);
-    expect(namesOf(cluster.ask(1, 'load', { tags }).silent)).toEqual(['web-3']);
-    expect(recordsOf(cluster.wait(3_000).peerAt(3), 'answer-failed')).toMatchObject([
+    expect(namesOf(cluster.ask(1, 'load', { tags }).answers)).toEqual(['web-3']);
+  });
+
+  test('that leaves no short way back is logged by the peer that cannot go on', () => {
+    const cluster = answering(new AgentCluster().line({}, {}, {}, {}, {}, web(6)), [6]);
+    expect(namesOf(cluster.cut([1], [6]).ask(1, 'load', { tags }).silent)).toEqual(['web-6']);
+    expect(recordsOf(cluster.peerAt(3), 'answer-failed')).toMatchObject([{ peer: idAt(1) }]);
+  });
+
+  test('that leaves no other member is logged by the peer that cannot answer', () => {
+    const cluster = new AgentCluster().line({}, {}, web(3)).cut([1], [3]);
+    answering(cluster, [3])
+      .agent(1)
+      .ask('load', { tags }, () => {});
+    cluster.wait(100).peerAt(2).kill();
+    expect(recordsOf(cluster.wait(6_000).peerAt(3), 'answer-failed')).toMatchObject([
       { peer: idAt(1), reason: 'timed-out' },
     ]);
   });

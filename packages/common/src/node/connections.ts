@@ -65,6 +65,8 @@ export class Connection {
   isClosed = false;
   hasReceived = false;
   receivedBytes = 0;
+  /** The part of the next TLS record that had arrived at the last `poll`. */
+  withheldBytes = 0;
   /** A service sets this whenever a transfer advances, which shows that the other side is alive. */
   progressMs = Number.NEGATIVE_INFINITY;
   /** Follows the messages of each chunk. Bulk is a long chunk, or a part of a binary frame. */
@@ -270,6 +272,7 @@ export class Connections {
     if (connection === undefined) return;
     if (!connection.hasReceived && isTls(chunk)) return this.refuseTls(connection, chunk);
     connection.hasReceived = true;
+    connection.withheldBytes = 0;
     connection.receivedBytes += chunk.length;
     const nowMs = this.runtime.monotonicMs();
     connection.lastActiveMs = nowMs;
@@ -288,6 +291,15 @@ export class Connections {
       connection.handler.emptyLineReceived?.(connection);
     connection.onChunk?.(chunk.length >= bulkBytesMin || connection.decoder.isInBinary);
     this.awaitMessageEnd(connection, nowMs + this.limits.stillnessMs);
+  }
+
+  /** Looks for progress within a TLS record, which can take many seconds on a narrow link. */
+  poll(connection: Connection): void {
+    const bytes = this.runtime.withheldBytes?.(connection.id) ?? 0;
+    if (bytes <= connection.withheldBytes) return;
+    connection.withheldBytes = bytes;
+    connection.lastActiveMs = this.runtime.monotonicMs();
+    connection.onChunk?.(true);
   }
 
   ended(id: ConnectionId): void {

@@ -40,6 +40,8 @@ export interface Runtime {
   dial(to: Address): ConnectionId;
   /** Sends bytes in order. Returns false if the buffer is full: wait for `drained`. */
   send(connection: ConnectionId, bytes: Uint8Array): boolean;
+  /** Bytes that have arrived since the last chunk, but wait for the rest of their TLS record. */
+  withheldBytes?(connection: ConnectionId): number;
   /** Closes a connection after its bytes have been sent. No more events follow from it. */
   close(connection: ConnectionId): void;
   /**

@@ -202,8 +202,7 @@ export class Liveness {
   private tick(watch: Watch, nowMs: number): void {
     const { runtime, settings, limits, health } = this.context;
     const { neighbor } = watch;
-    if (neighbor.progressMs > watch.tickedMs) this.acquit(watch);
-    watch.tickedMs = nowMs;
+    this.excuseIfProgressing(watch);
     if (watch.isAnswerPending) {
       if (watch.answeredAtAddress)
         return this.neighbors.remove(neighbor, 'connection lost, but the peer answers');
@@ -225,6 +224,18 @@ export class Liveness {
     watch.isConfirmedByOthers = false;
     watch.requestedAtMs = runtime.monotonicMs();
     this.probe(watch);
+  }
+
+  /** The request or its reply may wait behind the data of a transfer. */
+  private excuseIfProgressing(watch: Watch): void {
+    const { connections, health, runtime } = this.context;
+    const { neighbor } = watch;
+    if (neighbor.connection !== undefined) connections.poll(neighbor.connection);
+    if (watch.isAnswerPending && neighbor.progressMs > watch.tickedMs) {
+      health.recordCongestion();
+      this.acquit(watch);
+    }
+    watch.tickedMs = runtime.monotonicMs();
   }
 
   private probe(watch: Watch): void {

@@ -151,6 +151,10 @@ export class SocketRuntime implements Runtime {
     return connection.send(bytes);
   }
 
+  withheldBytes(id: ConnectionId): number {
+    return this.connections.get(id)?.withheldBytes ?? 0;
+  }
+
   close(id: ConnectionId): void {
     const connection = this.connections.get(id);
     if (connection === undefined) return;

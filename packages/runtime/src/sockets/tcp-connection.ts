@@ -27,6 +27,7 @@ export class TcpConnection implements ReadSource {
    */
   private isFull = false;
   private isOpen = false;
+  private encryptedBytesAtChunk = 0;
   private failure: DialFailure = 'unreachable';
   /** For dialing, and later for closing. */
   private timeout: NodeJS.Timeout | undefined;
@@ -60,6 +61,7 @@ export class TcpConnection implements ReadSource {
     const { id, reader } = this;
     socket.setNoDelay(true);
     socket.on('data', (chunk) => {
+      this.encryptedBytesAtChunk = encryptedBytesOf(socket);
       if (!reader.take(this, chunk)) socket.pause();
     });
     socket.on('end', () => {
@@ -84,6 +86,10 @@ export class TcpConnection implements ReadSource {
     });
   }
 
+  get withheldBytes(): number {
+    return encryptedBytesOf(this.socket) - this.encryptedBytesAtChunk;
+  }
+
   deliver(bytes: Uint8Array): void {
     this.node?.bytesReceived(this.id, bytes);
   }
@@ -103,6 +109,7 @@ export class TcpConnection implements ReadSource {
     if (this.node === undefined || this.socket.destroyed) return;
     clearTimeout(this.timeout);
     this.isOpen = true;
+    this.encryptedBytesAtChunk = encryptedBytesOf(this.socket);
     this.earlyWrites = [];
     this.node.opened(this.id, info);
   }
@@ -193,6 +200,12 @@ export class TcpConnection implements ReadSource {
     this.detach();
     this.socket.destroy();
   }
+}
+
+/** A TLS socket has no public count of these. The result is 0 for a socket without this handle. */
+function encryptedBytesOf(socket: Socket): number {
+  const { _handle: tls } = socket as { _handle?: { _parent?: { bytesRead?: number } } };
+  return tls?._parent?.bytesRead ?? 0;
 }
 
 export interface ReadSource {

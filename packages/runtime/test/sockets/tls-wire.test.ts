@@ -61,3 +61,23 @@ test('if an attacker changes one byte, the connection is closed and nothing is d
   await until(() => hearer.eventNames().includes('closed'));
   expect(hearer.text()).toBe('');
 });
+
+test('a node can see that a part of a TLS record has arrived', async () => {
+  let accepted = 0;
+  const { runtime: callee, node: hearer } = await openNode(
+    (_, event) => {
+      if (event.kind === 'opened') accepted = event.connection;
+    },
+    { credentials },
+  );
+  const way = await openMiddlebox(callee.listenAddress, (chunk) =>
+    accepted > 0 ? chunk.subarray(0, 100) : chunk,
+  );
+  const { runtime } = await openNode(() => {}, { credentials });
+  const connection = runtime.dial(way.address);
+  await until(() => accepted > 0);
+  expect(callee.withheldBytes(accepted)).toBe(0);
+  runtime.send(connection, Buffer.from(secret));
+  await until(() => callee.withheldBytes(accepted) === 100);
+  expect(hearer.text()).toBe('');
+});

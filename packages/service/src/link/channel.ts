@@ -13,6 +13,7 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { firstFrames } from '../wire/compat/first-frames.js';
 import {
@@ -47,6 +48,8 @@ export class Channel {
   private readonly sent = new Windows();
   private readonly watchers = { messages: new Fifo<Watcher>(), maps: new Fifo<Watcher>() };
   private bytesSinceReply = 0;
+  private isKnownAsFast = false;
+  private readonly pollTimer: Timer;
   private pieceCount = 0;
   /** The frame that is arriving in pieces. */
   private joined: { buffer: Buffer; bytes: number; sinceMs: number } | undefined;
@@ -61,6 +64,7 @@ export class Channel {
     private readonly uplink: Uplink,
   ) {
     connection.onChunk = (isBulk) => this.heard(isBulk);
+    this.pollTimer = context.timers.create(() => context.connections.poll(connection));
   }
 
   // Greeting
@@ -105,6 +109,12 @@ export class Channel {
     return this.pacer?.isIdle !== false && !this.isFull(this.sent, 'maps');
   }
 
+  /** An older neighbor joins no pieces, so on a slow link it needs short frames. */
+  get partBytesMax(): number {
+    const bytesMax = this.pacer || this.isKnownAsFast ? Infinity : bytesPerReply;
+    return Math.min(bytesMax, this.context.limits.framePartBytesMax);
+  }
+
   get bytesInFlight(): number {
     return this.pacer?.bytesInFlight ?? 0;
   }
@@ -142,8 +152,11 @@ export class Channel {
   acknowledged(ack: Ack): void {
     const before = this.sent.openBytes('messages');
     this.sent.apply(ack);
-    if (this.sent.openBytes('messages') < before)
-      this.acknowledgedMs = this.context.runtime.monotonicMs();
+    if (this.sent.openBytes('messages') < before) {
+      const nowMs = this.context.runtime.monotonicMs();
+      this.isKnownAsFast = nowMs - this.acknowledgedMs < this.context.limits.linkDelayMs;
+      this.acknowledgedMs = nowMs;
+    }
     for (const lane of lanes) {
       const watchers = this.watchers[lane];
       while (watchers.length > 0 && this.sent.covers(lane, (watchers.at(0) as Watcher).ack))
@@ -171,7 +184,7 @@ export class Channel {
 
   /** All bytes that were read from the neighbor, including those of an incomplete frame. */
   get heardBytes(): number {
-    return this.connection.receivedBytes;
+    return this.connection.receivedBytes + this.connection.withheldBytes;
   }
 
   private heard(isBulk: boolean): void {
@@ -183,6 +196,7 @@ export class Channel {
     pacer?.flush();
     const pauseMs = Math.min(context.limits.stallMs, context.settings.livenessIntervalMs) / 4;
     const isDue = isBulk && nowMs >= this.reported.atMs + pauseMs;
+    if (isBulk && !this.pollTimer.isSet) this.pollTimer.after(context.limits.stallMs / 2);
     if (!isDue && pieces === this.reported.pieces) return;
     if (pacer === undefined) sendUnaskedReply(context, this.neighbor);
     else {

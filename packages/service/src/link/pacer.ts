@@ -38,6 +38,8 @@ export class Pacer {
   sentPieces = 0;
   private limitBytes = firstLimitBytes;
   private usedMs = 0;
+  /** The time by which the path seems to have become longer than its shortest round trip. */
+  private addedMs = 0;
   private wholeBytes = 0;
   private neighborBlockedMs = 0;
   private readonly flights = new Fifo<Flight>();
@@ -132,12 +134,15 @@ export class Pacer {
     if (limitBytes <= packetBytes) {
       // A delay that this peer's own bytes cannot explain belongs to the path.
       const pathMs = tookMs - uplink.bytesInFlight / narrowestBytesPerMs;
-      this.roundTripMs = Math.max(this.roundTripMs, pathMs);
+      this.addedMs = Math.max(this.addedMs, pathMs - this.roundTripMs);
     }
+    this.addedMs = Math.min(this.addedMs, nowMs - flight.sentMs - this.roundTripMs);
     if (flight.bytesInFlight >= limitBytes / 4) this.usedMs = nowMs;
-    const headroom = (this.roundTripMs + limits.linkDelayMs) / tookMs;
+    const headroom = (this.roundTripMs + this.addedMs + limits.linkDelayMs) / tookMs;
     if (headroom < 1) {
       this.context.health.recordCongestion();
+      // If so few bytes cause a delay, the added time was only the queue of other connections.
+      if (limitBytes < 2 * firstLimitBytes) this.addedMs /= 2;
       this.limitBytes = Math.max(limitBytesMin, limitBytes * Math.max(0.5, headroom));
     } else if (flight.isCut || !this.isIdle) {
       const fittingBytes = flight.bytesInFlight * headroom + limitBytesMin / 2;

@@ -225,9 +225,9 @@ export class Sender {
   private sendPart(current: NonNullable<Sender['current']>): boolean {
     const { stream, stored, offset } = current;
     const { bytes, last, refused, publishedMs, onSent } = stored;
-    const end = Math.min(bytes.length, offset + this.host.context.limits.framePartBytesMax);
+    const end = Math.min(bytes.length, offset + this.channel.partBytesMax);
     const more = end < bytes.length || undefined;
-    const frame = this.host.frames.getOrCreate(`${stream.key} ${last} ${offset}`, () => {
+    const frame = this.host.frames.getOrCreate(`${stream.key} ${last} ${offset} ${end}`, () => {
       const ageMs = this.ageOf(publishedMs) as number;
       const data = {
         type: 'data',

@@ -53,6 +53,21 @@ describe('at 64 kbit/s', () => {
       expect(recordsOf(cluster.peerAt(port), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
   });
 
+  test('an older reader gets a liveness reply within each two seconds of data', () => {
+    const cluster = new MapCluster().line(subscriber);
+    cluster
+      .script(9, 1, 'agent,streams')
+      .client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 1 }));
+    const lines = cluster.wait(20).tapLines();
+    cluster.burst(1, ['x'.repeat(200_000)]).wait(2_500);
+    const lengths = lines
+      .join('')
+      .split('Liveness Reply')
+      .map(({ length }) => length);
+    expect(lengths.length).toBeGreaterThan(12);
+    expect(Math.max(...lengths)).toBeLessThan(16_000);
+  });
+
   test('an older sender gets liveness replies while its own requests wait behind its data', () => {
     const cluster = new MapCluster({ peer }).line(subscriber);
     const { client } = cluster.script(9, 1, 'streams');
@@ -72,6 +87,16 @@ describe('a link is not taken for a narrow one', () => {
       cluster.wait(600).peerAt(port).resume();
     }
     expect(cluster.messagesAt(2)).toHaveLength(11);
+  });
+
+  test.each([1, 50])('if it is fast and %i ms long, so that frames soon travel whole', (ms) => {
+    const cluster = pair();
+    cluster.simulator.options.latencyMs = ms;
+    cluster.burst(1, Array(10).fill(large)).until(() => cluster.messagesAt(2).length === 11);
+    const frames = cluster.tapFrames();
+    cluster.burst(1, Array(10).fill(large)).until(() => cluster.messagesAt(2).length === 21);
+    const countOf = (type: string) => frames.filter((one) => one.type === type).length;
+    expect(countOf('read')).toBeLessThan(countOf('data') / 3);
   });
 
   test('if its path has become longer', () => {

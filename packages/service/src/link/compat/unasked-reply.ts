@@ -9,8 +9,8 @@ import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 
-/** A reply follows this much data, which takes two seconds at 64 kbit/s. */
-export const bytesPerReply = 16_384;
+/** A reply follows this much data, which takes a second at 64 kbit/s. */
+export const bytesPerReply = 8_192;
 
 export function sendUnaskedReply({ runtime, self }: HostContext, neighbor: Neighbor): void {
   const request = { timestamp: formatTimestamp(runtime.wallMs()), ...addressOf(neighbor.id) };

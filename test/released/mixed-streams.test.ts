@@ -147,3 +147,16 @@ describe.each<[Version, Security, Version]>([
     expect(ownersAt(second)).toEqual(ownersAt(first));
   });
 });
+
+test('an old peer cannot open a data file that is in use, and reads it after a rollback', async () => {
+  const options = { noSeeds: true, dataDir: join(copyOf(release, 'closed'), 'other-data') };
+  const peer = await libraries.new.createPeer(options);
+  onTestFinished(() => peer.close());
+  // Both peers have the same process ID, as in two containers.
+  await expect(libraries.old.createPeer(options)).rejects.toMatchObject({ code: 'INVALID_FILE' });
+  await peer.map('m').set('key', 1);
+  await peer.close();
+  const old = await libraries.old.createPeer(options);
+  onTestFinished(() => old.close());
+  expect(old.map('m').get('key')).toBe(1);
+});

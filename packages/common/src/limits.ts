@@ -248,6 +248,13 @@ export const LIMITS = {
   abstainMs: 120_000,
   /** Milliseconds between two attempts to write a data file after an error. */
   saveAgainMs: 1_000,
+  /** Characters of changes that wait for such an attempt. More need a rewrite of the whole file. */
+  unsavedCharactersMax: 16_777_216,
+  /**
+   * Milliseconds after which an untouched lock of a data file is taken over, if the system cannot
+   * tell whether its holder runs. Some file systems keep times in steps of two seconds.
+   */
+  lockSilenceMs: 3_000,
   /** Bytes of a data file: twice the certificates of `peersMax` peers among twenty seeds. */
   dataFileBytesMax: 524_288_000,
 

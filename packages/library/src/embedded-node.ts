@@ -57,6 +57,8 @@ export abstract class EmbeddedNode<
   readonly #files: string[] = [];
   /** The events of the start wait here until the caller has the node and can listen. */
   #heldEvents: (() => void)[] | undefined = [];
+  /** The warnings of the start wait for the first listener, however late it is added. */
+  readonly #unheard: (() => void)[] = [];
   #closing: Promise<void> | undefined;
   readonly #quietUntilMs = new Map<string, number>();
   readonly #onAbort = () => void this.close();
@@ -113,7 +115,6 @@ export abstract class EmbeddedNode<
       signal?.throwIfAborted();
       if (knownPeers !== undefined) this.claimFile(knownPeers, '--known-peers');
       this.#setup = await setUp(environment.machine((line) => this.warn(line), signal));
-      this.fingerprint = this.#setup.credentials?.fingerprint;
       if (http !== undefined && environment.bindHttp !== undefined)
         this.#httpServer = await environment.bindHttp(http, this.#role, this.monitor);
       signal?.throwIfAborted();
@@ -122,6 +123,7 @@ export abstract class EmbeddedNode<
         record: (record) => this.record(record),
         crashed: this.#onAbort,
       });
+      this.fingerprint = this.#setup.credentials?.fingerprint;
       this.monitor.watch(this.#running.node);
       if (this.#httpServer) this.record({ event: 'http-listening', url: this.#httpServer.url });
       signal?.throwIfAborted();
@@ -157,9 +159,16 @@ export abstract class EmbeddedNode<
     const { logger } = this.#options;
     const text = withOptionNames(line, optionTables[this.#role]);
     if (logger !== undefined) this.inbox.add(() => logger.warn(text, {}));
-    const emit = () => (this as EventEmitter).emit('warning', text);
+    const isOfStart = this.#heldEvents !== undefined;
+    const emit = () => {
+      if (!(this as EventEmitter).emit('warning', text) && isOfStart) this.#unheard.push(emit);
+    };
     if (isAboutClosing) this.inbox.add(emit);
     else this.notify(emit);
+  }
+
+  protected override listenerAdded(event: string): void {
+    if (event === 'warning') for (const emit of this.#unheard.splice(0)) this.notify(emit);
   }
 
   close(): Promise<void> {

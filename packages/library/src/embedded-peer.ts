@@ -361,6 +361,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected override listenerAdded(event: string): void {
+    super.listenerAdded(event);
     if (event.startsWith('member-') && !this.closed) this.node.agent.watchMembers();
   }
 

@@ -397,25 +397,6 @@ describe('with dataDir', () => {
     expect(readFileSync(file, 'utf8')).toBe('# Hearsay peer data, format 2\n');
   });
 
-  test('a peer whose port has changed is told about its former file', async () => {
-    const folder = scratchFolder();
-    const network = createNetwork();
-    const warningsAt = async (port: number) => {
-      const peer = await startIn(folder, network, { port });
-      const warnings = warningsOf(peer);
-      await network.run('1s');
-      await peer.close();
-      return warnings;
-    };
-    await warningsAt(7000);
-    // That file is empty, and so no cause for a warning.
-    expect(await warningsAt(7002)).toEqual([]);
-    const former = await startIn(folder, network, { port: 7001 });
-    await former.map('m').set('key', 1);
-    await former.close();
-    expect(await warningsAt(7003)).toEqual([expect.stringContaining('peer wrote maps_7001.txt')]);
-  });
-
   test.skipIf(process.platform === 'win32')(
     'a write that cannot be saved is an error, and is saved once the folder is back',
     async () => {

@@ -1,49 +1,114 @@
 /** Opens the file that a seed or a peer keeps in its `--data-dir`. */
-import type { ParsedJournal } from '@hearsay/common/node/journal';
-import type { LineProblem, Result } from '@hearsay/common/result';
-import { describeProblem, JournalFile, readJournal } from './files/journal-file.js';
+import { readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { LIMITS } from '@hearsay/common/limits';
+import { attempt } from '@hearsay/common/result';
+import { type DataFormat, loadContent, otherFolder } from './data-content.js';
+import { FileLock } from './files/file-lock.js';
+import { isWrittenByOther } from './files/journal-file.js';
+import { LockedJournal } from './files/locked-journal.js';
+import { makeFolder } from './files/make-folder.js';
 import { describeError } from './files/system-error.js';
-import { StartError, valueOrThrow } from './start-error.js';
+import { StartError } from './start-error.js';
+import { changesWithin } from './system/claim.js';
 
 export interface DataFile<Data> {
   readonly path: string;
   readonly data: Data;
-  readonly file: JournalFile;
+  readonly file: LockedJournal;
 }
 
-interface DataFormat<Data> {
-  readonly header: string;
-  readonly bytesMax: number;
-  parse(text: Buffer): Result<ParsedJournal<Data>, LineProblem>;
-  /** The lines with which the file is written anew. */
-  textOf(data: Data): string;
-  /** What it means for the user if the file is empty, is cut off, or cannot be written. */
-  readonly effects: Readonly<Record<'empty' | 'torn' | 'unwritable', string>>;
-}
+type Warn = (line: string) => void;
 
-/** Throws a {@link StartError}. */
-export function openDataFile<Data>(
+/** If the path is a link, its target is locked and replaced. */
+const lockOf = (path: string) => new FileLock(attempt(() => realpathSync(path)) ?? path);
+const namesBeside = (path: string) => attempt(() => readdirSync(dirname(path))) ?? [];
+
+/** Rejects with a {@link StartError}. */
+export async function openDataFile<Data>(
   path: string,
-  warn: (line: string) => void,
-  { header, bytesMax, parse, textOf, effects }: DataFormat<Data>,
-): DataFile<Data> {
-  const alternative = 'name another folder with --data-dir';
+  warn: Warn,
+  format: DataFormat<Data>,
+): Promise<DataFile<Data>> {
+  const lock = lockOf(path);
+  const inUse = `${path}: another node is writing this file: stop it, or ${otherFolder}`;
   try {
-    const found = valueOrThrow(readJournal(path, bytesMax, alternative), 'INVALID_FILE');
-    const parsed = parse(found.text ?? Buffer.alloc(0));
-    if (!parsed.ok) throw new StartError('INVALID_FILE', describeProblem(path, parsed.error));
-    const { data, tornLine } = parsed.value;
-    if (found.text?.length === 0) warn(`${path}: the file is empty, so ${effects.empty}`);
-    const file = new JournalFile(found.path, header, textOf(data), (error) => {
-      const problem = `${error}: ${effects.unwritable} until the file can be written`;
-      warn(`${path}: ${error === undefined ? 'it can be written again' : problem}`);
-    });
-    if (tornLine !== undefined)
-      warn(`${path}:${tornLine}: a crash or a full disk has cut off ${effects.torn}`);
+    makeFolder(dirname(path));
+    if (!(await lock.acquire())) throw new StartError('INVALID_FILE', inUse);
+    const own = loadContent(path, format);
+    // An older version in another container shows itself only by writing.
+    const recentMs = LIMITS.lockSilenceMs / 3;
+    const mayRun = own.hasOlderWriter && Date.now() - Number(own.stats?.mtimeMs) < recentMs;
+    if (mayRun && (await changesWithin(path, recentMs)))
+      throw new StartError('INVALID_FILE', inUse);
+    if (own.warning !== undefined) warn(own.warning);
+    for (const name of namesBeside(lock.path)) {
+      if (name.startsWith(`${basename(lock.path)}.damaged-`))
+        warn(`${path} was damaged earlier, and may lack data: check ${name}, and then delete it`);
+    }
+    const former = await dataOfFormerPort(own, warn, format);
+    const data = former ?? own.data;
+    const isChanged = format.complete?.(data);
+    const { stats, isDamaged, intact } = own;
+    const { unwritable } = format.effects;
+    const file = new LockedJournal(lock, { ...format, stats, isDamaged, unwritable, warn });
+    if (!file.replace(format.textOf(data))) {
+      const { problem } = file;
+      if (file.isClosed || (stats ?? former) === undefined) {
+        file.close();
+        throw new Error(problem);
+      }
+      if (intact !== undefined && !isChanged) file.resume(intact);
+      if (file.sync()) warn(`${path}: ${problem}: the file grows until it can be compacted`);
+    }
     return { path, data, file };
   } catch (error) {
+    lock.release();
     if (error instanceof StartError) throw error;
-    const line = `${path}: ${describeError(error)}: change that, or ${alternative}`;
+    const line = `${path}: ${describeError(error)}: change that, or ${otherFolder}`;
     throw new StartError('INVALID_FILE', line);
   }
+}
+
+/**
+ * A node without a file continues with the data of another port, if no other node uses the folder
+ * and one file has all the data in it. That file stays, since its node may only be stopped.
+ * Otherwise, each start warns of the unused files that have data which this node lacks.
+ */
+async function dataOfFormerPort<Data>(
+  own: ReturnType<typeof loadContent<Data>>,
+  warn: Warn,
+  format: DataFormat<Data>,
+): Promise<Data | undefined> {
+  const { unused, isShared } = await filesBeside(own.path, format);
+  const isIn = (data: Data, other?: Data) => other !== undefined && format.includes(data, other);
+  const lacking = unused.filter(({ data }) => !isIn(own.data, data));
+  const best = lacking.find(({ data }) => data && lacking.every((one) => isIn(data, one.data)));
+  if (best !== undefined && !best.isDamaged && own.stats === undefined && !isShared) {
+    const advice = 'if the port has changed, delete the former file once the new one exists';
+    warn(`${own.path} is new, and begins with the data of ${best.name}: ${advice}`);
+    return best.data;
+  }
+  for (const { name } of lacking) {
+    const advice = 'if this node wrote that file at another port, stop it and rename the file';
+    warn(`${own.path} lacks data of ${name}, which no node is using: ${advice}`);
+  }
+  return undefined;
+}
+
+/** The files of other ports, the newest first. A file that cannot be read has no `data`. */
+async function filesBeside<Data>(ownPath: string, format: DataFormat<Data>) {
+  // A node that is just starting has only a lock.
+  const all = new Set(namesBeside(ownPath).map((name) => name.replace(/\.new$/, '')));
+  const names = [...all].filter((one) => format.namePattern.test(one) && one !== basename(ownPath));
+  const loadIfUnused = async (name: string) => {
+    const path = join(dirname(ownPath), name);
+    if (format.isOfOtherNode?.(name) || (await lockOf(path).isUsedByOther())) return [];
+    if (attempt(() => isWrittenByOther(path))) return [];
+    const { data, isDamaged, stats } = attempt(() => loadContent(path, format)) ?? {};
+    return [{ name, data, isDamaged, changedMs: stats?.mtimeMs ?? 0 }];
+  };
+  const unused = (await Promise.all(names.map(loadIfUnused))).flat();
+  unused.sort((a, b) => b.changedMs - a.changedMs);
+  return { unused, isShared: unused.length < names.length };
 }

@@ -3,6 +3,7 @@
  * inside another program, or in a simulated network.
  */
 
+import type { Socket } from 'node:net';
 import { type Address, formatIp, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Monitor } from '@hearsay/common/node/monitor';
@@ -36,8 +37,8 @@ export interface NodeSetup<N extends Node = Node> {
    * @param logFile the path of the log.
    */
   readonly makeNode: (runtime: Runtime, ownAddress: Address, logFile?: string) => N;
-  /** Opens the files that are named after the node's port. Throws a {@link StartError}. */
-  readonly open?: (ownAddress: Address) => void;
+  /** Opens the files that are named after the node's port. Rejects with a {@link StartError}. */
+  readonly open?: ((ownAddress: Address) => Promise<void>) | undefined;
   /** Closes the node's files, for a process that outlives the node. */
   readonly close?: () => void;
 }
@@ -48,7 +49,11 @@ export async function bindPorts(setup: NodeSetup): Promise<Listening & { ownAddr
   if (!listening.ok) throw cannotListen(setup, listening.error);
   try {
     const ownAddress = ownAddressOf(setup, listening.value.listenAddress);
-    setup.open?.(ownAddress);
+    // No node serves the port yet, and the other side will try again.
+    const refuse = (socket: Socket) => socket.destroy();
+    listening.value.server.on('connection', refuse);
+    await setup.open?.(ownAddress);
+    listening.value.server.off('connection', refuse);
     return { ...listening.value, ownAddress };
   } catch (error) {
     releasePorts(listening.value);

@@ -261,6 +261,7 @@ class NodeRun {
     this.runtime?.halt();
     this.prompt?.close();
     await Promise.all([this.runtime?.flushed(), this.flushOutput()]);
+    this.setup.close?.();
     if (this.isTerminalClosed) endBySignal('SIGHUP');
     process.exit(0);
   }

@@ -5,7 +5,7 @@ import type { Timer } from './timers.js';
 
 /** The methods return false if the file cannot be written, and never throw. */
 export interface Journal {
-  /** The lines survive the end of the process. */
+  /** The lines survive the end of the process. After a failure, they can be appended again. */
   append(lines: string): boolean;
   /** All appended lines survive a power failure. */
   sync(): boolean;
@@ -25,7 +25,7 @@ export function formatProblem(line: string, role: NodeRole, known: number): stri
   if (version === known) return undefined;
   return version > known
     ? `a later version of Hearsay wrote it, and this one reads format ${known}; update Hearsay`
-    : `this is not the data file of a ${role}; move it away`;
+    : `this is not the data file of a ${role}, or it is damaged; restore a copy, or move it away`;
 }
 
 interface JournalContent {
@@ -39,13 +39,15 @@ interface JournalContent {
 
 /**
  * A change is appended at once, and the file is synced once per batch of input. After an error the
- * data stays in memory, and the whole file is written anew until that works.
+ * changes stay in memory until they can be appended, or the whole file can be written anew.
  */
 export class JournalWriter {
   /** Whether the file lacks changes because of an error. */
   isFailing = false;
   private needsSync = false;
   private appended = 0;
+  /** The lines that could not be appended; undefined if they became too many. */
+  private unsaved: string | undefined = '';
   private readonly retryTimer: Timer;
 
   constructor(
@@ -53,30 +55,43 @@ export class JournalWriter {
     private readonly file: Journal,
     private readonly content: JournalContent,
   ) {
-    this.retryTimer = context.timers.create(() => this.rewrite());
+    this.retryTimer = context.timers.create(() => this.retry());
   }
 
   append(lines: string): void {
-    if (this.isFailing) return;
     this.appended += lines.length;
-    this.needsSync = true;
-    if (this.file.append(lines)) this.context.runtime.requestBatchEnd();
-    else this.finish(false);
+    if (!this.isFailing && this.file.append(lines)) {
+      this.needsSync = true;
+      this.context.runtime.requestBatchEnd();
+      return;
+    }
+    if (this.unsaved !== undefined) {
+      const fits = this.unsaved.length + lines.length <= this.context.limits.unsavedCharactersMax;
+      this.unsaved = fits ? this.unsaved + lines : undefined;
+    }
+    if (!this.isFailing) this.finish(false);
   }
 
   /** This must be called at the end of a batch. */
   sync(): void {
     if (!this.needsSync) return;
-    if (this.content.isWorthRewriting(this.appended)) this.rewrite();
-    else this.finish(this.file.sync());
+    // A disk without room for a second file may still have room for many changes.
+    const isRewritten = this.content.isWorthRewriting(this.appended) && this.rewrite();
+    this.finish(isRewritten || this.file.sync());
   }
 
-  private rewrite(): void {
+  private retry(): void {
+    const { file, unsaved } = this;
+    this.finish((unsaved !== undefined && file.append(unsaved) && file.sync()) || this.rewrite());
+  }
+
+  private rewrite(): boolean {
     this.appended = 0;
-    this.finish(this.file.replace(this.content.text()));
+    return this.file.replace(this.content.text());
   }
 
   private finish(isSaved: boolean): void {
+    if (isSaved) this.unsaved = '';
     this.isFailing = !isSaved;
     this.needsSync = false;
     if (!isSaved) this.retryTimer.after(this.context.limits.saveAgainMs);

@@ -71,8 +71,8 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
     setup: NodeSetup<N>,
     listener: NodeListener,
   ): Promise<RunningNode<N>> {
+    if (setup.open) await this.waitForDisk(setup.open(this.freeAddress(setup)));
     const address = this.freeAddress(setup);
-    setup.open?.(address);
     const { role, credentials } = setup;
     listener.listening(address, address.port);
     const record = (entry: LogEntry) => {

@@ -21,7 +21,7 @@ export async function setUpPeer(
   machine: Machine,
 ): Promise<NodeSetup<ServicePeer>> {
   const profile = profileOf(values, machine);
-  let mapStore: ReturnType<typeof openMapStore>;
+  let mapStore: Awaited<ReturnType<typeof openMapStore>>;
   const setup = await setUpBasicPeer(values, machine, (options) => {
     const peer = new ServicePeer({ ...options, profile, mapStore });
     peer.agent.limitRate(values);
@@ -38,11 +38,12 @@ export async function setUpPeer(
         'close the network with --secret-file',
     );
   }
+  const open = async () => {
+    mapStore = await openMapStore(values, machine);
+  };
   return {
     ...setup,
-    open: () => {
-      mapStore = openMapStore(values, machine);
-    },
+    open: values.dataDir ? open : undefined,
     close: () => {
       setup.close?.();
       mapStore?.file.close();

@@ -4,11 +4,11 @@
  *
  * Such a file names the process that writes it, and other processes refuse to use it. This is no
  * lock: processes that start at the same time or in different containers do not notice each other.
+ * The files in a data folder therefore have a `FileLock`, unless an older version wrote them.
  */
 import {
   appendFileSync,
   closeSync,
-  fdatasyncSync,
   fstatSync,
   fsyncSync,
   openSync,
@@ -17,17 +17,15 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Journal } from '@hearsay/common/node/journal';
 import type { LineProblem } from '@hearsay/common/result';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { isSameFile, removePath, renamePath, syncFolder } from '../system/files.js';
+import { isSameFile, removePath, renamePath } from '../system/files.js';
 import { hasFileOpen } from '../system/processes.js';
 import { makeFolder } from './make-folder.js';
-import { describeError } from './system-error.js';
-import { toUtf8 } from './text-file.js';
+import { readUpTo, toUtf8 } from './text-file.js';
 
 const writerLine = `# Process ${process.pid} writes here.\n`;
-const writerPattern = /^# Process (\d+) writes here/m;
+const writerPattern = /^# Process (\d+) writes here\./m;
 /** Contains `writerLine`. */
 const headingBytesMax = 1_024;
 
@@ -36,6 +34,17 @@ export interface FoundJournal {
   readonly path: string;
   /** As UTF-8; undefined if there is no file yet. */
   readonly text: Buffer | undefined;
+  /** Whether it names a process, which has ended or runs in another container. */
+  readonly hasWriter?: boolean;
+}
+
+function writerOf(text: Buffer): number {
+  return Number(writerPattern.exec(text.toString('latin1', 0, headingBytesMax))?.[1]);
+}
+
+/** Throws system errors. */
+export function isWrittenByOther(path: string): boolean {
+  return statSync(path).isFile() && hasFileOpen(writerOf(readUpTo(path, headingBytesMax)), path);
 }
 
 /**
@@ -56,10 +65,10 @@ export function readJournal(
   if (stats.size > bytesMax)
     return failure(`${path}: larger than ${bytesMax} bytes: ${alternative}`);
   const text = toUtf8(readFileSync(path));
-  const writer = Number(writerPattern.exec(text.toString('latin1', 0, headingBytesMax))?.[1]);
+  const writer = writerOf(text);
   if (hasFileOpen(writer, path))
     return failure(`${path}: process ${writer} is writing this file: stop it, or ${alternative}`);
-  return success({ path, text });
+  return success({ path, text, hasWriter: writer > 0 });
 }
 
 /**
@@ -99,74 +108,4 @@ export function checkSameFile(path: string, file: number): void {
 
 export function describeProblem(path: string, { line, text, fix }: LineProblem): string {
   return `${path}:${line}: ${JSON.stringify(text)} is not valid: ${fix}`;
-}
-
-export class JournalFile implements Journal {
-  /** Undefined after a failed rename, until `replace` succeeds. */
-  private file: number | undefined;
-  private isClosed = false;
-  private isFailing = false;
-
-  /**
-   * Replaces the file at once, and throws if that fails.
-   *
-   * @param changed receives the error when writing begins to fail, and undefined when it works.
-   */
-  constructor(
-    private readonly path: string,
-    private readonly header: string,
-    lines: string,
-    private readonly changed: (error: string | undefined) => void,
-  ) {
-    this.write(lines);
-  }
-
-  append(lines: string): boolean {
-    return this.attempt(() => appendFileSync(this.openFile, lines));
-  }
-
-  sync(): boolean {
-    return this.attempt(() => {
-      fdatasyncSync(this.openFile);
-      checkSameFile(this.path, this.openFile);
-    });
-  }
-
-  replace(lines: string): boolean {
-    return this.attempt(() => this.write(lines));
-  }
-
-  close(): void {
-    this.isClosed = true;
-    this.closeFile();
-  }
-
-  private get openFile(): number {
-    if (this.file === undefined) throw new Error('the file could not be replaced');
-    return this.file;
-  }
-
-  private closeFile(): void {
-    if (this.file !== undefined) closeSync(this.file);
-    this.file = undefined;
-  }
-
-  private write(lines: string): void {
-    makeFolder(dirname(this.path));
-    this.file = replaceJournal(this.path, () => this.closeFile(), this.header, lines);
-    syncFolder(dirname(this.path));
-  }
-
-  private attempt(work: () => void): boolean {
-    if (this.isClosed) return false;
-    let problem: string | undefined;
-    try {
-      work();
-    } catch (error) {
-      problem = describeError(error);
-    }
-    if (this.isFailing !== (problem !== undefined)) this.changed(problem);
-    this.isFailing = problem !== undefined;
-    return !this.isFailing;
-  }
 }

@@ -43,14 +43,20 @@ export function removePath(path: string, { recursive = false } = {}): void {
   retryWhileHeld(() => rmSync(path, { recursive, force: true }));
 }
 
+/** With these errors, a file system such as a shared folder says that it syncs no folders. */
+const unsupportedCodes = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EPERM', 'EACCES'];
+
 /** Makes the names in a folder survive a power failure. Windows cannot sync a folder. */
 export function syncFolder(path: string): void {
   if (isWindows) return;
-  const folder = openSync(path, 'r');
+  let folder: number | undefined;
   try {
+    folder = openSync(path, 'r');
     fsyncSync(folder);
+  } catch (error) {
+    if (!unsupportedCodes.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   } finally {
-    closeSync(folder);
+    if (folder !== undefined) closeSync(folder);
   }
 }
 

@@ -2,12 +2,12 @@
 import { readFileSync, renameSync, type Stats, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { JournalFile } from '../../src/files/journal-file.js';
 import { openPeerStoreFile } from '../../src/files/peer-store-file.js';
 import { limitsOrWarn } from '../../src/sockets/connection-limits.js';
 import { describeListenErrors } from '../../src/sockets/listen.js';
 import { launchFor, typedPath } from '../../src/system/command-line.js';
 import { isSameFile } from '../../src/system/files.js';
+import { openLines } from '../line-file.js';
 import { scratchFolder } from '../scratch.js';
 
 vi.mock('../../src/system/system.js', async (importOriginal) => {
@@ -30,18 +30,17 @@ function held(): never {
   throw Object.assign(new Error('EPERM'), { code: 'EPERM' });
 }
 
-test('a journal waits for a brief hold on its file, and recovers from a long one', () => {
+test('a journal waits for a brief hold on its file, and recovers from a long one', async () => {
   const path = join(scratchFolder(), 'data');
-  const journal = new JournalFile(path, '', 'one\n', () => {});
-  onTestFinished(() => journal.close());
+  const { file: journal } = await openLines(path);
   vi.mocked(renameSync).mockImplementationOnce(held).mockImplementationOnce(held);
   expect(journal.replace('two\n')).toBe(true);
   vi.mocked(renameSync).mockImplementation(held);
   expect(journal.replace('three\n')).toBe(false);
-  expect(readFileSync(path, 'utf8')).toMatch(/two\n$/);
+  expect(readFileSync(path, 'utf8')).toMatch(/two\n#.*\n$/);
   vi.resetAllMocks();
   expect([journal.replace('four\n'), journal.append('five\n')]).toEqual([true, true]);
-  expect(readFileSync(path, 'utf8')).toMatch(/four\nfive\n$/);
+  expect(readFileSync(path, 'utf8')).toMatch(/four\n#.*\nfive\n#.*\n$/);
 });
 
 test('known peers are still saved while another program keeps their file open', () => {

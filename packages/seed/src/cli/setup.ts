@@ -2,7 +2,7 @@
  * Turns the options of a seed into a node that is ready to run: for the command and the library.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { isWildcardIp } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { closedBy } from '@hearsay/common/options/node-options';
@@ -37,23 +37,26 @@ export async function setUpSeed(
   }
   const limits = machine.limitsFor('seed');
   let store: DataFile<SeedData> | undefined;
+  const { dataDir } = values;
+  const complete = (data: SeedData) => {
+    const former = data.get('own', 'key');
+    // In a closed network the TLS key may change, and the saved key only signs votes.
+    if (isClosed) keepKey(data, undefined, machine);
+    else if (values.key === undefined) credentials = keepKey(data, credentials, machine);
+    return data.get('own', 'key') !== former;
+  };
+  const isOfOtherNode = (name: string) => seeds.some(({ port }) => name === fileNameOf(port));
+  const open = async (folder: string, port: number) => {
+    const format = { ...dataFormat, complete, isOfOtherNode };
+    store = await openDataFile(resolve(folder, fileNameOf(port)), machine.warn, format);
+  };
   return {
     role: 'seed',
     listen,
     get credentials() {
       return credentials;
     },
-    open: ({ port }) => {
-      if (values.dataDir === undefined) return;
-      const path = resolve(join(values.dataDir, `seed_${port}.txt`));
-      const textOf = (data: SeedData) => {
-        // In a closed network the TLS key may change, and the saved key only signs votes.
-        if (isClosed) keepKey(data, undefined, machine);
-        else if (values.key === undefined) credentials = keepKey(data, credentials, machine);
-        return data.text();
-      };
-      store = openDataFile(path, machine.warn, { ...dataFormat, textOf });
-    },
+    open: dataDir === undefined ? undefined : ({ port }) => open(dataDir, port),
     close: () => store?.file.close(),
     advertise: (bound) => {
       if (!isWildcardIp(bound.ip)) return bound;
@@ -98,13 +101,19 @@ function refuseConflicts({ decide, trustReports, dataDir, port }: SeedSettings):
   }
 }
 
+const fileNameOf = (port: number) => `seed_${port}.txt`;
+
 const dataFormat = {
   header: seedDataHeader,
   bytesMax: LIMITS.dataFileBytesMax,
   parse: (text: Buffer) => parseSeedData(text.toString()),
+  textOf: (data: SeedData) => data.text(),
+  namePattern: /^seed_\d+\.txt$/,
+  isEditable: true,
+  includes: (data: SeedData, other: SeedData) => data.includes(other),
   effects: {
     empty: 'no peers and no key are restored: if it had data, stop this seed and restore a copy',
-    torn: 'the last line: it is left out, and all acknowledged registrations are kept',
+    torn: 'the last line, which is left out',
     unwritable: 'new peers are refused',
   },
 };

@@ -80,6 +80,12 @@ export class SeedData {
     return Number(this.get('own', 'floor') ?? 0);
   }
 
+  /** Whether this has the key of the other data, and an entry for each of its entries. */
+  includes(other: SeedData): boolean {
+    const hasSameKey = [undefined, this.get('own', 'key')].includes(other.get('own', 'key'));
+    return hasSameKey && [...other.entries.keys()].every((key) => this.entries.has(key));
+  }
+
   /** The lines of all entries. */
   text(): string {
     return Array.from(this.entries, ([key, value]) => `${key} ${value}\n`).join('');

@@ -84,6 +84,35 @@ describe.each(['alone', 'majority'] as const)('a seed that decides %s', (decide)
   });
 });
 
+test('a disk without room for a second file still takes registrations, also after it was full', () => {
+  const net = new VotingHarness({ seeds: 1, decide: 'alone', limits: { unlistedPeersMax: 5 } });
+  Object.assign(net.diskOf(1), { isNearlyFull: true, isFull: true });
+  net.join(1);
+  net.diskOf(1).isFull = false;
+  net.run(LIMITS.saveAgainMs);
+  for (let number = 2; number < 600; number += 1) {
+    net.send(1, `${peerId(number)}\n`).end();
+    net.run(2);
+  }
+  net.run(100);
+  expect(net.records(1, 'register-refused')).toHaveLength(1);
+  expect(net.diskOf(1).open().data.get('peer', peerId(599))).toBe('hearsay');
+});
+
+test('changes that were too many to keep wait until the whole file can be written', () => {
+  const net = new VotingHarness({ seeds: 1, decide: 'alone', limits: { unsavedCharactersMax: 1 } });
+  const disk = Object.assign(net.diskOf(1), { isNearlyFull: true, isFull: true });
+  net.join(1);
+  disk.isFull = false;
+  net.run(LIMITS.saveAgainMs);
+  net.join(2);
+  disk.isNearlyFull = false;
+  net.run(LIMITS.saveAgainMs);
+  net.join(3);
+  expect(net.records(1, 'register-refused')).toHaveLength(2);
+  expect(disk.open().data.get('peer', third)).toBe('hearsay');
+});
+
 test('a client that half-closes at once still gets the list', () => {
   const net = new VotingHarness({ seeds: 1, decide: 'alone' });
   const client = net.send(1, `${first}\n`);

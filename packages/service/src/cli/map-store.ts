@@ -1,12 +1,9 @@
 /** Opens the file in which a peer keeps its maps. */
 
-import { existsSync, readdirSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
-import { attempt } from '@hearsay/common/result';
 import { openDataFile } from '@hearsay/runtime/data-file';
-import { readJournal } from '@hearsay/runtime/files/journal-file';
 import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileHeader, parseMapFile, replicaText } from '../maps/map-file.js';
 import { Replica } from '../maps/replica.js';
@@ -17,9 +14,14 @@ const format = {
   bytesMax: 8 * LIMITS.mapBytesMax,
   parse: (text: Buffer) => parseMapFile(text, LIMITS),
   textOf: replicaText,
+  namePattern: /^maps(_\d+)?\.txt$/,
+  // A changed entry would spread to new members, and no neighbor would correct it.
+  isEditable: false,
+  includes: (data: Replica, other: Replica) =>
+    [...other.writers.values()].every((writer) => data.lastOf(writer) >= writer.last),
   effects: {
     empty: 'no maps are restored: if it had data, stop this peer and restore a copy',
-    torn: 'the last change: it is left out, and all acknowledged changes are kept',
+    torn: 'the last change, which is left out',
     unwritable: 'changes of maps stay only in memory',
   },
 };
@@ -31,29 +33,16 @@ export function mapFileOf({ dataDir, port }: ServiceValues) {
   return dataDir && resolve(dataDir, port ? `maps_${port}.txt` : 'maps.txt');
 }
 
-/** Throws a `StartError`. */
-export function openMapStore(values: ServiceValues, { warn }: Machine) {
+/** Rejects with a `StartError`. */
+export async function openMapStore(values: ServiceValues, { warn }: Machine) {
   const path = mapFileOf(values);
   if (!path) return undefined;
   try {
-    const isNew = !existsSync(path);
-    const store = openDataFile(path, warn, format);
-    const other = isNew && unusedFileIn(dirname(path));
-    if (other) warn(`${path} is new: if this peer wrote ${other}, stop it and rename that file`);
-    return store;
+    return await openDataFile(path, warn, format);
   } catch (error) {
     // The variable may be meant only for the seeds, so it must not keep a peer from starting.
     if (values.dataDir !== process.env.HEARSAY_DATA_DIR) throw error;
     warn(`this peer cannot save maps in HEARSAY_DATA_DIR: ${(error as Error).message}`);
     return { data: new Replica(LIMITS), file: unwritable };
   }
-}
-
-/** A peer whose port has changed would otherwise lose its maps in silence. */
-function unusedFileIn(folder: string): string | undefined {
-  return readdirSync(folder).find((name) => {
-    if (!/^maps(_\d+)?\.txt$/.test(name)) return false;
-    const found = attempt(() => readJournal(resolve(folder, name), format.bytesMax, ''));
-    return found?.ok && found.value.text?.includes('["writer"');
-  });
 }

@@ -61,6 +61,6 @@ export function parseMapFile(
     tornLine = undefined;
   }
   // No crash can cut off the first delta, since the file gets its name only when that is written.
-  if (hasDelta || tornLine === undefined) return success({ data, tornLine });
+  if (hasDelta || number === 0) return success({ data, tornLine });
   return failure(problem ?? { line: number + 1, text: '', fix: damaged });
 }

@@ -8,14 +8,15 @@ import type { SeedStore } from '@hearsay/seed/store/store-writer';
 import { type MapStore, parseMapFile, replicaText } from '@hearsay/service/maps/map-file';
 
 export class SimulatedDisk implements Journal {
-  text: string;
+  text = '';
   isFull = false;
-  private syncedLength: number;
+  /** Whether there is room for changes, but not for a second file. */
+  isNearlyFull = false;
+  private syncedLength = 0;
+  /** The characters at the end of the text that a failed append has left. */
+  private tornLength = 0;
 
-  constructor(private readonly header = seedDataHeader) {
-    this.text = header;
-    this.syncedLength = header.length;
-  }
+  constructor(private readonly header = seedDataHeader) {}
 
   /** Reads and replaces the file, as the start of a seed does. Throws if it is invalid. */
   open(): SeedStore {
@@ -28,7 +29,7 @@ export class SimulatedDisk implements Journal {
 
   private rewritten<T>(parsed: Result<{ data: T }, unknown>, textOf: (data: T) => string) {
     if (!parsed.ok) throw new Error(`the data file is invalid: ${JSON.stringify(parsed.error)}`);
-    this.replace(textOf(parsed.value.data));
+    this.store(textOf(parsed.value.data));
     return { data: parsed.value.data, file: this };
   }
 
@@ -38,7 +39,9 @@ export class SimulatedDisk implements Journal {
   }
 
   append(lines: string): boolean {
-    this.text += this.isFull ? lines.slice(0, lines.length >> 1) : lines;
+    const whole = this.tornLength > 0 ? this.text.slice(0, -this.tornLength) : this.text;
+    this.tornLength = this.isFull ? lines.length >> 1 : 0;
+    this.text = whole + (this.isFull ? lines.slice(0, this.tornLength) : lines);
     return !this.isFull;
   }
 
@@ -48,7 +51,11 @@ export class SimulatedDisk implements Journal {
   }
 
   replace(lines: string): boolean {
-    if (this.isFull) return false;
+    return !this.isFull && !this.isNearlyFull && this.store(lines);
+  }
+
+  private store(lines: string): boolean {
+    this.tornLength = 0;
     this.text = this.header + lines;
     return this.sync();
   }

@@ -121,8 +121,7 @@ export class SimulationRun {
     this.oracle = oracle;
     this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
     this.agent = plan.agent && new AgentWorkload(this.cluster, plan.agent, this.safetyChecker);
-    this.maps = plan.maps && new MapWorkload(this.cluster, plan.maps, report);
-    if (this.maps) this.safetyChecker.handovers.isContested = this.maps.isContested;
+    this.maps = plan.maps && new MapWorkload(this.cluster, plan.maps, this.safetyChecker);
     this.faultInjector = new FaultInjector(
       this.cluster,
       (text) => this.announce(text),
@@ -269,8 +268,10 @@ export class SimulationRun {
     }
 
     if (maps !== undefined) {
-      const unmet = () => components.flatMap((one) => maps.unmet(one, this.hadWrongClock));
+      const unmet = () => components.flatMap((one) => maps.unmet(one));
       yield { withinMs, unmet };
+      const unready = () => components.flatMap((one) => maps.readiness.unmet(one));
+      yield { withinMs: withinMs + cluster.limits.lostSourceMs, unmet: unready };
     }
 
     this.phase = 'final messages';
@@ -357,6 +358,7 @@ export class SimulationRun {
       member.metPeerIds?.add(record.neighbor);
     }
     this.files?.recorded(member, record);
+    if (member.role === 'peer') this.maps?.recorded(member, record);
     if (record.event === 'removed') this.countDetection(record);
     const isFinalMessage =
       this.finalMessages.has(member) && this.finalMessages.get(member) === undefined;

@@ -405,9 +405,9 @@ export class Replication {
     link.said = { sum, level, atMs: this.nowMs };
     if (link.nextFetch.kind !== 'urgent') link.nextFetch = { kind: 'none' };
     const parts = this.broken.complete(link.channel, fetch.reader.parts);
+    if (!parts.some(this.leavesHole)) link.level = level;
     const news = this.merge(link, { parts, horizon }, 0);
     this.broken.prune();
-    if (!parts.some(this.isAhead)) link.level = level;
     for (const writer of this.writersOf(news)) this.sources.set(writer, link.channel);
     return true;
   }
@@ -421,7 +421,7 @@ export class Replication {
     for (const part of delta.parts) {
       if (!host.accepts(part.writer)) continue;
       const last = replica.lastOf(part.writer);
-      if (part.after > last) {
+      if (this.leavesHole(part)) {
         link.nextFetch = { kind: 'urgent' };
         return [];
       }
@@ -436,6 +436,9 @@ export class Replication {
 
   private readonly isAhead = ({ writer, last }: Part) =>
     last > this.replica.lastOf(writer) && this.host.accepts(writer);
+
+  private readonly leavesHole = ({ writer, after }: Part) =>
+    after > this.replica.lastOf(writer) && this.host.accepts(writer);
 
   private readonly hasSource = (writer: Writer) => this.sources.has(writer);
 

@@ -89,6 +89,18 @@ test.each([{}, named])('the first use of a map leaves all members ready (%j)', (
   expect(cluster.staysReady([1, 2, 3], 3_000)).toBe(true);
 });
 
+test('an answer with more idle writers than the newcomer remembers makes it ready', () => {
+  const cluster = new Cluster({ limits: { mapIdleWritersMax: 1 } }).start(1, [8], named);
+  const script = cluster.script(9, 1, 'streams');
+  sendFrame(script, { kind: 'note', sum: 1, level: 3 });
+  cluster.wait(10);
+  sendFrame(script, { kind: 'answer', sum: 1, level: 3 }, [
+    writerRow('x', 0, 1),
+    writerRow('y', 0, 1),
+  ]);
+  expect(cluster.wait(10).isReady(1)).toBe(true);
+});
+
 test('the note of an older version may follow its greeting in a later turn', () => {
   const cluster = new Cluster().start(1, [8], named);
   const script = cluster.script(9, 1, 'streams');

@@ -341,6 +341,9 @@ function mapsPlan(rng: number): Plan {
   const from = random.shuffle(nodeNames('peer', peers));
   const to = from.splice(between(1, peers - 1));
   const split = { kind: 'cut', atMs: between(0, forMs), forMs, from, to } as const;
+  const jumpMs = oneOf(1, -1) * oneOf(120_000, 3_600_000);
+  const clock = { kind: 'clock', atMs: 0, forMs, node: from[0] as string, jumpMs } as const;
+  const base = rng % 5 === 0 ? [clock] : faults;
   return parsePlan({
     ...plan,
     agent: null,
@@ -354,6 +357,6 @@ function mapsPlan(rng: number): Plan {
       ...oneOf({}, {}, {}, {}, { mapEntriesMax: between(2, 10) }),
       ...oneOf({}, { framePartBytesMax: 100, streamWindowBytes: 1_000 }),
     },
-    faults: rng % 2 === 0 ? faults : [...faults, split],
+    faults: rng % 2 === 0 ? base : [...base, split],
   });
 }

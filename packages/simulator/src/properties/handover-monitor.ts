@@ -95,9 +95,8 @@ export class HandoverMonitor {
   }
 
   private checkEntries(peer: PeerMember, { values, hasFailed, heirs = [] }: Close): void {
-    // A data file keeps the entries, full maps have no room for them, and they end with a cluster.
-    const isFull = this.cluster.plan.limits.mapEntriesMax !== undefined;
-    if (hasFailed || peer.disk || isFull || !heirs.some(stays)) return;
+    // A data file keeps the entries, and they end with a cluster.
+    if (hasFailed || peer.disk || !heirs.some(stays)) return;
     const held = new Set(heirs.flatMap(valuesOf));
     const lost = valuesOf(peer.instance).filter(
       (value) => values.includes(value) && !held.has(value) && !this.isContested(value),
@@ -106,14 +105,21 @@ export class HandoverMonitor {
   }
 }
 
-const stays = (process: Process) => !process?.isDead && !process?.isClosing;
+export const stays = (process: Process) => !process?.isDead && !process?.isClosing;
 
 function areNeighbors(one: Process, other: Process): boolean {
   return one?.node.neighbors.get(other?.id ?? '') !== undefined;
 }
 
 /** `useMaps` would start the exchange that is being checked, so this goes around the agent. */
-function valuesOf(process: Process): unknown[] {
-  const service: MessagingService | undefined = process && Reflect.get(process.node, 'service');
-  return service?.maps?.list('lasting').map(({ value }) => value) ?? [];
+export function serviceOf(process: Process): MessagingService | undefined {
+  return process && Reflect.get(process.node, 'service');
+}
+
+export function valuesOf(process: Process): unknown[] {
+  return (
+    serviceOf(process)
+      ?.maps?.list('lasting')
+      .map(({ value }) => value) ?? []
+  );
 }

@@ -52,6 +52,10 @@ export const properties = {
   'handed-over':
     'what a peer has accepted before it closes reaches a member that stays, or the peer reports ' +
     'the loss',
+  'ready-means-caught-up':
+    'a new peer is ready only with the entries that all ready peers had at its start, unless it ' +
+    'has warned or knows none of them; in the end, all connected peers are ready',
+  'one-owner': 'with a quorum, two ready peers own a key only briefly, whatever their clocks',
   'closes-in-time': 'a close ends by its timeout, and a healthy one is quick and reports no loss',
   'calls-succeed':
     'requests, queries and receipts succeed in a mesh, even if one of its links is cut',
@@ -85,11 +89,11 @@ export const properties = {
   // At no time may a member report the death of a former run if it knows the present one.
   'last-event-true': 'with `lan`, the last event about each name says whether that member runs',
   'maps-agree': 'all running peers have the same maps, and their writes have ended',
-  // Of the next two, the check for missing entries is skipped if the plan lowers `mapEntriesMax`.
+  // Of the next two, missing entries are excused only by an eviction beyond `mapOverfillMax`.
   'ephemeral-if-held': 'an ephemeral key exists exactly while a running peer holds it',
   'last-writer-wins':
-    'a write beats all that its peer has seen, and only a later write replaces it while its peer ' +
-    'or its data file exists',
+    'a write beats all that its peer has seen, and only a later write replaces it while its peer, ' +
+    'its data file, an heir or a reader exists',
   'agent-reaches-all':
     'a new message on a topic, a large message and a query reach every running peer, and each ' +
     'receipt and answer comes back',

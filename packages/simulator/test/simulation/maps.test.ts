@@ -1,8 +1,10 @@
 /** Runs in which users change shared maps, and defects of the maps that such runs find. */
+import { CatchUp } from '@hearsay/service/maps/catch-up';
 import { Maps } from '@hearsay/service/maps/maps';
 import { Replica } from '@hearsay/service/maps/replica';
 import { Replication } from '@hearsay/service/maps/replication';
-import { type Plan, parsePlan } from '@hearsay/simulator/plans/plan';
+import { Clocks } from '@hearsay/service/members/clocks';
+import { type Plan, type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { randomMapsPlan } from '@hearsay/simulator/plans/random-plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -73,4 +75,60 @@ test.each<[Property, string, () => void]>([
 ])('%s finds peers that %s', (property, _, addDefect) => {
   addDefect();
   expect(play(plan).breaches[0]?.property).toBe(property);
+});
+
+const apart = {
+  kind: 'cut' as const,
+  atMs: 3_000,
+  forMs: 9_000,
+  from: ['peer 1'],
+  to: ['peer 2', 'peer 3'],
+};
+const ahead = { kind: 'clock', atMs: 0, node: 'peer 3', jumpMs: 3_600_000 } as const;
+
+test.each<[Property, string, PlanInput, () => void]>([
+  [
+    'ready-means-caught-up',
+    'are ready before the maps have arrived',
+    { faults: [{ kind: 'deploy', atMs: 9_000, nodes: ['peer 1', 'peer 2'] }] },
+    () => replace(CatchUp.prototype, 'whyNot', () => undefined),
+  ],
+  [
+    'one-owner',
+    'own keys with a refused clock',
+    { faults: [{ ...ahead, forMs: 12_000 }] },
+    () => replace(Clocks.prototype, 'read', () => {}),
+  ],
+  [
+    'last-writer-wins',
+    'let a future deletion raise the stamps of all keys',
+    { limits: { mapTombstonesMax: 8 }, faults: [{ ...ahead, forMs: 2_000 }, apart] },
+    () => replace(Replica.prototype, 'useClock', (real) => real(() => Infinity)),
+  ],
+  [
+    'ephemeral-if-held',
+    'evict as soon as the maps are full',
+    { limits: { mapEntriesMax: 80 }, faults: [apart] },
+    () =>
+      vi
+        .spyOn(Replica.prototype as unknown as { hasTooMany: boolean }, 'hasTooMany', 'get')
+        .mockImplementation(function (this: Replica) {
+          return this.count > 80;
+        }),
+  ],
+])('%s finds peers that %s, and passes without that defect', (property, _, own, addDefect) => {
+  const one = parsePlan({
+    peers: 3,
+    seeds: 1,
+    joinMs: 0,
+    forMs: 12_000,
+    talkers: 0,
+    peer: { livenessIntervalMs: 1_000 },
+    maps: { keys: 60, callIntervalMs: 100 },
+    ...own,
+    limits: { framePartBytesMax: 100, streamWindowBytes: 1_000, ...own.limits },
+  });
+  expect(play(one).breaches.flatMap(breachLines)).toEqual([]);
+  addDefect();
+  expect(play(one).breaches[0]?.property).toBe(property);
 });

@@ -50,6 +50,7 @@ const large = [
   'packages/seed/test/registration-flood.test.ts',
 ];
 const tools = [
+  'test/black-box/*.test.ts',
   'packages/{bench,studies,web}/test/**/*.test.ts',
   'packages/cluster/test/{start,state}/*.test.ts',
   'packages/grader/test/{program/adapters,grade,run/guests,judge,report,yaml}/*.test.ts',

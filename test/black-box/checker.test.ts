@@ -1,0 +1,128 @@
+/** The checker of the black-box test accepts correct histories, and names the fault in others. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { Checker } from './checker.js';
+import { type Fact, type Gap, type Line, topics } from './history.js';
+
+const by = (name: string, ...facts: Fact[]): Line[] =>
+  facts.map((fact) => ({ ...fact, by: name, at: 0 }));
+const later = (lines: Line[]) => lines.map((line) => ({ ...line, at: 60_000 }));
+const start = (name: string, subscribed = topics) =>
+  by(name, { is: 'starting', address: name, topics: subscribed }, { is: 'started' });
+const got = (numbers: number[], name = 'b') => by(name, { is: 'delivered', author: 'a', numbers });
+const gap = (fields: Partial<Gap>, name = 'b') =>
+  by(name, { is: 'gap', author: 'a', missed: 1, exact: true, topics: {}, ...fields });
+const set = (value: string, name = 'a') => by(name, { is: 'set', key: 'k', value });
+const mapsWith = (k?: string) => ({ entries: k ? { k } : {}, ballast: 0 });
+const ready = (value?: string) => [...start('c'), ...by('c', { is: 'ready', ...mapsWith(value) })];
+/** Ends a round, in which a has the first value and the others have the second. */
+const end = (ofA?: string, ofOthers = ofA) => [
+  ...by('a', { is: 'read', ...mapsWith(ofA) }),
+  ...['b', 'c'].flatMap((name) => by(name, { is: 'read', ...mapsWith(ofOthers) })),
+  ...by('schedule', { is: 'settled' }),
+];
+
+/** Their topics are red, green, blue and red. */
+const four = by('a', { is: 'publish', count: 4 });
+const overflow = [...by('schedule', { is: 'overflow' }), ...four];
+const red = { topics: { red: 1 } };
+const unknown = gap({ author: '', missed: 0, exact: false, unknown: true });
+const flush = by('a', { is: 'flushed' });
+const kill = by('a', { is: 'killed' });
+const warning = by('a', { is: 'warning', text: '' });
+const [closing, closed] = [by('a', { is: 'closing' }), by('a', { is: 'closed' })];
+const deletion = by('a', { is: 'delete', key: 'k' });
+const all = got([0, 1, 2, 3]);
+
+function checkerAfter(history: Line[][]): Checker {
+  const checker = new Checker();
+  for (const line of [start('a'), start('b'), ...history].flat()) checker.add(line);
+  return checker;
+}
+
+const correct = {
+  'all messages in order': [four, all, end()],
+  'only the subscribed topics': [start('c', ['red']), four, all, got([0, 3], 'c'), end()],
+  'a newcomer without earlier messages': [four, all, start('c'), end()],
+  'a true gap': [overflow, gap(red), got([1, 2, 3]), end()],
+  'a gap with an upper bound': [overflow, gap({ exact: false, missed: 4 }), got([3]), end()],
+  'a gap of unknown size': [overflow, unknown, end()],
+  'the loss of what followed the last flush': [flush, four, set('1'), kill, end()],
+  'a loss with a warning': [four, set('1'), closing, warning, closed, end()],
+  'a subscriber that ends early': [four, got([0]), by('b', { is: 'killed' }), end()],
+  'either of two concurrent writes': [set('1'), set('2', 'b'), end('1')],
+  'a late write of a killed member': [set('1'), kill, end(), end('1')],
+  'readiness without a write that is in flight': [set('1'), end('1'), set('2'), ready('1')],
+};
+
+const faulty: Record<string, Record<string, Line[][]>> = {
+  order: {
+    'a duplicate': [four, all, got([3])],
+    'swapped messages': [four, got([1, 0])],
+    'a message after its gap': [overflow, got([0, 1, 2]), gap(red), end(), got([3])],
+  },
+  invented: {
+    'a message that was never published': [got([0])],
+    'a message on another topic': [start('c', ['red']), four, got([1], 'c')],
+  },
+  lost: {
+    'a missing last message': [four, got([0, 1, 2]), end()],
+    'a hole at a subscriber that has ended': [four, got([1]), by('b', { is: 'killed' }), end()],
+    'a loss after a flush': [four, flush, kill, end()],
+    'a loss after a close that only an old warning precedes': [
+      warning,
+      four,
+      closing,
+      closed,
+      end(),
+    ],
+    'a loss of what another member has': [start('c'), four, kill, got([0], 'c'), end()],
+    'a gap that is too small': [overflow, gap(red), got([1, 2]), end()],
+    'an upper bound that is too small': [overflow, gap({ exact: false }), end()],
+    'a gap that comes after later messages': [overflow, got([1, 2, 3]), gap(red), end()],
+    'a gap although the messages were retained': [four, gap(red), got([1, 2, 3]), end()],
+    'a loss after an earlier gap of unknown size': [overflow, unknown, end(), overflow, end()],
+  },
+  gap: {
+    'a gap without a loss': [overflow, all, gap(red), end()],
+    'a gap with a wrong total': [overflow, gap({ ...red, missed: 2 }), got([1, 2, 3]), end()],
+    'a gap on another topic': [start('c', []), overflow, all, gap(red, 'c'), end()],
+    'a gap from before the start': [overflow, all, later(start('c')), gap(red, 'c'), end()],
+  },
+  ready: {
+    'readiness without a settled entry': [set('1'), end('1'), ready()],
+    'readiness without the large map': [by('a', { is: 'ballast', count: 5 }), ready()],
+  },
+  maps: {
+    'maps that differ': [set('1'), set('2', 'b'), end('1', '2')],
+    'a lost write': [set('1'), closing, closed, end()],
+    'a replaced value that wins': [set('1'), set('2'), end('1')],
+    'a lost deletion': [set('1'), end('1'), deletion, end('1')],
+    'a deleted key that returns': [set('1'), deletion, end(), end('1')],
+    'maps that were not read': [by('schedule', { is: 'settled' })],
+  },
+  error: { 'a failed call': [by('a', { is: 'error', text: '' })] },
+};
+
+test.each(Object.entries(correct))('the checker accepts %s', (_, history) => {
+  expect(checkerAfter(history).violations).toEqual([]);
+});
+
+for (const [rule, histories] of Object.entries(faulty)) {
+  test.each(Object.entries(histories))('the checker finds %s', (_, history) => {
+    const rules = checkerAfter(history).violations.map((violation) => violation.rule);
+    expect(new Set(rules)).toEqual(new Set([rule]));
+  });
+}
+
+test('the checker fails a run in which too little has happened', () => {
+  const checker = checkerAfter([four, all]);
+  checker.demand({ delivered: 4, killed: 1 });
+  expect(checker.violations).toMatchObject([{ rule: 'too-little' }]);
+});
+
+test('the checker imports nothing of the product', () => {
+  const importsOf = (file: string) =>
+    readFileSync(new URL(file, import.meta.url), 'utf8').match(/(?<=from ')[^']+/g);
+  expect(['checker.ts', 'history.ts'].flatMap(importsOf)).toEqual(['./history.js', 'node:fs']);
+});

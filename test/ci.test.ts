@@ -38,7 +38,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   test('says "all good" after the steps of `npm run check` and its own', () => {
     const { status, lastLine, calls } = run();
     expect([status, lastLine]).toEqual([0, expect.stringContaining('all good')]);
-    const checksIn = (text: string) => text.match(/^npm run .*/gm)?.sort();
+    const checksIn = (text: string) => text.match(/^(npm run|node scripts\/lab).*/gm)?.sort();
     expect(checksIn(calls)).toEqual(checksIn(run({}, '.ci/check').calls));
     expect(calls.match(/^(wine|actionlint|node .*vitest)/gm)).toHaveLength(6);
     expect(calls).toContain('git fetch -q --unshallow');
@@ -69,10 +69,15 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     expect(failed.stdout + asked.stdout).not.toContain('all good');
   });
 
-  test.each(['run lint', 'profile lan', 'json-lines', 'the archive', 'wine /'])(
-    'fails if the step with "%s" fails',
-    (FAILING) => expect(run({ FAILING }).status).toBe(1),
-  );
+  test.each([
+    'run lint',
+    'profile lan',
+    'json-lines',
+    'the archive',
+    'wine /',
+    'assignment',
+    'black-box',
+  ])('fails if the step with "%s" fails', (FAILING) => expect(run({ FAILING }).status).toBe(1));
 
   test.each([
     ['', 1],

@@ -4,7 +4,6 @@
  */
 import { exec } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
@@ -15,14 +14,13 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { version } from '@hearsay/runtime/version';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { documents, Markdown, root } from '../markdown.js';
 import { skipFor, whyMissing } from '../missing-tools.js';
 
@@ -59,14 +57,6 @@ async function installTool(name: string, release: string): Promise<string> {
   const flags = '--prefix tools --prefer-offline --no-audit --ignore-scripts';
   await run(`npm install ${flags} ${name}@${release}`, scratch);
   return join(scratch, 'tools/node_modules', name);
-}
-
-/** CI runs this file with several versions of Node at once, so they take turns at these ports. */
-async function takeDefaultSeedPorts(): Promise<void> {
-  const turn = createServer();
-  const take = () => once(turn.listen(9299, '127.0.0.1'), 'listening');
-  await vi.waitFor(take, { timeout: 240_000, interval: 200 });
-  onTestFinished(() => void turn.close());
 }
 
 beforeAll(async () => {
@@ -305,7 +295,6 @@ describe.each([
     );
 
   test('hearsay start runs a network without a config.txt, and writes only logs/', async () => {
-    await takeDefaultSeedPorts();
     const before = readdirSync(project);
     const { stdout, stderr } = await run(`npm_config_yes=false ${readmeStart} --for 3s`, project);
     expect(stderr).toContain('no config.txt here: using the three default seeds');

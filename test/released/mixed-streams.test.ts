@@ -135,6 +135,21 @@ describe.each<[Version, Security, Version]>([
     await expectFlags(first, { replaced: bytes });
   });
 
+  test.for(theirs === 'new' ? [300] : [])(
+    'acknowledge %i messages and entries when it closes',
+    async (count) => {
+      const first = await start(ours, 'first');
+      const second = await joinedTo(first);
+      const texts = Array.from({ length: count }, (_, index) => `${index}`.padEnd(3_000));
+      await Promise.all(
+        texts.flatMap((text, key) => [second.publish(text, {}), second.map('m').set(`${key}`, 1)]),
+      );
+      expect(await second.close()).toBeUndefined();
+      expect([...first.map('m')]).toHaveLength(count);
+      await expect.poll(() => first.heard, patiently).toEqual(texts);
+    },
+  );
+
   test('agree with it on the owner of each key', async () => {
     const first = await start(ours, 'first');
     const second = await joinedTo(first);

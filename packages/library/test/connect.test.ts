@@ -54,6 +54,14 @@ test('a connected program has the calls and events of an embedded peer', async (
   await expect(client.setTags({ a: undefined as never })).rejects.toThrow('invalid value');
 });
 
+test('leave tells its caller what the peer could not hand over', async () => {
+  const { peer, other, client } = await connected();
+  await other.close();
+  await peer.map('m').set('key', 1);
+  const [warning] = await Promise.all([once(client, 'warning'), client.leave()]);
+  expect(warning).toEqual([expect.stringContaining('1 change')]);
+});
+
 test('leave closes the peer, removes its socket, and rejects what is pending', async () => {
   const { peer, client } = await connected();
   peer.respond(() => new Promise(() => {}));

@@ -21,6 +21,7 @@ import { ended } from './checks.js';
 import { Bridge } from './compat/bridge.js';
 import { OldNodes } from './compat/old-nodes.js';
 import { ServiceContext, type SigningOptions } from './context.js';
+import { routeFrame } from './frame-router.js';
 import { Handover } from './handover/handover.js';
 import { Broadcasts } from './link/broadcasts.js';
 import { StalledLinks } from './link/stalled-links.js';
@@ -76,7 +77,7 @@ export class MessagingService implements Service {
   maps: Maps | undefined;
   /** These get the gossip that belongs to no stream. */
   readonly gossipListeners = new Set<(message: Message) => void>();
-  private readonly detours: Detours;
+  readonly detours: Detours;
   private readonly stalledLinks: StalledLinks;
   private readonly topicLists: TopicLists;
   private readonly mapStore: MapStore | undefined;
@@ -109,16 +110,7 @@ export class MessagingService implements Service {
     this.delivery = new Delivery(context, list, this.answers, (one) => this.lines.addToGossip(one));
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
-      receiveIntent: (sender, intent) => this.handover.receive(sender, intent),
-      receiveDetour: (...frame) => this.detours.receive(...frame),
-      receiveMap: (...frame) => this.useMaps().replication.receive(...frame),
-      receiveLevel: (channel, level) => {
-        this.members.clocks.greeted(
-          channel.neighbor,
-          this.streams.startMs - (channel.startMs ?? 0),
-        );
-        this.catchUp.heard(channel, level);
-      },
+      receive: (sender, payload) => routeFrame(this, sender, payload),
     });
     this.lines = new carriers.NumberedLines(context, list, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {

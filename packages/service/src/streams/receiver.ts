@@ -7,13 +7,7 @@ import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { Channel } from '../link/channel.js';
 import type { Inflow } from '../link/inflow.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
-import {
-  type Base,
-  type Data,
-  type End,
-  type MapFrame,
-  streamKeyOf,
-} from '../wire/stream-message.js';
+import { type Base, type Data, type End, streamKeyOf } from '../wire/stream-message.js';
 import { emptyPast } from './past.js';
 import type { Retention } from './retention.js';
 import { clockToleranceMs } from './start-time.js';
@@ -29,7 +23,6 @@ export interface ReceiverHost extends StreamHost {
   readonly retention: Retention;
   readonly table: StreamTable;
   readonly transfers: Transfers;
-  receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
 }
 
 export class Receiver {
@@ -43,18 +36,8 @@ export class Receiver {
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
-  receive(
-    channel: Channel,
-    message: Base | Data | MapFrame,
-    part: Buffer,
-    bytes: number,
-  ): string | undefined {
+  receiveData(channel: Channel, message: Data, part: Buffer): string | undefined {
     const { limits } = this.context;
-    if (!this.streams.inflow.count(channel, message, bytes))
-      return 'more data than the window allows';
-    if (message.type === 'map')
-      return this.streams.receiveMap(channel, message, part) ? undefined : 'malformed map message';
-    if (message.type === 'base') return this.receiveBase(channel, message);
     const { transfers } = this.streams;
     const transfer = transfers.add(channel, message, part);
     if (transfer.bytes > limits.contentBytesMax + limits.frameBytesMax) {
@@ -119,7 +102,7 @@ export class Receiver {
     return false;
   }
 
-  private receiveBase(channel: Channel, base: Base): string | undefined {
+  receiveBase(channel: Channel, base: Base): string | undefined {
     const { stream: live, source } = this.streams.table.find(base.stream) ?? {};
     const older = source?.olderFrom(channel);
     const stream = older ?? live;

@@ -54,15 +54,11 @@ import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
 import { Uplink } from '../link/uplink.js';
 import type { Batch } from '../wire/batch.js';
-import type { Hello, Intent } from '../wire/stream-message.js';
+import type { Hello, Want } from '../wire/stream-message.js';
 import {
-  type Detour,
-  decodeStreamMessage,
   type Frame,
-  type MapFrame,
   type Note,
   parseStreamKey,
-  type StreamMessage,
   streamKeyOf,
   streamsExtension,
 } from '../wire/stream-message.js';
@@ -80,12 +76,8 @@ import { Transfers } from './transfers.js';
 
 export interface StreamsOptions {
   readonly reader: StreamReader;
-  receiveDetour(neighbor: Neighbor, frame: Detour, body: Buffer): void;
-  /** The shared maps use the same channels. This returns false for an invalid frame. */
-  receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
-  receiveIntent(sender: Sender, intent: Intent): void;
-  /** The neighbor has sent its greeting, or its level of readiness. */
-  receiveLevel(channel: Channel, level?: number): void;
+  /** Other parts use the same channels, so this gets every frame first. */
+  receive(sender: Sender, payload: Buffer): void;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
@@ -93,7 +85,7 @@ const runsMax = 999_983;
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;
 
-/** Keeps the streams and the channels, and gives each frame to the part that handles it. */
+/** Keeps the streams and the channels over which they travel. */
 export class Streams {
   readonly context: HostContext;
   readonly senders = new Map<Neighbor, Sender>();
@@ -106,7 +98,6 @@ export class Streams {
   readonly reader: StreamReader;
   /** This is undefined unless the network signs its messages. */
   readonly sign: ((text: string) => string) | undefined;
-  readonly receiveMap: StreamsOptions['receiveMap'];
   readonly startMs: number;
   /** This number grows whenever a channel opens or closes. */
   channelRevision = 0;
@@ -132,7 +123,6 @@ export class Streams {
     this.context = context;
     this.reader = options.reader;
     this.sign = signer && ((text) => service.signed(text));
-    this.receiveMap = options.receiveMap;
     this.startTime = new StartTime(runtime);
     this.startMs = this.startTime.ms;
     this.retention = new Retention(context);
@@ -262,7 +252,10 @@ export class Streams {
     const { connection } = neighbor;
     if (!this.isActive || connection === undefined) return undefined;
     this.offeredMs.set(neighbor, this.context.runtime.monotonicMs());
-    this.context.connections.acceptBinary(connection, (payload) => this.receive(neighbor, payload));
+    this.context.connections.acceptBinary(connection, (payload) => {
+      const sender = this.senders.get(neighbor);
+      if (sender !== undefined) this.options.receive(sender, payload);
+    });
     return streamsExtension;
   }
 
@@ -287,7 +280,7 @@ export class Streams {
   }
 
   /** Only the first `hello` of a neighbor counts. */
-  private greeted(sender: Sender, hello: Hello): void {
+  greeted(sender: Sender, hello: Hello): void {
     if (sender.start !== undefined) return;
     sender.channel.greeted(hello);
     sender.start = this.startTime.read(hello, sender.channel.offeredMs);
@@ -311,55 +304,18 @@ export class Streams {
     }
   }
 
-  private receive(neighbor: Neighbor, payload: Buffer, isJoined = false): void {
-    const sender = this.senders.get(neighbor);
-    if (sender === undefined) return;
-    const { channel } = sender;
-    const { message, part = payload } = decodeStreamMessage(payload) ?? {};
-    if (message?.type === 'detour') return this.options.receiveDetour(neighbor, message, part);
-    if (message?.type === 'piece' && !isJoined) {
-      const whole = channel.join(message, part);
-      if (whole !== false) return whole && this.receive(neighbor, whole, true);
-    }
-    const isCounted =
-      message?.type === 'data' || message?.type === 'base' || message?.type === 'map';
-    const problem = isCounted
-      ? this.receiver.receive(channel, message, part, payload.length)
-      : this.handle(sender, message);
-    if (problem === undefined) return;
-    const beginning = payload.toString('latin1', 0, 64);
-    this.context.log.recordDropped(problem, beginning, neighbor.id, payload.length);
-    this.service.trust.recordOffence(neighbor, 'invalid messages');
+  // Requests
+
+  /** This method and the next return why the frame was dropped, if it was. */
+  receiveWant(sender: Sender, want: Want): string | undefined {
+    if (!this.takeRequest(sender.channel)) return 'too many requests for streams';
+    const known = want.stream === this.own?.stream.key ? this.own : this.table.find(want.stream);
+    if (known !== undefined) sender.wanted(known.stream, want);
+    return undefined;
   }
 
-  /** @returns why the message was dropped, if it was. */
-  private handle(sender: Sender, message: StreamMessage | undefined): string | undefined {
-    const { channel } = sender;
-    if (message === undefined || message.type === 'piece') return 'malformed stream message';
-    if (message.type === 'hello') {
-      this.greeted(sender, message);
-      this.options.receiveLevel(channel);
-    } else if (message.type === 'level') this.options.receiveLevel(channel, message.level);
-    else if (message.type === 'forgot') this.table.receiveSamples(message.streams);
-    else if (message.type === 'read') channel.confirmed(message);
-    else if (message.type === 'ack') channel.acknowledged(message);
-    else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
-    else if (message.type === 'lacks') this.table.find(message.stream)?.source.lacked(channel);
-    else if (message.type === 'closing' || message.type === 'staying')
-      this.options.receiveIntent(sender, message);
-    else if (message.type === 'keep') {
-      const stream = this.table.find(message.stream)?.stream;
-      if (stream !== undefined) this.backfill(stream, (other) => other === channel);
-    } else if (message.type === 'notes') {
-      if (!message.notes.every((note) => this.noted(sender, note))) return 'too many new streams';
-    } else if (message.type === 'want') {
-      if (!this.takeRequest(channel)) return 'too many requests for streams';
-      const isOwn = message.stream === this.own?.stream.key;
-      const stream = isOwn ? this.own?.stream : this.table.find(message.stream)?.stream;
-      if (stream !== undefined) sender.wanted(stream, message);
-    }
-    this.context.runtime.requestBatchEnd();
-    return undefined;
+  receiveNotes(sender: Sender, notes: readonly Note[]): string | undefined {
+    return notes.every((note) => this.noted(sender, note)) ? undefined : 'too many new streams';
   }
 
   private noted(sender: Sender, note: Note): boolean {

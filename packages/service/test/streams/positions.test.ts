@@ -93,6 +93,22 @@ test.each([
   expect(cluster.wait(5_000).heal().wait(60_000).gapsAt(2)).toMatchObject([gap]);
 });
 
+describe.each([
+  ['goes on', 0],
+  ['stands still too', -100_000],
+])('after a sleep in which its wall clock %s, a subscriber gets', (_, jumpMs) => {
+  test.each([
+    ['the messages of a new author', 300_000, ['1', '2']],
+    ['a gap for those that have expired', 1_000, [2]],
+  ])('%s', (_name, retentionMs, expected) => {
+    const cluster = new StreamCluster({ peer: { retentionMs } }).line({}, subscriber).wait(5_000);
+    cluster.peerAt(2).sleep();
+    cluster.wait(20_000).start(3, [1]).burst(3, ['1', '2']).wait(80_000).peerAt(2).wakeUp();
+    cluster.peerAt(2).clock.jump(jumpMs);
+    expect(cluster.wait(90_000).streamAt(2)).toEqual(expected);
+  });
+});
+
 test('a late relay keeps its messages if the author dies before it has the older ones', () => {
   const cluster = new StreamCluster({ peer: { livenessIntervalMs: 60_000 } }).line({}, subscriber);
   cluster.burst(1, ['1']).wait(500).cut([1, 3], [2]).burst(1, ['2']).wait(2_000);

@@ -11,7 +11,7 @@ import { Replica } from '../maps/replica.js';
 const format = {
   header: mapFileHeader,
   // The state, the changes since it was written, and the largest delta fit together.
-  bytesMax: 8 * LIMITS.mapBytesMax,
+  bytesMax: 4 * LIMITS.mapOverfillMax * LIMITS.mapBytesMax,
   parse: (text: Buffer) => parseMapFile(text, LIMITS),
   textOf: replicaText,
   namePattern: /^maps(_\d+)?\.txt$/,

@@ -23,7 +23,7 @@ export interface SenderHost {
   readonly context: HostContext;
   /** The latest frames, since several neighbors usually get the same ones at about one time. */
   readonly frames: BoundedMap<string, Frame>;
-  noteOf(stream: Stream): Note;
+  noteOf(stream: Stream, channel: Channel): Note;
   /** Fetches older messages than the log has. @returns false if that cannot be done. */
   backfill(stream: Stream, mayAsk: (channel: Channel) => boolean): boolean;
 }
@@ -159,7 +159,7 @@ export class Sender {
     const all = [...streams];
     for (let at = 0; at < all.length; at += notesPerFrameMax) {
       const some = all.slice(at, at + notesPerFrameMax);
-      const notes = some.map((stream) => this.host.noteOf(stream));
+      const notes = some.map((stream) => this.host.noteOf(stream, this.channel));
       if (!this.channel.send({ type: 'notes', notes })) return;
       for (const stream of some) {
         streams.delete(stream);

@@ -4,7 +4,6 @@ import { Backoff } from '@hearsay/common/backoff';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Channel } from '../link/channel.js';
-import type { Note } from '../wire/stream-message.js';
 import type { Stream } from './stream.js';
 import type { Transfers } from './transfers.js';
 
@@ -37,8 +36,9 @@ type SourceState =
 
 export interface SourceHost {
   readonly context: HostContext;
+  readonly startMs: number;
   readonly transfers: Transfers;
-  noteOf(stream: Stream, isSeeking: boolean): Note;
+
   changed(stream: Stream): void;
 }
 
@@ -217,7 +217,8 @@ export class Source {
 
   /** Tells a neighbor to stop sending, and to say at once when it has more. */
   private seek(channel: Channel): void {
-    channel.send({ type: 'notes', notes: [this.host.noteOf(this.stream, true)] });
+    const { key, log } = this.stream;
+    channel.send({ type: 'notes', notes: [[key, log.first, Math.max(0, log.next - 1), true]] });
   }
 
   /** @param fallback becomes the source if no neighbor is ahead. */
@@ -252,6 +253,7 @@ export class Source {
       from,
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
       acceptsLoss: this.state.kind === 'skipping',
+      awakeMs: from === 0 ? Math.ceil(this.nowMs - this.host.startMs) : undefined,
       resume: this.host.transfers.resumeOf(key, from, supplier.channel),
     });
     this.watch();

@@ -8,12 +8,6 @@
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Hello } from '../wire/stream-message.js';
 
-/** The start of a neighbor's process lies between these times of this peer's monotonic clock. */
-export interface Start {
-  readonly earliestMs: number;
-  readonly latestMs: number;
-}
-
 /** Clocks that differ by less than this agree. */
 export const clockToleranceMs = 1_000;
 /** A peer meets its first neighbors within this time. Their clocks differ, but it has not slept. */
@@ -64,9 +58,39 @@ export class StartTime {
     const toldMs = offeredMs - uptimeMs;
     // Both clocks of a paused virtual machine stand still, but that of this peer has gone on.
     const witnessedMs = (startedAt ?? Infinity) - clockOffsetOf(this.runtime);
-    return {
-      earliestMs: toldMs - sleepIn(toldMs - witnessedMs),
-      latestMs: offeredMs - awakeMs + sleepIn(nowMs - offeredMs),
-    };
+    const latestMs = offeredMs - awakeMs + sleepIn(nowMs - offeredMs);
+    return new Start(this.runtime, toldMs - sleepIn(toldMs - witnessedMs), latestMs);
+  }
+}
+
+/**
+ * The start of a neighbor's process lies between two times of this peer's monotonic clock. A
+ * message that is published while this peer sleeps gets a time before the sleep on that clock, so
+ * the earlier bound moves back with each sleep.
+ */
+export class Start {
+  private readonly offsetMs: number;
+  private retoldMs = Number.POSITIVE_INFINITY;
+
+  constructor(
+    private readonly runtime: Runtime,
+    private readonly toldMs: number,
+    readonly latestMs: number,
+  ) {
+    this.offsetMs = clockOffsetOf(runtime);
+  }
+
+  get earliestMs(): number {
+    const sleptMs = sleepIn(clockOffsetOf(this.runtime) - this.offsetMs);
+    return Math.min(this.toldMs - sleptMs, this.retoldMs);
+  }
+
+  /** The neighbor's uptime shows a sleep even if both clocks of this peer have stood still. */
+  retell(uptimeMs: number): void {
+    const startMs = this.runtime.monotonicMs() - uptimeMs;
+    // The uptime is rounded up, and it has been on its way for some time.
+    const sleptMs = this.toldMs - startMs - 1;
+    if (sleptMs > 0)
+      this.retoldMs = Math.min(this.retoldMs, startMs - Math.min(sleptMs, clockToleranceMs));
   }
 }

@@ -191,12 +191,12 @@ export class Streams {
     else this.tickSoon();
   }
 
-  noteOf(
-    stream: Stream,
-    isSeeking = this.table.find(stream.key)?.source.current === undefined,
-  ): Note {
+  noteOf(stream: Stream, channel: Channel): Note {
     const { key, log } = stream;
-    return [key, log.first, Math.max(0, log.next - 1), isSeeking && stream !== this.own?.stream];
+    const source = this.table.find(key)?.source;
+    // A source skips the messages that a note names, which would end a backfill.
+    const last = source?.olderFrom(channel) ? 0 : Math.max(0, log.next - 1);
+    return [key, log.first, last, source?.current === undefined && stream !== this.own?.stream];
   }
 
   /** Only a peer that joined late can get older messages. Those that it evicted would go again. */
@@ -309,6 +309,7 @@ export class Streams {
   /** This method and the next return why the frame was dropped, if it was. */
   receiveWant(sender: Sender, want: Want): string | undefined {
     if (!this.takeRequest(sender.channel)) return 'too many requests for streams';
+    if (want.awakeMs !== undefined) sender.start?.retell(want.awakeMs);
     const known = want.stream === this.own?.stream.key ? this.own : this.table.find(want.stream);
     if (known !== undefined) sender.wanted(known.stream, want);
     return undefined;

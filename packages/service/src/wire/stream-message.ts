@@ -45,6 +45,8 @@ export interface Want {
   readonly historyMs: number;
   /** The sender has found no better source, so it accepts that messages are missing or refused. */
   readonly acceptsLoss: boolean;
+  /** With `from: 0`, this repeats the field of `hello`. */
+  readonly awakeMs?: number | undefined;
   /** The sender has the first bytes of the batch that ends with this message. */
   readonly resume?: readonly [last: number, bytes: number] | undefined;
 }
@@ -201,6 +203,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     from: isCount,
     historyMs: isCount,
     acceptsLoss: isFlag,
+    awakeMs: optional(isCount),
     resume: optional(tupleOf(isCount, isCount)),
   },
   lacks: { stream: isKey },

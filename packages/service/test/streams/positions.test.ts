@@ -109,6 +109,29 @@ describe.each([
   });
 });
 
+test.each([0, -20_000])(
+  'a relay that has slept skips nothing, with its clock off by %i ms',
+  (jumpMs) => {
+    const cluster = new StreamCluster({ peer: { livenessIntervalMs: 60_000 } });
+    cluster.line({}, {}, subscriber).peerAt(2).sleep();
+    cluster.start(4, [1]).burst(4, ['1']).wait(20_000).peerAt(2).wakeUp();
+    cluster.peerAt(2).clock.jump(jumpMs);
+    expect(cluster.wait(30_000).streamAt(3)).toEqual(['1']);
+  },
+);
+
+test('a relay that is slow to fetch older messages still gets them all', () => {
+  const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).wait(500);
+  const texts = numbered(1, 30, 30_000);
+  cluster.cut([1], [2]).wait(10_000).burst(1, texts).wait(1_000).start(3, [1]).wait(500);
+  cluster.agent(3).setBusy(true);
+  const loss = cluster.finish((done) => {
+    cluster.agent(1).handOver(done);
+    cluster.wait(3_000).agent(3).setBusy(false);
+  });
+  expect(loss).toBeUndefined();
+});
+
 test('a late relay keeps its messages if the author dies before it has the older ones', () => {
   const cluster = new StreamCluster({ peer: { livenessIntervalMs: 60_000 } }).line({}, subscriber);
   cluster.burst(1, ['1']).wait(500).cut([1, 3], [2]).burst(1, ['2']).wait(2_000);

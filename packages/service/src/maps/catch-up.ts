@@ -13,6 +13,7 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -53,6 +54,8 @@ export class CatchUp {
   private readonly sources: BoundedMap<NodeId, number>;
   /** Since when the peer has had neighbors without having caught up. */
   private waitingMs: number | undefined;
+  /** When the peer has begun without a silent contact, because it had no streams to ask with. */
+  private hastyMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new Set<string>();
   private isDue = false;
   private readonly timer: Timer;
@@ -94,6 +97,7 @@ export class CatchUp {
   }
 
   mapsStarted(): void {
+    if (this.nowMs - this.hastyMs < this.parts.context.peer.limits.lostSourceMs) this.state = 'new';
     this.level = 0;
     this.wasAlone = false;
     this.changed();
@@ -204,7 +208,7 @@ export class CatchUp {
     }
     const levels = channels.map((channel) => this.levelAt(channel));
     if (Math.max(...levels) >= readyLevel) return undefined;
-    const absence = this.state === 'new' && streams.isActive ? this.awaitContacts() : undefined;
+    const absence = this.state === 'new' ? this.awaitContacts() : undefined;
     if (absence !== undefined) return absence;
     const hasHeardAll =
       maps && channels.length > 0
@@ -247,6 +251,10 @@ export class CatchUp {
       .flatMap((id) => neighbors.failureAt(id) ?? (neighbors.isJoining() ? 'no answer' : []))
       .filter((failure) => !['refused', 'self', 'classic'].includes(failure));
     if (failures.length === 0) return undefined;
+    if (!this.parts.streams.isActive) {
+      if (!failures.every(isRoutineReason)) this.hastyMs = this.nowMs;
+      return undefined;
+    }
     const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
     const isShutOut = absent.length === contacts.length || failures.some(isAdmissionFailure);
     const patienceMs = isShutOut ? peer.limits.lostSourceMs : peer.limits.silentContactMs;

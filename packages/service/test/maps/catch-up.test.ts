@@ -57,6 +57,14 @@ test.each([
   expect(cluster.cut([3], silent).start(3, [1, 9], named).isReady(3)).toBe(true);
 });
 
+test('newcomers that have used no service yet wait for their contact when they use a map', () => {
+  const cluster = withHolder().cut([1], [2, 3]).start(2, [1]).start(3, [1, 2]).wait(5_000);
+  expect([2, 3].map((port) => cluster.isReady(port))).toEqual([true, true]);
+  cluster.simulator.at(cluster.simulator.nowMs + 5_000, () => cluster.heal());
+  cluster.finish((done) => cluster.maps(3).whenReady(done));
+  expect(cluster.maps(3).replica.count).toBe(30);
+});
+
 test('a source that ends in the middle makes a read fail, and is given up with a warning', () => {
   const cluster = withHolder().start(2, [1]);
   cluster.until(() => cluster.maps(2).replication.progressMs > 0);

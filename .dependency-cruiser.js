@@ -10,7 +10,8 @@ export const layers = {
   'runtime/src': 'version system process files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
   'service/src':
-    'wire * link members queries streams topics maps compat service agent control handlers cli',
+    'wire * link members queries streams topics maps compat handover frame-router service ' +
+    'agent control handlers cli',
   'service/src/wire': 'compat *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +

@@ -6,7 +6,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
 import { connectControl } from '@hearsay/service/cli/connect-control';
 import { bodyOf, type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
-import { lossText } from '@hearsay/service/control/protocol';
+import { lossText } from '@hearsay/service/handover/loss-text';
 import type { AgentEvent } from '@hearsay/service/types';
 import { errorOf, readAskOptions, readPublishOptions, readRequest } from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';

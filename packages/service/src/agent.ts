@@ -24,8 +24,8 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
 import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
-import { lossText } from './control/protocol.js';
 import type { HandoverDone } from './handover/handover.js';
+import { lossText } from './handover/loss-text.js';
 import type { Lane } from './link/windows.js';
 
 import type { Maps } from './maps/maps.js';

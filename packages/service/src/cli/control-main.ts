@@ -3,7 +3,7 @@
 import { repeatable } from '@hearsay/common/options/builders';
 import { mergeTags, parseTag, tagsProblem, unless } from '@hearsay/common/options/profile';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { lossText } from '../control/protocol.js';
+import { lossText } from '../handover/loss-text.js';
 import { ask } from './ask.js';
 import { ControlError } from './control-client.js';
 import { controlCommand, exitCodes, tagTexts } from './control-command.js';

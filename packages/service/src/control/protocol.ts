@@ -4,7 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import type { Gap, Loss, MapChange, Message, Tags } from '@hearsay/common/api';
+import type { Gap, MapChange, Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
 import { type Fields, isObject } from '@hearsay/common/json';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -189,14 +189,6 @@ export function valueText(value: unknown): string {
 export function gapText({ author, missed, exact, unknown, reason }: Gap): string {
   if (unknown) return `an unknown number of messages from forgotten authors (${reason})`;
   return `${exact ? '' : 'up to '}${pluralize(missed, 'message')} from ${author} (${reason})`;
-}
-
-export function lossText({ messages, entries }: Loss): string {
-  const lost = [
-    messages > 0 && pluralize(messages, 'message'),
-    entries > 0 && `${pluralize(entries, 'change')} of the maps`,
-  ];
-  return `no member that stays has acknowledged ${lost.filter(Boolean).join(' and ')}`;
 }
 
 export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {

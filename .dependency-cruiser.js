@@ -13,6 +13,7 @@ export const layers = {
     'wire * link members queries streams topics maps compat handover frame-router service ' +
     'agent control handlers cli',
   'service/src/wire': 'compat *',
+  'service/src/link': 'compat *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +
     'peer-options peer prepare-peer with-service cli',

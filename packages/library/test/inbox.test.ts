@@ -14,7 +14,7 @@ function setUp() {
       setImmediate(callback);
     },
   });
-  return { state, add, drained: () => new Promise<void>(add) };
+  return { state, add, drained: () => new Promise<void>((resolve) => add(resolve)) };
 }
 
 test('quick callbacks cost no turn, and the promises of each run before the next', async () => {

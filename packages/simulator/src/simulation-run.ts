@@ -244,12 +244,11 @@ export class SimulationRun {
     this.phase = 'repair';
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
-    // With bursts or a liar, a gap may replace a final message, so only the sequences count.
+    // With bursts or a liar, a gap may replace a final message, so the sequences judge those.
     const endsHere = plan.agent?.burstMax || plan.agent?.lie;
     if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
     else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
     if (agent) yield { withinMs: disseminationMs, unmet: () => agent.sequences.incomplete() };
-    if (endsHere) return;
 
     if (files !== null) {
       this.phase = 'files';
@@ -260,7 +259,10 @@ export class SimulationRun {
     const components = cluster.connectedComponents();
     if (agent !== null) {
       this.phase = 'agent';
+      // A liar is banned, and so it is rightly missing from the lists.
+      if (plan.agent?.lie) return;
       yield { withinMs, unmet: () => components.flatMap((one) => agent.wrongMemberLists(one)) };
+      if (endsHere) return;
       const checks = components.map((one) => agent.sendFinalCalls(one));
       // The publisher of a large message waits this long for peers that it cannot reach.
       const callMs = cluster.limits.deliveryMs + finalMessageMs;

@@ -365,7 +365,7 @@ type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
 export const faultKinds = Object.keys(faultSchemas) as Fault['kind'][];
 
 /** Stored plans may name limits that no longer exist. */
-const formerLimitNames = ['idleStreamMs', 'announcedStreamsMax'];
+const formerLimitNames = ['idleStreamMs'];
 const limitNames = [...Object.keys(LIMITS), ...formerLimitNames] as (keyof Limits)[];
 
 /** Maximum length of a plan: a thousand peers that come and go for an hour, with every fault. */

@@ -4,7 +4,6 @@
  * each episode here draws such faults together.
  */
 import type { Limits } from '@hearsay/common/limits';
-import { LIMITS } from '@hearsay/common/limits';
 import { drawsFrom } from './draws.js';
 import { nodeNames } from './fault-schedule.js';
 import { type Plan, type PlanInput, parsePlan } from './plan.js';
@@ -12,21 +11,26 @@ import { type Plan, type PlanInput, parsePlan } from './plan.js';
 /** An episode changes these parts of a plan. */
 type Episode = Pick<PlanInput, 'agent' | 'maps' | 'faults' | 'forMs' | 'limits'>;
 
-/** With values up to these, a few peers overflow the tables of the service within seconds. */
-const smallTables: Partial<
-  Record<keyof Limits | 'forgottenStreamsMax' | 'pastSpansMax' | 'announcedStreamsMax', number>
-> = {
-  streamsMax: 6,
-  announcedStreamsMax: 3,
-  forgottenStreamsMax: 3,
-  pastSpansMax: 4,
-  countedTopicsMax: 3,
-  earlyMessagesMax: 8,
-  batchMessagesMax: 8,
-  validatedMessagesMax: 8,
-  countedMakersMax: 3,
-  mapIdleWritersMax: 3,
-};
+/** With limits in these ranges, a few peers overflow the tables of the service within seconds. */
+function smallTables(peers: number) {
+  return {
+    streamsMax: [1, 6],
+    announcedStreamsMax: [1, 3],
+    forgottenStreamsMax: [1, 3],
+    pastSpansMax: [1, 4],
+    countedTopicsMax: [1, 3],
+    earlyMessagesMax: [1, 8],
+    batchMessagesMax: [1, 8],
+    validatedMessagesMax: [1, 8],
+    countedMakersMax: [1, 3],
+    mapIdleWritersMax: [1, 3],
+    streamWindowBytes: [1_000, 20_000],
+    sendBufferBytes: [1_000, 20_000],
+    // The members that run must fit, so only former ones overflow these two.
+    memberPeersMax: [peers + 1, peers + 2],
+    answerLinksMax: [peers, peers],
+  } satisfies Partial<Record<keyof Limits, [min: number, max: number]>>;
+}
 
 function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
   const { random, oneOf, between } = drawsFrom(rng ^ 0xe915);
@@ -79,7 +83,7 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
     'long cut': () => ({
       forMs: longMs,
       agent: shortRetention,
-      limits: oneOf({}, { streamsMax: between(2, 4) }),
+      limits: oneOf({}, { streamsMax: between(2, 4), forgottenStreamsMax: between(1, 4) }),
       faults: [isolate(reader, longMs), job(between(1, 4))],
     }),
     newcomer: () => ({
@@ -98,14 +102,15 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
       ],
     }),
     sleep: () => ({
-      forMs: longMs + 2_000,
+      forMs: longMs + 4_000,
+      agent: oneOf({}, shortRetention),
       faults: [
         {
           kind: 'sleep',
           atMs,
           forMs: longMs,
           node: oneOf(reader, reader, relay),
-          behindMs: oneOf(0, 0, 1_500),
+          behindMs: oneOf(0, 0, 500, 4_000),
         },
         oneOf<NonNullable<Episode['faults']>[0]>(job(2), restart(oneOf(node, relay), 500, 100)),
       ],
@@ -136,9 +141,10 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
 /** Gives an episode to two plans in three, and small tables to one in four. */
 export function withServiceFaults(usual: Plan): Plan {
   const { oneOf, between } = drawsFrom(usual.rng ^ 0x7ab1e);
-  const tables = Object.entries(oneOf({}, {}, {}, smallTables))
-    .filter(([name]) => oneOf(true, false) && name in LIMITS)
-    .map(([name, max]) => [name, between(1, max)]);
+  const hasSmallTables = oneOf(true, false, false, false);
+  const tables = Object.entries(smallTables(Math.max(usual.peers, 4)))
+    .filter(() => hasSmallTables && oneOf(true, false))
+    .map(([name, range]) => [name, between(...range)]);
   const plan = { ...usual, limits: { ...usual.limits, ...Object.fromEntries(tables) } };
   if (oneOf(true, false, false)) return parsePlan(plan);
   // Some properties hold only while nothing else goes wrong, and in a small cluster no third member

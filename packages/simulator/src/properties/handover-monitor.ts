@@ -52,7 +52,7 @@ export class HandoverMonitor {
   recorded(peer: PeerMember, { event }: LogRecord): void {
     const close = this.closes.get(peer.instance);
     if (close === undefined) return;
-    if ((event as string) === 'handover-failed') close.hasFailed = true;
+    if (event === 'handover-failed') close.hasFailed = true;
     if (event !== 'stopped') return;
     // A neighbor may have confirmed and then crashed, which the peer cannot know in time.
     const mayConfirm = (one: Process) =>

@@ -115,7 +115,7 @@ export class SequenceChecker {
     if (!this.users.includes(user)) return;
     const fail = (property: Property, problem: string) =>
       this.report(property, [user.peer], `${JSON.stringify(gap)} ${problem}`);
-    if ('unknown' in gap && gap.unknown) {
+    if (gap.unknown) {
       user.unknownGapMs = this.cluster.simulator.nowMs;
       if (!this.mayForget) fail('gaps-true', 'comes although no table has overflowed');
       return;
@@ -165,7 +165,7 @@ export class SequenceChecker {
     if (first === undefined || first.calledMs > user.startMs + this.doubtMs(user, user.startMs))
       return false;
     const recent = uncovered.filter((one) => !this.isBeforeStart(user, one));
-    return 'pastSpansMax' in limits || missed <= recent.length;
+    return limits.pastSpansMax !== undefined || missed <= recent.length;
   }
 
   /** Whether the subscriber could still get all these messages, if it waited for them. */

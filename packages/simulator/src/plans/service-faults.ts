@@ -97,6 +97,7 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
       faults: [
         isolate(reader, longMs - 2_000),
         restart(relay, 2_000, 100),
+        ...oneOf([], [], [narrow(longMs, 16_000)]),
         { ...isolate(node, longMs), to: [reader] },
         { ...restart(node, longMs - between(0, 2_500), 0), forMs: null, death: 'silent' },
       ],
@@ -113,6 +114,15 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
           behindMs: oneOf(0, 0, 500, 4_000),
         },
         oneOf<NonNullable<Episode['faults']>[0]>(job(2), restart(oneOf(node, relay), 500, 100)),
+      ],
+    }),
+    nap: () => ({
+      // The connections outlast this sleep, while a new author publishes for a new reader.
+      faults: [
+        restart(reader, -500, 100),
+        { kind: 'sleep', atMs, forMs: 2_000, node: relay, behindMs: oneOf(0, 1_000) },
+        { ...isolate(node, 4_000), to: [reader] },
+        job(1),
       ],
     }),
     'wrong clock': () => {

@@ -66,6 +66,8 @@ export class HandoverMonitor {
 
   /** Whether one of these processes must have what that one has handed over. */
   isInherited(process: Process, group: readonly Process[]): boolean {
+    // A version without streams confirms nothing, and hands nothing over.
+    if (this.cluster.plan.agent?.old) return false;
     const chain = new Set([process]);
     for (const one of chain) {
       if (group.includes(one)) continue;

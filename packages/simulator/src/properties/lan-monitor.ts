@@ -86,7 +86,8 @@ export class LanMonitor {
     if (event === 'dead' && !isCurrent && this.listsAsAlive(peer, other))
       return this.report('last-event-true', [peer, other], `${found}, which has moved`);
     // Silence looks like death, unless a third member still hears both.
-    const mayMiss = this.reachability.mayMissEachOther(peer, other);
+    const mayMiss =
+      this.troubles.mayStarveOldPeers || this.reachability.mayMissEachOther(peer, other);
     if (!isCurrent || (mayMiss && !this.troubles.isMeshWhole(simulator.nowMs))) return;
     if (event === 'dead') return this.report('dead-if-unreachable', [peer, other], found);
     if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;

@@ -102,12 +102,7 @@ export class SafetyChecker {
         ? reason === 'dead' || reason === 'connection lost, but the peer answers'
         : reason === 'dead' && this.cluster.isMesh;
     if (!isGivenUp || other === undefined) return;
-    // A version without streams lets its liveness replies wait behind data.
-    if (
-      this.cluster.plan.agent?.old &&
-      this.troubles.since(0).some(({ kind }) => kind === 'narrow')
-    )
-      return;
+    if (this.troubles.mayStarveOldPeers) return;
     // In a `lan` cluster, the events that users get are checked instead.
     if (this.lan !== undefined) return;
     if (!isRunning(other) || this.reachability.mayMissEachOther(member, other)) return;

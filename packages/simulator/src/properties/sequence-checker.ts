@@ -75,6 +75,7 @@ type Reading = readonly Place[];
  * can order the two only up to the time that their frames take, and faults add to that time.
  */
 const earlyMsMax = 2_000;
+const shortRingPeersMax = 6;
 
 export class SequenceChecker {
   /** All honest processes with streams that have ever run. */
@@ -136,7 +137,7 @@ export class SequenceChecker {
       fail('gaps-true', 'counts another topic');
     if (!gap.exact && !fitting.some(({ uncovered }) => this.mayBeVague(user, uncovered, gap)))
       fail('gaps-true', 'is vaguer than it needs to be');
-    const isRefusal = gap.reason === 'refused' && this.users.some((one) => one.validates);
+    const isRefusal = gap.reason === 'refused' && this.mayRefuse;
     if (!isRefusal && fitting.every(({ author, uncovered }) => this.isAvailable(author, uncovered)))
       fail('no-needless-gap', 'is about messages that are still retained');
     this.keep(
@@ -144,6 +145,13 @@ export class SequenceChecker {
       gap.author,
       fitting.map(({ next }) => next),
     );
+  }
+
+  /** A liar looks like a validator, and no peer can wait for a way around it of any length. */
+  private get mayRefuse(): boolean {
+    const { agent, graph, peers } = this.cluster.plan;
+    const isDetourLong = agent?.lie === 'refuses' && graph === 'ring' && peers > shortRingPeersMax;
+    return isDetourLong || this.users.some((one) => one.validates);
   }
 
   /** Whether there have been more streams than a peer can remember. */

@@ -41,6 +41,12 @@ export class Troubles {
     return this.since(0).some(({ kind }) => kind === 'clock' || kind === 'sleep');
   }
 
+  /** A version without streams lets its liveness replies wait behind data on a narrow link. */
+  get mayStarveOldPeers(): boolean {
+    const { plan, simulator } = this.cluster;
+    return !!plan.agent?.old && this.since(simulator.nowMs).some(({ kind }) => kind === 'narrow');
+  }
+
   /** By how much a peer may misjudge the age of something that happened at that time. */
   ageErrorMs(atMs: number, { peer, startMs }: { peer: Member; startMs: number }): number {
     if (this.areConstant) return Infinity;

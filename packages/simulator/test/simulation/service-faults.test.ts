@@ -1,0 +1,122 @@
+/** Runs with closes, deploys, sleep and bad links, and the defects that such runs find. */
+import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
+import { Handover } from '@hearsay/service/handover/handover';
+import { Channel } from '@hearsay/service/link/channel';
+import { Detours } from '@hearsay/service/queries/detours';
+import { StreamLog } from '@hearsay/service/streams/stream-log';
+import { Delivery } from '@hearsay/service/topics/delivery';
+import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
+import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
+import { afterEach, expect, test, vi } from 'vitest';
+import { play, replace } from './defects.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+const [atMs, node] = [5_000, 'peer 1'];
+const others = ['peer 2', 'peer 3'];
+const agent = { callIntervalMs: 300, largeBytes: 100, burstMax: 3, requests: true };
+const job = { kind: 'job', atMs: atMs + 100, node } as const;
+const cut = { kind: 'cut' as const, atMs, forMs: 8_000, from: [node], to: others };
+
+const plans = {
+  'a job ends': { agent, faults: [job] },
+  'a job ends while its readers are blocked': {
+    agent,
+    faults: [
+      job,
+      ...others.map((one) => ({ kind: 'stop' as const, atMs, forMs: 1_500, node: one })),
+    ],
+  },
+  'two replicas are deployed': {
+    peers: 2,
+    maps: { keys: 500, callIntervalMs: 300 },
+    faults: [{ kind: 'deploy', atMs, nodes: [node, 'peer 2'] }],
+  },
+  'a newcomer is cut off': {
+    agent: { ...agent, settings: { retentionMs: 1_000 } },
+    faults: [cut, { kind: 'crash', atMs: atMs - 100, forMs: 3_000, node }],
+  },
+  'one link is cut': { agent, faults: [{ ...cut, to: ['peer 2'] }] },
+  'a link is narrow': {
+    agent: { callIntervalMs: 500, largeBytes: 100_000 },
+    faults: [{ kind: 'narrow', atMs, forMs: 9_000, node, bytesPerSecond: 8_000 }],
+  },
+} satisfies Record<string, PlanInput>;
+
+function breachesOf(input: PlanInput) {
+  const usual = { peers: 3, forMs: 14_000, talkers: 0, peer: { livenessIntervalMs: 1_000 } };
+  return play(parsePlan({ overlay: 'mesh', ...usual, ...input })).breaches;
+}
+
+test.each(Object.entries(plans))('all properties hold if %s', (_, plan) => {
+  expect(breachesOf(plan).flatMap(breachLines)).toEqual([]);
+});
+
+const exitAtOnce = () => replace(Handover.prototype, 'close', (_, __, done: () => void) => done());
+
+test.each<[Property, string, keyof typeof plans, () => void]>([
+  ['handed-over', 'exits at once', 'a job ends while its readers are blocked', exitAtOnce],
+  [
+    'handed-over',
+    'is ready at once, and exits at once',
+    'two replicas are deployed',
+    () => {
+      exitAtOnce();
+      replace(PeerMonitor.prototype, 'whyNotReady', () => undefined);
+    },
+  ],
+  [
+    'closes-in-time',
+    'waits for its timeout',
+    'a job ends',
+    () => replace(Handover.prototype, 'mayClose', () => false),
+  ],
+  [
+    'closes-in-time',
+    'never exits',
+    'a job ends',
+    () => replace(Handover.prototype, 'close', () => {}),
+  ],
+  [
+    'closes-in-time',
+    'reports a false loss',
+    'a job ends',
+    () => replace(Handover.prototype, 'closed', (real) => real({ messages: 1, entries: 0 })),
+  ],
+  [
+    'gaps-true',
+    'counts messages from before its start',
+    'a newcomer is cut off',
+    () => replace(StreamLog.prototype, 'spanSince', (real) => real(-Infinity)),
+  ],
+  [
+    'gaps-true',
+    'gives no number although it knows one',
+    'a newcomer is cut off',
+    () => vi.spyOn(Delivery.prototype, 'skipped').mockImplementation(Delivery.prototype.lostTrack),
+  ],
+  [
+    'calls-succeed',
+    'takes no detour',
+    'one link is cut',
+    () => replace(Detours.prototype, 'send', () => false),
+  ],
+  [
+    'removed-if-unreachable',
+    'sends frames whole',
+    'a link is narrow',
+    () =>
+      replace(
+        Channel.prototype,
+        'understands',
+        (real, name: string) => !['piece', 'read'].includes(name) && real(name),
+      ),
+  ],
+])('%s finds a peer that %s, if %s', (property, _, name, addDefect) => {
+  addDefect();
+  expect(breachesOf(plans[name])[0]?.property).toBe(property);
+});
+
+test('a stored plan may name a limit that no longer exists', () => {
+  expect(breachesOf(JSON.parse('{ "forMs": 0, "limits": { "idleStreamMs": 1 } }'))).toEqual([]);
+});

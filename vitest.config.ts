@@ -44,6 +44,7 @@ const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const
 const large = [
   'packages/simulator/test/simulation/{file-sharing,mesh,udp-graph}.test.ts',
   'packages/simulator/test/simulation/{agent,lan,majority,maps,simulation-run}.test.ts',
+  'packages/simulator/test/simulation/service-faults.test.ts',
   'packages/peer/test/variants/mesh/mesh-discovery.test.ts',
   'packages/service/test/members/random-faults.test.ts',
   'packages/peer/test/neighbors/{degrees,overlay-network,unstable-neighbors}.test.ts',

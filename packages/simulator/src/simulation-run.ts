@@ -244,8 +244,10 @@ export class SimulationRun {
     this.phase = 'repair';
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
-    // With bursts or a liar, a gap may replace a final message, so the sequences judge those.
-    const endsHere = plan.agent?.burstMax || plan.agent?.lie;
+    // In these plans a gap may rightly replace a final message, so the sequences judge those.
+    const { burstMax, lie, settings } = plan.agent ?? {};
+    const endsHere =
+      agent && (burstMax || lie || settings?.retentionBytes || plan.limits.streamsMax);
     if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
     else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
     if (agent) yield { withinMs: disseminationMs, unmet: () => agent.sequences.incomplete() };
@@ -260,7 +262,7 @@ export class SimulationRun {
     if (agent !== null) {
       this.phase = 'agent';
       // A liar is banned, and so it is rightly missing from the lists.
-      if (plan.agent?.lie) return;
+      if (lie) return;
       yield { withinMs, unmet: () => components.flatMap((one) => agent.wrongMemberLists(one)) };
       if (endsHere) return;
       const checks = components.map((one) => agent.sendFinalCalls(one));

@@ -67,12 +67,11 @@ export class Troubles {
     if (this.areConstant || !cluster.isMesh || others.length > 0) return false;
     const isOneLink = fault?.kind === 'cut' && fault.from.length + fault.to.length === 2;
     if (fault !== undefined && !(isOneLink && cluster.peers.length > 2)) return false;
-    const formedMs = Math.min(fromMs, fault?.atMs ?? fromMs) - meetingMs;
-    return (
-      cluster.peers.every(
-        ({ instance, joinedMs = Infinity }) => joinedMs <= formedMs && !instance?.isClosing,
-      ) && (this.formedMs ?? Infinity) <= formedMs + meetingMs
-    );
+    const sinceMs = Math.min(fromMs, fault?.atMs ?? fromMs);
+    const { formedMs = Infinity } = this;
+    const isSettled = ({ instance, changedAtMs, joinedMs = Infinity }: Member) =>
+      !instance?.isClosing && changedAtMs < formedMs && joinedMs + meetingMs <= sinceMs;
+    return formedMs <= sinceMs && cluster.peers.every(isSettled);
   }
 
   private endOf(fault: Fault): number {

@@ -1,4 +1,6 @@
 /** Runs with closes, deploys, sleep and bad links, and the defects that such runs find. */
+
+import { Liveness } from '@hearsay/peer/liveness/liveness';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { Handover } from '@hearsay/service/handover/handover';
 import { Channel } from '@hearsay/service/link/channel';
@@ -33,12 +35,12 @@ const plans = {
     faults: [{ kind: 'deploy', atMs, nodes: [node, 'peer 2'] }],
   },
   'a newcomer is cut off': {
-    agent: { ...agent, settings: { retentionMs: 1_000 } },
-    faults: [cut, { kind: 'crash', atMs: atMs - 100, forMs: 3_000, node }],
+    agent: { ...agent, callIntervalMs: 100, settings: { retentionMs: 1_000 } },
+    faults: [cut, { kind: 'crash', atMs: atMs - 100, forMs: 6_000, node }],
   },
-  'one link is cut': { agent, faults: [{ ...cut, to: ['peer 2'] }] },
+  'one link is cut': { agent: { ...agent, burstMax: 0 }, faults: [{ ...cut, to: ['peer 2'] }] },
   'a link is narrow': {
-    agent: { callIntervalMs: 500, largeBytes: 100_000 },
+    agent: { callIntervalMs: 200, largeBytes: 100_000 },
     faults: [{ kind: 'narrow', atMs, forMs: 9_000, node, bytesPerSecond: 8_000 }],
   },
 } satisfies Record<string, PlanInput>;
@@ -103,14 +105,16 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
   ],
   [
     'removed-if-unreachable',
-    'sends frames whole',
+    'lets its liveness wait behind whole frames',
     'a link is narrow',
-    () =>
+    () => {
+      replace(Liveness.prototype, 'excuseIfProgressing', () => {});
       replace(
         Channel.prototype,
         'understands',
         (real, name: string) => !['piece', 'read'].includes(name) && real(name),
-      ),
+      );
+    },
   ],
 ])('%s finds a peer that %s, if %s', (property, _, name, addDefect) => {
   addDefect();

@@ -104,7 +104,7 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
     }),
     sleep: () => ({
       forMs: longMs + 4_000,
-      agent: oneOf({}, shortRetention),
+      agent: oneOf<object>({}, shortRetention),
       faults: [
         {
           kind: 'sleep',

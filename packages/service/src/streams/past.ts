@@ -11,6 +11,15 @@ export interface Past {
   /** When the last of them was published, and the header of its batch. */
   readonly lastMs: number;
   readonly proof: string | undefined;
+  readonly marks?: readonly Mark[] | undefined;
+}
+
+/** The border between two spans of a neighbor, and when the messages around it were published. */
+export interface Mark {
+  readonly next: number;
+  readonly lastMs: number;
+  readonly nextMs: number;
+  readonly totals: Totals;
 }
 
 /** Nothing is known about the earlier messages. */

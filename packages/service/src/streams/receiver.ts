@@ -107,11 +107,12 @@ export class Receiver {
     const older = source?.olderFrom(channel);
     const stream = older ?? live;
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
-    if (!stream || source?.current?.channel !== channel || next <= stream.nextToReceive)
-      return undefined;
+    if (!stream || source?.current?.channel !== channel) return undefined;
+    const isFirst = stream.nextToReceive === 0 || (stream.isUnsettled && base.start === true);
+    if (isFirst && base.vague) stream.isVague = true;
+    if (next <= stream.nextToReceive) return undefined;
     const provenAt = this.provenTime(stream, base, channel.neighbor);
     if (provenAt === undefined) return 'position without proof';
-    const isFirst = stream.nextToReceive === 0;
     const isDoubtful =
       isFirst && this.isAfterStart(provenAt) && channel.neighbor.id !== stream.author;
     if (!older && (isDoubtful || !isFirst) && !source.acceptLoss(channel, 'missing'))
@@ -121,11 +122,15 @@ export class Receiver {
     if (isFirst) stream.isVague = isDoubtful || base.vague === true;
     if (isDoubtful) stream.jump(1, emptyPast());
     else if (isFirst && base.totals === undefined) stream.guessedFirst = next;
-    stream.jump(next, {
-      totals: base.totals && new Map(base.totals),
-      lastMs: nowMs - ageMs,
-      proof,
-    });
+    const past = { totals: base.totals && new Map(base.totals), lastMs: nowMs - ageMs, proof };
+    const marks = base.marks?.map(([border, lastAgeMs, nextAgeMs, totals]) => ({
+      next: border,
+      lastMs: nowMs - lastAgeMs,
+      nextMs: nowMs - nextAgeMs,
+      totals: new Map(totals),
+    }));
+    stream.jump(next, { ...past, marks }, isFirst && !isDoubtful);
+    if (channel.neighbor.id === stream.author) stream.isUnsettled = false;
     return undefined;
   }
 

@@ -16,7 +16,9 @@ import type { Stored } from './stream-log.js';
 interface Cursor {
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
-  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume'>;
+  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume' | 'awakeMs'>;
+  /** The neighbor may have asked for messages from before its start. */
+  mayBeEarly: boolean;
 }
 
 export interface SenderHost {
@@ -64,7 +66,7 @@ export class Sender {
   /** A repeated request never moves back, since the batches in between are on their way. */
   wanted(stream: Stream, want: Cursor['want']): void {
     const next = Math.max(want.from, this.cursors.get(stream)?.next ?? 0);
-    this.cursors.set(stream, { next, want });
+    this.cursors.set(stream, { next, want, mayBeEarly: next > 0 && want.awakeMs !== undefined });
     this.ready.add(stream);
   }
 
@@ -177,6 +179,7 @@ export class Sender {
     const isStart = cursor.next === 0;
     if (log.next === 0 || cursor.next >= log.next) return 'idle';
     const sinceMs = (this.start as Start).earliestMs - historyMs;
+    if (cursor.mayBeEarly) return this.correctStart(stream, cursor, sinceMs);
     const stored = log.find(cursor.next);
     const isMissing = isStart ? log.evictedMs >= sinceMs : stored === undefined;
     if ((isMissing || stored?.refused !== undefined) && !acceptsLoss) {
@@ -196,6 +199,15 @@ export class Sender {
     const base = isStart ? this.startOf(stream, sinceMs) : this.baseAt(stream, log.first);
     if (!this.channel.sendCounted(frameOf(base))) return 'blocked';
     cursor.next = base.next;
+    return 'more';
+  }
+
+  private correctStart(stream: Stream, cursor: Cursor, sinceMs: number): 'more' | 'blocked' {
+    const base = this.startOf(stream, sinceMs);
+    const isNews = base.next > cursor.next || base.vague;
+    if (isNews && !this.channel.sendCounted(frameOf({ ...base, start: true }))) return 'blocked';
+    cursor.next = Math.max(cursor.next, base.next);
+    cursor.mayBeEarly = false;
     return 'more';
   }
 
@@ -219,7 +231,17 @@ export class Sender {
   private baseAt({ log, key, beganMs = -Infinity }: Stream, next: number): Base {
     const { totals, lastMs, proof } = log.pastOf(next);
     const ages = { ageMs: this.ageOf(lastMs), streamAgeMs: this.ageOf(beganMs) };
-    return { type: 'base', stream: key, next, ...ages, totals: totals && [...totals], proof };
+    const marks = log.marks.map(
+      (one) =>
+        [
+          one.next,
+          this.ageOf(one.lastMs) ?? 0,
+          this.ageOf(one.nextMs) ?? 0,
+          [...one.totals],
+        ] as const,
+    );
+    const past = { totals: totals && [...totals], proof, ...(marks.length > 0 && { marks }) };
+    return { type: 'base', stream: key, next, ...ages, ...past };
   }
 
   private sendPart(current: NonNullable<Sender['current']>): boolean {

@@ -96,6 +96,7 @@ export class Source {
     const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourcePatienceMsMax;
     const isAuthor = channel.neighbor.id === this.stream.author && isForgiven;
     const isAhead = this.isAhead(supplier);
+    if (isAuthor && last > 0 && !isAhead) this.stream.isUnsettled = false;
     // A source that is sending writes no notes, so this one has stopped, or was not asked yet.
     const mayTake = this.current === supplier ? isAhead : this.current === undefined && isAhead;
     const isBetter = isAuthor && this.current !== supplier && last > 0;
@@ -253,7 +254,7 @@ export class Source {
       from,
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
       acceptsLoss: this.state.kind === 'skipping',
-      awakeMs: from === 0 ? Math.ceil(this.nowMs - this.host.startMs) : undefined,
+      awakeMs: this.stream.isUnsettled ? Math.ceil(this.nowMs - this.host.startMs) : undefined,
       resume: this.host.transfers.resumeOf(key, from, supplier.channel),
     });
     this.watch();

@@ -6,7 +6,7 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 import { type Batch, lastOf } from '../wire/batch.js';
-import type { Past, Span } from './past.js';
+import type { Mark, Past, Span } from './past.js';
 import { addSpan, emptyPast, unknownPast } from './past.js';
 import type { Totals } from './totals.js';
 import { add, difference, subtract } from './totals.js';
@@ -49,12 +49,22 @@ export class StreamLog {
   }
 
   /** Drops all batches, and goes on at another number. */
-  restart(next: number, past: Past, beganMs = -Infinity): void {
+  restart(next: number, { marks = [], ...past }: Past, beganMs = -Infinity): void {
     this.evictUpTo(this.next);
+    let sinceMs = beganMs;
+    for (const { next: border, totals, lastMs, nextMs } of marks) {
+      if (border < this.next || border >= next) continue;
+      this.skipTo(border, { totals, lastMs, proof: undefined }, sinceMs);
+      sinceMs = nextMs;
+    }
+    this.skipTo(next, past, sinceMs);
+  }
+
+  private skipTo(next: number, past: Past, sinceMs: number): void {
     const first = Math.max(1, this.next);
     if (next > first) {
       const totals = difference(past.totals, first > 1 ? this.totals : new Map(), next - first);
-      const firstMs = Math.max(beganMs, this.evictedMs);
+      const firstMs = Math.max(sinceMs, this.evictedMs);
       addSpan(this.spans, { ...past, first, firstMs, totals }, this.limits.pastSpansMax);
     }
     this.next = next;
@@ -161,6 +171,21 @@ export class StreamLog {
     const oldest = this.batches.at(0);
     const laterProof = oldest ? headerOf(oldest) : later.at(-1)?.proof;
     return { totals, lastMs, proof: proof ?? laterProof };
+  }
+
+  /** The latest borders between the spans, as far as their totals fit into a frame. */
+  get marks(): Mark[] {
+    const { spans, limits } = this;
+    const totals = spans.length > 1 ? this.pastOf(this.first).totals : undefined;
+    const marks: Mark[] = [];
+    const marksMax = limits.countedTopicsMax / (this.totals?.size ?? 1) - 2;
+    for (let at = spans.length - 1; totals && at > 0 && marks.length < marksMax; at -= 1) {
+      const [{ lastMs }, span] = [spans[at - 1] as Span, spans[at] as Span];
+      if (span.totals === undefined || lastMs === -Infinity) break;
+      subtract(totals, span.totals);
+      marks.unshift({ next: span.first, lastMs, nextMs: span.firstMs, totals: new Map(totals) });
+    }
+    return marks;
   }
 
   private indexOf(number: number): number {

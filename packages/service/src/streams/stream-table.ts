@@ -110,6 +110,7 @@ export class StreamTable {
     this.known.set(key, known);
     if (position === undefined) return known;
     stream.jump(position.next, position.past);
+    stream.isUnsettled = position.doubt.sentAt === -Infinity;
     [stream.sentAt, stream.isVague] = [position.doubt.sentAt, position.isVague];
     return known;
   }

@@ -83,6 +83,8 @@ export class Stream {
   guessedFirst = 0;
   /** The next messages may precede this peer's start, or the reader may have had them. */
   isVague = false;
+  /** A relay that lags names too early a beginning, so the next source may still correct it. */
+  isUnsettled = true;
   /** The highest time on any of its batches, by the author's clock. */
   sentAt = Number.NEGATIVE_INFINITY;
   /** The difference between this peer's clocks when it heard of the stream. Sleep increases it. */
@@ -93,7 +95,7 @@ export class Stream {
   /** The batches that wait for a verdict or for earlier ones, in order. */
   private readonly waiting: Arrived[] = [];
   /** A jump that waits for the verdicts on the batches before it. */
-  private jumps: { next: number; past: Past }[] = [];
+  private jumps: { next: number; past: Past; isStart: boolean }[] = [];
   private isAdvancing = false;
   private readonly holeTimer: Timer;
 
@@ -112,9 +114,9 @@ export class Stream {
   }
 
   /** Goes on at a later message. The reader hears of a gap, unless this is its beginning. */
-  jump(next: number, past: Past): void {
+  jump(next: number, past: Past, isStart = false): void {
     if (next <= this.nextToReceive) return;
-    this.jumps.push({ next, past });
+    this.jumps.push({ next, past, isStart });
     this.activeMs = Math.max(this.activeMs, past.lastMs);
     this.nextToReceive = next;
     this.advance();
@@ -199,6 +201,7 @@ export class Stream {
     const refused = refusals.size > 0 ? [...refusals.keys()] : undefined;
     const storedMs = host.context.runtime.monotonicMs();
     const stored = log.append(batch, { bytes, publishedMs, storedMs, refused });
+    this.isUnsettled = false;
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = Math.max(this.activeMs, publishedMs);
     this.sentAt = Math.max(this.sentAt, batch.sentAt);
@@ -217,10 +220,11 @@ export class Stream {
   private takeJump(): boolean {
     const jump = this.jumps.shift();
     if (jump === undefined) return false;
-    const { next, past } = jump;
+    const { next, past, isStart } = jump;
     const { log, host } = this;
     if (next <= log.next) return true;
-    if (log.next > 0) {
+    if (log.next > 0 && !isStart) {
+      this.isUnsettled = false;
       const count = next - log.next;
       const topics = difference(past.totals, log.totals, count);
       host.reader.skipped(this.author, count, topics, this.isVague);

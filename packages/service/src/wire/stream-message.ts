@@ -45,7 +45,7 @@ export interface Want {
   readonly historyMs: number;
   /** The sender has found no better source, so it accepts that messages are missing or refused. */
   readonly acceptsLoss: boolean;
-  /** With `from: 0`, this repeats the field of `hello`. */
+  /** A sender that is unsure where its messages begin repeats this field of `hello`. */
   readonly awakeMs?: number | undefined;
   /** The sender has the first bytes of the batch that ends with this message. */
   readonly resume?: readonly [last: number, bytes: number] | undefined;
@@ -65,6 +65,10 @@ export interface Base {
   readonly proof?: string | undefined;
   /** Some messages from `next` on may be older than the receiver. */
   readonly vague?: true;
+  /** The messages before `next` are older than the receiver. */
+  readonly start?: true;
+  /** Earlier positions, with the ages of the messages before and at each, and their totals. */
+  readonly marks?: readonly (readonly [number, number, number, TopicTotals])[] | undefined;
 }
 
 /** The author leaves, and its last message is the one before `next`. */
@@ -180,10 +184,12 @@ const tupleOf =
   (value) =>
     Array.isArray(value) && checks.every((check, index) => check(value[index]));
 
+const areTotals = listOf(tupleOf((topic) => topic === '' || isTopic(topic), isCount));
+
 const positionChecks: Record<string, Check> = {
   stream: isKey,
   next: (value) => isCount(value) && value !== 0,
-  totals: optional(listOf(tupleOf((topic) => topic === '' || isTopic(topic), isCount))),
+  totals: optional(areTotals),
   proof: optional((value) => isText(value) && (value as string).length <= LIMITS.messageBytesMax),
 };
 
@@ -207,7 +213,12 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     resume: optional(tupleOf(isCount, isCount)),
   },
   lacks: { stream: isKey },
-  base: { ...positionChecks, ageMs: optional(isCount), streamAgeMs: optional(isCount) },
+  base: {
+    ...positionChecks,
+    ageMs: optional(isCount),
+    streamAgeMs: optional(isCount),
+    marks: optional(listOf(tupleOf(isCount, isCount, isCount, areTotals))),
+  },
   end: positionChecks,
   closing: {},
   staying: {},

@@ -83,6 +83,14 @@ describe.each(['tcp', 'tls'] as const)('the gap of a newcomer over %s', (transpo
   });
 });
 
+test('the gap of a newcomer is exact if a member that was cut off too has named its beginning', () => {
+  const cluster = new StreamCluster({ peer: forgetful }).line({}, {});
+  cluster.burst(1, ['0']).wait(500).cut([1], [2, 3]).wait(10_000).burst(1, numbered(1, 50));
+  cluster.wait(5_000).start(3, [2, 1], subscriber).wait(500).burst(1, numbered(1, 5));
+  const gaps = cluster.wait(10_000).heal().wait(90_000).gapsAt(3);
+  expect(gaps).toMatchObject([{ missed: 5, exact: true }]);
+});
+
 test.each([
   ['counted', ['t', 'u', 'v', 'w'], { missed: 1, exact: true }],
   ['not counted', ['u', 'v', 'w', 't'], { missed: 2, exact: false, topics: {} }],

@@ -199,8 +199,8 @@ test.each(peerLies)('the peers of a ring get every message though one of them %s
   expect(run.agent?.counts.deliveries).toBeGreaterThan(100);
 });
 
-test('a liar shows a peer that never replaces its source', () => {
-  replace(Source.prototype, 'check', () => {});
+test('a liar shows a peer that accepts any loss from its source', () => {
+  replace(Source.prototype, 'acceptLoss', () => true);
   expect(play(withLiar('refuses')).breaches[0]?.property).toBe('no-needless-gap');
 });
 

@@ -3,7 +3,7 @@
 import { Liveness } from '@hearsay/peer/liveness/liveness';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { Handover } from '@hearsay/service/handover/handover';
-import { Channel } from '@hearsay/service/link/channel';
+import { Pacer } from '@hearsay/service/link/pacer';
 import { Detours } from '@hearsay/service/queries/detours';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
 import { Delivery } from '@hearsay/service/topics/delivery';
@@ -109,11 +109,9 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
     'a link is narrow',
     () => {
       replace(Liveness.prototype, 'excuseIfProgressing', () => {});
-      replace(
-        Channel.prototype,
-        'understands',
-        (real, name: string) => !['piece', 'read'].includes(name) && real(name),
-      );
+      vi.spyOn(Pacer.prototype, 'add').mockImplementation(function (this: Pacer, frame) {
+        Reflect.get(this, 'write')(frame);
+      });
     },
   ],
 ])('%s finds a peer that %s, if %s', (property, _, name, addDefect) => {

@@ -92,8 +92,8 @@ export const properties = {
   // Of the next two, missing entries are excused only by an eviction beyond `mapOverfillMax`.
   'ephemeral-if-held': 'an ephemeral key exists exactly while a running peer holds it',
   'last-writer-wins':
-    'a write beats all that its peer has seen, and only a later write replaces it while its peer, ' +
-    'its data file, an heir or a reader exists',
+    'a write beats all that its peer has seen, and only a later write replaces it while its ' +
+    'peer, its data file, an heir or a reader exists',
   'agent-reaches-all':
     'a new message on a topic, a large message and a query reach every running peer, and each ' +
     'receipt and answer comes back',

@@ -211,6 +211,7 @@ test('every property has a test that violates it', () => {
     ...ofStreams,
     ...ofLan,
     ...ofMaps,
+    ...['ready-means-caught-up', 'one-owner'],
     // These are in service-faults.test.ts.
     ...['handed-over', 'closes-in-time', 'gaps-true', 'calls-succeed'],
   ]);

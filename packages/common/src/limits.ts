@@ -654,7 +654,7 @@ export const LIMITS = {
   mapBytesMax: 67_108_864,
   /**
    * Members that write at once or during a partition can exceed those two limits. Confirmed entries
-   * are removed only beyond this many times the limits, which still fits into a heap of 1 GB.
+   * are removed only beyond this many times the limits, so that memory stays bounded.
    */
   mapOverfillMax: 4,
   /** Milliseconds without progress after which a call gives up waiting for the maps. */

@@ -1,11 +1,14 @@
 /** Tells a peer that is the only member from one that cannot reach the others. */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { Agent } from '@hearsay/service/agent';
 import { isLive } from '@hearsay/service/members/member-entry';
-import type { ServicePeer } from './service-peer.js';
+import type { Peer } from '../peer.js';
+
+type PeerWithAgent = Peer & { readonly agent: Agent };
 
 /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
-export function whyNotFirst(peer: ServicePeer): string | undefined {
+export function whyNotFirst(peer: PeerWithAgent): string | undefined {
   const { isJoining, registeredSeeds, needed = 0, contacts } = peer.discovery;
   if (isJoining === true) return 'this peer is still looking for other peers';
   const registered = registeredSeeds.length;
@@ -19,19 +22,19 @@ export function whyNotFirst(peer: ServicePeer): string | undefined {
   return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
 }
 
-export function expectsOthers(peer: ServicePeer): boolean {
+export function expectsOthers(peer: PeerWithAgent): boolean {
   const present = new Set(peer.agent.neighbors().map(({ address }) => address));
   if (present.size === 0 && whyNotFirst(peer) !== undefined) return true;
   const named = [...contactsOf(peer), ...peer.agent.members().map(({ address }) => address)];
   return withoutEnded(peer, named).some((id) => id !== peer.context.selfId && !present.has(id));
 }
 
-export function contactsOf({ discovery }: ServicePeer): readonly NodeId[] {
+export function contactsOf({ discovery }: PeerWithAgent): readonly NodeId[] {
   return discovery.contacts?.ids ?? discovery.knownPeers;
 }
 
 /** A dead member may be alive behind a partition, unless its machine refuses connections. */
-function withoutEnded({ agent, context }: ServicePeer, ids: readonly NodeId[]): NodeId[] {
+function withoutEnded({ agent, context }: PeerWithAgent, ids: readonly NodeId[]): NodeId[] {
   const ended = new Set<NodeId>();
   for (const { address, status } of agent.members()) {
     const isRefused = context.connectFailures.get(address) === 'refused';

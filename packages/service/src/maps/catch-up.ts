@@ -135,8 +135,9 @@ export class CatchUp {
     for (const { channel } of streams.senders.values()) this.tell(channel);
     if (streams.senders.size > 0 && this.level < readyLevel) this.timer.after(pollMs);
     else if (this.state !== 'caught up') this.timer.after(context.peer.limits.noteIntervalMs);
-    const isLate = this.nowMs - (this.waitingMs ?? Infinity) > context.peer.limits.unreadyWarningMs;
-    if (isLate && this.reason !== fetching) this.warn('not-ready', this.reason);
+    const progressMs = this.parts.maps?.replication.progressMs ?? -Infinity;
+    const stalledMs = this.nowMs - Math.max(this.waitingMs ?? Infinity, progressMs);
+    if (stalledMs > context.peer.limits.unreadyWarningMs) this.warn('not-ready', this.reason);
   }
 
   private tell(channel: Channel): void {

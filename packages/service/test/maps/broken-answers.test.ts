@@ -5,6 +5,7 @@ import type { Channel } from '@hearsay/service/link/channel';
 import { BrokenAnswers } from '@hearsay/service/maps/broken-answers';
 import { Replica } from '@hearsay/service/maps/replica';
 import * as deltas from '@hearsay/service/wire/map-delta';
+import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { MapCluster } from '../helpers/map-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
@@ -13,7 +14,10 @@ const mapBytes = 300_000;
 
 /** A round trip carries one frame, so the answer takes about seven seconds. */
 function slowTransfer(sources: number[]) {
-  const cluster = new MapCluster({ latencyMs: 200, limits: { streamWindowBytes: 16_000 } });
+  const cluster = new MapCluster({
+    latencyMs: 200,
+    limits: { streamWindowBytes: 16_000, unreadyWarningMs: 3_000, mapReadyMs: 3_000 },
+  });
   cluster.start(1).write(1, numbered(1, 100), 'x'.repeat(mapBytes / 100));
   if (sources.includes(2)) cluster.start(2, [1]).wait(15_000);
   const frames = cluster.tapMapFrames();
@@ -25,6 +29,13 @@ test('a slow answer is not given up for another neighbor', () => {
   const { cluster, sentBytes, maps } = slowTransfer([1, 2]);
   cluster.until(() => maps.replica.count === 100);
   expect(sentBytes()).toBeLessThan(1.05 * mapBytes);
+});
+
+test('an answer that makes progress causes no timeout and no warning', () => {
+  const { cluster, maps } = slowTransfer([1]);
+  expect(cluster.finish((done) => maps.whenReady(done))).toMatchObject({ ok: true });
+  expect(maps.replica.count).toBe(100);
+  expect(recordsOf(cluster.peerAt(3), 'not-ready')).toEqual([]);
 });
 
 test.each([[[1]], [[1, 2]]])('the maps of %j arrive over links that keep breaking', (sources) => {

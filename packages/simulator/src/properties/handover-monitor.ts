@@ -89,7 +89,10 @@ export class HandoverMonitor {
     const faults = this.troubles.since(sinceMs);
     // A process that stands still or has a slow clock cannot keep a deadline.
     const isHeldUp = faults.some(({ kind }) => ['stop', 'slow', 'sleep', 'clock'].includes(kind));
-    const isHealthy = faults.length === 0 && !this.troubles.areConstant && neighbors.some(stays);
+    // A neighbor whose table of streams is full cannot take over more of them.
+    const hasRoom = this.processes.length <= this.cluster.limits.streamsMax;
+    const isHealthy =
+      hasRoom && faults.length === 0 && !this.troubles.areConstant && neighbors.some(stays);
     if (isHealthy && hasFailed)
       this.report('closes-in-time', [peer], 'it reports a loss although a neighbor stays');
     else if (!isHeldUp && tookMs > (isHealthy ? healthyCloseMs : closeMsMax))

@@ -147,11 +147,12 @@ export class SequenceChecker {
     );
   }
 
-  /** A liar looks like a validator, and no peer can wait for a way around it of any length. */
+  /** A liar looks like a validator, and no peer can wait forever for a way around it. */
   private get mayRefuse(): boolean {
     const { agent, graph, peers } = this.cluster.plan;
-    const isDetourLong = agent?.lie === 'refuses' && graph === 'ring' && peers > shortRingPeersMax;
-    return isDetourLong || this.users.some((one) => one.validates);
+    const hasFaults = this.checker.troubles.since(this.cluster.simulator.nowMs).length > 0;
+    const isDetourSlow = hasFaults || (graph === 'ring' && peers > shortRingPeersMax);
+    return (agent?.lie === 'refuses' && isDetourSlow) || this.users.some((one) => one.validates);
   }
 
   /** Whether there have been more streams than a peer can remember. */
@@ -181,7 +182,8 @@ export class SequenceChecker {
     const { plan, simulator } = this.cluster;
     const { troubles, handovers } = this.checker;
     const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
-    // An old relay cannot be asked, and a peer that has lost its position must not risk duplicates.
+    // A small retention may be full at any time, an old relay cannot be asked, and a peer that has
+    // lost its position must not risk duplicates.
     if (oldest === undefined || retentionBytes || plan.agent?.old || this.mayForget) return false;
     const rate = troubles.haveClocksDisagreed ? clockRateMax : 1;
     if (rate * (simulator.nowMs - oldest.calledMs) >= retentionMs) return false;

@@ -209,7 +209,13 @@ export class Source {
     this.replace(state.from);
   }
 
-  stop(): void {
+  /** The stream is forgotten, so its source must begin anew if it is asked again. */
+  release(): void {
+    this.stop();
+    if (this.current !== undefined) this.seek(this.current.channel);
+  }
+
+  private stop(): void {
     this.timer.clear();
     if (this.state.kind === 'backfilling') this.state.older.stop();
   }

@@ -172,7 +172,7 @@ export class StreamTable {
     const { next } = log;
     const last = Math.max(source.knownLast, stream.nextToReceive - 1);
     if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
-    source.stop();
+    source.release();
     stream.stop();
     // A batch seems younger by the time that it has spent on the way.
     const doubt = { sentAt, untilMs: activeMs + this.host.context.limits.repairWindowMs };

@@ -228,7 +228,7 @@ export class Stream {
       const count = next - log.next;
       const topics = difference(past.totals, log.totals, count);
       host.reader.skipped(this.author, count, topics, this.isVague);
-      this.isVague = false;
+      this.isVague = past.lastMs < this.doubt.untilMs;
     } else this.isVague ||= this.doubt.untilMs > (this.beganMs ?? -Infinity);
     log.restart(next, past, this.beganMs);
     host.changed(this);

@@ -362,6 +362,22 @@ describe('with dataDir', () => {
     return network.createPeer({ ...lan, dataDir, ...options });
   }
 
+  test('a stale file can be read if the contact is down, but not if it is out of reach', async () => {
+    const [folder, network] = [scratchFolder(), createNetwork()];
+    const contact = await network.createPeer(lan);
+    const start = () => startIn(folder, network, { port: 7000, connect: [contact.address] });
+    const first = await start();
+    await first.map('m').set('key', 1);
+    await first.close();
+    network.partition([contact], [first.address]);
+    const second = await start();
+    await expect(second.map('m').ready()).rejects.toMatchObject({ code: 'TIMEOUT' });
+    await contact.close();
+    network.heal();
+    await second.map('m').ready();
+    expect(second.map('m').get('key')).toBe(1);
+  });
+
   test('a cluster keeps its lasting entries and its deletions across a restart', async () => {
     const [current, stale] = [scratchFolder(), scratchFolder()];
     const before = createNetwork();

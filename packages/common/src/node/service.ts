@@ -105,6 +105,8 @@ export interface Neighborhood {
   expectsOthers(): boolean;
   /** Why a peer without neighbors cannot take itself for the first member, if it cannot. */
   whyNotFirst(): string | undefined;
+  /** Whether no process listens at any contact, nor at any seed that has failed. */
+  areAllDown(): boolean;
   /** The peers that the options name, or else the seeds. */
   contacts(): readonly NodeId[];
   /** Why the last attempt to connect has failed. With `refused`, no process listens there. */

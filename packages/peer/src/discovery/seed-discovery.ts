@@ -170,6 +170,7 @@ export class SeedDiscovery implements Discovery {
     // The seeds close the connection of a leaving peer.
     if (this.hasLeft) return;
     if (reason) this.context.runtime.record({ event: 'seed-lost', seed, reason, retryMs });
+    this.context.connectFailures.setNewest(seed, reason ?? 'no address');
     const activeCount = this.registrations.filter(({ countsAsActive }) => countsAsActive).length;
     if (activeCount < this.needed) this.inState('unused')[0]?.start();
     this.checkMajority();

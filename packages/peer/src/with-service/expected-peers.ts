@@ -29,6 +29,13 @@ export function expectsOthers(peer: PeerWithAgent): boolean {
   return withoutEnded(peer, named).some((id) => id !== peer.context.selfId && !present.has(id));
 }
 
+export function areAllDown(peer: PeerWithAgent): boolean {
+  const { isJoining, contacts } = peer.discovery;
+  if (isJoining === true || contacts?.isAnswered === false) return false;
+  const failures = peer.context.connectFailures;
+  return [...contactsOf(peer), ...failures.keys()].every((id) => failures.get(id) === 'refused');
+}
+
 export function contactsOf({ discovery }: PeerWithAgent): readonly NodeId[] {
   return discovery.contacts?.ids ?? discovery.knownPeers;
 }

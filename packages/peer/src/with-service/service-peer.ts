@@ -10,7 +10,7 @@ import { Peer } from '../peer.js';
 import type { PeerOptions } from '../peer-options.js';
 import { type PeerStart, preparePeer } from '../prepare-peer.js';
 import type { PeerValues } from '../settings/options.js';
-import { contactsOf, expectsOthers, whyNotFirst } from './expected-peers.js';
+import { areAllDown, contactsOf, expectsOthers, whyNotFirst } from './expected-peers.js';
 import { PeerFlood } from './peer-flood.js';
 
 export type ServicePeerOptions = PeerOptions & ServiceOptions;
@@ -43,6 +43,7 @@ export class ServicePeer extends Peer {
         isJoining: () => discovery.isJoining === true || neighbors.isConnecting,
         expectsOthers: () => expectsOthers(this),
         whyNotFirst: () => whyNotFirst(this),
+        areAllDown: () => areAllDown(this),
         contacts: () => contactsOf(this),
         failureAt: (id) => context.connectFailures.get(id),
         registeredSeeds: () => discovery.registeredSeeds,

@@ -13,7 +13,6 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -32,7 +31,9 @@ export interface CatchUpParts {
   readonly streams: Streams;
   /** These neighbors will never get a channel. */
   readonly oldNodes: { has(neighbor: Neighbor): boolean };
-  readonly maps: { readonly replica: Replica; readonly replication: Replication } | undefined;
+  readonly maps:
+    | { readonly replica: Replica; readonly replication: Replication; readonly isRestored: boolean }
+    | undefined;
 }
 
 const fetching = 'this peer is still fetching the maps';
@@ -74,8 +75,13 @@ export class CatchUp {
 
   /** A reader of a map also waits after a reconnection, but not during a partition. */
   whyNotReadable(): string | undefined {
-    const isAlone = this.parts.streams.senders.size === 0 && this.hasAllChannels;
-    return this.level === readyLevel || (isAlone && this.state !== 'new') ? undefined : this.reason;
+    const { streams, maps, context } = this.parts;
+    if (this.level === readyLevel) return undefined;
+    if (streams.senders.size > 0 || !this.hasAllChannels) return this.reason;
+    // After a restart of the whole cluster, the first member can read its data file.
+    const isRestarting =
+      maps?.isRestored && this.sources.size === 0 && context.neighbors.areAllDown();
+    return this.state !== 'new' || isRestarting ? undefined : this.reason;
   }
 
   /** Whether no further neighbor is about to get a channel. */
@@ -252,14 +258,17 @@ export class CatchUp {
       .flatMap((id) => neighbors.failureAt(id) ?? (neighbors.isJoining() ? 'no answer' : []))
       .filter((failure) => !['refused', 'self', 'classic'].includes(failure));
     if (failures.length === 0) return undefined;
+    const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
+    const waitedMs = this.nowMs - (this.waitingMs as number);
     if (!this.parts.streams.isActive) {
-      if (!failures.every(isRoutineReason)) this.hastyMs = this.nowMs;
+      // A contact that refuses a duplicate is usually dialing this peer itself.
+      if (failures.includes('duplicate') && waitedMs < peer.limits.stallMs) return reason;
+      if (failures.some((failure) => failure !== 'full')) this.hastyMs = this.nowMs;
       return undefined;
     }
-    const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
     const isShutOut = absent.length === contacts.length || failures.some(isAdmissionFailure);
     const patienceMs = isShutOut ? peer.limits.lostSourceMs : peer.limits.silentContactMs;
-    if (this.nowMs - (this.waitingMs as number) < patienceMs) return reason;
+    if (waitedMs < patienceMs) return reason;
     return void this.warn('maps-incomplete', reason);
   }
 

@@ -33,6 +33,8 @@ export interface MapsParts extends CatchUpParts {
 
 export class Maps implements ReplicationHost {
   readonly replica: Replica;
+  /** Whether the peer has started with entries from its data file. */
+  readonly isRestored: boolean;
   readonly replication: Replication;
   readonly confirmations: Confirmations;
   private readonly journal: JournalWriter | undefined;
@@ -57,6 +59,7 @@ export class Maps implements ReplicationHost {
     const { peer, listeners } = parts.context;
     const replica = store?.data ?? new Replica(peer.limits);
     this.replica = replica;
+    this.isRestored = replica.count > 0;
     replica.useClock(() => Math.floor(1_000 * parts.members.clocks.latestMs));
     this.confirmations = new Confirmations(parts.context, parts.members.list, replica);
     this.replication = new Replication(parts.streams, this);

@@ -225,13 +225,21 @@ export class MemberList {
     // Another process has taken over the address.
     if (before.run !== after.run && before.name !== after.name)
       this.setStatus(entry, 'dead', true, from?.id);
-    if (claim.incarnation > entry.claim.incarnation) endContest(entry);
+    if (claim.incarnation > entry.claim.incarnation && this.endsContest(entry, claim))
+      endContest(entry);
     entry.claim = claim;
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
     this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);
     // A restart at a former address is no join, but may also have left a run behind.
     if (before.run !== after.run) this.lookForFormerRun(entry);
+  }
+
+  /** A record from before the start of a namesake may be the last one of a former run. */
+  private endsContest(entry: MemberEntry, { incarnation }: MemberClaim): boolean {
+    if (entry.identity !== 'contested') return false;
+    const namesakes = namesakesOf(entry, this.entries.values());
+    return namesakes.every(({ claim }) => (claim.profile.run ?? 0) <= incarnation);
   }
 
   private add(claim: MemberClaim): MemberEntry {

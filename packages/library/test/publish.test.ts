@@ -16,7 +16,7 @@ test.each(modes)('%s: a loop that publishes as fast as it can loses nothing', as
   expect(receiver.droppedMessages).toBe(0);
 });
 
-test.each(modes)('%s: any text is refused or arrives unchanged', async (_, mode) => {
+test.each(modes)('%s: any text is refused or arrives unchanged', async (name, mode) => {
   const network = createNetwork();
   const { sender, receiver } = await pair(network, mode);
   const [texts, accepted] = [textsOf(receiver), [] as string[]];
@@ -32,7 +32,14 @@ test.each(modes)('%s: any text is refused or arrives unchanged', async (_, mode)
   }
   await network.run('1s');
   expect(accepted.length).toBeGreaterThan(50);
-  expect(texts).toEqual(accepted);
+  // Datagrams have no order with the long texts, which travel in the stream.
+  const isDatagram = (text: string) =>
+    name === 'udp' && Buffer.byteLength(text) <= sender.textBytesMax;
+  const byRoute = (all: string[]) => [
+    all.filter(isDatagram),
+    all.filter((one) => !isDatagram(one)),
+  ];
+  expect(byRoute(texts)).toEqual(byRoute(accepted));
 });
 
 test.each([

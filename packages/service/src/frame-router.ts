@@ -8,8 +8,7 @@ import type { Members } from './members/members.js';
 import type { Detours } from './queries/detours.js';
 import type { Sender } from './streams/sender.js';
 import type { Streams } from './streams/streams.js';
-import type { StreamMessage } from './wire/stream-message.js';
-import { decodeStreamMessage } from './wire/stream-message.js';
+import { decodeStreamMessage, type StreamMessage } from './wire/stream-message.js';
 
 export interface FrameHandlers {
   readonly context: ServiceContext;

@@ -95,7 +95,8 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
   closed(_connection: Connection, reason: CloseReason): void {
     this.answerTimer.clear();
     const isStalled = ['closed', 'hung-up', 'handshake-timed-out'].includes(reason);
-    const isLate = isTimeout({ kind: 'failed', reason });
+    const isLate =
+      this.context.settings.transport === 'tls' && isTimeout({ kind: 'failed', reason });
     this.done({ kind: 'failed', reason: isLate ? 'unanswered' : reason, isStalled });
   }
 

@@ -17,8 +17,7 @@ import type { Sender } from '../streams/sender.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
 import type { Intent } from '../wire/stream-message.js';
-import type { Heirs } from './stream-handover.js';
-import { StreamHandover } from './stream-handover.js';
+import { type Heirs, StreamHandover } from './stream-handover.js';
 
 export interface HandoverParts {
   readonly context: ServiceContext;

@@ -7,8 +7,7 @@ import type { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
 import { type Base, type Frame, frameOf, type Note, type Want } from '../wire/stream-message.js';
-import type { Start } from './start-time.js';
-import { clockOffsetOf, sleepIn } from './start-time.js';
+import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
 

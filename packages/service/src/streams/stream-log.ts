@@ -6,10 +6,8 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 import { type Batch, lastOf } from '../wire/batch.js';
-import type { Mark, Past, Span } from './past.js';
-import { addSpan, emptyPast, unknownPast } from './past.js';
-import type { Totals } from './totals.js';
-import { add, difference, subtract } from './totals.js';
+import { addSpan, emptyPast, type Mark, type Past, type Span, unknownPast } from './past.js';
+import { add, difference, subtract, type Totals } from './totals.js';
 
 export interface Stored {
   log: StreamLog;

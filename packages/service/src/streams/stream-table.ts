@@ -11,16 +11,17 @@ import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { Sample, StreamKey } from '../wire/stream-message.js';
-import { parseStreamKey, streamKeyOf } from '../wire/stream-message.js';
+import {
+  parseStreamKey,
+  type Sample,
+  type StreamKey,
+  streamKeyOf,
+} from '../wire/stream-message.js';
 import type { Past } from './past.js';
 import type { Sender } from './sender.js';
-import type { SourceHost } from './source.js';
-import { Source } from './source.js';
-import type { Start } from './start-time.js';
-import { clockToleranceMs } from './start-time.js';
-import type { Doubt, StreamHost } from './stream.js';
-import { noDoubt, Stream } from './stream.js';
+import { Source, type SourceHost } from './source.js';
+import { clockToleranceMs, type Start } from './start-time.js';
+import { type Doubt, noDoubt, Stream, type StreamHost } from './stream.js';
 
 export interface KnownStream {
   readonly stream: Stream;

@@ -8,12 +8,10 @@ import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
 import { type StreamKey, streamKeyOf } from '../wire/stream-message.js';
-import type { Past } from './past.js';
-import { emptyPast, unknownPast } from './past.js';
+import { emptyPast, type Past, unknownPast } from './past.js';
 import { clockOffsetOf } from './start-time.js';
 import { countsOf, type Stored, StreamLog } from './stream-log.js';
-import type { Totals } from './totals.js';
-import { difference } from './totals.js';
+import { difference, type Totals } from './totals.js';
 
 /** A verified batch with the facts of its arrival. */
 export interface Arrived {

@@ -54,13 +54,14 @@ import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
 import { Uplink } from '../link/uplink.js';
 import type { Batch } from '../wire/batch.js';
-import type { Hello, Want } from '../wire/stream-message.js';
 import {
   type Frame,
+  type Hello,
   type Note,
   parseStreamKey,
   streamKeyOf,
   streamsExtension,
+  type Want,
 } from '../wire/stream-message.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
@@ -68,8 +69,7 @@ import { Receiver } from './receiver.js';
 import { Retention } from './retention.js';
 import { Sender } from './sender.js';
 import { StartTime } from './start-time.js';
-import type { StreamHost } from './stream.js';
-import { Stream, type StreamReader } from './stream.js';
+import { Stream, type StreamHost, type StreamReader } from './stream.js';
 import type { Stored } from './stream-log.js';
 import { StreamTable } from './stream-table.js';
 import { Transfers } from './transfers.js';

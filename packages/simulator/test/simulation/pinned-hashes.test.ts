@@ -42,7 +42,7 @@ test('files: peers share files and fetch them', () => {
 });
 
 test('agent: users subscribe, publish and ask', () => {
-  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"1253072484c77815"`);
+  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"18c8db42a3d33419"`);
 });
 
 test('faults: a cut, a crash and a suspended process', () => {

@@ -16,6 +16,8 @@ export function lyingPeer(lie: (typeof peerLies)[number], random: Random, signer
     const changed = (fields: object) => encodeStreamMessage({ ...message, ...fields }, part);
     const more = 1 + random.below(20);
     if (lie === 'withholds' && message.type === withheld) return Buffer.alloc(0);
+    // A replayed piece changes the contents of a frame, which only a signature can reveal.
+    if (message.type === 'piece' && signer === undefined) return frame;
     if (lie === 'replays' && sent.push(frame)) return Buffer.concat([frame, random.pick(sent)]);
     if (lie === 'claims' && message.type === 'notes')
       return changed({ notes: message.notes.map(([key, , last]) => [key, 1, last + more, false]) });

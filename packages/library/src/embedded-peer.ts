@@ -188,6 +188,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   async ready(given: api.ReadyOptions = {}): Promise<void> {
     const { environment } = this;
     const { members, timeoutMs, signal } = readReadyOptions(given);
+    if (!this.closed) this.node.agent.watchReadiness();
     if (members > 1 && !this.closed) this.node.agent.watchMembers();
     const untilMs = environment.monotonicMs() + timeoutMs;
     for (;;) {

@@ -128,3 +128,18 @@ test('the figures count every message, also those that the log leaves out', asyn
   });
   expect(seed?.stats()).toMatchObject({ ready: true, peersListed: 2, peersRemoved: 0 });
 });
+
+test('without a profile, newcomers are not ready while the holder of a map is cut off', async () => {
+  const network = createNetwork();
+  const seed = await network.createSeed();
+  const holder = await network.createPeer();
+  await holder.map('m').set('key', 1);
+  await network.run('1s');
+  network.partition([holder]);
+  const join = () => network.createPeer({ seeds: [seed.address] });
+  const [, second] = [await join(), await join()];
+  await expect(second.ready({ timeout: '2s' })).rejects.toMatchObject({ code: 'TIMEOUT' });
+  network.heal();
+  await second.ready();
+  expect(second.map('m').get('key')).toBe(1);
+});

@@ -138,6 +138,11 @@ export class Agent {
     else done(maps);
   }
 
+  /** Starts the exchange that tells a new peer whether its neighbors have caught up. */
+  watchReadiness(): void {
+    this.run(() => this.service.catchUp.ask());
+  }
+
   useOwners(): Owners {
     this.watchMembers();
     return this.owners;

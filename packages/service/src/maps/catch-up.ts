@@ -57,6 +57,7 @@ export class CatchUp {
   private waitingMs: number | undefined;
   /** When the peer has begun without a silent contact, because it had no streams to ask with. */
   private hastyMs = Number.NEGATIVE_INFINITY;
+  private askedMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new Set<string>();
   private isDue = false;
   private readonly timer: Timer;
@@ -102,8 +103,24 @@ export class CatchUp {
     else if (this.state !== 'caught up' && this.parts.context.hasJoined) this.update();
   }
 
+  /** A user waits for readiness, so a new peer offers streams in order to hear the levels. */
+  ask(): void {
+    const { streams, context } = this.parts;
+    if (streams.isActive || this.nowMs - streams.startMs > context.peer.limits.lostSourceMs) return;
+    [this.state, this.level, this.askedMs] = ['new', 0, this.nowMs];
+    this.hastyMs = -Infinity;
+    streams.activate();
+    this.changed();
+  }
+
+  private undoHaste(): void {
+    if (this.nowMs - this.hastyMs < this.parts.context.peer.limits.lostSourceMs)
+      [this.state, this.level] = ['new', 0];
+    this.hastyMs = -Infinity;
+  }
+
   mapsStarted(): void {
-    if (this.nowMs - this.hastyMs < this.parts.context.peer.limits.lostSourceMs) this.state = 'new';
+    this.undoHaste();
     this.level = 0;
     this.wasAlone = false;
     this.changed();
@@ -118,6 +135,7 @@ export class CatchUp {
 
   /** @param said is undefined for the greeting. */
   heard(channel: Channel, said?: number): void {
+    this.undoHaste();
     const known = this.levels.get(channel);
     if (said !== undefined) this.levels.set(channel, { ...known, said, fromMs: -Infinity });
     else if (channel.understands('level')) this.levels.set(channel, { said: -1, fromMs: 0 });
@@ -240,10 +258,13 @@ export class CatchUp {
   }
 
   private hasOffered(neighbor: Neighbor): boolean {
-    const { streams, oldNodes } = this.parts;
+    const { streams, oldNodes, context } = this.parts;
+    if (streams.senders.has(neighbor) || neighbor.kind === 'classic') return true;
+    if (this.nowMs < this.askedMs + context.peer.limits.memberSettleMs) return false;
     if (neighbor.connection && this.withoutMaps.has(neighbor.connection)) return true;
-    if (streams.isActive) return streams.senders.has(neighbor) || oldNodes.has(neighbor);
-    return neighbor.hasAnswered || neighbor.kind === 'classic';
+    return streams.isActive && this.askedMs === -Infinity
+      ? oldNodes.has(neighbor)
+      : neighbor.hasAnswered;
   }
 
   /** @returns the reason while the peer waits for a contact that may be running with the maps. */

@@ -1,6 +1,6 @@
 /**
  * Checks what readiness promises to a deploy: a ready peer has the maps, and shares no key with
- * another ready owner. The monitor looks at the peers without starting any exchange.
+ * another ready owner. The monitor asks each newcomer in the way that `peer.ready()` does.
  */
 import type { LogRecord } from '@hearsay/common/log/records';
 import { contactsOf } from '@hearsay/peer/with-service/expected-peers';
@@ -63,6 +63,7 @@ export class ReadinessMonitor {
     const startMs = simulator.nowMs;
     const check = () => {
       if (!stays(process)) return;
+      if (simulator.nowMs === startMs) process.run(() => process.node.agent.watchReadiness());
       const pauseMs = Math.ceil((simulator.nowMs - startMs + 1) / 100);
       if (!isReady(peer)) return simulator.at(simulator.nowMs + pauseMs, check);
       const held = valuesOf(process);

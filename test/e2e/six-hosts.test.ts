@@ -254,6 +254,9 @@ async function splitAndHeal(cluster: Cluster): Promise<void> {
   const [near, far] = [members.slice(0, 3), members.slice(3)] as [Run[], Run[]];
   const plugInto = (bridge: string) =>
     lan.hub.sh(far.map(({ number }) => `ip link set host${number} master ${bridge}`).join('\n'));
+  const outsidersReads = Promise.allSettled(
+    cluster.outsiders.map(({ control }) => control.request('mapList', { map: 'm' })),
+  );
   const namesOf = (group: Run[]) => group.map(({ name }) => name);
   for (const run of members) await setKey(run, run.name, true);
   // The key `early` has outlived every process that had it at first.
@@ -269,7 +272,8 @@ async function splitAndHeal(cluster: Cluster): Promise<void> {
   plugInto('switch');
   await cluster.untilTogether();
   await untilKeys(cluster, members, ['far', ...names]);
-  await untilKeys(cluster, cluster.outsiders, []);
+  for (const result of await outsidersReads)
+    expect(result).toMatchObject({ reason: { code: 'TIMEOUT' } });
 }
 
 async function expectOutsidersGotNothing(cluster: Cluster): Promise<void> {

@@ -96,6 +96,7 @@ await runNode(
         writeRecords(runtime, 'burst', 5_000);
         runtime.record({ event: 'stopped', reason });
         if (behaviour === 'throw-at-end') throw new Error('thrown in stopping');
+        runtime.exit();
       },
     }),
   },

@@ -235,7 +235,8 @@ export abstract class EmbeddedNode<
     const warning = warningOf(record, () => this.connectionHint);
     if (warning === undefined) return;
     if (warning.isCause) this.#cause = warning.text;
-    if (warning.subject === undefined || this.mayWarn(warning.subject)) this.warn(warning.text);
+    if (warning.subject === undefined || this.mayWarn(warning.subject))
+      this.warn(warning.text, warning.isAboutClosing);
   }
 
   #tellLogger(record: LogRecord): void {

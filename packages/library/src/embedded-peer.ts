@@ -15,7 +15,6 @@ import { joinMs, PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
-import { lossText } from '@hearsay/service/handover/loss-text';
 import type { Maps } from '@hearsay/service/maps/maps';
 import { isLive } from '@hearsay/service/members/member-entry';
 import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/service/types';
@@ -412,9 +411,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected handleRecord(record: LogRecord): void {
-    if (record.event === 'handover-failed')
-      this.warn(`${lossText(record)}: ${record.remedy}`, true);
-    else if (record.event === 'neighbor') {
+    if (record.event === 'neighbor') {
       this.notify(() => {
         if (!this.closed) this.node.lookUp(record.neighbor);
         this.emit('neighbor', { address: record.neighbor });

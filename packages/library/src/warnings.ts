@@ -1,9 +1,11 @@
 /** The log records that a program must hear of, as the texts of its `warning` events. */
+
 import type { Gap } from '@hearsay/common/api';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { gapText } from '@hearsay/service/control/protocol';
+import { lossText } from '@hearsay/service/handover/loss-text';
 
 export interface Warning {
   /** The problem and its fix. */
@@ -12,6 +14,8 @@ export interface Warning {
   readonly subject?: string;
   /** Whether this problem explains why the node cannot join. */
   readonly isCause?: boolean;
+  /** Whether the program hears it although the node is closing. */
+  readonly isAboutClosing?: boolean;
 }
 
 /** @param hint what to say about seeds that do not answer. */
@@ -73,6 +77,12 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
       const { bytes, author, reason } = record;
       const text = `a message of ${bytes} bytes from ${author} is lost (${reason})`;
       return { text: `${text}: publish it again`, subject: record.event };
+    }
+    case 'handover-failed':
+      return { text: `${lossText(record)}: ${record.remedy}`, isAboutClosing: true };
+    case 'handover-doubtful': {
+      const problem = 'only members that this peer cannot reach have the maps';
+      return { text: `${problem}: check that one of them runs`, isAboutClosing: true };
     }
     case 'old-version': {
       const problem = 'a member runs an older version, so this peer publishes at most';

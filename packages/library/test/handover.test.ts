@@ -71,6 +71,39 @@ describe('close', () => {
     expect(losses).toContainEqual({ messages: 0, entries: 1 });
   });
 
+  test('is quick and quiet if a whole network with seeds ends', async () => {
+    const network = createNetwork();
+    await network.createSeed();
+    const peers: Peer[] = [];
+    while (peers.length < 12) peers.push(await network.createPeer({ topics: ['t'] }));
+    for (const peer of peers) await peer.publish('x', { topic: 't' });
+    await network.run('1s');
+    const began = network.elapsed;
+    const losses = await Promise.all(peers.map((peer) => peer.close()));
+    expect(losses.filter(Boolean)).toEqual([]);
+    expect(network.elapsed - began).toBeLessThan(1_000);
+  });
+
+  test('of the last member waits for no contact that has never run', async () => {
+    const network = createNetwork();
+    const start = (port: number) =>
+      network.createPeer({ profile: 'lan', host: '127.0.0.1', port, connect: [7001, 7002, 7003] });
+    const [first, last] = await Promise.all([start(7001), start(7002)]);
+    await first.publish('x');
+    await first.close();
+    expect(await last.close()).toBeUndefined();
+  });
+
+  test('warns if the member that has acknowledged the maps has vanished since', async () => {
+    const { network, reader, author, warnings, write } = await pair();
+    await write();
+    await author.flush();
+    network.crash(reader, { silent: true });
+    await network.run('1m');
+    await author.close();
+    expect(warnings).toEqual([expect.stringContaining('maps')]);
+  });
+
   test('is not held up by one unreachable member of three', async () => {
     const { network, join, reader, author, texts, write } = await pair();
     await (await join(reader)).ready({ members: 3 });

@@ -79,7 +79,7 @@ function handle(
     }
     case 'closing':
     case 'staying':
-      return void parts.handover.receive(sender, message);
+      return void parts.handover.closingMembers.receive(channel, message);
     case 'map':
       return parts.useMaps().replication.receive(channel, message, body)
         ? undefined

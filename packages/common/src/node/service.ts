@@ -100,9 +100,9 @@ export interface Neighborhood {
   isJoining(): boolean;
   /**
    * Whether seeds, contacts or the member list name a peer that is no neighbor, and is not known to
-   * have ended. A peer without neighbors also expects others while it cannot ask for them.
+   * have ended. A peer that knows none also expects others while it cannot ask for them.
    */
-  expectsOthers(): boolean;
+  expectsOthers(except: ReadonlySet<NodeId>): boolean;
   /** Why a peer without neighbors cannot take itself for the first member, if it cannot. */
   whyNotFirst(): string | undefined;
   /** Whether no process listens at any contact, nor at any seed that has failed. */

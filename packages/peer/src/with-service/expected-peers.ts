@@ -22,11 +22,18 @@ export function whyNotFirst(peer: PeerWithAgent): string | undefined {
   return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
 }
 
-export function expectsOthers(peer: PeerWithAgent): boolean {
-  const present = new Set(peer.agent.neighbors().map(({ address }) => address));
-  if (present.size === 0 && whyNotFirst(peer) !== undefined) return true;
-  const named = [...contactsOf(peer), ...peer.agent.members().map(({ address }) => address)];
-  return withoutEnded(peer, named).some((id) => id !== peer.context.selfId && !present.has(id));
+export function expectsOthers(peer: PeerWithAgent, except: ReadonlySet<NodeId>): boolean {
+  const { agent, context } = peer;
+  const present = new Set([
+    context.selfId,
+    ...except,
+    ...agent.neighbors().map(({ address }) => address),
+  ]);
+  const members = agent.members().map(({ address }) => address);
+  if (members.length === 1 && present.size === 1) return whyNotFirst(peer) !== undefined;
+  // Once a peer has met its network, it no longer waits for contacts that are not running.
+  const contacts = contactsOf(peer).filter((id) => context.connectFailures.get(id) !== 'refused');
+  return withoutEnded(peer, [...contacts, ...members]).some((id) => !present.has(id));
 }
 
 export function areAllDown(peer: PeerWithAgent): boolean {

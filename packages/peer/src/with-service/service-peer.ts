@@ -41,7 +41,7 @@ export class ServicePeer extends Peer {
         list: () => neighbors.list(),
         ids: () => gossip.targets.ids(),
         isJoining: () => discovery.isJoining === true || neighbors.isConnecting,
-        expectsOthers: () => expectsOthers(this),
+        expectsOthers: (except) => expectsOthers(this, except),
         whyNotFirst: () => whyNotFirst(this),
         areAllDown: () => areAllDown(this),
         contacts: () => contactsOf(this),

@@ -2,9 +2,7 @@
  * Handed over means acknowledged. `flush` and `close` wait until a member that stays has said that
  * it has the messages and the map entries, and otherwise count what is lost.
  *
- * A closing peer also hands over what it holds for others, since their authors may have relied on
- * it. It first sends `closing` to all neighbors, and waits for each to answer `staying`, or
- * `closing` too. So two members that close at the same moment never rely on each other.
+ * A closing peer also hands over what it holds for others, since they may have relied on it.
  */
 
 import type { Loss } from '@hearsay/common/api';
@@ -13,10 +11,9 @@ import { ended } from '../checks.js';
 import type { OldNodes } from '../compat/old-nodes.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
-import type { Sender } from '../streams/sender.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
-import type { Intent } from '../wire/stream-message.js';
+import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
 
 export interface HandoverParts {
@@ -50,9 +47,8 @@ const repeatMsMax = 1_000;
 const answerMs = 250;
 
 export class Handover {
+  readonly closingMembers: ClosingMembers;
   private readonly waits = new Set<Wait>();
-  /** Whether each neighbor that was sent `closing` has answered. */
-  private readonly told = new WeakMap<Sender, boolean>();
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
@@ -61,6 +57,7 @@ export class Handover {
 
   constructor(private readonly parts: HandoverParts) {
     const { timers, runtime } = parts.context.peer;
+    this.closingMembers = new ClosingMembers(parts.context);
     this.timer = timers.create(() => runtime.requestBatchEnd());
   }
 
@@ -83,22 +80,12 @@ export class Handover {
     this.check();
   }
 
-  receive(sender: Sender, { type }: Intent): void {
-    const { context } = this.parts;
-    if (type === 'closing') context.closing.add(sender.channel.neighbor);
-    if (type === 'staying') this.told.set(sender, true);
-    else if (!context.isClosing) sender.channel.send({ type: 'staying' });
-  }
-
   /** This runs at the end of each turn. */
   check(): void {
     if (this.waits.size === 0) return;
     const { context, streams } = this.parts;
     const senders = [...streams.senders.values()];
-    for (const sender of context.isClosing ? senders : []) {
-      if (this.told.has(sender) || !sender.channel.understands('closing')) continue;
-      if (sender.channel.send({ type: 'closing' })) this.told.set(sender, false);
-    }
+    if (context.isClosing) this.closingMembers.tell(senders.map(({ channel }) => channel));
     const heirs = {
       staying: senders.filter(({ channel }) => !context.closing.has(channel.neighbor)),
       isAnyAbsent: this.isAnyAbsent(),
@@ -173,7 +160,7 @@ export class Handover {
     if (maps === undefined && wait.streams?.length === 0) return true;
     // A neighbor that still reads may have no other way to the member that has the messages.
     if (streams.own?.unsentBytes) return false;
-    const answers = heirs.staying.map((sender) => this.told.get(sender));
+    const answers = heirs.staying.map(({ channel }) => this.closingMembers.hasAnswered(channel));
     return (
       !answers.includes(false) || waitedMs >= (answers.includes(true) ? answerMs : limits.stallMs)
     );
@@ -195,13 +182,26 @@ export class Handover {
         ...loss,
         remedy: remedy + (loss.entries > 0 ? onMaps : ''),
       });
-    }
+    } else this.warnIfHeirsAreAbsent();
     for (const done of this.closers.splice(0)) done(loss);
+  }
+
+  /** The members that have acknowledged the maps may have crashed since. */
+  private warnIfHeirsAreAbsent(): void {
+    const { context, streams, maps } = this.parts;
+    if (maps === undefined || maps.isSaved) return;
+    if ([...streams.senders.keys()].some((one) => !context.closing.has(one))) return;
+    const lasting = [...maps.replica.writers.values()].filter(({ holder }) => holder === undefined);
+    const entries = lasting.reduce((sum, writer) => sum + writer.entries.size, 0);
+    if (entries > 0) context.peer.runtime.record({ event: 'handover-doubtful', entries });
   }
 
   private isAnyAbsent(): boolean {
     const { context, oldNodes } = this.parts;
-    return oldNodes.undecided().length > 0 || context.neighbors.expectsOthers();
+    return (
+      oldNodes.undecided().length > 0 ||
+      context.neighbors.expectsOthers(this.closingMembers.addresses)
+    );
   }
 
   private get nowMs(): number {

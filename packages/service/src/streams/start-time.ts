@@ -58,7 +58,9 @@ export class StartTime {
     const toldMs = offeredMs - uptimeMs;
     // Both clocks of a paused virtual machine stand still, but that of this peer has gone on.
     const witnessedMs = (startedAt ?? Infinity) - clockOffsetOf(this.runtime);
-    const latestMs = offeredMs - awakeMs + sleepIn(nowMs - offeredMs);
+    // If both wall clocks agree, the neighbor's clock was not set: its machine has really slept.
+    const isConfirmed = Math.abs(toldMs - witnessedMs) <= clockToleranceMs;
+    const latestMs = (isConfirmed ? toldMs : offeredMs - awakeMs) + sleepIn(nowMs - offeredMs);
     return new Start(this.runtime, toldMs - sleepIn(toldMs - witnessedMs), latestMs);
   }
 }

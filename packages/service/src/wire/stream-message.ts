@@ -133,6 +133,8 @@ export interface Read {
 /** A peer that is about to leave sends `closing`, and a neighbor that is not answers `staying`. */
 export interface Intent {
   readonly type: 'closing' | 'staying';
+  /** These members are closing too. */
+  readonly others?: readonly NodeId[];
 }
 
 /** Requests, answers and receipts follow it, as lines. It has crossed `hops` links. */
@@ -220,7 +222,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     marks: optional(listOf(tupleOf(isCount, isCount, isCount, areTotals))),
   },
   end: positionChecks,
-  closing: {},
+  closing: { others: optional(listOf(isKey)) },
   staying: {},
   keep: { stream: isKey },
   data: {

@@ -33,6 +33,25 @@ export interface Span extends Past {
   readonly first: number;
   /** None of them was published before this time. */
   readonly firstMs: number;
+  lastMs: number;
+  totals: Totals | undefined;
+  proof: string | undefined;
+}
+
+/** The batches of this many milliseconds share a span at once, which keeps eviction cheap. */
+const momentMs = 10;
+
+/** The span to which the next evicted batch belongs. */
+export function spanFor(spans: Span[], first: number, atMs: number, spansMax: number): Span {
+  if (atMs >= (spans.at(-1)?.firstMs ?? -Infinity) + momentMs)
+    addSpan(
+      spans,
+      { first, firstMs: atMs, lastMs: atMs, totals: new Map(), proof: undefined },
+      spansMax,
+    );
+  const span = spans.at(-1) as Span;
+  span.lastMs = Math.max(span.lastMs, atMs);
+  return span;
 }
 
 /** If there are too many spans, this joins the two that are shortest for their age. */

@@ -6,7 +6,15 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 import { type Batch, lastOf } from '../wire/batch.js';
-import { addSpan, emptyPast, type Mark, type Past, type Span, unknownPast } from './past.js';
+import {
+  addSpan,
+  emptyPast,
+  type Mark,
+  type Past,
+  type Span,
+  spanFor,
+  unknownPast,
+} from './past.js';
 import { add, difference, subtract, type Totals } from './totals.js';
 
 export interface Stored {
@@ -118,11 +126,11 @@ export class StreamLog {
   private evictUpTo(last: number): void {
     while ((this.batches.at(0)?.last ?? Infinity) <= last) {
       const stored = this.batches.shift() as Stored;
-      const { first, publishedMs: lastMs } = stored;
-      const totals =
-        this.totals && new Map(countsOf(stored).filter(([topic]) => this.totals?.has(topic)));
-      const span = { first, firstMs: lastMs, lastMs, totals, proof: headerOf(stored) };
-      addSpan(this.spans, span, this.limits.pastSpansMax);
+      const span = spanFor(this.spans, stored.first, stored.publishedMs, this.limits.pastSpansMax);
+      span.proof = headerOf(stored);
+      if (this.totals === undefined) span.totals = undefined;
+      for (const [topic, number] of countsOf(stored))
+        if (span.totals && this.totals?.has(topic)) add(span.totals, topic, number);
     }
   }
 

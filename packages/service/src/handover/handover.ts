@@ -87,7 +87,7 @@ export class Handover {
     const senders = [...streams.senders.values()];
     if (context.isClosing) this.closingMembers.tell(senders.map(({ channel }) => channel));
     const heirs = {
-      staying: senders.filter(({ channel }) => !context.closing.has(channel.neighbor)),
+      staying: streams.staying,
       isAnyAbsent: this.isAnyAbsent(),
     };
     let dueMs = Infinity;
@@ -157,6 +157,9 @@ export class Handover {
       }
       return false;
     }
+    // An absent member can learn its gaps only from a successor that has the positions.
+    const hasSuccessor = heirs.isAnyAbsent && heirs.staying.length > 0 && waitedMs < limits.stallMs;
+    if (hasSuccessor && streams.table.unknownTo(heirs.staying).length > 0) return false;
     if (maps === undefined && wait.streams?.length === 0) return true;
     // A neighbor that still reads may have no other way to the member that has the messages.
     if (streams.own?.unsentBytes) return false;
@@ -190,7 +193,7 @@ export class Handover {
   private warnIfHeirsAreAbsent(): void {
     const { context, streams, maps } = this.parts;
     if (maps === undefined || maps.isSaved) return;
-    if ([...streams.senders.keys()].some((one) => !context.closing.has(one))) return;
+    if (streams.staying.length > 0) return;
     const lasting = [...maps.replica.writers.values()].filter(({ holder }) => holder === undefined);
     const entries = lasting.reduce((sum, writer) => sum + writer.entries.size, 0);
     if (entries > 0) context.peer.runtime.record({ event: 'handover-doubtful', entries });

@@ -134,19 +134,35 @@ export class StreamTable {
 
   /** A new neighbor hears of the newest streams at once, and later of all since its start. */
   announce(sender: Sender): void {
-    const all = this.values().map(({ stream }) => stream);
-    all.sort((a, b) => a.activeMs - b.activeMs);
+    const all = this.oldestFirst();
     for (const stream of all.splice(-this.host.context.limits.announcedStreamsMax))
       sender.noteSoon(stream);
     const isOwed = ({ activeMs }: Stream) => activeMs >= (sender.start as Start).earliestMs;
     sender.unannounced = all.filter(isOwed);
     // A neighbor that is too young for the other streams may meet a peer that is not.
     const omitted = all.filter((stream) => !isOwed(stream)).slice(-samplesMax);
-    const samples = omitted.map(
-      ({ key, log, activeMs }) => [key, { last: log.next - 1, activeMs }] as const,
-    );
-    this.tell(sender, [...this.forgotten, ...samples]);
+    this.tell(sender, [...this.forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
+  }
+
+  /** The newest streams without messages in which none of these neighbors has a position yet. */
+  unknownTo(senders: readonly Sender[]): Stream[] {
+    return this.oldestFirst()
+      .slice(-this.host.context.limits.announcedStreamsMax)
+      .filter(({ log }) => log.first === log.next && log.next > 1)
+      .filter((stream) => !senders.some(({ held }) => held.has(stream)));
+  }
+
+  /** What only this peer knows is forgotten when it leaves. */
+  leave(staying: readonly Sender[]): void {
+    const samples = this.unknownTo(staying).map(sampleOf);
+    for (const sender of staying) this.tell(sender, samples);
+  }
+
+  private oldestFirst(): Stream[] {
+    return this.values()
+      .map(({ stream }) => stream)
+      .sort((a, b) => a.activeMs - b.activeMs);
   }
 
   private tell({ channel, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
@@ -236,6 +252,10 @@ export class StreamTable {
   private get nowMs(): number {
     return this.host.context.runtime.monotonicMs();
   }
+}
+
+function sampleOf({ key, log, activeMs }: Stream): [StreamKey, Forgotten] {
+  return [key, { last: log.next - 1, activeMs }];
 }
 
 function widest(a: Doubt, b: Doubt): Doubt {

@@ -242,6 +242,14 @@ export class Streams {
   leave(): void {
     this.flush();
     for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
+    this.table.leave(this.staying);
+  }
+
+  /** The senders to the neighbors that are not closing. */
+  get staying(): Sender[] {
+    return [...this.senders.values()].filter(
+      ({ channel }) => !this.service.closing.has(channel.neighbor),
+    );
   }
 
   // Neighbors

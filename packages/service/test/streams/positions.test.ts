@@ -47,6 +47,23 @@ describe('after a partition in which many authors have come and gone', () => {
   });
 });
 
+test.each([
+  ['waits until its successor has the positions', 20_000, jobPorts.map(() => ({ missed: 1 }))],
+  ['without time for that leaves a gap of unknown size', 0, [{ unknown: true }]],
+])('a closing member %s', (_, closeTimeoutMs, gaps) => {
+  const cluster = new StreamCluster({ peer: forgetful }).line(
+    { settings: { closeTimeoutMs } },
+    subscriber,
+  );
+  runJobs(cluster.cut([1, 3], [2]).wait(10_000)).wait(5_000);
+  // A peer that wants the history asks for nothing in its first second.
+  cluster
+    .start(3, [1, 2], { settings: { wantsHistory: true } })
+    .agent(1)
+    .leave();
+  expect(cluster.wait(5_000).heal().wait(90_000).gapsAt(2)).toMatchObject(gaps);
+});
+
 test('forgotten authors are no gap for a subscriber that has read them, or is younger', () => {
   const cluster = runJobs(new StreamCluster({ limits: { streamsMax: 2 } }).line({}, subscriber));
   cluster.start(3, [1, 2], subscriber).cut([1], [2]).wait(10_000).heal().wait(90_000);

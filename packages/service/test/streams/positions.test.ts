@@ -145,13 +145,15 @@ test.each([0, -20_000])(
   },
 );
 
-test('a relay that is slow to fetch older messages still gets them all', () => {
+test('a relay that sends a note while it fetches older messages still gets them all', () => {
   const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).wait(500);
   const texts = numbered(1, 30, 30_000);
   cluster.cut([1], [2]).wait(10_000).burst(1, texts).wait(1_000).start(3, [1]).wait(500);
   cluster.agent(3).setBusy(true);
   const loss = cluster.finish((done) => {
     cluster.agent(1).handOver(done);
+    const { streams } = cluster.wait(1_000).serviceAt(3);
+    for (const { stream } of streams.table.values()) streams.changed(stream);
     cluster.wait(3_000).agent(3).setBusy(false);
   });
   expect(loss).toBeUndefined();

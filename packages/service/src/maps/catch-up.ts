@@ -47,6 +47,7 @@ export class CatchUp {
   /** Whether the peer has caught up by its own decision, and with no older member since. */
   private isFounder = false;
   private wasAlone = false;
+  private hasHadNeighbor = false;
   /** The levels that the two ends have given without maps. */
   private readonly levels = new WeakMap<Channel, { own?: number; said: number; fromMs: number }>();
   /** What arrives over these connections was written after they opened. */
@@ -79,6 +80,10 @@ export class CatchUp {
     const { streams, maps, context } = this.parts;
     if (this.level === readyLevel) return undefined;
     if (streams.senders.size > 0 || !this.hasAllChannels) return this.reason;
+    // A peer may have taken itself for the first member before its contacts were known.
+    const isUntouched = !this.hasHadNeighbor && maps?.replica.sum === 0;
+    const problem = isUntouched ? context.neighbors.whyNotFirst() : undefined;
+    if (problem !== undefined) return problem;
     // After a restart of the whole cluster, the first member can read its data file.
     const isRestarting =
       maps?.isRestored && this.sources.size === 0 && context.neighbors.areAllDown();
@@ -99,6 +104,7 @@ export class CatchUp {
   /** The neighbors or their maps have changed. A peer without streams sets no timer. */
   changed(): void {
     this.isDue = true;
+    this.hasHadNeighbor ||= [...this.parts.context.neighbors.ids()].length > 0;
     if (this.parts.streams.isActive) this.parts.context.peer.runtime.requestBatchEnd();
     else if (this.state !== 'caught up' && this.parts.context.hasJoined) this.update();
   }

@@ -71,6 +71,16 @@ describe('close', () => {
     expect(losses).toContainEqual({ messages: 0, entries: 1 });
   });
 
+  test('reports messages that expire while only closing members have them', async () => {
+    const { network, join, reader, author } = await pair({ retentionTime: '5s' });
+    const other = await join(reader);
+    await other.ready({ members: 3 });
+    network.partition([reader]);
+    await author.publish('a', { topic: 't' });
+    const losses = await Promise.all([author, other].map((one) => one.close({ timeout: '15s' })));
+    expect(losses[0]).toEqual({ messages: 1, entries: 0 });
+  });
+
   test('is quick and quiet if a whole network with seeds ends', async () => {
     const network = createNetwork();
     await network.createSeed();

@@ -12,30 +12,33 @@ export interface Heirs {
 }
 
 export class StreamHandover {
+  private readonly first: number;
   private readonly last: number;
   private readonly asked = new Set<Sender>();
   /** This latecomer was asked to fetch the messages from before its start. */
   private keeper: Sender | undefined;
 
   constructor(private readonly stream: Stream) {
+    this.first = stream.log.first;
     this.last = stream.log.next - 1;
   }
 
   /** Counts the messages that would be lost if this peer ended now. */
   unsafeCount({ staying, isAnyAbsent }: Heirs): number {
-    const { stream, last } = this;
-    const { log, acknowledged } = stream;
+    const { stream, first, last } = this;
+    const { acknowledged } = stream;
     if (staying.length === 0 && !isAnyAbsent) return Math.max(0, last - acknowledged.byAny);
     // If all members have come this far, none of them needs the messages any more.
     if (!isAnyAbsent && staying.every((one) => this.lastAt(one) >= last)) return 0;
     const safeUpTo = Math.max(
-      Math.min(log.first - 1, acknowledged.byAny),
+      // Messages that expire during the wait still need a member that stays, to tell of the gap.
+      Math.min(first - 1, acknowledged.byAny),
       staying.length === 0 ? acknowledged.byAbsent : 0,
       ...staying.filter((one) => !this.isLatecomer(one)).map((one) => this.lastAt(one)),
     );
     const heldLater = staying.map((one) => {
-      const { first = Infinity } = one.held.get(stream) ?? {};
-      return Math.min(last, this.lastAt(one)) - Math.max(first - 1, safeUpTo);
+      const heldFrom = one.held.get(stream)?.first ?? Infinity;
+      return Math.min(last, this.lastAt(one)) - Math.max(heldFrom - 1, safeUpTo);
     });
     return Math.max(0, last - safeUpTo - Math.max(0, ...heldLater));
   }

@@ -631,6 +631,8 @@ export const LIMITS = {
   announcedStreamsMax: 1_024,
   /** Spans in which a peer sums up the evicted messages of a stream, to count a newcomer's gap. */
   pastSpansMax: 32,
+  /** Streams without retained messages that keep these spans, which take up to 20 kB for each. */
+  detailedStreamsMax: 64,
   /** Burst of new streams and of requests from one neighbor: twice those of a new connection. */
   streamRequestsMax: 4_096,
   /** Such requests per second after the burst. */

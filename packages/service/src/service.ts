@@ -112,7 +112,7 @@ export class MessagingService implements Service {
       reader: this.delivery,
       receive: (sender, payload) => routeFrame(this, sender, payload),
     });
-    this.lines = new carriers.NumberedLines(context, list, this.streams);
+    this.lines = new carriers.NumberedLines(context, this.members, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {
       this.bridge.writeRetainedLines();
       if (this.maps !== undefined) this.oldNodes.warnOfMaps();
@@ -146,9 +146,8 @@ export class MessagingService implements Service {
       case 'resumed':
         return this.members.resetAfterPause();
       case 'leaving':
-        return this.leave();
       case 'stopped':
-        return this.stop();
+        return this.stop(change === 'leaving');
     }
   }
 
@@ -170,22 +169,15 @@ export class MessagingService implements Service {
     this.detours.flush();
   }
 
-  private stopPacing(): void {
-    for (const { channel } of this.streams.senders.values()) channel.pacer?.release();
-  }
-
-  private leave(): void {
-    this.stopPacing();
+  /** Says goodbye, and ends all calls that wait. */
+  private stop(isLeaving: boolean): void {
+    if (this.context.isStopped) return;
     this.maps?.flush();
     this.streams.leave();
-    this.members.list.leave();
-    this.stop();
-  }
-
-  /** Ends all calls that wait. */
-  private stop(): void {
+    if (isLeaving) this.members.list.leave();
     this.context.isStopped = true;
-    this.stopPacing();
+    // The goodbye goes first, because a narrow link may never carry the data that still waits.
+    for (const { channel } of this.streams.senders.values()) channel.pacer?.release();
     this.queue.refuseAll(ended);
     this.flush();
     this.maps?.stop();

@@ -45,6 +45,8 @@ const repeatMsMin = 10;
 const repeatMsMax = 1_000;
 /** A healthy neighbor has answered after this time. */
 const answerMs = 250;
+/** A peer that runs out of time says this early where its stream ends, since links can be slow. */
+const noticeMs = 2 * repeatMsMax;
 
 export class Handover {
   readonly closingMembers: ClosingMembers;
@@ -53,6 +55,7 @@ export class Handover {
   private closing: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
   private hasLoggedWait = false;
+  private hasGivenNotice = false;
   private readonly timer: Timer;
 
   constructor(private readonly parts: HandoverParts) {
@@ -138,23 +141,17 @@ export class Handover {
   private streamsOf(hasForeign: boolean): StreamHandover[] {
     const { own, table } = this.parts.streams;
     own?.seal();
-    const foreign = hasForeign
-      ? table.values().filter(({ stream: { log } }) => log.first < log.next)
-      : [];
+    const foreign = hasForeign ? table.values().filter(({ stream }) => !stream.log.isEmpty) : [];
     return [...(own ? [own] : []), ...foreign].map(({ stream }) => new StreamHandover(stream));
   }
 
   private mayClose(wait: Wait, heirs: Heirs, loss: Loss | undefined): boolean {
     const { context, streams, maps } = this.parts;
-    const { runtime, limits } = context.peer;
+    const { limits } = context.peer;
     const waitedMs = this.nowMs - wait.startMs;
     if (isLast(heirs) && wait.queued() === 0) return true;
     if (loss !== undefined) {
-      // A supervisor may kill the process before its time is over.
-      if (waitedMs >= limits.stallMs && !this.hasLoggedWait) {
-        this.hasLoggedWait = true;
-        runtime.record({ event: 'handover-waiting', ...loss });
-      }
+      this.prepareFor(loss, waitedMs, wait.endMs - this.nowMs);
       return false;
     }
     // An absent member can learn its gaps only from a successor that has the positions.
@@ -167,6 +164,19 @@ export class Handover {
     return (
       !answers.includes(false) || waitedMs >= (answers.includes(true) ? answerMs : limits.stallMs)
     );
+  }
+
+  private prepareFor(loss: Loss, waitedMs: number, leftMs: number): void {
+    const { runtime, limits } = this.parts.context.peer;
+    // A supervisor may kill the process before its time is over.
+    if (waitedMs >= limits.stallMs && !this.hasLoggedWait) {
+      this.hasLoggedWait = true;
+      runtime.record({ event: 'handover-waiting', ...loss });
+    }
+    if (leftMs <= Math.min(noticeMs, waitedMs) && !this.hasGivenNotice) {
+      this.hasGivenNotice = true;
+      this.parts.streams.tellEnd();
+    }
   }
 
   private closed(loss: Loss | undefined): void {

@@ -70,7 +70,7 @@ export function addSpan(spans: Span[], span: Span, spansMax: number): void {
 /** Each span counts as this much older, so that the last moments do not take all spans. */
 const youngestMs = 60_000;
 
-function joined(early: Span, late: Span): Span {
+export function joined(early: Span, late: Span): Span {
   const totals = late.totals && early.totals;
   if (totals) for (const [topic, number] of late.totals ?? []) add(totals, topic, number);
   return { ...late, first: early.first, firstMs: early.firstMs, totals };

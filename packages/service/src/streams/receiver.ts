@@ -134,12 +134,15 @@ export class Receiver {
     return undefined;
   }
 
-  receiveEnd({ neighbor }: Channel, end: End): void {
+  receiveEnd(channel: Channel, end: End): void {
+    const { neighbor } = channel;
     const { stream, source } = this.streams.table.find(end.stream) ?? {};
     if (stream?.author !== neighbor.id || this.provenTime(stream, end, neighbor) === undefined)
       return;
     const { next, totals, proof } = end;
     const lastMs = this.context.runtime.monotonicMs();
+    // The author may still send the rest, for as long as its channel is open.
+    source?.brings(channel, next - 1);
     source?.endsAt(next, () => {
       stream.isVague ||= stream.nextToReceive === 0;
       stream.jump(1, emptyPast());

@@ -111,7 +111,7 @@ export class Sender {
   /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
   end(stream: Stream): void {
     const { key, log } = stream;
-    if (this.positionIn(stream) === log.next) return;
+    if (this.positionIn(stream) === log.next && this.channel.pacer?.isIdle !== false) return;
     const { totals, proof } = this.baseAt(stream, log.next);
     this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
   }

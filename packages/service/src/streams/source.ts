@@ -131,7 +131,7 @@ export class Source {
     if (this.state.kind === 'interrupted') this.state = { kind: 'following', from: this.current };
   }
 
-  /** A part of the batch that ends with this message has arrived. */
+  /** The neighbor has shown that it has the messages up to this one. */
   brings(channel: Channel, last: number): void {
     if (this.current?.channel === channel) this.current.last = Math.max(this.current.last, last);
   }

@@ -25,8 +25,8 @@ export function sleepIn(differenceMs: number): number {
 export class StartTime {
   readonly ms: number;
   private readonly offsetMs: number;
-  /** The start by the wall clock of the first neighbor, and the time from which it is told. */
-  private witnessed: { startedAt: number; fromMs: number } | undefined;
+  /** The start by the wall clock of the first neighbor, when they met, and when to tell it. */
+  private witnessed: { startedAt: number; metMs: number; fromMs: number } | undefined;
 
   constructor(private readonly runtime: Runtime) {
     this.ms = runtime.monotonicMs();
@@ -37,13 +37,19 @@ export class StartTime {
   get greeting(): Pick<Hello, 'uptimeMs' | 'awakeMs' | 'wallMs' | 'startedAt'> {
     const { runtime, witnessed } = this;
     const nowMs = runtime.monotonicMs();
+    const toldAt = witnessed && witnessed.fromMs <= nowMs ? witnessed.startedAt : undefined;
     const awakeMs = Math.ceil(nowMs - this.ms);
     return {
       uptimeMs: awakeMs + Math.ceil(sleepIn(clockOffsetOf(runtime) - this.offsetMs)),
       awakeMs,
       wallMs: Math.round(runtime.wallMs()),
-      startedAt: witnessed && witnessed.fromMs <= nowMs ? witnessed.startedAt : undefined,
+      startedAt: this.wasAlone ? Math.min(this.ms + this.offsetMs, toldAt ?? Infinity) : toldAt,
     };
+  }
+
+  /** A peer whose start no neighbor has seen may have been paused, so its own clock counts too. */
+  private get wasAlone(): boolean {
+    return (this.witnessed?.metMs ?? this.runtime.monotonicMs()) > this.ms + meetingMs;
   }
 
   channelClosed(): void {
@@ -53,8 +59,10 @@ export class StartTime {
   /** @param offeredMs the neighbor has written its `hello` after this time. */
   read({ uptimeMs, awakeMs = uptimeMs, wallMs, startedAt }: Hello, offeredMs: number): Start {
     const nowMs = this.runtime.monotonicMs();
-    if (wallMs !== undefined)
-      this.witnessed ??= { startedAt: wallMs - this.greeting.uptimeMs, fromMs: nowMs + meetingMs };
+    if (wallMs !== undefined) {
+      const ownStartedAt = wallMs - this.greeting.uptimeMs;
+      this.witnessed ??= { startedAt: ownStartedAt, metMs: nowMs, fromMs: nowMs + meetingMs };
+    }
     const toldMs = offeredMs - uptimeMs;
     // Both clocks of a paused virtual machine stand still, but that of this peer has gone on.
     const witnessedMs = (startedAt ?? Infinity) - clockOffsetOf(this.runtime);

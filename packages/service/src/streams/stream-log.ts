@@ -9,6 +9,7 @@ import { type Batch, lastOf } from '../wire/batch.js';
 import {
   addSpan,
   emptyPast,
+  joined,
   type Mark,
   type Past,
   type Span,
@@ -132,6 +133,15 @@ export class StreamLog {
       for (const [topic, number] of countsOf(stored))
         if (span.totals && this.totals?.has(topic)) add(span.totals, topic, number);
     }
+  }
+
+  /** Joins all spans. A neighbor that has started among them then gets a gap that is not exact. */
+  condense(): void {
+    if (this.spans.length > 1) this.spans = [this.spans.reduce(joined)];
+  }
+
+  get isEmpty(): boolean {
+    return this.batches.length === 0;
   }
 
   /** The batch with this message, if it is retained. */

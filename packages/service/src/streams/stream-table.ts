@@ -1,6 +1,7 @@
 /**
  * The streams of other processes. Each short-lived publisher leaves one behind, so the table is
  * bounded, and it makes sure that what it forgets is no silent loss:
+ * - Only the streams that fell silent last keep the times of their evicted messages.
  * - A forgotten stream leaves its position behind for a while, and goes on from there.
  * - The latest forgotten streams are named to each neighbor, as samples of all earlier ones. A
  *   neighbor that has missed a sample reports a gap of unknown size, and passes the samples on.
@@ -50,6 +51,8 @@ export interface TableHost extends StreamHost, Omit<SourceHost, 'changed'> {
 /** The history waits, so that a program can still subscribe when its peer has joined. */
 const historyDelayMs = 1_000;
 const samplesMax = 256;
+/** The new streams of this many milliseconds cause one pass over the table. */
+const condenseDelayMs = 10_000;
 
 export class StreamTable {
   /** The stream that changed longest ago comes first. */
@@ -69,6 +72,7 @@ export class StreamTable {
   private newest: Stream | undefined;
   private readsFromMs: number | undefined;
   private readonly timer: Timer;
+  private readonly condenseTimer: Timer;
 
   constructor(private readonly host: TableHost) {
     const { limits, timers } = host.context;
@@ -77,6 +81,7 @@ export class StreamTable {
       this.doubt = widest(this.doubt, position?.doubt ?? noDoubt);
     });
     this.timer = timers.create(() => this.giveUp());
+    this.condenseTimer = timers.create(() => this.condense());
   }
 
   values(): KnownStream[] {
@@ -97,7 +102,7 @@ export class StreamTable {
     const key = streamKeyOf(author, run);
     const found = this.known.get(key);
     if (found !== undefined) return found;
-    const { settings } = this.host.context;
+    const { settings, limits } = this.host.context;
     const position = this.forgotten.get(key)?.position;
     this.forgotten.delete(key);
     const stream = new Stream(
@@ -109,6 +114,8 @@ export class StreamTable {
     this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
     const known = { stream, source: new Source(this.host, stream, this.readsFromMs) };
     this.known.set(key, known);
+    if (this.known.size > limits.detailedStreamsMax && !this.condenseTimer.isSet)
+      this.condenseTimer.after(condenseDelayMs);
     if (position === undefined) return known;
     stream.jump(position.next, position.past);
     stream.isUnsettled = position.doubt.sentAt === -Infinity;
@@ -149,7 +156,7 @@ export class StreamTable {
   unknownTo(senders: readonly Sender[]): Stream[] {
     return this.oldestFirst()
       .slice(-this.host.context.limits.announcedStreamsMax)
-      .filter(({ log }) => log.first === log.next && log.next > 1)
+      .filter(({ log }) => log.isEmpty && log.next > 1)
       .filter((stream) => !senders.some(({ held }) => held.has(stream)));
   }
 
@@ -183,6 +190,12 @@ export class StreamTable {
   }
 
   // Forgetting
+
+  private condense(): void {
+    const silent = this.oldestFirst().filter(({ log }) => log.isEmpty);
+    for (const { log } of silent.slice(0, -this.host.context.limits.detailedStreamsMax))
+      log.condense();
+  }
 
   private forget({ stream, source }: KnownStream): void {
     const { key, log, activeMs, sentAt, isVague } = stream;

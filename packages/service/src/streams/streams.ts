@@ -32,7 +32,7 @@
  *    neighbor is left, the peer asks again and accepts loss. A jump by `base` is then a gap.
  * 7. If that source has merely joined late, it first tries to backfill: it fetches the older
  *    messages into a second log, and joins the logs when they meet.
- * 8. Notes are also the acknowledgements for which `Handover` waits. An author that leaves sends
+ * 8. Notes are also the acknowledgements for which `Handover` waits. An author that stops sends
  *    `end` to the neighbors that are behind. They report a gap for what no other neighbor has.
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
  *    the messages before it, and after `holeMs` the hole becomes a gap.
@@ -238,11 +238,15 @@ export class Streams {
     if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
   }
 
-  /** A neighbor that is still behind must learn what it misses when this peer is gone. */
   leave(): void {
     this.flush();
-    for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
+    this.tellEnd();
     this.table.leave(this.staying);
+  }
+
+  /** A neighbor that is still behind must learn what it misses when this peer is gone. */
+  tellEnd(): void {
+    for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
   }
 
   /** The senders to the neighbors that are not closing. */

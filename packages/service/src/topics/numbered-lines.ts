@@ -6,7 +6,7 @@
 
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
-import type { MemberList } from '../members/member-list.js';
+import type { Members } from '../members/members.js';
 import type { SentListener } from '../streams/own-stream.js';
 import { emptyPast } from '../streams/past.js';
 import type { Arrived } from '../streams/stream.js';
@@ -32,7 +32,7 @@ export class NumberedLines implements Route {
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly members: MemberList,
+    private readonly members: Members,
     private readonly streams: Streams,
   ) {
     this.startedAt = context.peer.runtime.wallMs();
@@ -86,7 +86,8 @@ export class NumberedLines implements Route {
     const head = decodeHeader(line, this.context.signer !== undefined);
     if (head === undefined || head.author === selfId) return 'unordered';
     const { author, run, first } = head;
-    const isYounger = (this.members.entries.get(author)?.claim.profile.run ?? 0) >= this.startedAt;
+    const { entries } = this.members.list;
+    const isYounger = (entries.get(author)?.claim.profile.run ?? 0) >= this.startedAt;
     const { stream, source } = this.streams.table.open(author, run);
     this.streams.activate();
     const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.senders.has(neighbor));
@@ -111,7 +112,8 @@ export class NumberedLines implements Route {
     // its time counts only where no stream could have brought it before repair did.
     const hasStreams = neighbor !== undefined && this.streams.senders.has(neighbor);
     const isFresh = batch.form === 'Gossip' && hasStreams;
-    const ageMs = isFresh ? 0 : Math.max(0, runtime.wallMs() - batch.sentAt);
+    const authorsMs = this.members.clocks.timeAt(batch.author);
+    const ageMs = isFresh ? 0 : Math.max(0, authorsMs - batch.sentAt);
     const publishedMs = runtime.monotonicMs() - ageMs;
     const { stream, source } = this.streams.table.open(batch.author, batch.run);
     const arrived = { stream, batch, bytes, publishedMs, from, neighbor, refusals: new Map() };

@@ -27,6 +27,19 @@ describe('at 64 kbit/s', () => {
     expect(strikesIn(cluster)).toEqual([]);
   });
 
+  test.each(['leaves', 'gets SIGTERM'])(
+    'an author that %s in the middle of a transfer leaves a gap',
+    (how) => {
+      const cluster = new MapCluster({ peer: { ...peer, closeTimeoutMs: 3_000 } });
+      cluster.line({}, subscriber).burst(1, ['0']).wait(500);
+      cluster.simulator.narrow(cluster.peerAt(1), 8_000);
+      cluster.burst(1, [large, '1']);
+      if (how === 'leaves') cluster.agent(1).leave();
+      else cluster.peerAt(1).interrupt();
+      expect(cluster.wait(60_000).streamAt(2)).toEqual(['0', 2]);
+    },
+  );
+
   test('maps arrive without a strike', () => {
     const cluster = narrow(pair()).write(1, numbered(1, 200), 'x'.repeat(1_000)).wait(35_000);
     expect(Object.keys(cluster.entriesAt(2))).toHaveLength(200);

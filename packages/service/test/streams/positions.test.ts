@@ -100,6 +100,18 @@ describe.each(['tcp', 'tls'] as const)('the gap of a newcomer over %s', (transpo
   });
 });
 
+test.each([
+  [7, { missed: 5, exact: true }],
+  [2, { missed: 55, exact: false }],
+])('if %i silent authors keep their spans, the seventh last leaves the gap %j', (count, gap) => {
+  const cluster = new StreamCluster({ peer: forgetful, limits: { detailedStreamsMax: count } });
+  cluster.line({}, {}).burst(2, numbered(1, 50)).wait(5_000);
+  cluster.cut([1, 2], [3]).start(3, [1], subscriber).wait(500).burst(2, numbered(1, 5));
+  cluster.agent(2).leave();
+  runJobs(cluster).wait(60_000).heal().wait(90_000);
+  expect(cluster.gapsAt(3).filter(({ author }) => author === idAt(2))).toMatchObject([gap]);
+});
+
 test('the gap of a newcomer is exact if a member that was cut off too has named its beginning', () => {
   const cluster = new StreamCluster({ peer: forgetful }).line({}, {});
   cluster.burst(1, ['0']).wait(500).cut([1], [2, 3]).wait(10_000).burst(1, numbered(1, 50));
@@ -132,6 +144,14 @@ describe.each([
     cluster.peerAt(2).clock.jump(jumpMs);
     expect(cluster.wait(90_000).streamAt(2)).toEqual(expected);
   });
+});
+
+test('a peer whose machine is paused before it has met a neighbor misses nothing', () => {
+  const cluster = new StreamCluster().line({}).cut([1], [2]).start(2, [1], subscriber).wait(5_000);
+  cluster.burst(1, ['1']).peerAt(2).sleep();
+  cluster.wait(20_000).peerAt(2).wakeUp();
+  cluster.peerAt(2).clock.jump(-20_000);
+  expect(cluster.heal().wait(90_000).streamAt(2)).toEqual(['1']);
 });
 
 test.each([0, -20_000])(

@@ -18,6 +18,7 @@ function smallTables(peers: number) {
     announcedStreamsMax: [1, 3],
     forgottenStreamsMax: [1, 3],
     pastSpansMax: [1, 4],
+    detailedStreamsMax: [1, 2],
     countedTopicsMax: [1, 3],
     earlyMessagesMax: [1, 8],
     batchMessagesMax: [1, 8],

@@ -75,7 +75,9 @@ type Reading = readonly Place[];
  * can order the two only up to the time that their frames take, and faults add to that time.
  */
 const earlyMsMax = 2_000;
+/** With more peers or longer messages, the way around a ring takes longer than a peer waits. */
 const shortRingPeersMax = 6;
+const shortBytesMax = 100_000;
 
 export class SequenceChecker {
   /** All honest processes with streams that have ever run. */
@@ -118,7 +120,10 @@ export class SequenceChecker {
       this.report(property, [user.peer], `${JSON.stringify(gap)} ${problem}`);
     if (gap.unknown) {
       user.unknownGapMs = this.cluster.simulator.nowMs;
-      if (!this.mayForget) fail('gaps-true', 'comes although no table has overflowed');
+      // A newcomer has only samples of the older streams, and may be the only neighbor.
+      const isSampled = this.streamCount > this.cluster.limits.announcedStreamsMax;
+      if (!this.mayForget && !isSampled)
+        fail('gaps-true', 'comes although no table has overflowed');
       return;
     }
     const runs = this.runsAt(gap.author);
@@ -138,7 +143,9 @@ export class SequenceChecker {
     if (!gap.exact && !fitting.some(({ uncovered }) => this.mayBeVague(user, uncovered, gap)))
       fail('gaps-true', 'is vaguer than it needs to be');
     const isRefusal = gap.reason === 'refused' && this.mayRefuse;
-    if (!isRefusal && fitting.every(({ author, uncovered }) => this.isAvailable(author, uncovered)))
+    const isNeedless = ({ author, uncovered }: (typeof fitting)[number]) =>
+      this.isAvailable(author, uncovered) && !this.mayDistrustStart(user, uncovered, gap);
+    if (!isRefusal && fitting.every(isNeedless))
       fail('no-needless-gap', 'is about messages that are still retained');
     this.keep(
       user,
@@ -151,17 +158,29 @@ export class SequenceChecker {
   private get mayRefuse(): boolean {
     const { agent, graph, peers } = this.cluster.plan;
     const hasFaults = this.checker.troubles.since(this.cluster.simulator.nowMs).length > 0;
-    const isDetourSlow = hasFaults || (graph === 'ring' && peers > shortRingPeersMax);
+    const hasLarge = [agent?.largeBytes ?? 0].flat().some((bytes) => bytes > shortBytesMax);
+    const isDetourSlow = hasFaults || (graph === 'ring' && (peers > shortRingPeersMax || hasLarge));
     return (agent?.lie === 'refuses' && isDetourSlow) || this.users.some((one) => one.validates);
+  }
+
+  /** In an open network, an author's clock that is ahead looks like a relay that hides messages. */
+  private mayDistrustStart(user: User, [oldest]: readonly Publication[], { exact }: Gap): boolean {
+    const { transport, isClosed, lan } = this.cluster.plan;
+    const isEarly = !exact && oldest !== undefined && oldest.calledMs < user.startMs;
+    const isOpen = transport === 'tls' && !isClosed && !lan;
+    return isOpen && isEarly && this.checker.troubles.haveClocksDisagreed;
   }
 
   /** Whether there have been more streams than a peer can remember. */
   private get mayForget(): boolean {
+    return this.streamCount > this.cluster.limits.streamsMax;
+  }
+
+  private get streamCount(): number {
     const authors = this.users.filter(({ published }) => published.length > 0);
     // A liar has a stream too, and so has each peer that sends the assignment's gossip.
-    const { plan, limits, processCount } = this.cluster;
-    const count = plan.agent?.burstMax && !plan.agent.lie ? authors.length : processCount;
-    return count > limits.streamsMax;
+    const { plan, processCount } = this.cluster;
+    return plan.agent?.burstMax && !plan.agent.lie ? authors.length : processCount;
   }
 
   private mayBeVague(user: User, uncovered: readonly Publication[], { missed }: Gap): boolean {
@@ -174,7 +193,8 @@ export class SequenceChecker {
     if (first === undefined || first.calledMs > user.startMs + this.doubtMs(user, user.startMs))
       return false;
     const recent = uncovered.filter((one) => !this.isBeforeStart(user, one));
-    return limits.pastSpansMax !== undefined || missed <= recent.length;
+    const hasFewSpans = (limits.pastSpansMax ?? limits.detailedStreamsMax) !== undefined;
+    return hasFewSpans || missed <= recent.length;
   }
 
   /** Whether the subscriber could still get all these messages, if it waited for them. */

@@ -633,6 +633,8 @@ export const LIMITS = {
   pastSpansMax: 32,
   /** Streams without retained messages that keep these spans, which take up to 20 kB for each. */
   detailedStreamsMax: 64,
+  /** Lost neighbors whose acknowledgements a peer keeps, in case that it closes in a partition. */
+  absentHoldersMax: 16,
   /** Burst of new streams and of requests from one neighbor: twice those of a new connection. */
   streamRequestsMax: 4_096,
   /** Such requests per second after the burst. */

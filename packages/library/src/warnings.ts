@@ -5,7 +5,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { gapText } from '@hearsay/service/control/protocol';
-import { lossText } from '@hearsay/service/handover/loss-text';
+import { amountText, lossText } from '@hearsay/service/handover/loss-text';
 
 export interface Warning {
   /** The problem and its fix. */
@@ -81,7 +81,7 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
     case 'handover-failed':
       return { text: `${lossText(record)}: ${record.remedy}`, isAboutClosing: true };
     case 'handover-doubtful': {
-      const problem = 'only members that this peer cannot reach have the maps';
+      const problem = `only members that this peer cannot reach have ${amountText(record)}`;
       return { text: `${problem}: check that one of them runs`, isAboutClosing: true };
     }
     case 'old-version': {

@@ -114,6 +114,42 @@ describe('close', () => {
     expect(warnings).toEqual([expect.stringContaining('maps')]);
   });
 
+  describe('after the only member with its message has crashed, while a reader is cut off', () => {
+    async function closeAfterCrash(silent: boolean) {
+      const { network, join, reader, author, texts, warnings } = await pair();
+      const heir = await join(reader);
+      await heir.ready({ members: 3 });
+      network.partition([reader]);
+      await author.publish('a', { topic: 't' });
+      await author.flush();
+      network.crash(heir, { silent });
+      await network.run('1m');
+      network.after('1s', () => network.heal());
+      return { loss: await author.close({ timeout: '2m' }), texts, warnings };
+    }
+
+    test('waits for the reader if the crash is certain', async () => {
+      expect(await closeAfterCrash(false)).toEqual({ texts: ['a'], warnings: [] });
+    });
+
+    test('warns if that member may still run', async () => {
+      const { warnings } = await closeAfterCrash(true);
+      expect(warnings).toEqual([expect.stringContaining('1 message')]);
+    });
+  });
+
+  test('in a partition is quick and quiet if all members have its messages', async () => {
+    const { network, join, reader, author, warnings } = await pair();
+    await (await join(reader)).ready({ members: 3 });
+    await author.publish('a', { topic: 't' });
+    await network.run('3s');
+    network.partition([author]);
+    await network.run('1m');
+    const began = network.elapsed;
+    await author.close();
+    expect([warnings, network.elapsed - began]).toEqual([[], 0]);
+  });
+
   test('is not held up by one unreachable member of three', async () => {
     const { network, join, reader, author, texts, write } = await pair();
     await (await join(reader)).ready({ members: 3 });

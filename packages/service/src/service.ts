@@ -98,8 +98,7 @@ export class MessagingService implements Service {
     });
     const { list } = this.members;
     this.broadcasts = new Broadcasts(context);
-    const runAt = (address: NodeId) => list.entries.get(address)?.claim.profile.run;
-    this.stalledLinks = new StalledLinks(context.peer, runAt);
+    this.stalledLinks = new StalledLinks(context.peer, (address) => this.members.runAt(address));
     this.detours = new Detours(context, list, {
       channelTo: (neighbor) => this.streams.senders.get(neighbor)?.channel,
       deliver: (...direct) => this.deliverDirect(...direct),
@@ -111,6 +110,7 @@ export class MessagingService implements Service {
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
       receive: (sender, payload) => routeFrame(this, sender, payload),
+      lost: (sender) => this.handover.absent.add(sender),
     });
     this.lines = new carriers.NumberedLines(context, this.members, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {

@@ -372,8 +372,8 @@ export const RECORDS = {
   'handover-waiting': warning({ messages: 'number', entries: 'number' }),
   /** The peer ends although no member that stays has acknowledged these. */
   'handover-failed': warning({ messages: 'number', entries: 'number', remedy: 'text' }),
-  /** The peer ends, and cannot reach any member that has acknowledged these map entries. */
-  'handover-doubtful': warning({ entries: 'number' }),
+  /** The peer ends, and cannot reach any member that has acknowledged these. */
+  'handover-doubtful': warning({ messages: 'number', entries: 'number' }),
   /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */

@@ -5,19 +5,23 @@
  * A closing peer also hands over what it holds for others, since they may have relied on it.
  */
 
+import type { NodeId } from '@hearsay/common/address';
 import type { Loss } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import { ended } from '../checks.js';
 import type { OldNodes } from '../compat/old-nodes.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
+import type { Members } from '../members/members.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
+import { AbsentMembers } from './absent-members.js';
 import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
 
 export interface HandoverParts {
   readonly context: ServiceContext;
+  readonly members: Members;
   readonly streams: Streams;
   readonly queue: PublishQueue;
   readonly maps: Maps | undefined;
@@ -50,6 +54,7 @@ const noticeMs = 2 * repeatMsMax;
 
 export class Handover {
   readonly closingMembers: ClosingMembers;
+  readonly absent: AbsentMembers;
   private readonly waits = new Set<Wait>();
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
@@ -59,7 +64,8 @@ export class Handover {
   private readonly timer: Timer;
 
   constructor(private readonly parts: HandoverParts) {
-    const { timers, runtime } = parts.context.peer;
+    const { timers, runtime, limits } = parts.context.peer;
+    this.absent = new AbsentMembers(parts.members, limits.absentHoldersMax);
     this.closingMembers = new ClosingMembers(parts.context);
     this.timer = timers.create(() => runtime.requestBatchEnd());
   }
@@ -89,10 +95,7 @@ export class Handover {
     const { context, streams } = this.parts;
     const senders = [...streams.senders.values()];
     if (context.isClosing) this.closingMembers.tell(senders.map(({ channel }) => channel));
-    const heirs = {
-      staying: streams.staying,
-      isAnyAbsent: this.isAnyAbsent(),
-    };
+    const { heirs } = this;
     let dueMs = Infinity;
     for (const wait of this.waits) {
       const loss = this.advance(wait, heirs);
@@ -199,22 +202,27 @@ export class Handover {
     for (const done of this.closers.splice(0)) done(loss);
   }
 
-  /** The members that have acknowledged the maps may have crashed since. */
+  /** The members that have acknowledged the messages and the maps may have crashed since. */
   private warnIfHeirsAreAbsent(): void {
-    const { context, streams, maps } = this.parts;
-    if (maps === undefined || maps.isSaved) return;
-    if (streams.staying.length > 0) return;
-    const lasting = [...maps.replica.writers.values()].filter(({ holder }) => holder === undefined);
+    const { context, maps } = this.parts;
+    const { heirs } = this;
+    if (heirs.staying.length > 0) return;
+    const streams = this.closing?.streams ?? [];
+    const messages = streams.reduce((sum, stream) => sum + stream.doubtfulCount(heirs), 0);
+    const writers = maps === undefined || maps.isSaved ? [] : [...maps.replica.writers.values()];
+    const lasting = writers.filter(({ holder }) => holder === undefined);
     const entries = lasting.reduce((sum, writer) => sum + writer.entries.size, 0);
-    if (entries > 0) context.peer.runtime.record({ event: 'handover-doubtful', entries });
+    if (messages + entries > 0)
+      context.peer.runtime.record({ event: 'handover-doubtful', messages, entries });
   }
 
-  private isAnyAbsent(): boolean {
-    const { context, oldNodes } = this.parts;
-    return (
+  private get heirs(): Heirs {
+    const { context, streams, oldNodes } = this.parts;
+    const expectsBesides = (addresses: readonly NodeId[]) =>
       oldNodes.undecided().length > 0 ||
-      context.neighbors.expectsOthers(this.closingMembers.addresses)
-    );
+      context.neighbors.expectsOthers(new Set([...this.closingMembers.addresses, ...addresses]));
+    const { absent } = this;
+    return { staying: streams.staying, isAnyAbsent: expectsBesides([]), absent, expectsBesides };
   }
 
   private get nowMs(): number {

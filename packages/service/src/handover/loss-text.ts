@@ -2,10 +2,14 @@
 import type { Loss } from '@hearsay/common/api';
 import { pluralize } from '@hearsay/common/pluralize';
 
-export function lossText({ messages, entries }: Loss): string {
-  const lost = [
+export function lossText(loss: Loss): string {
+  return `no member that stays has acknowledged ${amountText(loss)}`;
+}
+
+export function amountText({ messages, entries }: Loss): string {
+  const parts = [
     messages > 0 && pluralize(messages, 'message'),
     entries > 0 && `${pluralize(entries, 'change')} of the maps`,
   ];
-  return `no member that stays has acknowledged ${lost.filter(Boolean).join(' and ')}`;
+  return parts.filter(Boolean).join(' and ');
 }

@@ -1,14 +1,19 @@
 /** Finds out whether a member that stays has one stream up to its present end. */
 
+import type { NodeId } from '@hearsay/common/address';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Note } from '../wire/stream-message.js';
+import type { AbsentMembers } from './absent-members.js';
 
 export interface Heirs {
   /** The neighbors that are not closing. */
   readonly staying: readonly Sender[];
   /** Whether a member may be alive that has no channel to this peer. */
   readonly isAnyAbsent: boolean;
+  readonly absent: AbsentMembers;
+  /** Whether there is such a member besides these. */
+  expectsBesides(addresses: readonly NodeId[]): boolean;
 }
 
 export class StreamHandover {
@@ -24,16 +29,17 @@ export class StreamHandover {
   }
 
   /** Counts the messages that would be lost if this peer ended now. */
-  unsafeCount({ staying, isAnyAbsent }: Heirs): number {
+  unsafeCount(heirs: Heirs): number {
+    const { staying, isAnyAbsent, absent } = heirs;
     const { stream, first, last } = this;
-    const { acknowledged } = stream;
-    if (staying.length === 0 && !isAnyAbsent) return Math.max(0, last - acknowledged.byAny);
+    if (staying.length === 0 && !this.isLacked(heirs))
+      return Math.max(0, last - stream.acknowledged);
     // If all members have come this far, none of them needs the messages any more.
     if (!isAnyAbsent && staying.every((one) => this.lastAt(one) >= last)) return 0;
     const safeUpTo = Math.max(
       // Messages that expire during the wait still need a member that stays, to tell of the gap.
-      Math.min(first - 1, acknowledged.byAny),
-      staying.length === 0 ? acknowledged.byAbsent : 0,
+      Math.min(first - 1, stream.acknowledged),
+      staying.length === 0 ? absent.lastIn(stream) : 0,
       ...staying.filter((one) => !this.isLatecomer(one)).map((one) => this.lastAt(one)),
     );
     const heldLater = staying.map((one) => {
@@ -41,6 +47,15 @@ export class StreamHandover {
       return Math.min(last, this.lastAt(one)) - Math.max(heldFrom - 1, safeUpTo);
     });
     return Math.max(0, last - safeUpTo - Math.max(0, ...heldLater));
+  }
+
+  /** Counts the retained messages that one absent member may be able to get only from another. */
+  doubtfulCount(heirs: Heirs): number {
+    return heirs.staying.length === 0 && this.isLacked(heirs) ? this.last - this.first + 1 : 0;
+  }
+
+  private isLacked({ isAnyAbsent, absent, expectsBesides }: Heirs): boolean {
+    return isAnyAbsent && expectsBesides(absent.holdersOf(this.stream, this.last));
   }
 
   /**

@@ -7,7 +7,7 @@ import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
-import type { MemberList } from '../members/member-list.js';
+import type { Members } from '../members/members.js';
 import type { Replica, Writer } from './replica.js';
 
 type Positions = ReadonlyMap<Writer, number>;
@@ -27,7 +27,7 @@ export class Confirmations {
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly list: MemberList,
+    private readonly members: Members,
     private readonly replica: Replica,
   ) {
     this.copies = new BoundedMap(context.peer.limits.countedNeighborsMax);
@@ -85,17 +85,12 @@ export class Confirmations {
       ({ neighbor }) => neighbors.get(neighbor.id) === neighbor && neighbor.connection,
     );
     if (connected.length > 0) return connected;
-    return staying.filter(({ neighbor: { id }, run }) => {
-      const entry = this.list.entries.get(id);
-      const isReplaced =
-        entry && (entry.identity === 'replaced' || entry.claim.profile.run !== run);
-      return !isReplaced && entry?.status !== 'left' && neighbors.failureAt(id) !== 'refused';
-    });
+    return staying.filter(({ neighbor, run }) => this.members.mayStillRun(neighbor.id, run));
   }
 
   private copyOf({ id }: Neighbor): Copy | undefined {
     const copy = this.copies.get(id);
-    if (copy) copy.run = this.list.entries.get(id)?.claim.profile.run;
+    if (copy) copy.run = this.members.runAt(id);
     return copy;
   }
 

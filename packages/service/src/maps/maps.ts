@@ -61,7 +61,7 @@ export class Maps implements ReplicationHost {
     this.replica = replica;
     this.isRestored = replica.count > 0;
     replica.useClock(() => Math.floor(1_000 * parts.members.clocks.latestMs));
-    this.confirmations = new Confirmations(parts.context, parts.members.list, replica);
+    this.confirmations = new Confirmations(parts.context, parts.members, replica);
     this.replication = new Replication(parts.streams, this);
     this.absent = new BoundedMap(peer.limits.memberPeersMax);
     this.journal =

@@ -73,6 +73,19 @@ export class Members {
     ];
   }
 
+  /** The start time by which the record of a member names its process. */
+  runAt(address: NodeId): number | undefined {
+    return this.list.entries.get(address)?.claim.profile.run;
+  }
+
+  /** A process that is out of reach has ended if it has left, was replaced or has no listener. */
+  mayStillRun(address: NodeId, run: number | undefined): boolean {
+    const entry = this.list.entries.get(address);
+    const isReplaced = entry && (entry.identity === 'replaced' || entry.claim.profile.run !== run);
+    const isRefused = this.context.neighbors.failureAt(address) === 'refused';
+    return !isReplaced && entry?.status !== 'left' && !isRefused;
+  }
+
   /** Selects members by their status and profile. The result may include this peer. */
   select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedMember[] {
     const hasStatus = (entry: MemberEntry) =>

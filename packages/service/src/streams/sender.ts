@@ -71,7 +71,7 @@ export class Sender {
 
   holds(stream: Stream, first: number, last: number): void {
     if (last === 0) return;
-    stream.acknowledged.byAny = Math.max(stream.acknowledged.byAny, last);
+    stream.acknowledged = Math.max(stream.acknowledged, last);
     const known = this.held.get(stream) ?? { first, last };
     this.held.set(stream, {
       first: Math.min(known.first, first),

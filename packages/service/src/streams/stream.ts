@@ -87,8 +87,8 @@ export class Stream {
   sentAt = Number.NEGATIVE_INFINITY;
   /** The difference between this peer's clocks when it heard of the stream. Sleep increases it. */
   readonly openedClockMs: number;
-  /** The last message that any neighbor has had, and any that was lost without closing. */
-  readonly acknowledged = { byAny: 0, byAbsent: 0 };
+  /** The last message that any neighbor has had. */
+  acknowledged = 0;
   private lowestSeen = Number.POSITIVE_INFINITY;
   /** The batches that wait for a verdict or for earlier ones, in order. */
   private readonly waiting: Arrived[] = [];

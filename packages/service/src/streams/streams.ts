@@ -78,6 +78,8 @@ export interface StreamsOptions {
   readonly reader: StreamReader;
   /** Other parts use the same channels, so this gets every frame first. */
   receive(sender: Sender, payload: Buffer): void;
+  /** The channel has closed, although its neighbor was not closing. */
+  lost(sender: Sender): void;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
@@ -307,13 +309,8 @@ export class Streams {
     this.senders.delete(neighbor);
     this.startTime.channelClosed();
     this.channelRevision += 1;
-    const known = this.table.values();
-    for (const { source } of known) source.removed(sender.channel);
-    if (this.service.closing.has(neighbor)) return;
-    for (const { stream } of this.own ? [this.own, ...known] : known) {
-      const { last = 0 } = sender.held.get(stream) ?? {};
-      stream.acknowledged.byAbsent = Math.max(stream.acknowledged.byAbsent, last);
-    }
+    for (const { source } of this.table.values()) source.removed(sender.channel);
+    if (!this.service.closing.has(neighbor)) this.options.lost(sender);
   }
 
   // Requests

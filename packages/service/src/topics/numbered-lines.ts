@@ -86,8 +86,7 @@ export class NumberedLines implements Route {
     const head = decodeHeader(line, this.context.signer !== undefined);
     if (head === undefined || head.author === selfId) return 'unordered';
     const { author, run, first } = head;
-    const { entries } = this.members.list;
-    const isYounger = (entries.get(author)?.claim.profile.run ?? 0) >= this.startedAt;
+    const isYounger = (this.members.runAt(author) ?? 0) >= this.startedAt;
     const { stream, source } = this.streams.table.open(author, run);
     this.streams.activate();
     const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.senders.has(neighbor));

@@ -73,6 +73,16 @@ function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {
       );
       return { forMs, faults: [...hindrances, job(1)] };
     },
+    'lost heir': () => ({
+      // Nothing is published after the crash, or else the close would fail for those messages.
+      forMs: 2 * longMs,
+      agent: { callIntervalMs: [atMs + 500, atMs + 1_000] },
+      faults: [
+        isolate(reader, 2 * longMs),
+        { ...restart(relay, 2_000, 0), forMs: null, death: oneOf('ended', 'silent') },
+        { kind: 'close', atMs: atMs + longMs + 2_000, forMs: null, nodes: [node] },
+      ],
+    }),
     deploy: () => ({
       maps: { keys: 200, callIntervalMs: 150 },
       faults: [

@@ -1,8 +1,9 @@
 /**
- * Watches the peers that close. A peer that exits without `handover-failed` promises that another
+ * Watches the peers that close. A peer that exits without a warning promises that another
  * member has what it had accepted. This monitor checks the promise for map entries at the exit. A
  * message shows only at a subscriber, so the `SequenceChecker` asks who must have inherited it.
  */
+import type { Loss } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { MessagingService } from '@hearsay/service/service';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
@@ -15,8 +16,11 @@ type Process = PeerMember['instance'];
 interface Close {
   readonly sinceMs: number;
   readonly neighbors: readonly Process[];
+  /** These processes had ended before, and the peer had noticed that. */
+  readonly ended: readonly Process[];
   readonly values: readonly unknown[];
-  hasFailed: boolean;
+  /** What the peer has reported as lost or doubtful. */
+  told?: Loss;
   /** The processes that may have confirmed the handover. They are known at the exit. */
   heirs?: readonly Process[];
 }
@@ -43,22 +47,23 @@ export class HandoverMonitor {
       this.closes.set(instance, {
         sinceMs: cluster.simulator.nowMs,
         neighbors: this.processes.filter((one) => stays(one) && areNeighbors(one, instance)),
+        ended: this.processes.filter((one) => one?.isDead && !areNeighbors(instance, one)),
         values: valuesOf(instance),
-        hasFailed: false,
       }),
     );
   }
 
-  recorded(peer: PeerMember, { event }: LogRecord): void {
+  recorded(peer: PeerMember, record: LogRecord): void {
     const close = this.closes.get(peer.instance);
     if (close === undefined) return;
-    if (event === 'handover-failed') close.hasFailed = true;
-    if (event !== 'stopped') return;
+    if (record.event === 'handover-failed' || record.event === 'handover-doubtful')
+      close.told = record;
+    if (record.event !== 'stopped') return;
     // A neighbor may have confirmed and then crashed, which the peer cannot know in time.
     const mayConfirm = (one: Process) =>
       !one?.isDead ||
       close.neighbors.includes(one) ||
-      (!one.hasExited && areNeighbors(one, peer.instance));
+      (!one.hasExited && !close.ended.includes(one) && areNeighbors(one, peer.instance));
     close.heirs = this.processes.filter((one) => one !== peer.instance && mayConfirm(one));
     this.checkDuration(peer, close);
     this.checkEntries(peer, close);
@@ -71,8 +76,8 @@ export class HandoverMonitor {
     const chain = new Set([process]);
     for (const one of chain) {
       if (group.includes(one)) continue;
-      const { heirs, hasFailed } = this.closes.get(one) ?? {};
-      if (heirs === undefined || hasFailed) return false;
+      const { heirs, told } = this.closes.get(one) ?? {};
+      if (heirs === undefined || told?.messages) return false;
       for (const heir of heirs) chain.add(heir);
     }
     return group.some((one) => chain.has(one));
@@ -84,7 +89,7 @@ export class HandoverMonitor {
     return [{ property: 'closes-in-time', members, found: 'it has not exited' }];
   }
 
-  private checkDuration(peer: PeerMember, { sinceMs, neighbors, hasFailed }: Close): void {
+  private checkDuration(peer: PeerMember, { sinceMs, neighbors, told }: Close): void {
     const tookMs = this.cluster.simulator.nowMs - sinceMs;
     const faults = this.troubles.since(sinceMs);
     // A process that stands still or has a slow clock cannot keep a deadline.
@@ -93,15 +98,15 @@ export class HandoverMonitor {
     const hasRoom = this.processes.length <= this.cluster.limits.streamsMax;
     const isHealthy =
       hasRoom && faults.length === 0 && !this.troubles.areConstant && neighbors.some(stays);
-    if (isHealthy && hasFailed)
+    if (isHealthy && told)
       this.report('closes-in-time', [peer], 'it reports a loss although a neighbor stays');
     else if (!isHeldUp && tookMs > (isHealthy ? healthyCloseMs : closeMsMax))
       this.report('closes-in-time', [peer], `it has taken ${tookMs} ms`);
   }
 
-  private checkEntries(peer: PeerMember, { values, hasFailed, heirs = [] }: Close): void {
+  private checkEntries(peer: PeerMember, { values, told, heirs = [] }: Close): void {
     // A data file keeps the entries, and they end with a cluster.
-    if (hasFailed || peer.disk || !heirs.some(stays)) return;
+    if (told?.entries || peer.disk || !heirs.some(stays)) return;
     const held = new Set(heirs.flatMap(valuesOf));
     const lost = valuesOf(peer.instance).filter(
       (value) => values.includes(value) && !held.has(value) && !this.isContested(value),

@@ -3,6 +3,7 @@
 import { Liveness } from '@hearsay/peer/liveness/liveness';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { Handover } from '@hearsay/service/handover/handover';
+import { StreamHandover } from '@hearsay/service/handover/stream-handover';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { Detours } from '@hearsay/service/queries/detours';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
@@ -27,6 +28,17 @@ const plans = {
     faults: [
       job,
       ...others.map((one) => ({ kind: 'stop' as const, atMs, forMs: 1_500, node: one })),
+    ],
+  },
+  'the only heir crashes while a reader is cut off': {
+    // With this seed, peer 1 publishes before the crash and not after it.
+    rng: 16,
+    forMs: 20_000,
+    agent: { ...agent, callIntervalMs: 6_000 },
+    faults: [
+      { ...cut, forMs: 15_000, from: ['peer 3'], to: [node, 'peer 2'] },
+      { kind: 'crash', atMs: 8_000, forMs: null, node: 'peer 2' },
+      { kind: 'close', atMs: 17_000, forMs: null, nodes: [node] },
     ],
   },
   'two replicas are deployed': {
@@ -66,6 +78,12 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
       exitAtOnce();
       replace(PeerMonitor.prototype, 'whyNotReady', () => undefined);
     },
+  ],
+  [
+    'handed-over',
+    'relies on a dead member',
+    'the only heir crashes while a reader is cut off',
+    () => replace(StreamHandover.prototype, 'isLacked', () => false),
   ],
   [
     'closes-in-time',

@@ -38,12 +38,13 @@ export class StartTime {
     const { runtime, witnessed } = this;
     const nowMs = runtime.monotonicMs();
     const toldAt = witnessed && witnessed.fromMs <= nowMs ? witnessed.startedAt : undefined;
+    const ownAt = Math.floor(this.ms + this.offsetMs);
     const awakeMs = Math.ceil(nowMs - this.ms);
     return {
       uptimeMs: awakeMs + Math.ceil(sleepIn(clockOffsetOf(runtime) - this.offsetMs)),
       awakeMs,
       wallMs: Math.round(runtime.wallMs()),
-      startedAt: this.wasAlone ? Math.min(this.ms + this.offsetMs, toldAt ?? Infinity) : toldAt,
+      startedAt: this.wasAlone ? Math.min(ownAt, toldAt ?? Infinity) : toldAt,
     };
   }
 

@@ -52,11 +52,6 @@ export class Clocks {
     return this.context.peer.runtime.wallMs() + this.behindMs;
   }
 
-  /** A member's time of day, as far as this peer knows it. */
-  timeAt(address: NodeId): number {
-    return this.context.peer.runtime.wallMs() + (this.readings.get(address)?.aheadMs ?? 0);
-  }
-
   greeted(neighbor: Neighbor, olderMs: number): void {
     this.olderMs.set(neighbor, olderMs);
     if (!this.agree(this.readings.get(neighbor.id) ?? own, own)) this.decide();

@@ -46,8 +46,12 @@ export class Delivery implements StreamReader {
       topic !== undefined && topic !== batch.entries[index - 1]?.topic && limiter.isLimited(topic);
     if (validation.isIdle && !batch.entries.some(isLimited)) return done();
     const { runtime, settings } = this.context.peer;
-    // Catching up is no burst, so a message counts at the time when it was published.
-    const atMs = Math.max(arrived.publishedMs, runtime.monotonicMs() - settings.retentionMs);
+    // Catching up is no burst, so a message counts at the time when it was published. Only the
+    // author's clock tells that time for a flooded line.
+    const nowMs = runtime.monotonicMs();
+    const lineAgeMs = batch.form === 'Batch' ? 0 : runtime.wallMs() - batch.sentAt;
+    const ageMs = Math.max(nowMs - arrived.publishedMs, lineAgeMs);
+    const atMs = nowMs - Math.min(ageMs, settings.retentionMs);
     const envelopeAt = this.envelopesOf(arrived);
     let openCount = batch.entries.length;
     for (const [index, { topic, content }] of batch.entries.entries()) {

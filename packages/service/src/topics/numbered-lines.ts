@@ -107,13 +107,9 @@ export class NumberedLines implements Route {
     const bytes = this.streams.retention.join(line, data);
     const batch = decodeBatch(Buffer.from(bytes), this.context.signer !== undefined);
     if (batch === undefined) return false;
-    // A flooded line has no age. A wrong clock must not make it seem older than a subscriber, so
-    // its time counts only where no stream could have brought it before repair did.
+    // A flooded line has no age, and a wrong clock must not make it seem older than a subscriber.
+    const publishedMs = runtime.monotonicMs();
     const hasStreams = neighbor !== undefined && this.streams.senders.has(neighbor);
-    const isFresh = batch.form === 'Gossip' && hasStreams;
-    const authorsMs = this.members.clocks.timeAt(batch.author);
-    const ageMs = isFresh ? 0 : Math.max(0, authorsMs - batch.sentAt);
-    const publishedMs = runtime.monotonicMs() - ageMs;
     const { stream, source } = this.streams.table.open(batch.author, batch.run);
     const arrived = { stream, batch, bytes, publishedMs, from, neighbor, refusals: new Map() };
     stream.add({ ...arrived, isJudged: false }, source.current !== undefined || hasStreams);

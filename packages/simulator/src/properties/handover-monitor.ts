@@ -70,14 +70,14 @@ export class HandoverMonitor {
   }
 
   /** Whether one of these processes must have what that one has handed over. */
-  isInherited(process: Process, group: readonly Process[]): boolean {
+  isInherited(what: keyof Loss, process: Process, group: readonly Process[]): boolean {
     // A version without streams confirms nothing, and hands nothing over.
     if (this.cluster.plan.agent?.old) return false;
     const chain = new Set([process]);
     for (const one of chain) {
       if (group.includes(one)) continue;
       const { heirs, told } = this.closes.get(one) ?? {};
-      if (heirs === undefined || told?.messages) return false;
+      if (heirs === undefined || told?.[what]) return false;
       for (const heir of heirs) chain.add(heir);
     }
     return group.some((one) => chain.has(one));

@@ -214,7 +214,7 @@ export class SequenceChecker {
     const living = this.users.flatMap((one) =>
       one.instance?.isClosing || one.instance?.isDead ? [] : one.instance,
     );
-    return handovers.isInherited(instance, living);
+    return handovers.isInherited('messages', instance, living);
   }
 
   /** Processes that have not heard of a message which a process connected to them has. */
@@ -229,7 +229,7 @@ export class SequenceChecker {
         group.some((one) => one === author || receivers.includes(one));
       const processes = group.map(({ instance }) => instance);
       const isHandedOver = ({ author, isAccepted }: Publication) =>
-        isAccepted && this.checker.handovers.isInherited(author.instance, processes);
+        isAccepted && this.checker.handovers.isInherited('messages', author.instance, processes);
       const unreported = group.flatMap((user) => this.unheard(user, 'nothing-unreported', isHeld));
       if (unreported.length > 0) return unreported;
       return group.flatMap((user) => this.unheard(user, 'handed-over', isHandedOver));
@@ -268,7 +268,8 @@ export class SequenceChecker {
     if (calledMs <= (user.changedMs.get(topic) ?? -1)) return 'allowed';
     if (topic !== '' && !user.topics.has(topic)) return 'none';
     const isIgnored = user.validates && name.startsWith(spam);
-    return calledMs <= Math.max(user.startMs, user.unknownGapMs) || isIgnored ? 'allowed' : 'owed';
+    const sinceMs = Math.max(this.checker.troubles.apparentStartMs(user), user.unknownGapMs);
+    return calledMs <= sinceMs || isIgnored ? 'allowed' : 'owed';
   }
 
   private firstOwed(user: User, author: User, [, max]: Place, end: number) {

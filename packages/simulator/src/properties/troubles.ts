@@ -60,6 +60,22 @@ export class Troubles {
     return this.since(atMs).reduce((sum, fault) => sum + errorOf(fault), 0);
   }
 
+  /**
+   * If both clocks of a machine stand still before its peer has met a neighbor, that peer looks
+   * exactly like a later one whose clock is behind.
+   */
+  apparentStartMs({ peer, startMs }: { peer: Member; startMs: number }): number {
+    const pause = this.faults.find(
+      (one) =>
+        one.kind === 'sleep' &&
+        one.node === peer.name &&
+        one.behindMs > 0 &&
+        one.atMs >= startMs &&
+        one.atMs < startMs + meetingMs,
+    );
+    return pause ? startMs + this.endOf(pause) - pause.atMs : startMs;
+  }
+
   /** Whether a mesh had formed by that time, and has lost at most one link that others replace. */
   isMeshWhole(fromMs: number): boolean {
     const { cluster } = this;

@@ -189,7 +189,8 @@ export class MapWorkload {
         yield ['maps-agree', `a write to ${slot} has not ended`];
       // Only a crash, a reported loss or a discarded data file can end an unread write.
       const isSaved = user.disk && users.some(({ disk }) => disk === user.disk);
-      const isInherited = !user.disk && this.checker.handovers.isInherited(user.process, processes);
+      const isInherited =
+        !user.disk && this.checker.handovers.isInherited('entries', user.process, processes);
       const wasRead = users.some(({ outdated }) => outdated.has(value));
       if (!wasRead && !(isConfirmed && (isSaved || isInherited))) continue;
       // A forgotten tombstone no longer beats an older write that its peer has never seen.

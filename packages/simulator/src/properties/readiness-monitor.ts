@@ -53,8 +53,11 @@ export class ReadinessMonitor {
     const { simulator, peers } = this.cluster;
     const process = peer.instance as Process;
     // A peer that is cut off may be the last survivor, so its state must be enough too.
+    const cuts = this.troubles.since(simulator.nowMs).filter(({ kind }) => kind === 'cut');
     const isCutOff = ({ instance, joinedMs }: PeerMember) =>
-      stays(instance) && joinedMs !== undefined && instance?.node.neighbors.size === 0;
+      stays(instance) &&
+      joinedMs !== undefined &&
+      (instance?.node.neighbors.size === 0 || cuts.some(({ atMs }) => atMs > joinedMs));
     const elders = peers
       .filter((one) => one !== peer && (isReady(one) || isCutOff(one)))
       .map(processOf);

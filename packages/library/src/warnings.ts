@@ -108,7 +108,7 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
 export function gapWarning(gap: Gap): string {
   const remedy = {
     expired: gap.unknown
-      ? 'publish from fewer short-lived peers'
+      ? 'replace fewer peers while the network is split'
       : 'raise `retentionSize` and `retentionTime` at all peers',
     refused: 'give all peers the same validators and topic limits',
     unread: 'read faster or raise `queueSize`',

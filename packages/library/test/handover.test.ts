@@ -104,15 +104,18 @@ describe('close', () => {
     expect(await last.close()).toBeUndefined();
   });
 
-  test('warns if the member that has acknowledged the maps has vanished since', async () => {
-    const { network, reader, author, warnings, write } = await pair();
-    await write();
-    await author.flush();
-    network.crash(reader, { silent: true });
-    await network.run('1m');
-    await author.close();
-    expect(warnings).toEqual([expect.stringContaining('maps')]);
-  });
+  test.each(['1ms', '1m'] as const)(
+    'warns if the member with the maps vanished %s ago',
+    async (time) => {
+      const { network, reader, author, warnings, write } = await pair();
+      await write();
+      await author.flush();
+      network.crash(reader, { silent: true });
+      await network.run(time);
+      await author.close();
+      expect(warnings).toEqual([expect.stringContaining('maps')]);
+    },
+  );
 
   describe('after the only member with its message has crashed, while a reader is cut off', () => {
     async function closeAfterCrash(silent: boolean) {

@@ -13,6 +13,7 @@ import type { OldNodes } from '../compat/old-nodes.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
 import type { Members } from '../members/members.js';
+import type { Sender } from '../streams/sender.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
 import { AbsentMembers } from './absent-members.js';
@@ -205,9 +206,12 @@ export class Handover {
   /** The members that have acknowledged the messages and the maps may have crashed since. */
   private warnIfHeirsAreAbsent(): void {
     const { context, maps } = this.parts;
+    const { startMs, streams = [] } = this.closing as Wait;
+    const hasWaited = this.nowMs - startMs >= context.peer.limits.stallMs;
+    const isSilent = ({ channel }: Sender) =>
+      hasWaited && this.closingMembers.hasAnswered(channel) === false;
+    if (!this.parts.streams.staying.every(isSilent)) return;
     const { heirs } = this;
-    if (heirs.staying.length > 0) return;
-    const streams = this.closing?.streams ?? [];
     const messages = streams.reduce((sum, stream) => sum + stream.doubtfulCount(heirs), 0);
     const writers = maps === undefined || maps.isSaved ? [] : [...maps.replica.writers.values()];
     const lasting = writers.filter(({ holder }) => holder === undefined);

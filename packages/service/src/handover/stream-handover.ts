@@ -51,7 +51,7 @@ export class StreamHandover {
 
   /** Counts the retained messages that one absent member may be able to get only from another. */
   doubtfulCount(heirs: Heirs): number {
-    return heirs.staying.length === 0 && this.isLacked(heirs) ? this.last - this.first + 1 : 0;
+    return this.isLacked(heirs) ? this.last - this.first + 1 : 0;
   }
 
   private isLacked({ isAnyAbsent, absent, expectsBesides }: Heirs): boolean {

@@ -188,7 +188,8 @@ export class MessagingService implements Service {
   // Neighbors
 
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
-    if (change !== 'answered' || !this.streams.isActive) this.catchUp.changed();
+    if (change === 'answered') this.catchUp.answered(neighbor);
+    else this.catchUp.changed();
     const hasEnded = change === 'disconnected' || change === 'removed';
     if (hasEnded && this.streams.isActive) this.stalledLinks.ended(neighbor);
     switch (change) {

@@ -52,6 +52,8 @@ export class CatchUp {
   private readonly levels = new WeakMap<Channel, { own?: number; said: number; fromMs: number }>();
   /** What arrives over these connections was written after they opened. */
   private readonly withoutMaps = new WeakSet<Connection>();
+  /** A neighbor makes its offer before it answers, and anew for each connection. */
+  private readonly answering = new WeakSet<Connection>();
   /** When each neighbor whose entries have yet to arrive was last connected. */
   private readonly sources: BoundedMap<NodeId, number>;
   /** Since when the peer has had neighbors without having caught up. */
@@ -130,6 +132,11 @@ export class CatchUp {
     this.level = 0;
     this.wasAlone = false;
     this.changed();
+  }
+
+  answered({ connection }: Neighbor): void {
+    if (connection !== undefined) this.answering.add(connection);
+    if (!this.parts.streams.isActive) this.changed();
   }
 
   /** A neighbor that offers no streams has no maps. */
@@ -266,17 +273,18 @@ export class CatchUp {
   private hasOffered(neighbor: Neighbor): boolean {
     const { streams, oldNodes, context } = this.parts;
     if (streams.senders.has(neighbor) || neighbor.kind === 'classic') return true;
+    if (neighbor.connection === undefined) return false;
     if (this.nowMs < this.askedMs + context.peer.limits.memberSettleMs) return false;
-    if (neighbor.connection && this.withoutMaps.has(neighbor.connection)) return true;
+    if (this.withoutMaps.has(neighbor.connection)) return true;
     return streams.isActive && this.askedMs === -Infinity
       ? oldNodes.has(neighbor)
-      : neighbor.hasAnswered;
+      : this.answering.has(neighbor.connection);
   }
 
   /** @returns the reason while the peer waits for a contact that may be running with the maps. */
   private awaitContacts(): string | undefined {
     const { neighbors, peer } = this.parts.context;
-    const { entries } = this.parts.members.list;
+    const { entries, isActive } = this.parts.members.list;
     const contacts = neighbors.contacts();
     const isReached = (id: NodeId) =>
       neighbors.get(id) || (entries.get(id)?.status ?? 'dead') !== 'dead';
@@ -284,9 +292,12 @@ export class CatchUp {
     const failures = absent
       .flatMap((id) => neighbors.failureAt(id) ?? (neighbors.isJoining() ? 'no answer' : []))
       .filter((failure) => !['refused', 'self', 'classic'].includes(failure));
-    if (failures.length === 0) return undefined;
-    const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
     const waitedMs = this.nowMs - (this.waitingMs as number);
+    // Outside a mesh, a peer tries its contacts one after another, and may never need them all.
+    const isUntried = isActive && absent.some((id) => neighbors.failureAt(id) === undefined);
+    if (failures.length === 0)
+      return isUntried && waitedMs < peer.limits.memberSettleMsMax ? awaitingNeighbors : undefined;
+    const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
     if (!this.parts.streams.isActive) {
       // A contact that refuses a duplicate is usually dialing this peer itself.
       if (failures.includes('duplicate') && waitedMs < peer.limits.stallMs) return reason;

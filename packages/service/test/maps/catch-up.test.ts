@@ -48,6 +48,17 @@ test('newcomers that reach only each other wait for their contact, and say so', 
 });
 
 test.each([
+  ['is killed', false],
+  ['restarts', true],
+])('a newcomer goes on waiting if its only neighbor, which waits too, %s', (_, restarts) => {
+  const cluster = withHolder().cut([1], [2, 3]).start(2, [1]).start(3, [2]);
+  for (const port of [2, 3]) cluster.agent(port).watchReadiness();
+  cluster.wait(5_000).peerAt(2).kill();
+  if (restarts) cluster.start(2, [1, 3]).agent(2).watchReadiness();
+  expect(cluster.simulator.runUntil(() => cluster.isReady(3), { withinMs: 10_000 })).toBe(false);
+});
+
+test.each([
   ['refuses connections', [], 500, 0],
   ['is silent', [9], LIMITS.silentContactMs + 1_000, 1],
 ])('a new cluster becomes ready although one contact %s', (_, silent, withinMs, warnings) => {

@@ -52,14 +52,17 @@ export class ReadinessMonitor {
   private watchNewcomer(peer: PeerMember): void {
     const { simulator, peers } = this.cluster;
     const process = peer.instance as Process;
-    // A peer that is cut off may be the last survivor, so its state must be enough too.
     const cuts = this.troubles.since(simulator.nowMs).filter(({ kind }) => kind === 'cut');
+    // A peer that is cut off may be the last survivor, so its state must be enough too.
     const isCutOff = ({ instance, joinedMs }: PeerMember) =>
       stays(instance) &&
       joinedMs !== undefined &&
       (instance?.node.neighbors.size === 0 || cuts.some(({ atMs }) => atMs > joinedMs));
+    // The same holds for a peer that has the state of its side, but is still joining or closing.
+    const hasItsSide = ({ instance }: PeerMember) =>
+      cuts.length > 0 && instance?.isDead === false && !instance.node.agent.whyNotCaughtUp();
     const elders = peers
-      .filter((one) => one !== peer && (isReady(one) || isCutOff(one)))
+      .filter((one) => one !== peer && (isReady(one) || isCutOff(one) || hasItsSide(one)))
       .map(processOf);
     const [first = [], ...others] = elders.map(valuesOf);
     const owed = first.filter((value) => others.every((values) => values.includes(value)));

@@ -81,8 +81,8 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
     case 'handover-failed':
       return { text: `${lossText(record)}: ${record.remedy}`, isAboutClosing: true };
     case 'handover-doubtful': {
-      const problem = `only members that this peer cannot reach have ${amountText(record)}`;
-      return { text: `${problem}: check that one of them runs`, isAboutClosing: true };
+      const problem = `this peer reaches no other member, so ${amountText(record)} may be lost`;
+      return { text: `${problem}: check that the others run`, isAboutClosing: true };
     }
     case 'old-version': {
       const problem = 'a member runs an older version, so this peer publishes at most';

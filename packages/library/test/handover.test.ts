@@ -141,6 +141,18 @@ describe('close', () => {
     });
   });
 
+  test('warns if it is the last member that knows of a gap for an absent reader', async () => {
+    const { network, join, reader, author, warnings } = await pair({ retentionTime: '5s' });
+    const job = await join(reader);
+    await job.ready({ members: 3 });
+    network.partition([reader]);
+    await job.publish('a', { topic: 't' });
+    await job.close();
+    await network.run('1m');
+    await author.close();
+    expect(warnings).toEqual([expect.stringContaining('1 message')]);
+  });
+
   test('in a partition is quick and quiet if all members have its messages', async () => {
     const { network, join, reader, author, warnings } = await pair();
     await (await join(reader)).ready({ members: 3 });

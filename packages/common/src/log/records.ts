@@ -372,7 +372,7 @@ export const RECORDS = {
   'handover-waiting': warning({ messages: 'number', entries: 'number' }),
   /** The peer ends although no member that stays has acknowledged these. */
   'handover-failed': warning({ messages: 'number', entries: 'number', remedy: 'text' }),
-  /** The peer ends, and cannot reach any member that has acknowledged these. */
+  /** The peer ends while it reaches no member, so these acknowledged ones may be lost. */
   'handover-doubtful': warning({ messages: 'number', entries: 'number' }),
   /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),

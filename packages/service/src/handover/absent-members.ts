@@ -23,10 +23,11 @@ export class AbsentMembers {
     this.lost.setNewest(neighbor.id, { held, run: this.members.runAt(neighbor.id) });
   }
 
-  /** The last message that one of them has acknowledged, unless its process is known to be over. */
-  lastIn(stream: Stream): number {
-    const running = [...this.lost].filter(([id, { run }]) => this.members.mayStillRun(id, run));
-    return Math.max(0, ...running.map(([, { held }]) => held.get(stream)?.last ?? 0));
+  /** The last message that each of them has acknowledged, unless its process has ended. */
+  positionsIn(stream: Stream): number[] {
+    return [...this.lost]
+      .filter(([id, { run }]) => this.members.mayStillRun(id, run))
+      .map(([, { held }]) => held.get(stream)?.last ?? 0);
   }
 
   /** The members that have acknowledged a message. */

@@ -14,6 +14,7 @@ import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
 import type { Members } from '../members/members.js';
 import type { Sender } from '../streams/sender.js';
+import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
 import { AbsentMembers } from './absent-members.js';
@@ -126,10 +127,10 @@ export class Handover {
     const isRepeated = this.nowMs >= wait.repeatMs;
     if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
     let messages = wait.queued();
-    if (messages === 0) wait.streams ??= this.streamsOf(wait.isClose);
+    if (messages === 0) wait.streams ??= this.streamsOf(({ log }) => wait.isClose && !log.isEmpty);
     // A node without streams acknowledges nothing, so it only gets the messages as lines.
     const hasOnlyOld = heirs.staying.length === 0 && oldNodes.isAnyAnswering;
-    for (const stream of hasOnlyOld ? [] : (wait.streams ?? this.streamsOf(false))) {
+    for (const stream of hasOnlyOld ? [] : (wait.streams ?? this.streamsOf(() => false))) {
       const count = stream.unsafeCount(heirs);
       messages += count;
       if (count === 0 || wait.streams === undefined) continue;
@@ -142,10 +143,11 @@ export class Handover {
     return { messages, entries };
   }
 
-  private streamsOf(hasForeign: boolean): StreamHandover[] {
+  /** This peer's own stream, and the wanted ones of others. */
+  private streamsOf(isWanted: (stream: Stream) => boolean): StreamHandover[] {
     const { own, table } = this.parts.streams;
     own?.seal();
-    const foreign = hasForeign ? table.values().filter(({ stream }) => !stream.log.isEmpty) : [];
+    const foreign = table.values().filter(({ stream }) => isWanted(stream));
     return [...(own ? [own] : []), ...foreign].map(({ stream }) => new StreamHandover(stream));
   }
 
@@ -205,14 +207,18 @@ export class Handover {
 
   /** The members that have acknowledged the messages and the maps may have crashed since. */
   private warnIfHeirsAreAbsent(): void {
-    const { context, maps } = this.parts;
-    const { startMs, streams = [] } = this.closing as Wait;
+    const { context, streams, maps } = this.parts;
+    const { startMs } = this.closing as Wait;
     const hasWaited = this.nowMs - startMs >= context.peer.limits.stallMs;
     const isSilent = ({ channel }: Sender) =>
       hasWaited && this.closingMembers.hasAnswered(channel) === false;
-    if (!this.parts.streams.staying.every(isSilent)) return;
+    if (!streams.staying.every(isSilent)) return;
     const { heirs } = this;
-    const messages = streams.reduce((sum, stream) => sum + stream.doubtfulCount(heirs), 0);
+    // Even for expired messages, this peer may be the only one that can tell of the gap.
+    const known = this.streamsOf(
+      ({ log, activeMs }) => !log.isEmpty || activeMs >= streams.startMs,
+    );
+    const messages = known.reduce((sum, stream) => sum + stream.doubtfulCount(heirs), 0);
     const writers = maps === undefined || maps.isSaved ? [] : [...maps.replica.writers.values()];
     const lasting = writers.filter(({ holder }) => holder === undefined);
     const entries = lasting.reduce((sum, writer) => sum + writer.entries.size, 0);

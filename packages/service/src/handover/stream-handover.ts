@@ -39,7 +39,7 @@ export class StreamHandover {
     const safeUpTo = Math.max(
       // Messages that expire during the wait still need a member that stays, to tell of the gap.
       Math.min(first - 1, stream.acknowledged),
-      staying.length === 0 ? absent.lastIn(stream) : 0,
+      ...(staying.length === 0 ? absent.positionsIn(stream) : []),
       ...staying.filter((one) => !this.isLatecomer(one)).map((one) => this.lastAt(one)),
     );
     const heldLater = staying.map((one) => {
@@ -49,9 +49,11 @@ export class StreamHandover {
     return Math.max(0, last - safeUpTo - Math.max(0, ...heldLater));
   }
 
-  /** Counts the retained messages that one absent member may be able to get only from another. */
+  /** Counts the messages of which an absent member may hear nothing, if no neighbor stays. */
   doubtfulCount(heirs: Heirs): number {
-    return this.isLacked(heirs) ? this.last - this.first + 1 : 0;
+    const { stream, first, last } = this;
+    if (!this.isLacked(heirs)) return 0;
+    return last - Math.min(first - 1, ...heirs.absent.positionsIn(stream));
   }
 
   private isLacked({ isAnyAbsent, absent, expectsBesides }: Heirs): boolean {

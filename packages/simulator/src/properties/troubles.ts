@@ -62,7 +62,7 @@ export class Troubles {
 
   /**
    * If both clocks of a machine stand still before its peer has met a neighbor, that peer looks
-   * exactly like a later one whose clock is behind.
+   * exactly like a later one whose clock is behind. A clock that drifts misjudges a start too.
    */
   apparentStartMs({ peer, startMs }: { peer: Member; startMs: number }): number {
     const pause = this.faults.find(
@@ -73,7 +73,10 @@ export class Troubles {
         one.atMs >= startMs &&
         one.atMs < startMs + meetingMs,
     );
-    return pause ? startMs + this.endOf(pause) - pause.atMs : startMs;
+    const drifts = this.faults.map((one) =>
+      one.kind === 'clock' ? Math.abs(one.rate - 1) * this.cluster.plan.forMs : 0,
+    );
+    return startMs + (pause ? this.endOf(pause) - pause.atMs : 0) + Math.max(0, ...drifts);
   }
 
   /** Whether a mesh had formed by that time, and has lost at most one link that others replace. */

@@ -51,6 +51,8 @@ const slowSourceMs = 20_000;
 
 /** A neighbor that has said nothing of loss gets two tries before loss is accepted from another. */
 const lossPenalty = 1.5;
+/** The author gets about as long as TCP needs to recover from a cut that is no death. */
+const authorTriesMax = 5;
 
 export class Source {
   readonly suppliers = new Map<Channel, Supplier>();
@@ -296,11 +298,22 @@ export class Source {
         current.failures += 1;
         current.failedMs = this.nowMs;
       }
-      const [best] = isKept ? [current] : this.ranked();
+      const best = isKept ? current : this.choose();
       if (best === undefined) this.end?.giveUp();
       else this.take(best);
     }
     this.watch();
+  }
+
+  /** The author has all that others have heard of, even if its last note is older. */
+  private choose(): Supplier | undefined {
+    const [best] = this.ranked();
+    if (best === undefined || !this.lacksNext(best)) return best;
+    const isUntriedAuthor = (one: Supplier) =>
+      one.channel.neighbor.id === this.stream.author &&
+      one.failures < authorTriesMax &&
+      !this.lacksNext(one);
+    return [...this.suppliers.values()].find(isUntriedAuthor) ?? best;
   }
 
   private mayBeSending(source: Supplier): boolean {

@@ -29,7 +29,8 @@
  *    is ahead, the peer asks the neighbor that is ahead and has failed least. It stops the former
  *    source with a note that says that it seeks one.
  * 6. A source that lacks the next message, or has refused it, answers `lacks`. When no better
- *    neighbor is left, the peer asks again and accepts loss. A jump by `base` is then a gap.
+ *    neighbor is left and a connected author stays silent, the peer asks again and accepts loss.
+ *    A jump by `base` is then a gap.
  * 7. If that source has merely joined late, it first tries to backfill: it fetches the older
  *    messages into a second log, and joins the logs when they meet.
  * 8. Notes are also the acknowledgements for which `Handover` waits. An author that stops sends

@@ -186,6 +186,20 @@ test('a late relay keeps its messages if the author dies before it has the older
   expect(cluster.heal().wait(200_000).streamAt(2)).toEqual(['1', 1, '3']);
 });
 
+test('a subscriber waits for a connected author before it accepts the loss of a relay', () => {
+  const small = { settings: { retentionBytes: 65_536 } };
+  const peer = { ...fast, livenessIntervalMs: 13_000 };
+  const cluster = new StreamCluster({ peer }).line({}, subscriber).start(3, [1, 2], small);
+  cluster.burst(1, ['0']).wait(2_000).cut([1], [2]).cut([3], [2]);
+  const texts = numbered(1, 5, 30_000);
+  for (const text of texts) cluster.burst(1, [text]).wait(20);
+  cluster.heal().cut([1], [2]).wait(6_000).heal().wait(30_000);
+  expect(cluster.streamAt(2).map((one) => `${one}`.length)).toEqual([
+    1,
+    ...texts.map(() => 30_000),
+  ]);
+});
+
 test('a source that was allowed one loss may not skip what another neighbor has', () => {
   const small = { settings: { retentionBytes: 65_536 } };
   const cluster = new StreamCluster({ peer: fast }).line({}, small, subscriber);

@@ -120,8 +120,9 @@ export class SequenceChecker {
       this.report(property, [user.peer], `${JSON.stringify(gap)} ${problem}`);
     if (gap.unknown) {
       user.unknownGapMs = this.cluster.simulator.nowMs;
-      // A newcomer has only samples of the older streams, and may be the only neighbor.
-      const isSampled = this.streamCount > this.cluster.limits.announcedStreamsMax;
+      // The only neighbor may have mere samples of older streams, or may have forged its copies.
+      const { limits, plan } = this.cluster;
+      const isSampled = this.streamCount > limits.announcedStreamsMax || plan.agent?.lie;
       if (!this.mayForget && !isSampled)
         fail('gaps-true', 'comes although no table has overflowed');
       return;

@@ -94,6 +94,12 @@ describe('a second witness', () => {
     const builder = listed(new HistoryBuilder()).log('seed 1', 'removed', { about: 'peer 1' });
     expect(builder.judge(stay)).toMatchObject({ verdict: 'fail', isLoadIndependent: true });
   });
+  test('a busy machine may explain that removal if the seed has probed the peer', () => {
+    const builder = listed(new HistoryBuilder());
+    builder.dial('seed 1', 'peer 1');
+    const result = builder.wait(1_500).log('seed 1', 'removed', { about: 'peer 1' }).judge(stay);
+    expect([result.verdict, result.isLoadIndependent]).toEqual(['fail', undefined]);
+  });
   expectVerdict(
     'removed',
     'unknown',

@@ -222,6 +222,12 @@ test.each([
   },
 );
 
+test('a refusal that a delayed peer seems to ignore costs no points', async () => {
+  const check = 'refusal-is-no-neighbor' as const;
+  const ignored = { ...late, outcomes: late.outcomes.map((one) => ({ ...one, check })) };
+  expect(await confirmed([failed, ignored, ignored])).toEqual(['unknown', 3]);
+});
+
 test('a failed piece of advice is not repeated', async () => {
   expect(await confirmed([failed], ['a/other'])).toEqual(['fail', 1]);
 });

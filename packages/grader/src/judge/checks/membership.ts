@@ -217,7 +217,11 @@ function wrongfulRemoval(run: Run, peer: NodeName, seed: NodeName): CheckResult 
   const line = run.lines
     .of(seed, 'removed')
     .find((one) => one.about === peer && counts(one) && !isStillListed(one));
-  if (line !== undefined) return forbidden(`${seed} removed ${peer}, which is alive`, line);
+  if (line !== undefined) {
+    // On a busy machine, the answer to the seed's own probe may have come too late.
+    const hasProbed = run.dials.of(seed, peer).some(({ dial }) => dial.atMs >= run.sinceMs);
+    return (hasProbed ? failed : forbidden)(`${seed} removed ${peer}, which is alive`, line);
+  }
   for (const [index, { peers, event }] of lists.entries()) {
     const before = lists[index - 1];
     if (!before?.peers.includes(peer) || peers.includes(peer) || !counts(event)) continue;

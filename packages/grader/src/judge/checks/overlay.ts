@@ -98,7 +98,6 @@ const refusalIsNoNeighbor = invariantCheck({
   expected:
     'A peer that has refused a connection is not a neighbor: it gets no gossip and no liveness requests.',
   takes: { about: 'the peers that were refused (default: all)' },
-  isLoadIndependent: true,
   inspect(run) {
     const { refusals } = run;
     const peers = run.checked('peer');

@@ -12,6 +12,7 @@ import type { RunHistory, Timing } from '../history/run-history.js';
 import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import { exitsOf } from '../judge/projections/exits.js';
+import { projectionsOf } from '../judge/projections/projections.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
 import type { EventRecorder } from './event-recorder.js';
 import { type Outcome, outcomesOf, type ScenarioReport } from './outcome.js';
@@ -223,6 +224,8 @@ export class StepRunner {
     while (!this.isOver) {
       const isDone = await Promise.race([done, this.pause(this.pollIntervalMs)]);
       if (isDone) return;
+      // If the next check had to read all events at once, no message would pass in that time.
+      projectionsOf(this.recorder.history(this.network));
     }
   }
 

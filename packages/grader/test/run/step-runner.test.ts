@@ -1,4 +1,4 @@
-/** Steps of a scenario that the lab cannot carry out, without a real network. */
+/** The steps of a scenario, without a real network. */
 import { expect, test } from 'vitest';
 import { assignmentTiming } from '../../src/history/run-history.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
@@ -11,11 +11,12 @@ import type { ScenarioNetwork } from '../../src/run/scenario-network.js';
 import { StepRunner } from '../../src/run/step-runner.js';
 import { outcome } from '../report/sample-reports.js';
 
-test('if the lab cannot ask the seeds for their lists, the other expectations are judged', async () => {
-  const timing = assignmentTiming;
+const timing = assignmentTiming;
+
+function recorderOfOnePeer(): EventRecorder {
   const logs = knownLogEvents(adapterSchema.parse({ name: 'A', peer: { run: 'p' }, dialect: {} }));
   const nodes = [{ name: 'peer 1', role: 'peer', isGuest: false }] as const;
-  const recorder = new EventRecorder({
+  return new EventRecorder({
     nodes,
     timing,
     expectedTiming: timing,
@@ -23,6 +24,10 @@ test('if the lab cannot ask the seeds for their lists, the other expectations ar
     mayPing: false,
     canRefuse: true,
   });
+}
+
+test('if the lab cannot ask the seeds for their lists, the other expectations are judged', async () => {
+  const recorder = recorderOfOnePeer();
   const network = {
     wireComplete: true,
     start: async () => {
@@ -45,6 +50,30 @@ test('if the lab cannot ask the seeds for their lists, the other expectations ar
   const results = await new StepRunner(scenario, timing, counts, recorder, network, signal).run();
   expect(results.outcomes.map(({ verdict }) => verdict)).toEqual(['unknown', 'pass']);
   expect(results.notes).toEqual(['no request is known']);
+});
+
+test('the lab reads the events of a long step while that step runs', async () => {
+  const recorder = recorderOfOnePeer();
+  const start = () =>
+    new Promise((resolve) => {
+      recorder.add({ kind: 'started', node: 'peer 1' });
+      Object.defineProperty(recorder.events[0], 'node', {
+        get() {
+          resolve(true);
+          return 'peer 1';
+        },
+      });
+    });
+  const network = { wireComplete: true, start } as unknown as ScenarioNetwork;
+  const scenario = scenarioSchema.parse({
+    title: 'A step ends once its event has been read',
+    network: { seeds: 0, peers: 1 },
+    limit: '20s',
+    steps: [{ start: 'everything' }, { expect: 'keeps-running', rule: 'A2' }],
+  });
+  const { signal } = new AbortController();
+  const runner = new StepRunner(scenario, timing, scenario.network, recorder, network, signal);
+  expect(await runner.run()).toMatchObject({ wasCutShort: false });
 });
 
 test('no failure and no silence counts after a guest could not answer, and a repetition would not help', () => {

@@ -4,6 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import type { NodeName } from '../../history/run-event.js';
@@ -27,6 +28,10 @@ export interface SendRequest {
 const floodBatchSize = 100;
 /** Garbage is longer than what a classic program reads at once. */
 const garbageBytes = 2_048;
+/** The lab has caught up if it waits for input during most of such a period. */
+const idlePeriodMs = 10;
+/** Other runs in this process, or a program that floods by itself, may never let the lab rest. */
+const catchUpMsMax = 1_000;
 
 export class AdversarialClient {
   /**
@@ -56,10 +61,12 @@ export class AdversarialClient {
     await senders[what]();
   }
 
+  /** The flood is meant for the programs, so it is never faster than the lab can pass it on. */
   private async flood(count: number): Promise<void> {
     for (let sent = 0; sent < count; sent += floodBatchSize) {
       const messages = Math.min(floodBatchSize, count - sent);
       await this.guest.sendToNeighbors(Array.from({ length: messages }, () => this.nextGossip()));
+      await untilLabHasCaughtUp();
     }
   }
 
@@ -101,6 +108,18 @@ export class AdversarialClient {
         if (keptSocket === undefined) socket?.end();
       }
     }
+  }
+}
+
+/**
+ * Waits until the lab has handled what the programs have sent so far. The lab carries all their
+ * messages, so its backlog delays their liveness replies as a congested network would.
+ */
+async function untilLabHasCaughtUp(): Promise<void> {
+  for (const endMs = performance.now() + catchUpMsMax; performance.now() < endMs; ) {
+    const before = performance.eventLoopUtilization();
+    await elapsed(idlePeriodMs);
+    if (performance.eventLoopUtilization(before).utilization < 0.5) return;
   }
 }
 

@@ -41,7 +41,7 @@ export const provocations = {
   halved: 'one gossip message in two writes',
   garbage: 'random bytes',
   silence: 'nothing, on an open connection',
-  flood: 'many gossip messages at full speed',
+  flood: 'many gossip messages, as fast as the lab can pass them on',
   'dead-report': 'a dead-node message about the peer in `about`',
   'hang-up': 'a registration, followed by a disconnect',
   ping: 'a file-sharing ping',

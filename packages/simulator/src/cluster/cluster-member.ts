@@ -10,6 +10,7 @@ import type { SimulatedProcess } from '../network/simulated-process.js';
 import type { Plan } from '../plans/plan.js';
 import { deterministicSigner } from './deterministic-keys.js';
 import type { InMemoryFileStore } from './in-memory-file-store.js';
+import type { MetPeers } from './met-peers.js';
 import type { SimulatedDisk } from './simulated-disk.js';
 
 /**
@@ -65,8 +66,8 @@ export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> 
    * its mesh.
    */
   knownPeers: readonly ClusterMember<'peer', ServicePeer>[] = [];
-  /** In a mesh: all peers that were neighbors of the process or that it was started with. */
-  metPeerIds: Set<NodeId> | undefined;
+  /** This is defined only in a mesh. */
+  metPeers: MetPeers | undefined;
   /**
    * The number of faults in progress that may make this member seem dead, and the time until which
    * the last fault may still do so.

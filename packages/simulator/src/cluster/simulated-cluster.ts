@@ -26,6 +26,7 @@ import {
   type SeedMember,
 } from './cluster-member.js';
 import { deterministicSigner } from './deterministic-keys.js';
+import { MetPeers } from './met-peers.js';
 import { NodeFactory } from './node-factory.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { SimulatedLan } from './simulated-lan.js';
@@ -171,8 +172,8 @@ export class SimulatedCluster {
    */
   private metPeersGraph(living: readonly PeerMember[]): StaticGraph {
     const graph: number[][] = this.peers.map(() => []);
-    for (const { index, metPeerIds = [] } of living) {
-      for (const id of metPeerIds) {
+    for (const { index, metPeers } of living) {
+      for (const id of metPeers?.ids ?? []) {
         const other = this.byId.get(id)?.index ?? index;
         graph[index]?.push(other);
         graph[other]?.push(index);
@@ -288,7 +289,7 @@ export class SimulatedCluster {
       peer.knownPeers = this.staticNeighborsOf(peer) ?? this.joinPointFor(peer);
     if (this.isMesh) {
       const known = peer.peerStore?.peers ?? [];
-      peer.metPeerIds = new Set([...known, ...peer.knownPeers].map(({ id }) => id));
+      peer.metPeers = new MetPeers(new Set([...known, ...peer.knownPeers].map(({ id }) => id)));
     }
     const lastNumber = keepsState ? (peer.instance?.node.gossip.lastNumber ?? 0) : 0;
     peer.instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));

@@ -207,7 +207,7 @@ export class StepRunner {
   private async runAction(step: Step): Promise<void> {
     const beganMs = this.recorder.nowMs;
     try {
-      await this.withinLimit(this.startAction(step));
+      await this.withinLimit(step);
       if (step.start && !this.isOver) this.endMs += this.recorder.nowMs - beganMs;
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
@@ -218,14 +218,15 @@ export class StepRunner {
   }
 
   /** Stops waiting at the time limit or on an interruption. Closing the network ends the action. */
-  private async withinLimit(action: Promise<void>): Promise<void> {
-    const done = action.then(() => true);
+  private async withinLimit(step: Step): Promise<void> {
+    const done = this.startAction(step).then(() => true);
     done.catch(() => {}); // An action may still fail after the scenario has ended.
     while (!this.isOver) {
       const isDone = await Promise.race([done, this.pause(this.pollIntervalMs)]);
       if (isDone) return;
       // If the next check had to read all events at once, no message would pass in that time.
-      projectionsOf(this.recorder.history(this.network));
+      // While nodes start, the lab may not know the addresses in their messages yet.
+      if (!step.start && !step.restart) projectionsOf(this.recorder.history(this.network));
     }
   }
 

@@ -54,7 +54,7 @@ test('if the lab cannot ask the seeds for their lists, the other expectations ar
 
 test('the lab reads the events of a long step while that step runs', async () => {
   const recorder = recorderOfOnePeer();
-  const start = () =>
+  const send = () =>
     new Promise((resolve) => {
       recorder.add({ kind: 'started', node: 'peer 1' });
       Object.defineProperty(recorder.events[0], 'node', {
@@ -64,12 +64,12 @@ test('the lab reads the events of a long step while that step runs', async () =>
         },
       });
     });
-  const network = { wireComplete: true, start } as unknown as ScenarioNetwork;
+  const network = { wireComplete: true, guests: { send } } as unknown as ScenarioNetwork;
   const scenario = scenarioSchema.parse({
     title: 'A step ends once its event has been read',
     network: { seeds: 0, peers: 1 },
     limit: '20s',
-    steps: [{ start: 'everything' }, { expect: 'keeps-running', rule: 'A2' }],
+    steps: [{ send: 'flood' }, { expect: 'keeps-running', rule: 'A2' }],
   });
   const { signal } = new AbortController();
   const runner = new StepRunner(scenario, timing, scenario.network, recorder, network, signal);

@@ -17,6 +17,8 @@ const bench = `node ${join(root, 'packages/bench/bin/bench.js')}`;
 const all = Object.entries(benchmarks);
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-benchmarks-'));
 const session = new Session();
+/** This only ends a run that hangs. A slow machine needs over four minutes for all benchmarks. */
+const allMs = 720_000;
 
 afterAll(async () => {
   await session.end();
@@ -46,11 +48,11 @@ describe('a quick run of all benchmarks', () => {
   let stderrText: string;
 
   beforeAll(async () => {
-    const outcome = await session.run(`${bench} --quick --json --out ${folder}`);
+    const outcome = await session.run(`${bench} --quick --json --out ${folder}`, undefined, allMs);
     stderrText = outcome.stderr;
     expect(outcome.exit, stderrText).toBe(0);
     results = JSON.parse(outcome.stdout).results;
-  }, 300_000);
+  }, allMs + 60_000);
 
   test('measures each, and writes its figures and its picture', () => {
     expect(results.map(({ name }) => name)).toEqual(all.map(([name]) => name));

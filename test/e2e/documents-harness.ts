@@ -182,9 +182,13 @@ export class Session {
   }
 
   /** Types a command and waits for its end. */
-  async run(command: string, folder?: string): Promise<CommandResult> {
+  async run(
+    command: string,
+    folder?: string,
+    timeoutMs = commandTimeoutMs,
+  ): Promise<CommandResult> {
     const running = this.start(command, folder);
-    const exit = await running.untilExit(commandTimeoutMs);
+    const exit = await running.untilExit(timeoutMs);
     const { stdout, stderr } = running;
     return { exit, stdout, stderr, transcript: running.transcript() };
   }

@@ -17,16 +17,19 @@ chat.adapter.on('publish-error', console.error);
 chat.adapter.on('gap', ({ missed }) => chat.local.emit('missed', missed));
 chat.on('connection', (socket) => {
   const { name, room } = socket.handshake.auth;
-  socket.data.name = name;
+  socket.data.name = typeof name === 'string' ? name : 'anonymous';
   socket.join(room);
   /** Answers a client's request with the result of a function, or with its error. */
   const serve = (event, run) =>
-    socket.on(event, (reply) =>
-      run()
-        .catch((error) => ({ error: error.message }))
-        .then(reply),
-    );
-  socket.on('say', (content) => socket.to(room).emit('said', name, content));
+    socket.on(event, async (reply) => {
+      if (typeof reply !== 'function') return; // A client can send anything.
+      try {
+        reply(await run());
+      } catch (error) {
+        reply({ error: error.message });
+      }
+    });
+  socket.on('say', (content) => socket.to(room).emit('said', socket.data.name, content));
   serve('who', async () => (await chat.in(room).fetchSockets()).map(({ data }) => data.name));
   serve('poll', () => socket.to(room).timeout(30_000).emitWithAck('vote'));
 });

@@ -369,6 +369,13 @@ export const LIMITS = {
    */
   quickLookPauseMs: 100,
   /**
+   * The same pause after a hang-up, and the wait before a live peer dials back. Six hang-ups leave
+   * that peer a quarter of a second to connect, and a death is still known within a second.
+   */
+  hangUpPauseMs: 60,
+  /** Milliseconds after which a hang-up is no refusal: a proxy's own dial may have timed out. */
+  hangUpMsMax: 400,
+  /**
    * Milliseconds from which a refusal counts as three strikes. Only Windows reports one so late: it
    * repeats a refused dial for two seconds, so the runtime raises `dialMs` there.
    */

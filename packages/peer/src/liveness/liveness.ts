@@ -12,6 +12,7 @@
  * With `--detect fast`, a neighbor whose connection closes is probed at its address at once. If its
  * process has ended, the connection is refused, which counts as a strike without waiting for an
  * interval. Only a refusal counts: a busy, stopped or restarted process is left to the intervals.
+ * refusals.ts says when a hang-up is a refusal too.
  *
  * With {@link Suspicions}, the last strike only makes the neighbor a suspect. It is dead when
  * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
@@ -32,6 +33,7 @@ import {
   probeAddress,
 } from '../neighbors/probe.js';
 import { Suspicions, UdpWitnesses } from './indirect-probes.js';
+import { isRefusal } from './refusals.js';
 
 /** Windows sends at least three packets before it reports a refusal from another machine. */
 const repeatedRefusalStrikes = 3;
@@ -119,29 +121,45 @@ export class Liveness {
     const { runtime, timers, settings, limits } = this.context;
     const { neighbor } = watch;
     const startMs = runtime.monotonicMs();
+    const continueAfter = (pauseMs: number, step: () => void): void => {
+      const timer = timers.create(step);
+      timer.after(pauseMs);
+      watch.cancelFastProbe = () => timer.clear();
+    };
     const done = (outcome: OneShotRequestOutcome): void => {
+      // The neighbor runs. If it does not reconnect, this peer may be hanging up on its dials.
+      if (outcome.kind === 'answered' && settings.dialsFromBothEnds)
+        return continueAfter(limits.hangUpPauseMs, () => this.neighbors.redial(neighbor));
       const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
       if (reason !== 'refused' && reason !== 'closed' && reason !== 'hung-up') return;
-      // If the system has repeated the dial, the neighbor's machine has refused it several times.
-      // Time beyond `dialMs` only shows that this process was paused.
-      const tookMs = Math.min(runtime.monotonicMs() - startMs, limits.dialMs);
-      const wasRepeated = tookMs >= limits.repeatedRefusalMs;
-      const counted = reason !== 'refused' ? 0 : wasRepeated ? repeatedRefusalStrikes : 1;
+      const counted = this.strikesFor(reason, runtime.monotonicMs() - startMs);
       const strikes = Math.min(refusals + counted, settings.strikesMax);
       for (let strike = refusals + 1; strike <= strikes; strike += 1)
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: strike });
       if (strikes >= settings.strikesMax) {
+        // The next dial is seconds away, and the last member is not ready without this knowledge.
+        this.context.connectFailures.setNewest(neighbor.id, reason);
         // If the witnesses do not find it silent, the intervals decide.
         if (!this.suspicions?.ask(neighbor)) this.events.dead(neighbor);
       } else if (attemptsLeft > 1) {
-        const retryTimer = timers.create(() => this.probeFast(watch, strikes, attemptsLeft - 1));
-        retryTimer.after(limits.quickLookPauseMs);
-        watch.cancelFastProbe = () => retryTimer.clear();
+        const isHangUp = reason !== 'refused' && counted > 0;
+        const pauseMs = isHangUp ? limits.hangUpPauseMs : limits.quickLookPauseMs;
+        continueAfter(pauseMs, () => this.probeFast(watch, strikes, attemptsLeft - 1));
       }
     };
     const connectTimeoutMs = Math.max(settings.livenessIntervalMs, limits.dialMs);
     const request = probeAddress(this.context, neighbor.address, done, { connectTimeoutMs });
     watch.cancelFastProbe = () => request.cancel();
+  }
+
+  /** The strikes for one failed attempt of a fast probe. */
+  private strikesFor(reason: string, tookMs: number): number {
+    const { dialMs, repeatedRefusalMs, hangUpMsMax } = this.context.limits;
+    if (!isRefusal(this.context, reason)) return 0;
+    if (reason !== 'refused') return tookMs <= hangUpMsMax ? 1 : 0;
+    // If the system has repeated the dial, the neighbor's machine has refused it several times.
+    // Time beyond `dialMs` only shows that this process was paused.
+    return Math.min(tookMs, dialMs) >= repeatedRefusalMs ? repeatedRefusalStrikes : 1;
   }
 
   /**

@@ -17,4 +17,5 @@ EXPOSE 7000 9100
 # In this form no shell or npm stands between the container engine and the peer, so the peer gets
 # SIGTERM and leaves the cluster.
 ENTRYPOINT ["hearsay"]
-CMD ["peer", "--profile", "lan", "--secret-file", "/run/secrets/hearsay", "--connect", "web:7000", "--port", "7000", "--http", "9100"]
+# [::] stands for all IPs of the container, both IPv4 and IPv6.
+CMD ["peer", "--profile", "lan", "--secret-file", "/run/secrets/hearsay", "--connect", "web:7000", "--port", "7000", "--http", "[::]:9100"]

@@ -56,8 +56,8 @@ spec:
             - --secret-file=/run/secrets/hearsay/hearsay
             - --connect=web:7000
             - --port=7000
-            # Probes and Prometheus connect from outside the pod.
-            - --http=0.0.0.0:9100
+            # Probes and Prometheus connect from outside the pod. [::] accepts IPv4 and IPv6.
+            - --http=[::]:9100
             - --name=$(POD_NAME)
           env:
             - name: POD_NAME

@@ -73,12 +73,12 @@ export class Container {
   }
 }
 
-/** Sends SIGTERM to process 1, as `docker stop` does, and resolves with the exit code. */
-export function stop({ child: { pid }, ended }: Program): Promise<number | null> {
+/** Sends a signal to process 1, as `docker stop` does, and resolves with the exit code. */
+export function stop({ child: { pid }, ended }: Program, signal = 'SIGTERM') {
   const firstProcess = Number.parseInt(
     readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'),
     10,
   );
-  process.kill(firstProcess, 'SIGTERM');
+  process.kill(firstProcess, signal);
   return ended;
 }

@@ -24,7 +24,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { Markdown, root } from '../markdown.js';
 import { skipFor, whyMissing } from '../missing-tools.js';
 import { Container, stop } from './containers.js';
-import { type Host, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
+import { type Family, type Host, ipAt, ipv6At, Lan, type Program, whyNoHosts } from './hosts.js';
 
 interface Replica {
   readonly container: Container;
@@ -81,9 +81,9 @@ async function buildImage(host: Host): Promise<void> {
   await builder.run(['sh', '-c', instruction('RUN')]);
 }
 
-async function lanWithImage(context: TestContext): Promise<Lan> {
+async function lanWithImage(context: TestContext, families?: Family[]): Promise<Lan> {
   skipFor(context, whyNoHosts());
-  const lan = await Lan.create();
+  const lan = await Lan.create(families);
   imageBuilt ??= buildImage(await lan.addHost(2));
   await imageBuilt;
   return lan;
@@ -102,6 +102,14 @@ async function expectListed(
   await expect.poll(listed, patiently).toEqual(names);
 }
 
+/** Fetches the URLs from another machine, and returns a line with the status of each. */
+async function statusesOf(lan: Lan, urls: string[]): Promise<string> {
+  const script = 'for (const url of process.argv.slice(1)) console.log((await fetch(url)).status)';
+  const prober = lan.hub.start([process.execPath, '--input-type=module', '-e', script, ...urls]);
+  await prober.ended;
+  return prober.stdout;
+}
+
 async function expectQuietEnd(peer: Program): Promise<void> {
   expect([await stop(peer), peer.stderr]).toEqual([0, '']);
 }
@@ -111,9 +119,9 @@ test('the guide has at most 1,200 words, including its code', () => {
   expect(words.filter((word) => /\w/.test(word)).length).toBeLessThanOrEqual(1_200);
 });
 
-test("the Dockerfile passes a linter, and its command is the guide's", () => {
+test("the Dockerfile passes a linter, and its command is the guide's with an open HTTP port", () => {
   expect(validate(dockerfile)).toEqual([]);
-  expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ')]);
+  expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ').replace('[::]:9100', '9100')]);
 });
 
 test('Docker Compose accepts the compose file', (context) => {
@@ -157,13 +165,16 @@ test('the replicas of the compose file become healthy, and leave on SIGTERM', as
   await expectListed(list, 'alive', addresses);
   const checkHealth = () => last.container.run(healthcheck.test.slice(1));
   await expect.poll(checkHealth, patiently).toBe('');
+  await expect
+    .poll(() => statusesOf(lan, [`http://${ipAt(11)}:9100/readyz`]), patiently)
+    .toBe('200\n');
   await expectQuietEnd(last.peer);
   await expectListed(list, 'left', addresses.slice(-1));
   await expect(checkHealth()).rejects.toThrow('has exited with 1');
 });
 
-test('the pods of the manifest answer their probes, and keep their names in a rolling update', async (context) => {
-  const lan = await lanWithImage(context);
+test('the pods of the manifest answer their probes over IPv6, and keep their names in a rolling update', async (context) => {
+  const lan = await lanWithImage(context, [6]);
   const { replicas, template } = statefulSet.spec;
   const { containers, volumes, securityContext } = template.spec;
   const [{ args, env, ports, volumeMounts, readinessProbe, livenessProbe }] = containers;
@@ -191,22 +202,9 @@ test('the pods of the manifest answer their probes, and keep their names in a ro
     // Like the kubelet, the test probes the pod from outside.
     const urls = [readinessProbe, livenessProbe].map(({ httpGet: { port, path } }) => {
       const { containerPort } = ports.find((one: Named) => one.name === port);
-      return `http://${ipAt(number)}:${containerPort}${path}`;
+      return `http://[${ipv6At(number)}]:${containerPort}${path}`;
     });
-    const script =
-      'for (const url of process.argv.slice(1)) console.log((await fetch(url)).status)';
-    const probe = async () => {
-      const prober = lan.hub.start([
-        process.execPath,
-        '--input-type=module',
-        '-e',
-        script,
-        ...urls,
-      ]);
-      await prober.ended;
-      return prober.stdout;
-    };
-    await expect.poll(probe, patiently).toBe('200\n200\n');
+    await expect.poll(() => statusesOf(lan, urls), patiently).toBe('200\n200\n');
   }
 
   const names = Array.from(
@@ -226,7 +224,7 @@ test('the pods of the manifest answer their probes, and keep their names in a ro
 
 test('systemd accepts the unit, and its command runs as a user without an account', async (context) => {
   skipFor(context, whyMissing('systemd-analyze'));
-  const lan = await lanWithImage(context);
+  const lan = await lanWithImage(context, [6, 4]);
   expect(commandsIn(unit)[0]).toBe(
     `npm install --global --prefix /usr/local hearsay-${version}.tgz`,
   );
@@ -259,6 +257,18 @@ test('systemd accepts the unit, and its command runs as a user without an accoun
   await expectListed(list, 'alive', ['alpha', 'beta']);
   await expectQuietEnd(second.peer);
   await expectListed(list, 'left', ['beta']);
+});
+
+test('a node that is process 1 ends on a signal while it waits for a name', async (context) => {
+  const lan = await lanWithImage(context);
+  const container = new Container(await lan.addHost(11), imageSettings);
+  writeFileSync(join(lan.folder, 'config.txt'), 'nowhere:5001\n');
+  container.mount(join(lan.folder, 'config.txt'), '/config.txt');
+  const peer = container.start([...entrypoint, 'peer', '--neighbors', 'nowhere:7000']);
+  const seed = container.start(['seed', '--config', '/config.txt']);
+  for (const node of [peer, seed])
+    await expect.poll(() => node.stderr, patiently).toContain('trying again for 10 s');
+  expect(await Promise.all([stop(peer), stop(seed, 'SIGINT')])).toEqual([143, 130]);
 });
 
 test("the guide's program waits for three members, and leaves on SIGTERM", async (context) => {

@@ -14,6 +14,9 @@ import { root } from '../markdown.js';
 
 export const hearsay = [process.execPath, join(root, 'packages/lab/bin/hearsay.js')];
 export const ipAt = (host: number) => `10.9.0.${host}`;
+export const ipv6At = (host: number) => `fd09::${host}`;
+
+export type Family = 4 | 6;
 
 /** The search domain of the machines, like that of a Kubernetes pod. */
 const domain = 'shop.svc.cluster.local';
@@ -104,41 +107,49 @@ export class Host {
   }
 }
 
+function addIps(families: readonly Family[], host: number, device: string): string {
+  const ips = { 4: `${ipAt(host)}/24`, 6: `${ipv6At(host)}/64 nodad` };
+  return families.map((family) => `ip addr add ${ips[family]} dev ${device}`).join('; ');
+}
+
 export class Lan {
-  private readonly names = new Map<string, readonly number[]>();
+  private readonly names = new Map<string, readonly string[]>();
 
   /** @param hub has the bridge `switch`, and the name server at host number 1. */
   private constructor(
     readonly folder: string,
     readonly hub: Host,
     readonly nameServer: Program,
+    private readonly families: readonly Family[],
   ) {}
 
-  static async create(): Promise<Lan> {
+  /** @param families those of each machine. The name server uses the first. */
+  static async create(families: readonly Family[] = [4]): Promise<Lan> {
     const folder = scratchFolder();
     const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
-    write('resolv.conf', `nameserver ${ipAt(1)}\nsearch ${domain}\noptions ndots:5\n`);
+    const serverIp = families[0] === 4 ? ipAt(1) : ipv6At(1);
+    write('resolv.conf', `nameserver ${serverIp}\nsearch ${domain}\noptions ndots:5\n`);
     write('hosts', '127.0.0.1 localhost\n');
     write('records', '');
     const hub = await Host.create(join(folder, 'hub'));
-    hub.sh(`ip link add switch type bridge; ip addr add ${ipAt(1)}/24 dev switch`);
+    hub.sh(`ip link add switch type bridge; ${addIps(families, 1, 'switch')}`);
     hub.sh('ip link set switch up');
     const nameServer = hub.start([
       ...['dnsmasq', '--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts'],
       ...['--local=/#/', `--addn-hosts=${join(folder, 'records')}`],
     ]);
     await nameServer.printed('stderr');
-    return new Lan(folder, hub, nameServer);
+    return new Lan(folder, hub, nameServer, families);
   }
 
-  /** Adds the machine with the IP `ipAt(number)`. It has no default route. */
+  /** Adds the machine with `ipAt(number)`, `ipv6At(number)` or both. It has no default route. */
   async addHost(number: number): Promise<Host> {
     const host = await Host.create(join(this.folder, `host${number}`));
     this.hub.sh(`
       ip link add host${number} type veth peer name eth0 netns ${host.pid}
       ip link set host${number} master switch up`);
     host.sh(`
-      ip addr add ${ipAt(number)}/24 dev eth0; ip link set eth0 up
+      ${addIps(this.families, number, 'eth0')}; ip link set eth0 up
       mount --bind '${this.folder}/resolv.conf' /etc/resolv.conf
       mount --bind '${this.folder}/hosts' /etc/hosts`);
     return host;
@@ -146,9 +157,13 @@ export class Lan {
 
   /** Replaces the records of a name. dnsmasq changes their order from one answer to the next. */
   point(name: string, ...hosts: number[]): void {
-    this.names.set(name, hosts);
+    this.pointAtIps(name, hosts.map(this.families[0] === 4 ? ipAt : ipv6At));
+  }
+
+  pointAtIps(name: string, ips: readonly string[]): void {
+    this.names.set(name, ips);
     const lines = [...this.names].flatMap(([one, all]) =>
-      all.map((host) => `${ipAt(host)} ${one}.${domain}\n`),
+      all.map((ip) => `${ip} ${one}.${domain}\n`),
     );
     writeFileSync(join(this.folder, 'records'), lines.join(''));
     this.nameServer.child.kill('SIGHUP');

@@ -3,6 +3,16 @@
 const { existsSync, writeSync } = require('node:fs');
 const { join } = require('node:path');
 
+// Linux drops a signal for the first process of a container, unless that process has a handler.
+// This one stands in for the default action whenever the command has no handler of its own.
+if (process.pid === 1) {
+  for (const [signal, number] of Object.entries({ SIGHUP: 1, SIGINT: 2, SIGTERM: 15 })) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(128 + number);
+    });
+  }
+}
+
 /**
  * @param {string} command
  * @param {string} [tool] its entry point in dist/tools, unless it is a node.

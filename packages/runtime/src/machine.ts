@@ -3,11 +3,14 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { networkInterfaces } from 'node:os';
+import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { hostname, networkInterfaces } from 'node:os';
 import { type Address, isLoopbackIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Shell } from '@hearsay/common/node/shell';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
+import { attempt } from '@hearsay/common/result';
 import { codeOf } from './files/system-error.js';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
@@ -38,6 +41,10 @@ export interface Machine {
   readonly ownIps?: () => string[] | undefined;
   /** Also true for some IPs that no interface has, such as 127.0.0.2 or a floating IP. */
   readonly canBind?: (ip: string) => Promise<boolean>;
+  /** The IPs that /etc/hosts has for the machine's own name, in their order there. */
+  readonly namedIps?: () => string[];
+  /** Whether a program at this address accepts a connection, and keeps it open. */
+  readonly isListening?: (address: Address) => Promise<boolean>;
 }
 
 export function realMachine(
@@ -51,6 +58,8 @@ export function realMachine(
     makeCredentials,
     ownIps,
     canBind,
+    namedIps: () => attempt(() => ipsInHosts(readFileSync('/etc/hosts', 'utf8'), hostname())) ?? [],
+    isListening,
     randomSeed: () => randomInt(randomSeedMax),
     secret: () => randomBytes(16).toString('hex'),
     utcOffsetMsAt: (wallMs) => -60_000 * new Date(wallMs).getTimezoneOffset(),
@@ -63,16 +72,43 @@ export function commandMachine(program: string, resolveOptions?: Machine['resolv
   return { ...realMachine(warn, resolveOptions), shell: systemShell };
 }
 
+/** Such an IP is valid only on one link, and other machines may have the same. */
+export function isLinkLocalIp(ip: string): boolean {
+  return /^fe80:|^169\.254\./.test(ip);
+}
+
 /** All IPs except loopback and link-local ones. Undefined if the system does not say. */
 function ownIps(): string[] | undefined {
   try {
     const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
     const ips = all.map(({ address }) => socketIp(address));
-    return ips.filter((ip) => !isLoopbackIp(ip) && !/^fe80:|^169\.254\./.test(ip));
+    return ips.filter((ip) => !isLoopbackIp(ip) && !isLinkLocalIp(ip));
   } catch {
     // Some sandboxes forbid the call, and it needs a free file descriptor.
     return undefined;
   }
+}
+
+function ipsInHosts(hosts: string, name: string): string[] {
+  return hosts.split('\n').flatMap((line) => {
+    const [ip = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);
+    return names.includes(name.toLowerCase()) ? socketIp(ip) : [];
+  });
+}
+
+/** Milliseconds for a dial, and for the hang-up of a proxy that has no program behind it. */
+const listeningCheckMs = 300;
+
+/** Sends nothing, so a node takes the connection for the check of a load balancer. */
+function isListening({ ip, port }: Address): Promise<boolean> {
+  const socket = connect({ host: ip, port }).on('error', () => {});
+  return new Promise((resolve) => {
+    socket.resume().on('close', () => resolve(false));
+    socket.setTimeout(listeningCheckMs, () => {
+      resolve(!socket.connecting);
+      socket.destroy();
+    });
+  });
 }
 
 async function canBind(ip: string): Promise<boolean> {

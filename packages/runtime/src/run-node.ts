@@ -22,7 +22,7 @@ import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './
 import type { ControlSocket } from './control/listen-for-control.js';
 import { NodeLog } from './log/node-log.js';
 import type { LogFormat } from './log/record-log.js';
-import { NodeMover } from './node-mover.js';
+import { type MoveCause, NodeMover } from './node-mover.js';
 import { bindHttp, bindPorts, type NodeSetup } from './node-setup.js';
 import { hasTerminal, isStartedByNpm, onParentExit } from './process/parent-process.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
@@ -43,8 +43,11 @@ export interface RunOptions<N extends Node = Node> {
   /** Where the figures of the monitor are served. */
   readonly http?: Endpoint | undefined;
   readonly monitor?: Monitor<N>;
-  /** Lets the node start again at another IP after the machine has lost its IP. */
-  readonly move?: { isPossible(node: N): Promise<boolean>; setUp(): Promise<NodeSetup<N>> };
+  /** Lets the node start again at another IP if its IP has become useless. */
+  readonly move?: {
+    isPossible(node: N, cause: MoveCause): Promise<boolean>;
+    setUp(): Promise<NodeSetup<N>>;
+  };
   /** Opens the control socket of the running node. An error is only a warning. */
   openControl?(node: N, runtime: SocketRuntime): Promise<Result<ControlSocket, string>>;
 }
@@ -148,10 +151,10 @@ class NodeRun {
   }
 
   private moverFor(move: NonNullable<RunOptions['move']>): NodeMover {
-    const canMove = async () =>
-      (await move.isPossible(this.node as Node)) && !this.isEnding && !this.isStopping;
-    const leave = async () => {
-      this.node?.stopping('address-lost');
+    const canMove = async (cause: MoveCause) =>
+      (await move.isPossible(this.node as Node, cause)) && !this.isEnding && !this.isStopping;
+    const leave = async (cause: MoveCause) => {
+      this.node?.stopping(cause);
       this.node = undefined;
       this.control?.close();
       this.runtime?.destroy();

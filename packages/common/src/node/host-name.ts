@@ -36,7 +36,8 @@ export class HostName {
   addresses: readonly Address[];
   /** Whether the last lookup got an answer, which may have been that the name does not exist. */
   isAnswered = false;
-  private isFailing = false;
+  /** A name that did not exist may get IPs of the other family, which is logged too. */
+  private failure: 'no IPs' | 'unusable IPs' | undefined;
 
   /** @param ownIp as for {@link usableIps}. */
   constructor(
@@ -62,16 +63,17 @@ export class HostName {
     const before = this.addresses.map(formatAddress);
     this.addresses = addressesOf({ ...this.named, ips });
     const addresses = this.addresses.map(formatAddress);
-    if (this.isFailing || addresses.join() !== before.join())
+    if (this.failure !== undefined || addresses.join() !== before.join())
       this.context.log.write({ event: 'name-resolved', name: this.named.host, addresses });
-    this.isFailing = false;
+    this.failure = undefined;
   }
 
   private fail(found: Result<readonly string[], string>): void {
     // While the name server is down, the last addresses are the best guess.
     if (this.isAnswered) this.addresses = [];
-    if (this.isFailing) return;
-    this.isFailing = true;
+    const failure = found.ok ? 'unusable IPs' : 'no IPs';
+    if (this.failure === failure || this.failure === 'unusable IPs') return;
+    this.failure = failure;
     const reason = found.ok
       ? `this node cannot connect to ${found.value.slice(0, 3).map(formatIp).join(', ')}`
       : found.error;

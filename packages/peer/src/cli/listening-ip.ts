@@ -2,7 +2,7 @@
 
 import { type Address, isLoopbackIp } from '@hearsay/common/address';
 import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
-import type { Machine } from '@hearsay/runtime/machine';
+import { isLinkLocalIp, type Machine } from '@hearsay/runtime/machine';
 import { behaviorOf } from '../settings/behavior.js';
 import type { PeerValues } from '../settings/options.js';
 
@@ -16,6 +16,10 @@ type Choice = ({ ip: string; doubt?: string } | { ip: undefined; doubt: string }
 const farAway = ['203.0.113.1', '2001:db8::1'].map((ip) => ({ ip, port: 9 }));
 /** Debian's /etc/hosts has this IP for the machine's own name. It says nothing about others. */
 const debianOwnIp = '127.0.1.1';
+/** So many members of each family are checked, if their name has both. */
+const checkedMax = 16;
+
+const isIpv6 = (ip: string) => ip.includes(':');
 
 export async function chooseIp(
   { host, port, preset }: PeerValues,
@@ -34,17 +38,52 @@ export async function chooseIp(
     : remote.length < known.length || contacts.length === 0;
   if (isLocal) return { ip: host };
   const own = machine.ownIps?.() ?? [];
-  // The others will dial the IP that the list or the name has for this machine.
-  const listed = remote.flatMap((one) => (one.port === port && own.includes(one.ip) ? one.ip : []));
-  if (choosesIp && listed[0] !== undefined)
-    return oneOf(listed, listed[0], 'the first in --connect');
-  const toward = await firstRoute(remote, machine);
-  if (toward !== undefined) return { ip: toward };
+  // Kubernetes writes the IP of the cluster's first family first.
+  const [namedIp = ''] = machine.namedIps?.().filter((ip) => own.includes(ip)) ?? [];
+  const prefersIpv6 = choosesIp && isIpv6(namedIp);
+  const isListening = choosesIp ? machine.isListening : undefined;
+  for (const members of await inOrderOfFamilies(contacts, prefersIpv6, isListening)) {
+    // The others will dial the IP that the list or the name has for this machine.
+    const listed = members.filter((one) => one.port === port && own.includes(one.ip));
+    const ips = listed.map(({ ip }) => ip);
+    if (choosesIp && ips[0] !== undefined) return oneOf(ips, ips[0], 'the first in --connect');
+    const toward = await firstRoute(members, machine);
+    if (toward !== undefined) return { ip: toward };
+  }
   if (!choosesIp && !unresolved) return { ip: host };
+  if (prefersIpv6 && unresolved) return { ip: namedIp };
   const choice = await chooseBlindly(host, usableIps(own), machine);
   // Under `lan` the first member must not wait, because its name appears only when it is ready.
   const waits = unresolved && choice.doubt !== undefined && !(choosesIp && choice.ip !== undefined);
   return waits ? { ...choice, awaited: `no IP of ${unresolved.host} is known` } : choice;
+}
+
+/**
+ * The remote addresses of the contacts, first with the better family of each name and then with the
+ * other. All members must use one family, so members that already run overrule the preference.
+ */
+async function inOrderOfFamilies(
+  contacts: readonly Contact[],
+  prefersIpv6: boolean,
+  isListening: Machine['isListening'],
+): Promise<Address[][]> {
+  const addressesWith = (usesIpv6: boolean) =>
+    contacts
+      .flatMap((one) =>
+        addressesOf('ip' in one ? one : { ...one, ips: ofFamily(one.ips, usesIpv6) }),
+      )
+      .filter(({ ip }) => !isLoopbackIp(ip));
+  const orders = [addressesWith(prefersIpv6), addressesWith(!prefersIpv6)];
+  if (!isListening || JSON.stringify(orders[0]) === JSON.stringify(orders[1])) return orders;
+  const isInUse = async (addresses: Address[]) =>
+    (await Promise.all(addresses.slice(0, checkedMax).map(isListening))).includes(true);
+  const [usesPreferred, usesOther] = await Promise.all(orders.map(isInUse));
+  return usesOther && !usesPreferred ? orders.toReversed() : orders;
+}
+
+/** The IPs of one family, or of the other if there are none. */
+function ofFamily(ips: readonly string[], usesIpv6: boolean): string[] {
+  return usableIps(ips, usesIpv6 && ips.some(isIpv6) ? '::' : undefined);
 }
 
 /** No other node is known yet, so only the machine's interfaces and routes can decide. */
@@ -52,6 +91,8 @@ async function chooseBlindly(host: string, own: string[], machine: Machine): Pro
   const ip = (await firstRoute(farAway, machine)) ?? (own.length === 1 ? own[0] : undefined);
   if (ip !== undefined) return oneOf(own, ip, 'that of the default route');
   if (own.length === 0) {
+    const linkLocalIp = await machine.ipToward?.(farAway[0] as Address);
+    if (linkLocalIp !== undefined) return { ip: linkLocalIp };
     const doubt = `this machine has no network: listening on ${host}; restart when it has one`;
     return { ip: host, doubt };
   }
@@ -65,10 +106,14 @@ function oneOf(ips: readonly string[], ip: string, why: string): Choice {
   return { ip, doubt: `${cause}: listening on ${ip}, ${why}; choose another with --host` };
 }
 
-async function firstRoute(targets: readonly Address[], { ipToward }: Machine) {
+/**
+ * The own IP that leads to the first reachable target. A link-local IP counts only for a target on
+ * its link: an IPv6 pod may have such an IPv4 address, through which it can only dial out.
+ */
+export async function firstRoute(targets: readonly Address[], { ipToward }: Machine) {
   for (const target of targets) {
     const ip = await ipToward?.(target);
-    if (ip !== undefined) return ip;
+    if (ip !== undefined && (!isLinkLocalIp(ip) || isLinkLocalIp(target.ip))) return ip;
   }
   return undefined;
 }

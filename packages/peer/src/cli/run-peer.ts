@@ -1,15 +1,17 @@
 /** Runs a peer as this process, for the commands `peer` and `hearsay mesh`. */
 
-import { addressOf, isLoopbackIp } from '@hearsay/common/address';
+import { type Address, addressOf, isLoopbackIp } from '@hearsay/common/address';
 import type { Machine } from '@hearsay/runtime/machine';
+import type { MoveCause } from '@hearsay/runtime/node-mover';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
 import { serveControl } from '@hearsay/service/cli/serve-control';
-import type { Peer } from '../peer.js';
 import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
 import { lanHelp } from '../settings/presets.js';
 import { PeerMonitor } from '../with-service/peer-monitor.js';
+import type { ServicePeer } from '../with-service/service-peer.js';
+import { firstRoute } from './listening-ip.js';
 import { setUpPeer } from './setup.js';
 
 export const peerProgram = {
@@ -67,7 +69,7 @@ export function runPeer(values: PeerValues, machine: Machine, choosesIp: boolean
       }),
       ...(choosesIp && {
         move: {
-          isPossible: (peer) => hasOtherRoute(peer, machine),
+          isPossible: (peer, cause) => hasOtherRoute(peer, targetsOf(peer, cause), machine),
           setUp: () => setUpPeer(values, machine),
         },
       }),
@@ -76,10 +78,17 @@ export function runPeer(values: PeerValues, machine: Machine, choosesIp: boolean
   );
 }
 
-/** Whether another IP of this machine now leads to the members that the peer knows. */
-async function hasOtherRoute({ discovery, context }: Peer, { ipToward }: Machine) {
-  const [member] = discovery.knownPeers;
-  const ip = member === undefined ? undefined : await ipToward?.(addressOf(member));
+/** The members that the peer should be able to reach from a new IP. */
+function targetsOf({ discovery, agent, unusableNames }: ServicePeer, cause: MoveCause): Address[] {
+  if (cause === 'address-lost') return discovery.knownPeers.slice(0, 1).map(addressOf);
+  // A peer keeps its family as long as it has a neighbor or a contact there.
+  const isStranded = agent.neighbors().length === 0 && discovery.contacts?.ids.length === 0;
+  return isStranded ? unusableNames.addresses : [];
+}
+
+/** Whether another IP of this machine now leads to these members. */
+async function hasOtherRoute({ context }: ServicePeer, members: Address[], machine: Machine) {
+  const ip = await firstRoute(members, machine);
   return ip !== undefined && ip !== context.self.ip && !isLoopbackIp(ip);
 }
 

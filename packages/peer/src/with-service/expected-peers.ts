@@ -3,9 +3,11 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Agent } from '@hearsay/service/agent';
 import { isLive } from '@hearsay/service/members/member-entry';
+import { failureAt } from '../liveness/refusals.js';
 import type { Peer } from '../peer.js';
+import type { UnusableNames } from './unusable-names.js';
 
-type PeerWithAgent = Peer & { readonly agent: Agent };
+type PeerWithAgent = Peer & { readonly agent: Agent; readonly unusableNames: UnusableNames };
 
 /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
 export function whyNotFirst(peer: PeerWithAgent): string | undefined {
@@ -16,6 +18,8 @@ export function whyNotFirst(peer: PeerWithAgent): string | undefined {
     return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
   if (contacts?.isAnswered === false)
     return 'this peer has no neighbor, and the name server has not answered';
+  const { problem } = peer.unusableNames;
+  if (problem !== undefined) return `this peer has no neighbor, and ${problem}`;
   const [expected] = withoutEnded(peer, contactsOf(peer));
   if (expected === undefined) return undefined;
   const failure = peer.context.connectFailures.get(expected) ?? 'no answer';
@@ -32,15 +36,16 @@ export function expectsOthers(peer: PeerWithAgent, except: ReadonlySet<NodeId>):
   const members = agent.members().map(({ address }) => address);
   if (members.length === 1 && present.size === 1) return whyNotFirst(peer) !== undefined;
   // Once a peer has met its network, it no longer waits for contacts that are not running.
-  const contacts = contactsOf(peer).filter((id) => context.connectFailures.get(id) !== 'refused');
+  const contacts = contactsOf(peer).filter((id) => failureAt(context, id) !== 'refused');
   return withoutEnded(peer, [...contacts, ...members]).some((id) => !present.has(id));
 }
 
 export function areAllDown(peer: PeerWithAgent): boolean {
   const { isJoining, contacts } = peer.discovery;
   if (isJoining === true || contacts?.isAnswered === false) return false;
-  const failures = peer.context.connectFailures;
-  return [...contactsOf(peer), ...failures.keys()].every((id) => failures.get(id) === 'refused');
+  if (peer.unusableNames.problem !== undefined) return false;
+  const ids = [...contactsOf(peer), ...peer.context.connectFailures.keys()];
+  return ids.every((id) => failureAt(peer.context, id) === 'refused');
 }
 
 export function contactsOf({ discovery }: PeerWithAgent): readonly NodeId[] {
@@ -51,7 +56,7 @@ export function contactsOf({ discovery }: PeerWithAgent): readonly NodeId[] {
 function withoutEnded({ agent, context }: PeerWithAgent, ids: readonly NodeId[]): NodeId[] {
   const ended = new Set<NodeId>();
   for (const { address, status } of agent.members()) {
-    const isRefused = context.connectFailures.get(address) === 'refused';
+    const isRefused = failureAt(context, address) === 'refused';
     if (status === 'left' || (isRefused && !isLive(status))) ended.add(address);
   }
   return ids.filter((id) => !ended.has(id));

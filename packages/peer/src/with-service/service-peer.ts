@@ -2,8 +2,10 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import type { ServiceHost } from '@hearsay/common/node/service';
+import type { Result } from '@hearsay/common/result';
 import { Agent } from '@hearsay/service/agent';
 import { MessagingService, type ServiceOptions } from '@hearsay/service/service';
+import { failureAt } from '../liveness/refusals.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { probeAddress } from '../neighbors/probe.js';
 import { Peer } from '../peer.js';
@@ -12,6 +14,7 @@ import { type PeerStart, preparePeer } from '../prepare-peer.js';
 import type { PeerValues } from '../settings/options.js';
 import { areAllDown, contactsOf, expectsOthers, whyNotFirst } from './expected-peers.js';
 import { PeerFlood } from './peer-flood.js';
+import { UnusableNames } from './unusable-names.js';
 
 export type ServicePeerOptions = PeerOptions & ServiceOptions;
 
@@ -21,12 +24,14 @@ export function startPeer(values: PeerValues, start: PeerStart & ServiceOptions)
 
 export class ServicePeer extends Peer {
   readonly agent: Agent;
+  readonly unusableNames: UnusableNames;
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;
   private hasStopped = false;
 
   constructor(options: ServicePeerOptions) {
     super(options);
+    this.unusableNames = new UnusableNames(options.connect ?? [], options.self.ip);
     const service = new MessagingService(this.createHost(), options);
     this.service = service;
     this.agent = new Agent(service);
@@ -45,7 +50,7 @@ export class ServicePeer extends Peer {
         whyNotFirst: () => whyNotFirst(this),
         areAllDown: () => areAllDown(this),
         contacts: () => contactsOf(this),
-        failureAt: (id) => context.connectFailures.get(id),
+        failureAt: (id) => failureAt(context, id),
         registeredSeeds: () => discovery.registeredSeeds,
         listed: () => (discovery.usesSeeds === true ? discovery.knownPeers : []),
         refreshLists: () => discovery.refreshSoon(),
@@ -62,6 +67,11 @@ export class ServicePeer extends Peer {
     };
   }
 
+  override lookedUp(host: string, ips: Result<readonly string[], string>): void {
+    this.unusableNames.lookedUp(host, ips);
+    super.lookedUp(host, ips);
+  }
+
   override leave(): void {
     this.agent.handOver(() => super.leave());
   }
@@ -73,8 +83,9 @@ export class ServicePeer extends Peer {
       this.onStopping?.();
       super.onStop(reason);
     };
-    // Without its IP, the peer can reach no other member.
-    this.agent.handOver(stop, reason === 'address-lost' ? 0 : undefined);
+    // A peer that moves to another IP can reach no other member from the old one.
+    const isMoving = reason === 'address-lost' || reason === 'name-unresolved';
+    this.agent.handOver(stop, isMoving ? 0 : undefined);
   }
 
   // The library needs the rest to join and to leave without losing a message.

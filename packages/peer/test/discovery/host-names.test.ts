@@ -159,6 +159,18 @@ describe.each(['mesh', 'ranked'] as const)(
       cluster.runUntil(() => neighborsOf(12).length === 1);
     });
 
+    test('says so once if it appears late, with addresses of the other family', () => {
+      const { simulator, start } = hostsOf(overlay);
+      const peer = start(12);
+      simulator.run({ forMs: 10_000 });
+      simulator.hostNames.set('web', ['fd00::1']);
+      simulator.run({ forMs: 60_000 });
+      expect(recordsOf(peer, 'name-unresolved')).toMatchObject([
+        { reason: 'ENOTFOUND' },
+        { reason: 'this node cannot connect to [fd00::1]' },
+      ]);
+    });
+
     test('says so if it has only addresses of the other family', () => {
       const { simulator, start } = hostsOf(overlay);
       simulator.hostNames.set('web', ['fd00::1']);

@@ -12,12 +12,17 @@ interface Place {
   readonly ips: readonly string[];
   /** The IP of the interface that has the default route. */
   readonly gateway?: string;
+  readonly gateway6?: string;
   readonly names?: Record<string, string[]>;
+  /** What /etc/hosts has for the machine's own name. */
+  readonly named?: readonly string[];
+  /** The IPs at which members already listen. */
+  readonly running?: readonly string[];
 }
 
 /** Each IP of the machine leads to the addresses that differ from it only in the last part. */
 async function locate(connect: string, place: Place, given: Partial<PeerValues> = {}) {
-  const { ips, gateway, names = {} } = place;
+  const { ips, gateway, gateway6, names = {}, named = [], running = [] } = place;
   const warnings: string[] = [];
   const lookup = async (host: string) =>
     names[host] ? success(names[host]) : failure('ENOTFOUND');
@@ -26,7 +31,9 @@ async function locate(connect: string, place: Place, given: Partial<PeerValues> 
     ...realMachine((line) => warnings.push(line), { lookup, retryForMs: 0 }),
     ownIps: () => [...ips],
     ipToward: async ({ ip }: { ip: string }) =>
-      ips.find((own) => subnetOf(own) === subnetOf(ip)) ?? gateway,
+      ips.find((own) => subnetOf(own) === subnetOf(ip)) ?? (ip.includes(':') ? gateway6 : gateway),
+    namedIps: () => [...named],
+    isListening: async ({ ip }: { ip: string }) => running.includes(ip),
   };
   const endpoints = parseEndpoints(connect);
   const values: PeerValues = {
@@ -43,6 +50,10 @@ async function locate(connect: string, place: Place, given: Partial<PeerValues> 
 
 const one = { ips: ['10.0.0.5'] };
 const two = { ips: ['10.0.0.5', '10.1.0.5'], gateway: '10.0.0.5' };
+const dual = { ips: ['10.0.0.5', 'fd00::5'], gateway: '10.0.0.5', gateway6: 'fd00::5' };
+const ipv6First = { ...dual, named: ['fd00::5', '10.0.0.5'] };
+const ipv6Pod = { ips: ['fd00::5'], gateway: '169.254.172.2', gateway6: 'fd00::5' };
+const names = { web: ['10.0.0.9', 'fd00::9'] };
 
 describe('with --profile lan and no --host, a peer', () => {
   test.each<[string, string, Place, string]>([
@@ -80,6 +91,21 @@ describe('with --profile lan and no --host, a peer', () => {
     ],
   ])('listens on %s', async (_, connect, place, ip) => {
     expect(await locate(connect, place)).toMatchObject({ ip, warnings: [] });
+  });
+
+  test.each<[string, Place, string]>([
+    ['IPv4 if nothing decides', dual, '10.0.0.5'],
+    ["the family of the machine's own name", ipv6First, 'fd00::5'],
+    ['that family if the members have both', { ...ipv6First, names }, 'fd00::5'],
+    ['IPv4 if members run there', { ...ipv6First, names, running: ['10.0.0.9'] }, '10.0.0.5'],
+    ['IPv6 if members run there', { ...dual, names, running: ['fd00::9'] }, 'fd00::5'],
+    ['the only family of the members', { ...ipv6First, names: { web: ['10.0.0.9'] } }, '10.0.0.5'],
+    ['IPv6 instead of a link-local IP', ipv6Pod, 'fd00::5'],
+    ['IPv6 if only a link-local IP leads to IPv4', { ...ipv6Pod, names }, 'fd00::5'],
+    ['a link-local IP if it has no other', { ips: [], gateway: '169.254.0.5' }, '169.254.0.5'],
+    ['the IPv6 route without IPv4', { ips: ['fd01::5', 'fd00::5'], names }, 'fd00::5'],
+  ])('with two families chooses %s', async (_, place, ip) => {
+    expect(await locate('web:7000', place)).toMatchObject({ ip, warnings: [] });
   });
 
   test('says so if only the default route decides between several IPs', async () => {

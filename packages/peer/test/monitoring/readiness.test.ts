@@ -26,6 +26,18 @@ test('a peer is not ready while the name has another IP that it cannot reach', (
   expect(why).toContain('cannot connect to a peer that it expects');
 });
 
+test('a peer is not ready while the name has only IPs of the other family', () => {
+  const why = whyNotReady(({ hostNames }) => hostNames.set('web', ['fd00::12']));
+  expect(why).toContain('web has only IPs such as [fd00::12], which cannot be used from 10.0.0.11');
+});
+
+test('a peer is ready again when a name of the other family disappears', () => {
+  const why = whyNotReady((simulator) => {
+    simulator.ipsOf = () => (simulator.nowMs < 10_000 ? ['fd00::12'] : []);
+  });
+  expect(why).toBeUndefined();
+});
+
 test('a peer is not ready while the name server fails', () => {
   const why = whyNotReady((simulator) => {
     simulator.resolve = () => failure('EAI_AGAIN');

@@ -15,7 +15,8 @@ USER 1000:1000
 EXPOSE 7000 9100
 
 # In this form no shell or npm stands between the container engine and the peer, so the peer gets
-# SIGTERM and leaves the cluster.
+# SIGTERM and leaves the cluster. Use "docker run --init" if a container may be stopped right after
+# its start: as process 1, Node misses a signal that arrives before it runs any JavaScript.
 ENTRYPOINT ["hearsay"]
 # [::] stands for all IPs of the container, both IPv4 and IPv6.
 CMD ["peer", "--profile", "lan", "--secret-file", "/run/secrets/hearsay", "--connect", "web:7000", "--port", "7000", "--http", "[::]:9100"]

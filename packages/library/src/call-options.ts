@@ -1,5 +1,6 @@
 /** The options and errors of `publish` and `ask`, the same for embedded and connected peers. */
 
+import { AsyncResource } from 'node:async_hooks';
 import { LIMITS } from '@hearsay/common/limits';
 import { duration, integer } from '@hearsay/common/options/parsers';
 import { tagsProblem } from '@hearsay/common/options/profile';
@@ -15,13 +16,14 @@ import {
   PublishError,
   TimeoutError,
 } from './errors.js';
-import { refuseOption } from './node-options.js';
+import { readTopicLimits, refuseOption } from './node-options.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
 import type * as api from './types.js';
 
 const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
 const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 });
 const handoverTimeouts = duration({ min: 0, max: 24 * 3_600_000, example: 20_000 });
+const concurrencies = integer({ min: 1, max: 1_000_000, example: 8 });
 const memberCounts = integer({ min: 1, max: LIMITS.memberPeersMax, example: 3 });
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
@@ -49,6 +51,17 @@ export function errorOf(error: agent.AgentError | ControlError): Error {
     default:
       return new PublishError(code, message, { unconfirmed });
   }
+}
+
+/**
+ * Rejects with the error of a call that has failed after it returned. Resolve the call's promise
+ * with the result. V8 then adds the functions that await the call to the error's stack, so a
+ * successful call need not capture one.
+ */
+export async function lateFailure(error: agent.AgentError): Promise<never> {
+  // It takes one microtask to chain the two promises, and the error must be created after that.
+  await Promise.resolve().then();
+  throw errorOf(error);
 }
 
 /** Returns the value of a call to the agent, or throws its error. */
@@ -83,6 +96,19 @@ export function readRequest(member: string | api.Member, given: api.AskOptions) 
   const name = typeof member === 'string' ? member : member?.address;
   if (typeof name === 'string') return { member: name, timeoutMs: msOf(given.timeout) };
   throw invalidOption('member', member, 'Use a name, an address or a member.');
+}
+
+export function readHandlerOptions(topic: string, given: api.HandlerOptions | undefined) {
+  if (given === undefined) return {};
+  checkNames(given, ['rate', 'size', 'concurrency']);
+  const { concurrency, ...limits } = given;
+  // A concurrency alone leaves the limits of the topic as they are.
+  const keepsLimits = 'concurrency' in given && Object.keys(limits).length === 0;
+  const isBounded = concurrency !== undefined && concurrency !== Infinity;
+  return {
+    concurrency: isBounded ? readValue('concurrency', concurrency, concurrencies) : undefined,
+    limits: keepsLimits ? undefined : readTopicLimits(topic, limits),
+  };
 }
 
 export function readReadyOptions(given: api.ReadyOptions) {
@@ -123,5 +149,7 @@ function deferred<T>(
 ) {
   if (callback === undefined) return undefined;
   if (typeof callback !== 'function') throw invalidOption(name, callback, 'Use a function.');
-  return (value: T) => defer(() => callback(value));
+  // The callback belongs to the call, so it runs in the caller's asynchronous context.
+  const bound = AsyncResource.bind(callback);
+  return (value: T) => defer(() => bound(value));
 }

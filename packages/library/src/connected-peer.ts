@@ -82,7 +82,9 @@ export class PeerClient
   }
 
   async leave(): Promise<void> {
-    await settled(this.#client.leave((lost) => this.emit('warning', lossText(lost))));
+    const warn = (lost: api.Loss) =>
+      this.emit('warning', lossText(lost), { code: 'HANDOVER_FAILED' });
+    await settled(this.#client.leave(warn));
     await this.#ended;
   }
 
@@ -104,7 +106,7 @@ export class PeerClient
     if (event.event === 'message') this.emit('message', event.message);
     else if (event.event !== 'gap') this.emit(`member-${event.event}`, event.member);
     else if (!this.emit('gap', event.gap) && this.#warnings.take(performance.now()))
-      this.emit('warning', gapWarning(event.gap));
+      this.emit('warning', gapWarning(event.gap), { code: 'GAP' });
   }
 }
 

@@ -23,8 +23,8 @@ import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
 import { Inbox } from './inbox.js';
 import { ListenedEmitter } from './listened-emitter.js';
-import type { NodeEvents, PeerOptions } from './types.js';
-import { warningOf } from './warnings.js';
+import type { NodeEvents, PeerOptions, WarningCode, WarningDetails } from './types.js';
+import { codeOfEvent, warningOf } from './warnings.js';
 
 type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
 
@@ -32,6 +32,11 @@ type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 
 interface Values {
   readonly http: Endpoint | undefined;
   readonly logEvents?: 'all' | 'operator';
+}
+
+interface WarningExtras extends Pick<WarningDetails, 'error'> {
+  /** Whether the program hears the warning although the node is closing. */
+  readonly isAboutClosing?: boolean | undefined;
 }
 
 /** The lock of a file names only a process, so it cannot tell the nodes of one process apart. */
@@ -110,11 +115,12 @@ export abstract class EmbeddedNode<
   ): Promise<this> {
     const { environment } = this;
     const { signal, knownPeers } = this.#options;
+    const warn: Machine['warn'] = (line, code = 'CONFIGURATION') => this.warn(line, code);
     if (logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
       signal?.throwIfAborted();
       if (knownPeers !== undefined) this.claimFile(knownPeers, '--known-peers');
-      this.#setup = await setUp(environment.machine((line) => this.warn(line), signal));
+      this.#setup = await setUp(environment.machine(warn, signal));
       if (http !== undefined && environment.bindHttp !== undefined)
         this.#httpServer = await environment.bindHttp(http, this.#role, this.monitor);
       signal?.throwIfAborted();
@@ -154,14 +160,16 @@ export abstract class EmbeddedNode<
     return true;
   }
 
-  /** @param isAboutClosing whether the program hears it although the node is closing. */
-  protected warn(line: string, isAboutClosing = false): void {
+  protected warn(line: string, code: WarningCode, more: WarningExtras = {}): void {
+    const { isAboutClosing, ...exception } = more;
+    const details: WarningDetails = { code, ...exception };
     const { logger } = this.#options;
     const text = withOptionNames(line, optionTables[this.#role]);
-    if (logger !== undefined) this.inbox.add(() => logger.warn(text, {}));
+    if (logger !== undefined) this.inbox.add(() => logger.warn(text, details));
     const isOfStart = this.#heldEvents !== undefined;
     const emit = () => {
-      if (!(this as EventEmitter).emit('warning', text) && isOfStart) this.#unheard.push(emit);
+      const isHeard = (this as EventEmitter).emit('warning', text, details);
+      if (!isHeard && isOfStart) this.#unheard.push(emit);
     };
     if (isAboutClosing) this.inbox.add(emit);
     else this.notify(emit);
@@ -209,7 +217,7 @@ export abstract class EmbeddedNode<
       dir: resolve(logDir),
       format: logFormat,
       wallMs: () => this.environment.wallMs(),
-      warn: (line) => this.warn(line),
+      warn: (line) => this.warn(line, 'LOG_FILE'),
     });
     this.claimFile(this.#log.path, '--log-dir');
   }
@@ -234,9 +242,10 @@ export abstract class EmbeddedNode<
     if (record.event === 'neighbor' || record.event === 'majority-reached') this.#cause = undefined;
     const warning = warningOf(record, () => this.connectionHint);
     if (warning === undefined) return;
-    if (warning.isCause) this.#cause = warning.text;
-    if (warning.subject === undefined || this.mayWarn(warning.subject))
-      this.warn(warning.text, warning.isAboutClosing);
+    const { text, subject, isCause, isAboutClosing } = warning;
+    if (isCause) this.#cause = text;
+    if (subject === undefined || this.mayWarn(subject))
+      this.warn(text, codeOfEvent(record.event), { isAboutClosing });
   }
 
   #tellLogger(record: LogRecord): void {

@@ -21,8 +21,10 @@ import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/service/types
 import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
   errorOf,
+  lateFailure,
   orThrow,
   readAskOptions,
+  readHandlerOptions,
   readHandoverTimeout,
   readOwnerOptions,
   readPublishOptions,
@@ -36,6 +38,7 @@ import { MessageQueue } from './message-queue.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
 import { type MapCall, SharedMap } from './shared-map.js';
+import { TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
@@ -48,6 +51,9 @@ const readyPollMs = 20;
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
 const backlogBytesMax = 8_000_000;
 
+const aloneWarning =
+  'published without a neighbor, so the message may be lost: see ready({ members })';
+
 const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 
 export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> implements api.Peer {
@@ -57,7 +63,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   readonly #pendingCalls = new Set<Done<never>>();
   readonly #isIdle = () => this.#pendingCalls.size === 0;
   readonly #validators = new Map<string, api.Validator | undefined>();
-  readonly #handlers = new Map<string, readonly api.TopicHandler[]>();
+  readonly #handlers = new TopicHandlers(
+    () => this.#newQueue(),
+    (topic, error) => this.#failed('HANDLER_FAILED', `a handler of ${topic} has failed`, error),
+  );
   /** These subscriptions outlast their handlers. */
   readonly #lastingTopics: Set<string>;
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
@@ -66,7 +75,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   #loss: api.Loss | undefined;
   readonly #backlogBytes = { messages: 0, maps: 0 };
   readonly #isBusy = { messages: false, maps: false };
-  #removeResponder: (() => void) | undefined;
+  #responder: { readonly call: api.Responder; remove(): void } | undefined;
+  #droppedMessages = 0;
   #controlSocket: { close(): void } | undefined;
 
   static async start(environment: Environment, options: api.PeerOptions): Promise<api.Peer> {
@@ -82,10 +92,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   private constructor(environment: Environment, options: api.PeerOptions) {
     super(environment, options, 'peer');
     this.#values = readPeerOptions(options, environment);
-    this.#queue = new MessageQueue(this.#values.queueSize, this.inbox, environment, (gap) => {
-      this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
-      this.#emitGap(gap);
-    });
+    this.#queue = this.#newQueue();
     this.#lastingTopics = new Set(this.#values.topics.map(([topic]) => topic));
   }
 
@@ -110,8 +117,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
           }, mayOvertake);
     if (options.topic !== undefined && this.node.context.settings.yieldsAfterEachMessage)
       await new Promise<void>((done) => this.environment.defer(done));
-    if (result.sentTo === 0 && this.mayWarn('alone'))
-      this.warn('published without a neighbor, so the message may be lost: see ready({ members })');
+    if (result.sentTo === 0 && this.mayWarn('alone')) this.warn(aloneWarning, 'PUBLISHED_ALONE');
     return result;
   }
 
@@ -141,33 +147,24 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   subscribe(topic: string, limits?: api.TopicOptions): void;
-  subscribe(topic: string, handler: api.TopicHandler, limits?: api.TopicOptions): () => void;
-  subscribe(topic: string, given: api.TopicHandler | api.TopicOptions = {}, limits?: object) {
+  subscribe(topic: string, handler: api.TopicHandler, options?: api.HandlerOptions): () => void;
+  subscribe(topic: string, given: api.TopicHandler | api.TopicOptions = {}, options?: object) {
     const agent = this.#openAgent;
     if (typeof given !== 'function') {
       orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
       return void this.#lastingTopics.add(topic);
     }
+    const { limits, concurrency } = readHandlerOptions(topic, options);
     if (limits !== undefined || !(this.#lastingTopics.has(topic) || this.#handlers.has(topic)))
-      orThrow(agent.subscribe(topic, readTopicLimits(topic, limits ?? {})));
-    const handler = async (message: api.TopicMessage) => {
-      try {
-        await given(message);
-      } catch (error) {
-        this.#failed(`a handler of ${topic} has failed`, error);
-      }
-    };
-    this.#handlers.set(topic, [...(this.#handlers.get(topic) ?? []), handler]);
+      orThrow(agent.subscribe(topic, limits ?? readTopicLimits(topic, {})));
+    const remove = this.#handlers.add(topic, given, concurrency);
     return () => {
-      const others = this.#handlers.get(topic)?.filter((one) => one !== handler) ?? [];
-      if (others.length > 0) this.#handlers.set(topic, others);
-      else if (this.#handlers.delete(topic) && !this.#lastingTopics.has(topic))
-        this.unsubscribe(topic);
+      if (remove() && !this.#lastingTopics.has(topic)) this.unsubscribe(topic);
     };
   }
 
   unsubscribe(topic: string): void {
-    this.#handlers.delete(topic);
+    this.#handlers.removeAll(topic);
     this.#lastingTopics.delete(topic);
     if (!this.closed) this.node.agent.unsubscribe(topic);
   }
@@ -228,8 +225,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     return new Promise((resolve, reject) => {
       let state: 'starting' | 'pending' | 'done' = 'starting';
       const done: Done<T> = (result) => {
-        const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
-        const isFull = this.#queue.hasReaders && this.inbox.size >= this.#queue.room;
+        // During the call, the stack still leads to the caller, even if it awaits nothing.
+        const error = !result.ok && state === 'starting' && errorOf(result.error);
+        const settle = () =>
+          error ? reject(error) : resolve(result.ok ? result.value : lateFailure(result.error));
+        const isFull = this.inbox.size >= this.#readersRoom;
         const isBusy = this.#isBusy.maps || (this.#isBusy.messages && !isOfMaps);
         if (mayOvertake && (isFull || isBusy)) this.environment.defer(settle);
         else this.inbox.addResult(settle, isOfMaps);
@@ -287,27 +287,37 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   // Responders and validators
 
-  #failed(what: string, error: unknown): void {
+  #failed(code: api.WarningCode, what: string, error: unknown): void {
     this.#monitor.add('handler-failed');
-    if (this.mayWarn(what)) this.warn(`${what}: ${shown(error)}`);
+    if (this.mayWarn(what)) this.warn(`${what}: ${shown(error)}`, code, { error });
+  }
+
+  /** Two modules of one program can each set their function, without knowing of the other. */
+  #warnIfReplaced(call: string, code: api.WarningCode, before: unknown, after: unknown): void {
+    if (!before || !after || before === after || !this.mayWarn(code)) return;
+    const fix = 'combine the two, or first remove the earlier one by passing undefined';
+    this.warn(`${call} has replaced an earlier function, which is no longer called: ${fix}`, code);
   }
 
   respond(responder: api.Responder | undefined): void {
     checkFunction('responder', responder);
-    this.#removeResponder?.();
+    this.#warnIfReplaced('respond()', 'RESPONDER_REPLACED', this.#responder?.call, responder);
+    this.#responder?.remove();
+    this.#responder = undefined;
     if (responder === undefined) return;
     const isOpen = closedBy(this.#values) === undefined && !this.listensOnLoopback;
     if (isOpen && this.mayWarn('open responder')) {
       const risk = `anyone who can reach ${this.address} can query the responder of this peer`;
-      this.warn(`${risk}: close the network with a \`secret\``);
+      this.warn(`${risk}: close the network with a \`secret\``, 'OPEN_RESPONDER');
     }
-    this.#removeResponder = this.node.agent.respond((query, reply) => {
+    const remove = this.node.agent.respond((query, reply) => {
       this.notify(async () => {
         const answer = await this.#answerOf(responder, query);
         if (!this.closed) reply(answer);
       });
       return true;
     });
+    this.#responder = { call: responder, remove };
   }
 
   async #answerOf(responder: api.Responder, query: api.Query): Promise<Reply> {
@@ -317,7 +327,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       if (typeof text === 'string') return { text };
       throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
     } catch (error) {
-      this.#failed('the responder has failed', error);
+      this.#failed('RESPONDER_FAILED', 'the responder has failed', error);
       return { text: '', error: shown(error) };
     }
   }
@@ -330,6 +340,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
         () => this.closed || this.#check(validator as api.Validator, message, decide),
       );
     orThrow(this.#openAgent.validate(topic, validator && check));
+    const before = this.#validators.get(topic);
+    this.#warnIfReplaced(`validate('${topic}')`, 'VALIDATOR_REPLACED', before, validator);
     this.#validators.set(topic, validator);
   }
 
@@ -345,7 +357,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       else throw new Error(`it returned ${shown(value)}, not 'accept', 'ignore' or 'reject'`);
     } catch (error) {
       const line = `the validator of ${message.topic} has failed, so the message is ignored`;
-      this.#failed(line, error);
+      this.#failed('VALIDATOR_FAILED', line, error);
     }
     if (!this.closed) decide(verdict);
   }
@@ -357,7 +369,26 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   get droppedMessages(): number {
-    return this.#queue.dropped;
+    return this.#droppedMessages;
+  }
+
+  #newQueue(): MessageQueue {
+    return new MessageQueue(this.#values.queueSize, this.inbox, this.environment, {
+      dropped: () => {
+        this.#droppedMessages += 1;
+      },
+      gap: (gap) => {
+        this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
+        this.#emitGap(gap);
+      },
+    });
+  }
+
+  /** The room in the fullest queue that a loop or a handler reads. Infinite if there is none. */
+  get #readersRoom(): number {
+    let room = this.#queue.hasReaders ? this.#queue.room : Infinity;
+    for (const queue of this.#handlers.queues) room = Math.min(room, queue.room);
+    return room;
   }
 
   protected override listenerAdded(event: string): void {
@@ -394,20 +425,20 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   #deliver(message: api.Message): void {
-    const handlers = this.#handlers.get(message.topic ?? '');
     // A program that only listens for events needs no queue.
     const listenerCount = this.listenerCount('message');
-    const isTaken = handlers !== undefined || listenerCount > 0;
+    const isTaken = this.#handlers.has(message.topic ?? '') || listenerCount > 0;
     if (this.#queue.hasReaders || !isTaken) this.#queue.push(message);
-    for (const handler of handlers ?? []) handler(message as api.TopicMessage);
+    this.#handlers.deliver(message);
     this.emit('message', message);
     // A loop needs its turn, and so does a program that waits with `once`.
-    const isAwaited = this.#queue.hasReaders || this.listenerCount('message') !== listenerCount;
+    const hasLoop = this.#queue.hasReaders || this.#handlers.queues.size > 0;
+    const isAwaited = hasLoop || this.listenerCount('message') !== listenerCount;
     this.inbox.goesOn = !isAwaited && !this.node.context.settings.yieldsAfterEachMessage;
   }
 
   #emitGap(gap: api.Gap): void {
-    if (!this.emit('gap', gap) && this.mayWarn('gap')) this.warn(gapWarning(gap));
+    if (!this.emit('gap', gap) && this.mayWarn('gap')) this.warn(gapWarning(gap), 'GAP');
   }
 
   protected handleRecord(record: LogRecord): void {
@@ -434,7 +465,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       const leave = () => void this.close();
       const socket = await running.serveControl({ agent, leave, record: this.record.bind(this) });
       if (socket.ok) this.#controlSocket = socket.value;
-      else this.warn(socket.error);
+      else this.warn(socket.error, 'CONTROL_SOCKET');
       if (this.closed) this.#controlSocket?.close();
     }
     await this.environment.waitUntil(() => this.closed || agent.hasJoined, joinMs);
@@ -442,7 +473,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const isAlone = agent.neighbors().length === 0 && this.#monitor.whyNotReady() !== undefined;
     if (isAlone && connect.length + neighbors.length > 0) {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';
-      this.warn(`no peer of ${flag} has accepted this one yet: ${this.connectionHint}`);
+      const problem = `no peer of ${flag} has accepted this one yet`;
+      this.warn(`${problem}: ${this.connectionHint}`, 'NOT_JOINED');
     }
   }
 
@@ -481,10 +513,15 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       await this.environment.waitUntil(() => !running.node.hasConnections, LIMITS.leaveMs);
     }
     this.#controlSocket?.close();
+    const waiting = [...this.#handlers.queues].reduce((sum, { length }) => sum + length, 0);
+    if (waiting === 0) return;
+    const problem = `this peer closes while messages wait for a handler (${waiting})`;
+    const fix = 'they are handled only if the process keeps running';
+    this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
 
   protected override onClosed(): void {
-    this.#queue.end();
+    for (const queue of [this.#queue, ...this.#handlers.queues]) queue.end();
     // A peer that a test has crashed calls nothing back.
     for (const done of this.#pendingCalls) done(failure({ ...closedError(), unconfirmed: true }));
   }

@@ -26,9 +26,12 @@ export interface Environment {
   waitForDisk<T>(work: Promise<T>): Promise<T>;
   /**
    * Runs code of the user soon and in order, outside of the node's own calls. So a listener can
-   * call the node, and its exception cannot leave the node half updated.
+   * call the node, and its exception cannot leave the node half updated. The callback does not
+   * inherit the caller's asynchronous context.
    */
   defer(callback: () => void): void;
+  /** Runs a callback when no microtask is left, before any deferred one. */
+  afterPromises(callback: () => void): void;
 }
 
 export interface NodeListener {

@@ -1,5 +1,7 @@
 /** The errors of the library. A message names the cause and the fix; programs compare the code. */
 
+const ownFramesMax = 15;
+
 /** The base class of all errors of Hearsay. */
 export class HearsayError<Code extends string = string> extends Error {
   override readonly name: string = 'HearsayError';
@@ -14,6 +16,11 @@ export class HearsayError<Code extends string = string> extends Error {
     super(message, options);
     this.code = code;
     this.unconfirmed = options?.unconfirmed ?? false;
+    // Within the usual limit, the library's own frames could crowd out those of the program.
+    const limit = Error.stackTraceLimit;
+    if (!(limit > 0 && Reflect.set(Error, 'stackTraceLimit', limit + ownFramesMax))) return;
+    Error.captureStackTrace(this, new.target);
+    Error.stackTraceLimit = limit;
   }
 }
 

@@ -4,6 +4,7 @@
  * While the program lags behind, the callbacks of the maps go first in every second slice.
  */
 import { Fifo } from '@hearsay/common/fifo';
+import { withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 
 /** After this time, the event loop gets a turn, so that the peer can answer its neighbors. */
@@ -48,7 +49,7 @@ export class Inbox {
     this.slices += 1;
     // A virtual clock stops only for a deferred callback.
     if (this.environment.passTimeUntil || this.slices % slicesPerTurnMax === 0) this.deferSlice();
-    else afterPromises(this.startSlice);
+    else withoutContext(this.startSliceSoon);
   };
 
   /** Consecutive results share one callback, since none needs to wait for another's promises. */
@@ -66,6 +67,8 @@ export class Inbox {
   }
 
   private readonly deferSlice = () => this.environment.defer(this.startSlice);
+
+  private readonly startSliceSoon = () => this.environment.afterPromises(this.startSlice);
 
   private readonly startSlice = () => {
     const nowMs = this.environment.monotonicMs();
@@ -99,12 +102,7 @@ export class Inbox {
       });
     }
     if (this.pause !== undefined) void this.pause.then(this.deferSlice);
-    else if (this.environment.monotonicMs() < this.sliceEndMs) afterPromises(this.runNext);
-    else this.deferSlice();
+    else if (this.environment.monotonicMs() >= this.sliceEndMs) this.deferSlice();
+    else this.environment.afterPromises(this.runNext);
   };
-}
-
-/** A tick that a microtask has scheduled runs when no microtask is left. */
-function afterPromises(callback: () => void): void {
-  void Promise.resolve(callback).then(process.nextTick);
 }

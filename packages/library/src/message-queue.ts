@@ -1,4 +1,4 @@
-/** The messages that wait for `for await`. If the queue is full, the oldest is dropped. */
+/** The messages that wait for a loop or a handler. If the queue is full, the oldest is dropped. */
 import type { Gap, Message } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { Fifo } from '@hearsay/common/fifo';
@@ -11,7 +11,6 @@ const batchMax = 512;
 const msPerMessage = 0.5;
 
 export class MessageQueue {
-  dropped = 0;
   /** Only large messages count here. */
   private bytes = 0;
   private readonly items = new Fifo<Message>();
@@ -27,11 +26,15 @@ export class MessageQueue {
     private readonly sizeMax: number,
     private readonly inbox: Inbox,
     private readonly environment: Environment,
-    private readonly onGap: (gap: Gap) => void,
+    private readonly events: { dropped(): void; gap(gap: Gap): void },
   ) {}
 
   get hasReaders(): boolean {
     return this.readers.size > 0;
+  }
+
+  get length(): number {
+    return this.items.length;
   }
 
   get room(): number {
@@ -47,14 +50,16 @@ export class MessageQueue {
       if (this.losses.size === 0) this.inbox.add(() => this.reportLosses());
       const topics = this.losses.getOrCreate(author, () => new Map());
       topics.set(topic, (topics.get(topic) ?? 0) + 1);
-      this.dropped += 1;
+      this.events.dropped();
     }
     this.items.push(item);
     if (this.waitingReaders.length > 0) return this.waitingReaders.shift()?.();
     if (this.room > 0 || !this.hasReaders || this.isSlow) return;
     const batch = Math.min(this.sizeMax, batchMax);
     const waited = this.environment.waitUntil(() => this.room >= batch, batch * msPerMessage);
-    this.inbox.pause = waited.then((hasRoom) => (this.isSlow = !hasRoom));
+    const judged = waited.then((hasRoom) => (this.isSlow = !hasRoom));
+    // The same message may have filled another queue.
+    this.inbox.pause = Promise.all([this.inbox.pause, judged]);
   }
 
   /** A program that never iterates misses nothing, so the losses wait for a reader. */
@@ -64,7 +69,7 @@ export class MessageQueue {
       this.losses.delete(author);
       const missed = [...counts.values()].reduce((sum, count) => sum + count);
       const topics = Object.fromEntries(counts);
-      this.onGap({ author, missed, exact: true, topics, reason: 'unread' });
+      this.events.gap({ author, missed, exact: true, topics, reason: 'unread' });
     }
   }
 

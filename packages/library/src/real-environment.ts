@@ -8,6 +8,7 @@ import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runt
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { StartError } from '@hearsay/runtime/start-error';
 import { serveControl } from '@hearsay/service/cli/serve-control';
+import { withoutContext } from './async-context.js';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
 
 /** Conditions are polled only while a node joins or leaves. */
@@ -23,7 +24,9 @@ export const realEnvironment: Environment = {
   waitUntil,
   sleep: elapsed,
   waitForDisk: (work) => work,
-  defer: (callback) => void setImmediate(callback),
+  defer: (callback) => withoutContext(() => setImmediate(callback)),
+  // A tick that a microtask has scheduled runs when no microtask is left.
+  afterPromises: (callback) => void Promise.resolve(callback).then(process.nextTick),
 };
 
 async function start<N extends Node>(

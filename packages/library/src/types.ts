@@ -8,7 +8,10 @@ import type * as api from '@hearsay/common/api';
 import type { Duration, Tags } from '@hearsay/common/api';
 import type { PeerFlags, SeedFlags } from './flag-options.js';
 
+import type { WarningDetails } from './warning-types.js';
+
 export type * from '@hearsay/common/api';
+export type * from './warning-types.js';
 
 /**
  * What a subscriber accepts on a topic. The strictest limits of all subscribers apply to the topic,
@@ -21,7 +24,16 @@ export interface TopicOptions {
   readonly size?: number | `${number}${'kB' | 'MB'}` | undefined;
 }
 
-/** If it throws or rejects, the peer emits a `warning`. The peer does not await it. */
+export interface HandlerOptions extends TopicOptions {
+  /**
+   * The most calls of the handler that may be pending at once; 1 handles the messages one after
+   * another. Further messages wait as they do for `for await`, up to `queueSize`. Removing the
+   * handler discards them. Default: no limit.
+   */
+  readonly concurrency?: number | undefined;
+}
+
+/** If it throws or rejects, the peer emits a `warning`. */
 export type TopicHandler = (message: api.TopicMessage) => unknown;
 
 /** A winston logger, `console`, or any object with these methods. */
@@ -31,8 +43,9 @@ export interface Logger {
   debug?(line: string, details: LogDetails): unknown;
 }
 
-export interface LogDetails {
-  /** The event and its fields, as in a log file. Absent in a warning about the options or files. */
+/** The text of each `warning` event is logged too, with its details in place of a record. */
+export interface LogDetails extends Partial<WarningDetails> {
+  /** The event and its fields, as in a log file. */
   readonly record?: { readonly event: string; readonly [field: string]: unknown };
 }
 
@@ -103,8 +116,8 @@ interface PeerSettings extends NodeSettings {
   /** `on`: log each liveness request and reply. Default: `off`. */
   logLiveness: 'on' | 'off';
   /**
-   * Unread messages to keep for `for await`. Default: 1,024. Beyond this number or 64 MiB, the
-   * oldest is dropped, with a `gap` event.
+   * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Default:
+   * 1,024. Beyond this number or 64 MiB, the oldest is dropped, with a `gap` event.
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
@@ -155,14 +168,14 @@ export interface ConnectedPeerEvents extends api.MemberEvents {
   message: [message: api.Message];
   gap: [gap: api.Gap];
   /** It reports a gap if no listener does, and what `leave` could not hand over. */
-  warning: [text: string];
+  warning: [text: string, details: WarningDetails];
   /** The last event: the connection has ended. */
   close: [reason: string];
 }
 
 export interface NodeEvents {
-  /** A problem that does not stop the node, with its fix. */
-  warning: [text: string];
+  /** A problem that does not stop the node, with its fix. The text may change, the code not. */
+  warning: [text: string, details: WarningDetails];
   /** The last event. */
   close: [];
 }
@@ -272,7 +285,7 @@ export interface Peer
    * longer text is a large message, which other programs for the assignment do not receive.
    */
   readonly textBytesMax: number;
-  /** Messages that were dropped because `for await` did not read them in time. */
+  /** Messages that were dropped because a loop or a handler did not read them in time. */
   readonly droppedMessages: number;
   /** Subscribing again replaces the limits. Throws a `ConfigError`. */
   subscribe(topic: string, limits?: TopicOptions): void;
@@ -280,7 +293,7 @@ export interface Peer
    * Also calls the handler for each message on the topic. The returned function removes the
    * handler. The subscription ends with its last handler, unless it was also made without one.
    */
-  subscribe(topic: string, handler: TopicHandler, limits?: TopicOptions): () => void;
+  subscribe(topic: string, handler: TopicHandler, options?: HandlerOptions): () => void;
   /** Ends the subscription, and removes its handlers. */
   unsubscribe(topic: string): void;
   /**
@@ -289,7 +302,7 @@ export interface Peer
    * validator.
    */
   validate(topic: string, validator: api.Validator | undefined): void;
-  /** Sets the function that answers queries. Undefined removes it. */
+  /** Sets the one function that answers queries. Undefined removes it, and a second one warns. */
   respond(responder: api.Responder | undefined): void;
   /**
    * The alive and suspect members as this peer knows them now, itself first. It sends nothing.

@@ -3,9 +3,13 @@
 import type { Gap } from '@hearsay/common/api';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isRoutineReason } from '@hearsay/common/log/operator-events';
-import type { LogRecord } from '@hearsay/common/log/records';
+import type { EventName, LogRecord } from '@hearsay/common/log/records';
 import { gapText } from '@hearsay/service/control/protocol';
 import { amountText, lossText } from '@hearsay/service/handover/loss-text';
+import type { LogWarningCode } from './types.js';
+
+type Dashed<Code> = Code extends `${infer First}_${infer Rest}` ? `${First}-${Dashed<Rest>}` : Code;
+type RecordWithCode = Extract<LogRecord, { event: Dashed<Lowercase<LogWarningCode>> }>;
 
 export interface Warning {
   /** The problem and its fix. */
@@ -19,7 +23,9 @@ export interface Warning {
 }
 
 /** @param hint what to say about seeds that do not answer. */
-export function warningOf(record: LogRecord, hint: () => string): Warning | undefined {
+export function warningOf(given: LogRecord, hint: () => string): Warning | undefined {
+  // A case for an event that has no public code does not compile.
+  const record = given as RecordWithCode;
   switch (record.event) {
     case 'not-admitted': {
       const { from, reason, remedy, dialedBy } = record;
@@ -103,6 +109,11 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
     default:
       return undefined;
   }
+}
+
+/** The names of log events never change, so the codes follow from them. */
+export function codeOfEvent(event: EventName): LogWarningCode {
+  return event.toUpperCase().replaceAll('-', '_') as LogWarningCode;
 }
 
 export function gapWarning(gap: Gap): string {

@@ -174,6 +174,7 @@ test('a responder that throws, returns no string or hangs gives an error or sile
   const [asker, peer] = await mesh(createNetwork(), {}, { tags: { a: '1' } });
   const { warnings } = collect(peer);
   const ask = async (responder: unknown) => {
+    peer.respond(undefined);
     peer.respond(responder as undefined);
     const { answers, silent } = await asker.ask('load', { tags: { a: '1' } });
     return silent.length > 0 ? 'silent' : answers[0]?.error;

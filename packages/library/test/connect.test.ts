@@ -59,7 +59,7 @@ test('leave tells its caller what the peer could not hand over', async () => {
   await other.close();
   await peer.map('m').set('key', 1);
   const [warning] = await Promise.all([once(client, 'warning'), client.leave()]);
-  expect(warning).toEqual([expect.stringContaining('1 change')]);
+  expect(warning).toEqual([expect.stringContaining('1 change'), { code: 'HANDOVER_FAILED' }]);
 });
 
 test('leave closes the peer, removes its socket, and rejects what is pending', async () => {

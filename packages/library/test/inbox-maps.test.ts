@@ -1,13 +1,13 @@
 /** The order in which the callbacks of a program run. */
 import { expect, test } from 'vitest';
-import type { Environment } from '../src/environment.js';
 import { Inbox } from '../src/inbox.js';
+import { realEnvironment } from '../src/real-environment.js';
 
 /** Runs one callback for each letter, where `c` is a change of a map. @returns their order. */
 async function orderOf(letters: string, callbackMs: number): Promise<string> {
   let order = '';
   const monotonicMs = () => order.length * callbackMs;
-  const inbox = new Inbox({ monotonicMs, defer: setImmediate } as unknown as Environment);
+  const inbox = new Inbox({ ...realEnvironment, monotonicMs });
   for (const letter of letters) inbox.add(() => (order += letter), letter === 'c');
   await new Promise<void>((resolve) => inbox.add(resolve));
   return order;

@@ -22,9 +22,12 @@ import { version } from './version.js';
 /** What the first record of a node says about its process. */
 export const processFacts = { version, node: process.version, process: process.pid };
 
+/** What a warning is about. The library reports it as the warning's code. */
+export type WarningTopic = 'CONFIGURATION' | 'ADDRESSES' | 'CREDENTIALS' | 'DATA_FILE';
+
 export interface Machine {
   /** Tells the user of a problem that does not stop the node. */
-  readonly warn: (line: string) => void;
+  readonly warn: (line: string, code?: WarningTopic) => void;
   readonly resolveOptions: ResolveOptions;
   readonly limitsFor: (role: NodeRole) => Limits;
   readonly makeCredentials: () => Promise<Credentials>;
@@ -64,6 +67,11 @@ export function realMachine(
     secret: () => randomBytes(16).toString('hex'),
     utcOffsetMsAt: (wallMs) => -60_000 * new Date(wallMs).getTimezoneOffset(),
   };
+}
+
+/** The same machine, whose warnings are all about one topic. */
+export function warningAbout(topic: WarningTopic, machine: Machine): Machine {
+  return { ...machine, warn: (line) => machine.warn(line, topic) };
 }
 
 /** The real machine, with warnings on stderr. */

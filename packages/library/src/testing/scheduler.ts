@@ -3,9 +3,10 @@
  * each step that concerns the user's code, until all promises that follow from it have run. So that
  * code takes no virtual time, and a run depends on no real clock.
  */
-// A test may replace the global `setImmediate` with a fake, so this one is imported.
+// Fake timers replace the global `setImmediate` and `process.nextTick`, so only this one is used.
 import { setImmediate } from 'node:timers';
 import type { Simulator } from '@hearsay/simulator/simulator';
+import { withoutContext } from '../async-context.js';
 
 interface Waiter {
   readonly condition: () => boolean;
@@ -41,6 +42,11 @@ export class Scheduler {
     this.stepSoon();
   }
 
+  afterPromises(callback: () => void): void {
+    this.callbacks.unshift(callback);
+    this.stepSoon();
+  }
+
   /** Stops the clock during work that takes real time. */
   async waitForDisk<T>(work: Promise<T>): Promise<T> {
     this.holds += 1;
@@ -55,18 +61,20 @@ export class Scheduler {
   private stepSoon(): void {
     if (this.isStepDue || this.waiters.size + this.callbacks.length === 0) return;
     this.isStepDue = true;
-    setImmediate(() => {
-      this.isStepDue = false;
-      if (this.holds > 0) return;
-      try {
-        this.step();
-      } catch (error) {
-        this.fail(error);
-      } finally {
-        this.stepSoon();
-      }
-    });
+    withoutContext(() => setImmediate(this.stepNow));
   }
+
+  private readonly stepNow = (): void => {
+    this.isStepDue = false;
+    if (this.holds > 0) return;
+    try {
+      this.step();
+    } catch (error) {
+      this.fail(error);
+    } finally {
+      this.stepSoon();
+    }
+  };
 
   private step(): void {
     const { simulator, callbacks } = this;

@@ -8,7 +8,7 @@ import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
 import { openPeerStoreFile } from '@hearsay/runtime/files/peer-store-file';
 import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
-import { type Machine, processFacts } from '@hearsay/runtime/machine';
+import { type Machine, processFacts, warningAbout } from '@hearsay/runtime/machine';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
@@ -30,8 +30,8 @@ export async function setUpBasicPeer<P extends Peer>(
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
   const { transport, share, knownPeers } = values;
-  const { listen, contacts } = await locatePeer(values, machine);
-  const credentials = await credentialsFor(values, machine);
+  const { listen, contacts } = await locatePeer(values, warningAbout('ADDRESSES', machine));
+  const credentials = await credentialsFor(values, warningAbout('CREDENTIALS', machine));
   const limits = machine.limitsFor('peer');
   const folder = share === undefined ? undefined : openFolder(share, values, machine);
   // This file is opened last, so that no error leaves it open.

@@ -4,7 +4,7 @@ import { isLoopbackIp } from '@hearsay/common/address';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { mergeTags, mergeTopics, profileProblem } from '@hearsay/common/options/profile';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
-import type { Machine } from '@hearsay/runtime/machine';
+import { type Machine, warningAbout } from '@hearsay/runtime/machine';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
@@ -39,7 +39,7 @@ export async function setUpPeer(
     );
   }
   const open = async () => {
-    mapStore = await openMapStore(values, machine);
+    mapStore = await openMapStore(values, warningAbout('DATA_FILE', machine));
   };
   return {
     ...setup,

@@ -10,7 +10,7 @@ import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
 import { type DataFile, openDataFile } from '@hearsay/runtime/data-file';
 import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
-import { type Machine, processFacts } from '@hearsay/runtime/machine';
+import { type Machine, processFacts, warningAbout } from '@hearsay/runtime/machine';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
@@ -26,9 +26,9 @@ export async function setUpSeed(
   machine: Machine,
 ): Promise<NodeSetup<Seed>> {
   refuseConflicts(values);
-  const { listen, seeds } = await locateSeed(values, machine);
+  const { listen, seeds } = await locateSeed(values, warningAbout('ADDRESSES', machine));
   const isClosed = closedBy(values) !== undefined;
-  let credentials = await credentialsFor(values, machine);
+  let credentials = await credentialsFor(values, warningAbout('CREDENTIALS', machine));
   if (credentials && !isClosed && values.key === undefined && values.dataDir === undefined) {
     machine.warn(
       'using a new key; after a restart, peers that know this key will refuse the next one. ' +
@@ -48,7 +48,8 @@ export async function setUpSeed(
   const isOfOtherNode = (name: string) => seeds.some(({ port }) => name === fileNameOf(port));
   const open = async (folder: string, port: number) => {
     const format = { ...dataFormat, complete, isOfOtherNode };
-    store = await openDataFile(resolve(folder, fileNameOf(port)), machine.warn, format);
+    const { warn } = warningAbout('DATA_FILE', machine);
+    store = await openDataFile(resolve(folder, fileNameOf(port)), warn, format);
   };
   return {
     role: 'seed',

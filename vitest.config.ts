@@ -69,7 +69,7 @@ const quick = [
 /**
  * Beside other networks, installs and a simulation of 1,000 peers get too little processor time.
  */
-const heavy = ['test/e2e/package.test.ts', 'test/browser/network-questions.test.ts'];
+const heavy = ['test/e2e/{frameworks,package}.test.ts', 'test/browser/network-questions.test.ts'];
 const crowded = [
   'test/e2e/{attacks,thirty-peers,without-service}.test.ts',
   // It needs a lost point, and on a busy machine the lab rightly leaves that point open.

@@ -15,6 +15,7 @@
  * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts, programs and maps)
  * - `js NAME`: as two processes that use the library (e2e/library.test.ts)
  * - `sh hosts`, `js service.mjs`: in network namespaces (e2e/six-hosts.test.ts and deploy.test.ts)
+ * - `sh pm2`, `js instrumentation.js`: with the real pm2 and Next.js (e2e/frameworks.test.ts)
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)
  * - `text`, `mermaid`: an illustration or a diagram, which must not contain a command
  */

@@ -84,6 +84,8 @@ export type ConnectRefusal =
   | 'surplus'
   | 'plain text'
   | 'needs --transport udp'
+  /** The port only leads to the peer at this address. */
+  | `entrance of ${string}`
   | KeyRefusal;
 
 /** Why a peer has removed a neighbor. Only `dead` leads to a dead report. */

@@ -83,6 +83,8 @@ export abstract class EmbeddedNode<
   protected onStarted?(running: RunningNode<N>): Promise<void>;
   /** This is the first step of closing, also after a crash. */
   protected onClosing?(running: RunningNode<N>): Promise<void>;
+  /** The node has closed its ports and files. */
+  protected onReleased?(): void;
   protected onClosed?(): void;
 
   protected get environment(): Environment {
@@ -108,19 +110,23 @@ export abstract class EmbeddedNode<
     return this.#closing !== undefined;
   }
 
-  /** If the start fails, nothing is left open. */
+  /**
+   * If the start fails, nothing is left open.
+   * @param values may change during `setUp`.
+   */
   protected async start(
-    { http, logEvents }: Values,
+    values: () => Values,
     setUp: (machine: Machine) => Promise<NodeSetup<N>>,
   ): Promise<this> {
     const { environment } = this;
     const { signal, knownPeers } = this.#options;
     const warn: Machine['warn'] = (line, code = 'CONFIGURATION') => this.warn(line, code);
-    if (logEvents === 'operator') this.#filter = new OperatorEvents();
+    if (values().logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
       signal?.throwIfAborted();
       if (knownPeers !== undefined) this.claimFile(knownPeers, '--known-peers');
       this.#setup = await setUp(environment.machine(warn, signal));
+      const { http } = values();
       if (http !== undefined && environment.bindHttp !== undefined)
         this.#httpServer = await environment.bindHttp(http, this.#role, this.monitor);
       signal?.throwIfAborted();
@@ -195,6 +201,7 @@ export abstract class EmbeddedNode<
     this.#setup?.close?.();
     if (this.#log !== undefined) await this.environment.waitForDisk(this.#log.close());
     for (const file of this.#files) filesInUse.delete(file);
+    this.onReleased?.();
     await new Promise<void>((done) => {
       this.inbox.add(() => {
         done();

@@ -13,6 +13,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { joinMs, PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
+import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
@@ -31,6 +32,7 @@ import {
   readReadyOptions,
   readRequest,
 } from './call-options.js';
+import { ClusterWorker } from './cluster-worker.js';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, TimeoutError } from './errors.js';
@@ -77,16 +79,16 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   readonly #isBusy = { messages: false, maps: false };
   #responder: { readonly call: api.Responder; remove(): void } | undefined;
   #droppedMessages = 0;
+  #worker: ClusterWorker | undefined;
   #controlSocket: { close(): void } | undefined;
 
   static async start(environment: Environment, options: api.PeerOptions): Promise<api.Peer> {
     const peer = new EmbeddedPeer(environment, options);
     const givenIp = options.host === undefined ? {} : { ipToward: undefined };
-    return peer.start(peer.#values, (machine) => {
-      const mapFile = mapFileOf(peer.#values);
-      if (mapFile) peer.claimFile(mapFile, '--data-dir');
-      return setUpPeer(peer.#values, { ...machine, ...givenIp });
-    });
+    return peer.start(
+      () => peer.#worker?.values ?? peer.#values,
+      (machine) => peer.#setUp({ ...machine, ...givenIp }),
+    );
   }
 
   private constructor(environment: Environment, options: api.PeerOptions) {
@@ -457,10 +459,26 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   // Joining and leaving
 
+  async #setUp(machine: Machine) {
+    const values = this.#values;
+    const mapFile = mapFileOf(values);
+    if (mapFile) this.claimFile(mapFile, '--data-dir');
+    const sharesPort = values.port !== 0 && (await this.environment.isClusterWorker?.());
+    if (!sharesPort) return setUpPeer(values, machine);
+    this.#worker = await ClusterWorker.create(values, machine);
+    return this.#worker.setUp(machine);
+  }
+
   protected override async onStarted(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
     agent.listen((event) => this.#handleEvent(event), true);
-    const { control, connect, neighbors } = this.#values;
+    const { control, connect, neighbors, http } = this.#values;
+    this.#worker?.keepEntranceOpen({
+      peer: running.node,
+      serve: (server) => running.serveEntrance?.(server),
+      bindHttp: () =>
+        http?.port ? this.environment.bindHttp?.(http, 'peer', this.#monitor) : undefined,
+    });
     if (control === 'on' && running.serveControl !== undefined) {
       const leave = () => void this.close();
       const socket = await running.serveControl({ agent, leave, record: this.record.bind(this) });
@@ -518,6 +536,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const problem = `this peer closes while messages wait for a handler (${waiting})`;
     const fix = 'they are handled only if the process keeps running';
     this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
+  }
+
+  protected override onReleased(): void {
+    this.#worker?.close();
   }
 
   protected override onClosed(): void {

@@ -14,7 +14,10 @@ export class EmbeddedSeed extends EmbeddedNode<SeedNode, SeedEvents> implements 
   static async start(environment: Environment, options: SeedOptions): Promise<Seed> {
     const values = readSeedOptions(options, environment);
     const seed = new EmbeddedSeed(environment, options, 'seed');
-    return seed.start(values, (machine) => setUpSeed(values, machine));
+    return seed.start(
+      () => values,
+      (machine) => setUpSeed(values, machine),
+    );
   }
 
   members(): Member[] {

@@ -1,4 +1,5 @@
 /** Where the nodes of the library run: on this machine, or in a simulated network. */
+import type { Server } from 'node:net';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
@@ -12,6 +13,8 @@ export interface Environment {
   defaultSeeds(role: NodeRole): readonly string[] | undefined;
   /** Listens and starts the node. Rejects with a `StartError`. */
   start<N extends Node>(setup: NodeSetup<N>, listener: NodeListener): Promise<RunningNode<N>>;
+  /** Whether other workers of `node:cluster` may run the same code. Simulated nodes have none. */
+  isClusterWorker?(): Promise<boolean>;
   /** Simulated nodes serve no HTTP. */
   readonly bindHttp?: typeof bindHttp;
   monotonicMs(): number;
@@ -47,6 +50,7 @@ export interface RunningNode<N> {
   readonly hasExited: boolean;
   /** Opens a control socket. Simulated nodes have none. */
   serveControl?(peer: Parameters<typeof serveControl>[1]): ReturnType<typeof serveControl>;
+  serveEntrance?(server: Server): void;
   /** Frees the sockets after the node's exit. */
   release(): Promise<void>;
 }

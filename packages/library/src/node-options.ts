@@ -26,6 +26,8 @@ import type { PeerOptions, SeedOptions, TopicOptions } from './types.js';
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly queueSize: number;
   readonly publishRate: number;
+  /** The option `port`, if this is a worker that listens on another port. */
+  readonly givenPort?: number;
 }
 
 export const seedOptionNames = optionNames(seedOptions);

@@ -7,6 +7,7 @@ import { ipToward, realMachine } from '@hearsay/runtime/machine';
 import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { StartError } from '@hearsay/runtime/start-error';
+import { isClusterWorker } from '@hearsay/runtime/worker-port';
 import { serveControl } from '@hearsay/service/cli/serve-control';
 import { withoutContext } from './async-context.js';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
@@ -17,6 +18,7 @@ const pollMs = 2;
 export const realEnvironment: Environment = {
   machine: (warn, signal) => ({ ...realMachine(warn, { signal }), ipToward }),
   defaultSeeds: () => (existsSync(config.fallback) ? undefined : []),
+  isClusterWorker,
   start,
   bindHttp,
   monotonicMs: () => performance.now(),
@@ -66,6 +68,7 @@ async function start<N extends Node>(
     node: node as N,
     hasExited: false,
     serveControl: serveControl.bind(undefined, listening.listenAddress),
+    serveEntrance: runtime.serveEntrance.bind(runtime),
     release: async () => {
       await runtime.flushed();
       // A socket that is closed with unread bytes is reset, which can discard the last sent ones.

@@ -16,6 +16,8 @@ export interface PeerContext extends NodeContext {
   readonly knownKeys: KnownKeys;
   /** Why the last attempt to connect to an address has failed. */
   readonly connectFailures: BoundedMap<NodeId, string>;
+  /** The peer behind each address that has answered as an entrance. */
+  readonly entrances: BoundedMap<NodeId, NodeId>;
   /** Peers and messages known from earlier runs, if they are kept. */
   readonly peerStore: PeerStore | undefined;
 }
@@ -49,6 +51,7 @@ export function createContext(
     banList: new BanList(runtime, limits),
     knownKeys,
     connectFailures: new BoundedMap(limits.namedPeersMax),
+    entrances: new BoundedMap(limits.namedPeersMax),
     peerStore: keys.peerStore,
   };
 }

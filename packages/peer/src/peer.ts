@@ -17,6 +17,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
+import type { ConnectionId, ConnectionInfo } from '@hearsay/common/node/runtime';
 import type { Service } from '@hearsay/common/node/service';
 import { decode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import type { LivenessRequest, Message } from '@hearsay/common/protocol/message';
@@ -39,6 +40,7 @@ import { livenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
 import { recordRefusedBy } from './neighbors/candidate-pool.js';
 import type { Discovery, DiscoveryEvents } from './neighbors/discovery.js';
+import { Entrance } from './neighbors/entrance.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
@@ -286,6 +288,16 @@ export class Peer extends BaseNode {
 
   protected onInputLine(line: string): void {
     this.console.handleLine(line);
+  }
+
+  override opened(id: ConnectionId, info: ConnectionInfo): void {
+    super.opened(id, info);
+    const connection = info.isAtEntrance ? this.connections.get(id) : undefined;
+    if (connection === undefined) return;
+    connection.handler = new Entrance(this.context, {
+      connectRequested: (from) => this.neighbors.invite(from),
+      listRequested: (one, from) => this.neighborLists.answer(one, from),
+    });
   }
 
   /** A connection delivers here until `Neighbors.attach` makes it that of a neighbor. */

@@ -24,6 +24,8 @@ export interface DataFormat<Data> {
   complete?(data: Data): boolean;
   /** Whether the file with this name is known to belong to another node. */
   isOfOtherNode?(name: string): boolean;
+  /** The node merges the unused files with such names into its own, and then deletes them. */
+  readonly inherits?: { readonly namePattern: RegExp; merge(data: Data, other: Data): void };
   /** What it means for the user if the file is empty, is cut off, or cannot be written. */
   readonly effects: Readonly<Record<'empty' | 'torn' | 'unwritable', string>>;
 }

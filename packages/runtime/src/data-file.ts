@@ -1,5 +1,5 @@
 /** Opens the file that a seed or a peer keeps in its `--data-dir`. */
-import { readdirSync, realpathSync } from 'node:fs';
+import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { attempt } from '@hearsay/common/result';
@@ -11,6 +11,7 @@ import { makeFolder } from './files/make-folder.js';
 import { describeError } from './files/system-error.js';
 import { StartError } from './start-error.js';
 import { changesWithin } from './system/claim.js';
+import { removePath } from './system/files.js';
 
 export interface DataFile<Data> {
   readonly path: string;
@@ -46,13 +47,21 @@ export async function openDataFile<Data>(
       if (name.startsWith(`${basename(lock.path)}.damaged-`))
         warn(`${path} was damaged earlier, and may lack data: check ${name}, and then delete it`);
     }
-    const former = await dataOfFormerPort(own, warn, format);
+    const { unused, isShared } = await filesBeside(path, format);
+    const inherited = unused.filter(
+      ({ name, data, isDamaged }) => data && !isDamaged && format.inherits?.namePattern.test(name),
+    );
+    for (const { data } of inherited) format.inherits?.merge(own.data, data as Data);
+    const others = unused.filter((one) => !inherited.includes(one));
+    const former = dataOfFormerPort(own, others, isShared || inherited.length > 0, warn, format);
     const data = former ?? own.data;
-    const isChanged = format.complete?.(data);
+    const isChanged = format.complete?.(data) || inherited.length > 0;
     const { stats, isDamaged, intact } = own;
     const { unwritable } = format.effects;
     const file = new LockedJournal(lock, { ...format, stats, isDamaged, unwritable, warn });
-    if (!file.replace(format.textOf(data))) {
+    if (file.replace(format.textOf(data))) {
+      for (const other of inherited) deleteIfUnchanged(other.path, other.changedMs);
+    } else {
       const { problem } = file;
       if (file.isClosed || (stats ?? former) === undefined) {
         file.close();
@@ -75,12 +84,13 @@ export async function openDataFile<Data>(
  * and one file has all the data in it. That file stays, since its node may only be stopped.
  * Otherwise, each start warns of the unused files that have data which this node lacks.
  */
-async function dataOfFormerPort<Data>(
+function dataOfFormerPort<Data>(
   own: ReturnType<typeof loadContent<Data>>,
+  unused: Awaited<ReturnType<typeof filesBeside<Data>>>['unused'],
+  isShared: boolean,
   warn: Warn,
   format: DataFormat<Data>,
-): Promise<Data | undefined> {
-  const { unused, isShared } = await filesBeside(own.path, format);
+): Data | undefined {
   const isIn = (data: Data, other?: Data) => other !== undefined && format.includes(data, other);
   const lacking = unused.filter(({ data }) => !isIn(own.data, data));
   const best = lacking.find(({ data }) => data && lacking.every((one) => isIn(data, one.data)));
@@ -96,6 +106,14 @@ async function dataOfFormerPort<Data>(
   return undefined;
 }
 
+/** A file that stayed would grow so old that it could bring deleted entries back. */
+function deleteIfUnchanged(path: string, changedMs: number): void {
+  const lock = lockOf(path);
+  if (lock.renew() && lock.isHeld)
+    attempt(() => statSync(path).mtimeMs === changedMs && removePath(path));
+  lock.release();
+}
+
 /** The files of other ports, the newest first. A file that cannot be read has no `data`. */
 async function filesBeside<Data>(ownPath: string, format: DataFormat<Data>) {
   // A node that is just starting has only a lock.
@@ -106,7 +124,7 @@ async function filesBeside<Data>(ownPath: string, format: DataFormat<Data>) {
     if (format.isOfOtherNode?.(name) || (await lockOf(path).isUsedByOther())) return [];
     if (attempt(() => isWrittenByOther(path))) return [];
     const { data, isDamaged, stats } = attempt(() => loadContent(path, format)) ?? {};
-    return [{ name, data, isDamaged, changedMs: stats?.mtimeMs ?? 0 }];
+    return [{ name, path, data, isDamaged, changedMs: stats?.mtimeMs ?? 0 }];
   };
   const unused = (await Promise.all(names.map(loadIfUnused))).flat();
   unused.sort((a, b) => b.changedMs - a.changedMs);

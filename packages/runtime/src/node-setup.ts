@@ -3,12 +3,12 @@
  * inside another program, or in a simulated network.
  */
 
-import type { Socket } from 'node:net';
 import { type Address, formatIp, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
 import type { Endpoint } from '@hearsay/common/options/parsers';
+import { success } from '@hearsay/common/result';
 import type { Credentials } from './keys/credentials.js';
 import {
   type DatagramPort,
@@ -23,6 +23,8 @@ export interface NodeSetup<N extends Node = Node> {
   readonly role: NodeRole;
   /** Tried in order; port 0 chooses a free one. */
   readonly listen: readonly Address[];
+  /** Given if the node's ports are bound already. */
+  readonly bound?: Listening;
   /** Undefined for nodes without datagrams. */
   readonly datagramPort?: DatagramPort | undefined;
   /** Enables encryption. May change in `open`. */
@@ -45,15 +47,15 @@ export interface NodeSetup<N extends Node = Node> {
 
 /** Binds the node's ports. Throws a {@link StartError}. */
 export async function bindPorts(setup: NodeSetup): Promise<Listening & { ownAddress: Address }> {
-  const listening = await listen(setup.listen, setup.datagramPort);
+  const listening = setup.bound
+    ? success(setup.bound)
+    : await listen(setup.listen, setup.datagramPort);
   if (!listening.ok) throw cannotListen(setup, listening.error);
   try {
     const ownAddress = ownAddressOf(setup, listening.value.listenAddress);
-    // No node serves the port yet, and the other side will try again.
-    const refuse = (socket: Socket) => socket.destroy();
-    listening.value.server.on('connection', refuse);
+    refuseConnections(listening.value);
     await setup.open?.(ownAddress);
-    listening.value.server.off('connection', refuse);
+    listening.value.server.removeAllListeners('connection');
     return { ...listening.value, ownAddress };
   } catch (error) {
     releasePorts(listening.value);
@@ -69,12 +71,20 @@ export async function bindHttp(endpoint: Endpoint, role: NodeRole, monitor: Moni
   return (await import('./http/serve-http.js')).serveHttp(endpoint, role, monitor);
 }
 
+/** No node serves the port yet, and the other side will try again. */
+export function refuseConnections({ server }: Listening): void {
+  server.on('connection', (socket) => socket.destroy());
+}
+
 export function releasePorts({ server, datagrams }: Listening): void {
   server.close();
   datagrams?.close();
 }
 
-export function cannotListen({ inUseFix }: NodeSetup, errors: readonly ListenError[]): StartError {
+export function cannotListen(
+  { inUseFix }: Pick<NodeSetup, 'inUseFix'>,
+  errors: readonly ListenError[],
+): StartError {
   const isTaken = errors.some(({ code }) => code === 'EADDRINUSE');
   const line = describeListenErrors(errors, inUseFix);
   return new StartError(isTaken ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);

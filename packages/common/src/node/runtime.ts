@@ -28,6 +28,8 @@ export interface ConnectionInfo {
   readonly remote: Address;
   /** Fingerprint of the other side's key; only for encrypted connections. */
   readonly fingerprint?: Fingerprint;
+  /** Whether it has arrived at a further port, which the node keeps open for a former worker. */
+  readonly isAtEntrance?: boolean;
 }
 
 /** What a node can request. */

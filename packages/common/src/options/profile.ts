@@ -96,7 +96,7 @@ function lastValues<T>(
   return last;
 }
 
-const nameCharactersMax = 64;
+export const nameCharactersMax = 64;
 
 const keyRule = 'use up to 64 letters, digits and . _ / -, beginning with a letter or digit';
 const topicRule = 'use up to 128 letters, digits and . _ : / -, beginning with a letter or digit';

@@ -20,17 +20,36 @@ import { preparePeer } from '../prepare-peer.js';
 import { conflictIn, type PeerValues } from '../settings/options.js';
 import { locatePeer } from './contacts.js';
 
+/** Where a peer listens, and where it finds the others. */
+export type Place = Awaited<ReturnType<typeof locatePeer>> & {
+  readonly contacts: Pick<PeerOptions, 'siblings'>;
+};
+
+/** Throws a {@link StartError}, also if two options exclude each other. */
+export async function locateCheckedPeer(
+  given: PeerValues & SeedSource,
+  machine: Machine,
+): Promise<Place> {
+  const values = withTlsIfClosed(given);
+  const conflict = conflictIn(values);
+  if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
+  return locatePeer(values, warningAbout('ADDRESSES', machine));
+}
+
+export function datagramPortOf({ transport, share, sharePort }: PeerValues) {
+  return transport === 'udp' || share !== undefined ? (sharePort ?? 'same') : undefined;
+}
+
 /** Throws a {@link StartError}. */
 export async function setUpBasicPeer<P extends Peer>(
   given: PeerValues & SeedSource,
   machine: Machine,
   createPeer: (options: PeerOptions) => P,
+  place?: Place,
 ): Promise<NodeSetup<P>> {
   const values = withTlsIfClosed(given);
-  const conflict = conflictIn(values);
-  if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
-  const { transport, share, knownPeers } = values;
-  const { listen, contacts } = await locatePeer(values, warningAbout('ADDRESSES', machine));
+  const { share, knownPeers } = values;
+  const { listen, contacts } = place ?? (await locateCheckedPeer(values, machine));
   const credentials = await credentialsFor(values, warningAbout('CREDENTIALS', machine));
   const limits = machine.limitsFor('peer');
   const folder = share === undefined ? undefined : openFolder(share, values, machine);
@@ -44,7 +63,7 @@ export async function setUpBasicPeer<P extends Peer>(
   return {
     role: 'peer',
     listen: [listen],
-    datagramPort: transport === 'udp' || folder ? (values.sharePort ?? 'same') : undefined,
+    datagramPort: datagramPortOf(values),
     credentials,
     advertise: (bound) => values.advertise ?? bound,
     limits,

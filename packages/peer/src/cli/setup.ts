@@ -11,18 +11,20 @@ import { StartError } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import { openMapStore } from '@hearsay/service/cli/map-store';
 import { Handlers } from '@hearsay/service/handlers/handlers';
+import type { PeerOptions } from '../peer-options.js';
 import type { PeerValues } from '../settings/options.js';
 import { ServicePeer } from '../with-service/service-peer.js';
-import { setUpBasicPeer } from './basic-setup.js';
+import { type Place, setUpBasicPeer } from './basic-setup.js';
 
 /** Throws a {@link StartError}. */
 export async function setUpPeer(
   values: PeerValues & SeedSource,
   machine: Machine,
+  place?: Place,
 ): Promise<NodeSetup<ServicePeer>> {
   const profile = profileOf(values, machine);
   let mapStore: Awaited<ReturnType<typeof openMapStore>>;
-  const setup = await setUpBasicPeer(values, machine, (options) => {
+  const createPeer = (options: PeerOptions) => {
     const peer = new ServicePeer({ ...options, profile, mapStore });
     peer.agent.limitRate(values);
     if (values.on.length > 0 && machine.shell !== undefined) {
@@ -30,7 +32,8 @@ export async function setUpPeer(
       peer.onStopping = () => running.stop();
     }
     return peer;
-  });
+  };
+  const setup = await setUpBasicPeer(values, machine, createPeer, place);
   const exposed = setup.listen.find(({ ip }) => !isLoopbackIp(ip));
   if (values.on.length > 0 && exposed !== undefined && closedBy(values) === undefined) {
     machine.warn(

@@ -98,13 +98,19 @@ export class CandidatePool {
 
   /** @param isAlone whether this peer has no neighbors: the other peer may still be starting. */
   recordFailure(id: NodeId, reason: RequestFailure | 'classic', isAlone = false): void {
-    const { log, limits, settings } = this.context;
+    const { log, settings } = this.context;
     if (this.lost.has(id)) return this.pause(id);
     // Where classic peers are refused, one is dialed again and again: log only the first time.
     const isNews = this.failuresOf(id) === 0 || !settings.refusesClassic;
     if (isNews) log.write({ event: 'connect-failed', neighbor: id, reason });
     // The other peer is not to blame if this machine has run out of sockets.
     if (reason === 'no-resources') return this.pause(id);
+    this.recordAbsence(id, isAlone);
+  }
+
+  /** No peer is at this address now. */
+  recordAbsence(id: NodeId, isAlone: boolean): void {
+    const { limits } = this.context;
     this.backOff(id, isAlone ? limits.refreshFewMs : limits.candidateRestMs);
   }
 

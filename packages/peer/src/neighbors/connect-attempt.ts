@@ -3,13 +3,14 @@
  * the connection open. A classic peer answers without a line end, and expects the next message over
  * another connection. A full classic peer does not answer at all.
  */
-import type { Address } from '@hearsay/common/address';
+import type { Address, NodeId } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import { isTimeout } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import type { CloseReason, ConnectRefusal, RequestFailure } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
+import { peerBehind } from './entrance.js';
 import { FirstContact, type FirstContactOptions } from './first-contact.js';
 import { probeAddress } from './probe.js';
 
@@ -18,6 +19,8 @@ export type ConnectOutcome =
   | { readonly kind: 'accepted'; readonly connection?: Connection; readonly isTagged?: boolean }
   /** It is alive but refused. `duplicate`: there is already a connection. */
   | { readonly kind: 'refused'; readonly reason: ConnectRefusal }
+  /** No peer is at this address, but its port leads to another one. */
+  | { readonly kind: 'entrance'; readonly peer: NodeId }
   /** It could not be reached, or did not answer in time. A stalled dial has found a listener. */
   | { readonly kind: 'failed'; readonly reason: RequestFailure; readonly isStalled?: boolean };
 
@@ -84,9 +87,13 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
       this.context.connections.close(connection);
       return this.done({ kind: 'accepted' });
     }
-    if (message.ok && message.value.kind === 'connect-refused' && !unreadablePattern.test(text)) {
-      this.cancel();
-      return this.done({ kind: 'refused', reason: message.value.reason });
+    if (message.ok && message.value.kind === 'connect-refused') {
+      const { reason } = message.value;
+      const peer = peerBehind(reason);
+      if (peer !== undefined || !unreadablePattern.test(text)) {
+        this.cancel();
+        return this.done(peer ? { kind: 'entrance', peer } : { kind: 'refused', reason });
+      }
     }
     this.context.log.recordDropped('unexpected answer to a connect request', text, connection.from);
     this.contact.rejected(connection);

@@ -202,6 +202,15 @@ export class Neighbors {
     return true;
   }
 
+  /** Dials a peer that has met an entrance, or that is behind one. */
+  invite(id: NodeId): void {
+    const { selfId, entrances } = this.context;
+    if (this.hasLeft || id === selfId || entrances.has(id)) return;
+    if (this.isNeighborOrPending(id) || this.isBanned(id)) return;
+    if (this.ownCapacity() > this.pendingCount() && this.candidates.takeDial())
+      this.startAttempt(id);
+  }
+
   redial(neighbor: Neighbor): void {
     if (neighbor.kind === 'hearsay' && !this.attempts.has(neighbor.id))
       this.startAttempt(neighbor.id);
@@ -440,6 +449,12 @@ export class Neighbors {
         // Both ends have dialed, and the other end's connection stays in place of this one.
         if (outcome.reason === 'duplicate' && known === undefined) this.repay();
         return this.candidates.recordRefusal(id, outcome.reason);
+      case 'entrance':
+        // A peer that had this address has ended, as if its machine had refused the connection.
+        this.context.connectFailures.setNewest(id, 'refused');
+        this.context.entrances.setNewest(id, outcome.peer);
+        this.candidates.recordAbsence(id, this.size === 0);
+        return this.invite(outcome.peer);
       case 'failed':
         this.context.connectFailures.setNewest(id, outcome.reason);
         // Whether a neighbor is dead is for `Liveness` to find out.
@@ -482,6 +497,7 @@ export class Neighbors {
       before?.isUnlisted !== false && !isDialedByUs && !this.discovery.knows(id);
     this.all.set(id, neighbor);
     this.context.connectFailures.delete(id);
+    this.context.entrances.delete(id);
     const wasLost = this.candidates.lost.delete(id);
     if (connection !== undefined) this.attach(neighbor, connection);
     if (neighbor === before) return this.events.reconnected(neighbor);

@@ -23,6 +23,8 @@ import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 export interface VariantOptions {
   /** Peers to join through. */
   readonly connect?: readonly Contact[];
+  /** The other workers of this host at the start. Unlike `connect`, they need not return. */
+  readonly siblings?: readonly Address[];
   /** Fixed neighbors. */
   readonly neighbors?: readonly Address[];
   /** Required with `transport: 'udp'`. */
@@ -43,8 +45,10 @@ interface UdpOptions {
 export function discoveryWithoutSeeds(
   context: PeerContext,
   events: DiscoveryEvents,
-  { neighbors = [], connect = [] }: VariantOptions,
+  { neighbors = [], connect: given = [], siblings = [] }: VariantOptions,
 ): Discovery {
+  const hasFixedGraph = neighbors.length > 0 && given.length === 0;
+  const connect = hasFixedGraph ? given : [...given, ...siblings];
   return isMesh(context.settings)
     ? new MeshDiscovery(context, events, connect)
     : new MemberDiscovery(context, events, neighbors, connect);

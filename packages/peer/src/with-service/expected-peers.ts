@@ -7,7 +7,11 @@ import { failureAt } from '../liveness/refusals.js';
 import type { Peer } from '../peer.js';
 import type { UnusableNames } from './unusable-names.js';
 
-type PeerWithAgent = Peer & { readonly agent: Agent; readonly unusableNames: UnusableNames };
+type PeerWithAgent = Peer & {
+  readonly agent: Agent;
+  readonly unusableNames: UnusableNames;
+  readonly siblings: readonly NodeId[];
+};
 
 /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
 export function whyNotFirst(peer: PeerWithAgent): string | undefined {
@@ -48,8 +52,13 @@ export function areAllDown(peer: PeerWithAgent): boolean {
   return ids.every((id) => failureAt(peer.context, id) === 'refused');
 }
 
-export function contactsOf({ discovery }: PeerWithAgent): readonly NodeId[] {
-  return discovery.contacts?.ids ?? discovery.knownPeers;
+/** An entrance stands for the peer behind it, and a worker of this host may be gone for good. */
+export function contactsOf({ discovery, context, siblings }: PeerWithAgent): readonly NodeId[] {
+  const ids = discovery.contacts?.ids ?? discovery.knownPeers;
+  const { entrances, selfId } = context;
+  if (entrances.size + siblings.length === 0) return ids;
+  const isGone = (id: NodeId) => siblings.includes(id) && failureAt(context, id) === 'refused';
+  return ids.map((id) => entrances.get(id) ?? id).filter((id) => id !== selfId && !isGone(id));
 }
 
 /** A dead member may be alive behind a partition, unless its machine refuses connections. */

@@ -1,6 +1,6 @@
 /** A peer with the messaging service plugged in, as the command and the library run it. */
 
-import type { NodeId } from '@hearsay/common/address';
+import { formatAddress, type NodeId } from '@hearsay/common/address';
 import type { ServiceHost } from '@hearsay/common/node/service';
 import type { Result } from '@hearsay/common/result';
 import { Agent } from '@hearsay/service/agent';
@@ -25,6 +25,7 @@ export function startPeer(values: PeerValues, start: PeerStart & ServiceOptions)
 export class ServicePeer extends Peer {
   readonly agent: Agent;
   readonly unusableNames: UnusableNames;
+  readonly siblings: readonly NodeId[];
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;
   private hasStopped = false;
@@ -32,6 +33,7 @@ export class ServicePeer extends Peer {
   constructor(options: ServicePeerOptions) {
     super(options);
     this.unusableNames = new UnusableNames(options.connect ?? [], options.self.ip);
+    this.siblings = options.siblings?.map(formatAddress) ?? [];
     const service = new MessagingService(this.createHost(), options);
     this.service = service;
     this.agent = new Agent(service);

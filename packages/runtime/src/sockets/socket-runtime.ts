@@ -113,6 +113,11 @@ export class SocketRuntime implements Runtime {
     this.node.start();
   }
 
+  /** Accepts connections at a further port too. The caller closes that server. */
+  serveEntrance(server: Server): void {
+    server.on('connection', (socket) => this.accept(socket, { isAtEntrance: true }));
+  }
+
   monotonicMs(): number {
     return performance.now();
   }
@@ -232,7 +237,7 @@ export class SocketRuntime implements Runtime {
     for (const connection of this.connections.values()) connection.destroy();
   }
 
-  private accept(socket: Socket): void {
+  private accept(socket: Socket, mark?: Pick<ConnectionInfo, 'isAtEntrance'>): void {
     const { remoteAddress, remotePort } = socket;
     // The client has already disconnected.
     if (this.isHalted || remoteAddress === undefined || remotePort === undefined) {
@@ -242,9 +247,9 @@ export class SocketRuntime implements Runtime {
     this.reader.connectionAccepted();
     const remote = { ip: socketIp(remoteAddress), port: remotePort };
     this.transport.accept(socket, (result) => {
-      if (result.ok)
-        this.addConnection(result.value.socket).open(connectionInfo('in', remote, result.value));
-      else this.node.handshakeFailed(remote, result.error);
+      if (!result.ok) return this.node.handshakeFailed(remote, result.error);
+      const info = { ...connectionInfo('in', remote, result.value), ...mark };
+      this.addConnection(result.value.socket).open(info);
     });
   }
 

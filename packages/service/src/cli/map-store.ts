@@ -14,7 +14,7 @@ const format = {
   bytesMax: 4 * LIMITS.mapOverfillMax * LIMITS.mapBytesMax,
   parse: (text: Buffer) => parseMapFile(text, LIMITS),
   textOf: replicaText,
-  namePattern: /^maps(_\d+)?\.txt$/,
+  namePattern: /^maps(_\d+){0,2}\.txt$/,
   // A changed entry would spread to new members, and no neighbor would correct it.
   isEditable: false,
   includes: (data: Replica, other: Replica) =>
@@ -28,17 +28,30 @@ const format = {
 
 const unwritable = { append: () => false, sync: () => false, replace: () => false, close() {} };
 
+/** `givenPort` is the port of the options, if the peer is a worker that has moved to another. */
+type Values = ServiceValues & { readonly givenPort?: number };
+
 /** Peers with fixed ports can share a folder, as seeds do. */
-export function mapFileOf({ dataDir, port }: ServiceValues) {
-  return dataDir && resolve(dataDir, port ? `maps_${port}.txt` : 'maps.txt');
+export function mapFileOf({ dataDir, port, givenPort }: Values) {
+  const ports = [givenPort, port].filter(Boolean);
+  return dataDir && resolve(dataDir, `${['maps', ...ports].join('_')}.txt`);
+}
+
+/** Workers change their ports, so each takes over the files that other workers have left. */
+function inheritanceOf({ port, givenPort = port }: Values) {
+  return {
+    namePattern: new RegExp(`^maps_${givenPort}(_\\d+)?\\.txt$`),
+    merge: (data: Replica, other: Replica) =>
+      data.merge(other.deltaAfter({ get: (writer) => data.lastOf(writer) }, true)),
+  };
 }
 
 /** Rejects with a `StartError`. */
-export async function openMapStore(values: ServiceValues, { warn }: Machine) {
+export async function openMapStore(values: Values, { warn }: Machine) {
   const path = mapFileOf(values);
   if (!path) return undefined;
   try {
-    return await openDataFile(path, warn, format);
+    return await openDataFile(path, warn, { ...format, inherits: inheritanceOf(values) });
   } catch (error) {
     // The variable may be meant only for the seeds, so it must not keep a peer from starting.
     if (values.dataDir !== process.env.HEARSAY_DATA_DIR) throw error;

@@ -1,0 +1,196 @@
+/**
+ * The service of library.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing` under
+ * Jest. These tools are too large for the devDependencies, so the tests need the registry.
+ */
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { version } from '@hearsay/runtime/version';
+import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
+import { Markdown, root } from '../markdown.js';
+import { skipFor } from '../missing-tools.js';
+import { type Host, hearsay, Lan, whyNoHosts } from './hosts.js';
+
+const tools = ['pm2@7.0.4', 'jest@30.5.2', 'next@16.5.3', 'react@19', 'react-dom@19'];
+const project = mkdtempSync(join(tmpdir(), 'hearsay-frameworks-'));
+const { blocks } = new Markdown('docs/guides/library.md');
+const linesOf = (fence: string) => blocks.find(({ info }) => info === fence)?.lines ?? [];
+const patiently = { timeout: 120_000, interval: 200 };
+const env = {
+  PATH: [join(project, 'node_modules/.bin'), process.env.PATH].join(delimiter),
+  HEARSAY_SECRET: randomBytes(32).toString('hex'),
+  NODE_ENV: 'production',
+  NEXT_TELEMETRY_DISABLED: '1',
+};
+
+function write(path: string, text: string): void {
+  mkdirSync(dirname(join(project, path)), { recursive: true });
+  writeFileSync(join(project, path), text);
+}
+
+/** Runs a shell command on a host, and fails unless it exits with 0. */
+async function run(host: Host, command: string, variables = {}): Promise<string> {
+  const program = host.start(['sh', '-c', command], { ...env, ...variables });
+  expect(await program.ended, program.stdout + program.stderr).toBe(0);
+  return program.stdout;
+}
+
+beforeAll(async () => {
+  const npm = (cwd: string, ...words: string[]) =>
+    promisify(execFile)('npm', [...words, '--ignore-scripts'], { cwd });
+  await npm(root, 'pack', '--pack-destination', project);
+  write('package.json', '{ "type": "module" }');
+  const archive = `./hearsay-${version}.tgz`;
+  await npm(project, 'install', '--prefix=.', '--prefer-offline', '--no-audit', archive, ...tools);
+  write('service.mjs', linesOf('js service.mjs').join('\n'));
+}, 600_000);
+
+afterAll(() => rmSync(project, { recursive: true }));
+
+interface Note {
+  readonly event: 'ready' | 'sent' | 'deleted' | 'has' | 'gap' | 'exited';
+  readonly key?: string;
+  readonly atMs: number;
+}
+
+/** What each worker of pm2-server.js has noted so far. */
+function readWorkers() {
+  return readdirSync(join(project, 'notes')).map((name) => {
+    const lines = readFileSync(join(project, 'notes', name), 'utf8').split('\n');
+    const notes: Note[] = lines.slice(0, -1).map((line) => JSON.parse(line));
+    const all = (event: Note['event']) => notes.filter((note) => note.event === event);
+    return { name, all, isRunning: all('exited').length === 0 };
+  });
+}
+
+/** The messages and keys that a running worker lacks, of all that were sent before a time. */
+function missingAt(beforeMs: number): string[] {
+  const workers = readWorkers();
+  const sent = workers.flatMap(({ all }) => all('sent')).filter(({ atMs }) => atMs < beforeMs);
+  return workers.flatMap(({ name, all, isRunning }) => {
+    const lacking = (event: Note['event'], sinceMs: number) => {
+      const keys = new Set(all(event).map(({ key }) => key));
+      const missing = sent.filter(({ key, atMs }) => atMs > sinceMs && !keys.has(key));
+      return missing.map(({ key }) => `${name} lacks "${event} ${key}"`);
+    };
+    const readyMs = all('ready')[0]?.atMs ?? Infinity;
+    return isRunning ? [...lacking('deleted', readyMs), ...lacking('has', 0)] : [];
+  });
+}
+
+test('two hosts with three workers each lose no message or key in a reload by pm2', async (context) => {
+  skipFor(context, whyNoHosts());
+  cpSync(join(root, 'test/e2e/pm2-server.js'), join(project, 'server.mjs'));
+  mkdirSync(join(project, 'notes'));
+  const [start = '', reload = '', stop = ''] = linesOf('sh pm2');
+  const lan = await Lan.create();
+  lan.point('web', 11, 12);
+  const machines = await Promise.all(
+    [11, 12].map(async (number) => {
+      const host = await lan.addHost(number);
+      const own = { PM2_HOME: join(host.folder, 'pm2'), SERVICE: join(project, 'service.mjs') };
+      // All workers end with the first process of their namespace.
+      const isolated = ['unshare', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child'];
+      const script = `hostname web${number}; cd '${project}'; ${start}; echo started; exec cat`;
+      const daemon = host.start([...isolated, 'sh', '-ec', script], { ...env, ...own });
+      await expect.poll(() => daemon.stdout + daemon.stderr, patiently).toMatch(/^started$/m);
+      const pm2 = (command: string) => run(host, command, own);
+      return { host, pm2 };
+    }),
+  );
+  const errorLogs = () => machines.map(({ host }) => host.sh('cat pm2/logs/*error*.log')).join('');
+  onTestFailed(() => console.log(readWorkers().map(({ name, isRunning }) => [name, isRunning])));
+  const running = () => readWorkers().filter(({ isRunning }) => isRunning);
+  const expectAllDelivered = async (workerCount: number) => {
+    const senders = () => running().filter(({ all }) => all('sent').length >= 20);
+    await expect.poll(() => senders().length, patiently).toBe(workerCount);
+    const nowMs = Date.now();
+    await expect.poll(() => missingAt(nowMs).slice(0, 5), patiently).toEqual([]);
+  };
+
+  write('traffic', '');
+  await expectAllDelivered(6);
+  for (const { pm2 } of machines) {
+    await pm2(reload);
+    await expectAllDelivered(6);
+  }
+  const [first, second] = machines as [(typeof machines)[0], (typeof machines)[0]];
+  await first.pm2(stop);
+  await expectAllDelivered(3);
+  // A new member needs only the given port, although the worker that had it is gone.
+  const guest = first.host.start(
+    [...hearsay, 'peer', '--profile=lan', '--connect=web:7000', '--log-format=json'],
+    env,
+  );
+  const joined = () => guest.records('member').filter(({ change }) => change === 'join');
+  await expect.poll(() => joined().length, patiently).toBe(3);
+  await guest.end();
+
+  const workers = readWorkers();
+  expect([workers.length, workers.flatMap(({ all }) => all('gap'))]).toEqual([12, []]);
+  expect(errorLogs()).toBe('');
+  await second.pm2(stop);
+  expect(running()).toEqual([]);
+}, 600_000);
+
+test('Next.js builds the recipe of library.md, and its routes share one peer', async (context) => {
+  skipFor(context, whyNoHosts());
+  write('instrumentation.js', linesOf('js instrumentation.js').join('\n'));
+  for (const name of ['a', 'b']) {
+    const body = `await globalThis.service.invalidate('${name}'); return new Response('done');`;
+    write(`app/${name}/route.js`, `export async function POST() { ${body} }`);
+  }
+  const lan = await Lan.create();
+  lan.point('web', 11, 12);
+  const [server, other] = [await lan.addHost(11), await lan.addHost(12)];
+  await run(server, `cd '${project}'; next build`);
+  const handler = 'message:cache=echo "$HEARSAY_MESSAGE_TEXT" >> handled';
+  const flags = ['--profile=lan', '--connect=web:7000', '--port=7000', '--log-format=json'];
+  const member = other.start([...hearsay, 'peer', ...flags, '--on', handler], env);
+  const next = server.start(['next', 'start', project], { ...env, NEXT_MANUAL_SIG_HANDLE: 'true' });
+  const changes = () => member.records('member').map(({ change }) => change);
+  await expect.poll(changes, patiently).toContain('join');
+  for (const name of ['a', 'b']) {
+    const post = `fetch('http://127.0.0.1:3000/${name}', { method: 'POST' })`;
+    expect(await run(server, `node -e "${post}.then((r) => console.log(r.statusText))"`)).toBe(
+      'OK\n',
+    );
+  }
+  expect(await next.end('SIGTERM')).toBe(0);
+  await expect.poll(() => changes().at(-1), patiently).toBe('left');
+  const handled = () => other.sh('touch handled; sort handled');
+  await expect.poll(handled, patiently).toBe('a\nb\n');
+}, 600_000);
+
+test('a simulated network runs under the fake timers of Jest', async () => {
+  const program = `
+    import { createNetwork } from 'hearsay/testing';
+    test('a message arrives', async () => {
+      const network = createNetwork();
+      const first = await network.createPeer({ profile: 'lan' });
+      const second = await network.createPeer({ profile: 'lan', connect: [first.address] });
+      const texts = [];
+      first.subscribe('t', ({ text }) => texts.push(text), { concurrency: 1 });
+      await second.publish('x', { topic: 't', receipts: true });
+      await network.run('1s');
+      await network.close();
+      expect(texts).toEqual(['x']);
+    }, 120_000);`;
+  write('jest/network.test.js', program);
+  const config = { rootDir: 'jest', transform: {}, fakeTimers: { enableGlobally: true } };
+  const jest = ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--json'];
+  const words = [...jest, '--config', JSON.stringify(config)];
+  const { stdout } = await promisify(execFile)(process.execPath, words, { cwd: project });
+  expect(JSON.parse(stdout)).toMatchObject({ numPassedTests: 1 });
+});

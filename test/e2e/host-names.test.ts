@@ -60,6 +60,36 @@ test('members with the same command line follow records that appear late and cha
   await expect.poll(() => [first.child.exitCode, late.child.exitCode], patiently).toEqual([0, 0]);
 });
 
+test('a peer joins by each name that the system resolves, behind a silent search domain', async (context) => {
+  skipFor(context, whyNoHosts());
+  const lan = await Lan.create();
+  const [a, b] = [await lan.addHost(11), await lan.addHost(12)];
+  const listen = "dgram.createSocket('udp4').bind(54, () => console.log('ready'))";
+  const deaf = b.start([process.execPath, '--eval', listen]);
+  const nameServer = b.start([
+    ...['dnsmasq', '--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts'],
+    ...['--server=/silent.test/127.0.0.1#54', '--local=/#/'],
+    `--host-record=web.test,xn--zrich-kva.test,${ipAt(11)}`,
+  ]);
+  await Promise.all([deaf.printed('stdout'), nameServer.printed('stderr')]);
+  b.sh(`echo 'nameserver 127.0.0.1' > /etc/resolv.conf`);
+  const resolver = { LOCALDOMAIN: 'silent.test', RES_OPTIONS: 'ndots:5 timeout:1 attempts:1' };
+  const start = (host: Host, ...words: string[]) =>
+    host.start([...hearsay, 'peer', '--profile', 'lan', ...words, ...json], {
+      ...secret,
+      ...resolver,
+    });
+  start(a, '--port', '7000');
+  const [missing, ...joining] = ['missing.test', 'web.test', 'WEB.test.', 'zürich.test'].map(
+    (name, index) => start(b, '--port', `${7001 + index}`, '--connect', `${name}:7000`),
+  );
+  for (const peer of joining) await logged(peer, 'member');
+  // The system says that this name does not exist, but it may exist in the silent domain.
+  expect(await logged(missing as Program, 'name-unresolved')).toMatchObject([
+    { reason: 'ETIMEOUT' },
+  ]);
+});
+
 test('a closed seed waits for its own name, and its peer follows it to a new IP', async (context) => {
   skipFor(context, whyNoHosts());
   const lan = await Lan.create();

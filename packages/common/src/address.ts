@@ -23,8 +23,10 @@ export const portMax = 65_535;
 const octet = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';
 const ipv4Pattern = new RegExp(`^${octet}(?:\\.${octet}){3}$`);
 const ipv6Pattern = /^[0-9a-fA-F:]+(?:\.\d+){0,3}$/;
-/** Underscores are allowed because Docker Compose uses them in host names. */
-const hostNamePattern = /^(?=.{1,253}$)\w[\w-]*(?:\.\w[\w-]*)*$/;
+/** Docker Compose uses underscores in host names. A final dot turns the search domains off. */
+const hostNamePattern = /^(?=.{1,253}\.?$)\w[\w-]*(?:\.[\w-]+)*\.?$/;
+/** A text that ends in a number, and also begins with one or has a second one before it. */
+const mistypedIpPattern = /^\d+(?:\.(?:.*\.)?\d+)?\.?$|\.\d+\.\d+\.?$/;
 
 /**
  * The canonical form of an IP (IPv6 lower case and compressed); undefined if the text is not an IP.
@@ -47,12 +49,23 @@ function unmapIpv4(ip: string): string {
 }
 
 /**
- * A host from user input: a canonical IP or a lower-case name; undefined if it is neither. A name
- * must not end in a number, so that a mistyped IP is not taken for a name.
+ * A host from user input: a canonical IP or a lower-case name in ASCII; undefined if it is neither.
+ * A mistyped IP is not taken for a name.
  */
 export function parseHost(text: string): string | undefined {
-  const isName = hostNamePattern.test(text) && !/(?:^|\.)\d+$/.test(text);
-  return parseIp(text) ?? (isName ? text.toLowerCase() : undefined);
+  const name = toAscii(text);
+  const isName = hostNamePattern.test(name) && !mistypedIpPattern.test(name);
+  return parseIp(text) ?? (isName ? name.toLowerCase() : undefined);
+}
+
+/** DNS knows an international name such as `zürich.test` as `xn--zrich-kva.test`. */
+function toAscii(text: string): string {
+  const isInternational = /\P{ASCII}/u.test(text) && /^[\p{L}\p{M}\p{N}_.-]+$/u.test(text);
+  try {
+    return isInternational ? new URL(`http://${text}`).hostname : text;
+  } catch {
+    return text;
+  }
 }
 
 /** Parses a decimal port, 1 to 65535, without sign or leading zero. */

@@ -72,6 +72,15 @@ describe('A1: a config file lists the seeds, one address per line', () => {
     ]);
   });
 
+  test.each([
+    ['web.cluster.test.', 'web.cluster.test.'],
+    ['Zürich.test', 'xn--zrich-kva.test'],
+    ['3f2a.10-0-0-1.test', '3f2a.10-0-0-1.test'],
+    ['web.1', 'web.1'],
+  ])('%s is the host name %s', (name, host) => {
+    expect(seedsOf(`${name}:5001\n${name} 5002`)).toEqual([`${host}:5001`, `${host}:5002`]);
+  });
+
   test('IPv6 needs brackets before a colon, but not before a comma', () => {
     expect(seedsOf('[::1]:5001\n::1,5002\n[::1],5003')).toEqual([
       '[::1]:5001',
@@ -92,6 +101,13 @@ describe('problems are reported with line and fix', () => {
       },
     ]);
   });
+
+  test.each(['127.0.0.1.:5001', 'l27.0.0.1:5001', '10.0.O.1:5001', 'web..:5001', 'ü/x:5001'])(
+    '%s is no host name',
+    (text) => {
+      expect(problemsOf(text)).toMatchObject([{ code: 'bad-address', line: 1, text }]);
+    },
+  );
 
   test.each(['127.0.0:5001', '127.0.0.1.5001', '300.0.0.1:5001', '127.0.0.1:', ':5001', '5001'])(
     '%s is a mistyped IP, not a host name',

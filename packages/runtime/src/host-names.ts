@@ -20,13 +20,16 @@ export interface ResolveOptions {
 
 /** The longest delay that a name server causes if the node can start without the name. */
 const firstLookupMs = 1_500;
+/** With a dead name server, the system needs five seconds for each search domain. */
+const patientLookupMs = 45_000;
 
 /** Looks a name up once. An IP stands for itself. Never throws. */
 export async function ipsOf(host: string, options: ResolveOptions): Promise<FoundIps> {
   const { lookup, isPatient, signal } = options;
   const literalIp = parseIp(host);
   if (literalIp !== undefined) return success([literalIp]);
-  return lookup?.(host) ?? lookUpAll(host, isPatient ? signal : AbortSignal.timeout(firstLookupMs));
+  if (lookup !== undefined) return lookup(host);
+  return lookUpAll(host, isPatient ? signal : AbortSignal.timeout(firstLookupMs), patientLookupMs);
 }
 
 /**

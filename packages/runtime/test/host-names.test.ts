@@ -2,7 +2,7 @@
 import { failure, success } from '@hearsay/common/result';
 import { expect, test } from 'vitest';
 import { resolveHost } from '../src/host-names.js';
-import { searchOrder } from '../src/sockets/look-up.js';
+import { searchOrder } from '../src/sockets/name-servers.js';
 
 /** Resolves `seed1`; each attempt returns the next answer, and an empty one is a failure. */
 async function resolved(...answers: string[][]) {
@@ -57,6 +57,7 @@ test.each([
   ['web.shop', 'search a.test\n', 'web.shop web.shop.a.test'],
   ['web.shop', 'search a.test\noptions edns0 ndots:5\n', 'web.shop.a.test web.shop'],
   ['web', 'search a.test\noptions ndots:0\n', 'web web.a.test'],
+  ['web.', 'search a.test\noptions ndots:5\n', 'web.'],
 ])('%s with the resolv.conf %j is looked up as %s', (host, resolvConf, names) => {
   expect(searchOrder(host, resolvConf).join(' ')).toBe(names);
 });

@@ -1,4 +1,4 @@
-// Tests a presence list through a partition. Minutes of virtual time pass in a moment.
+// Tests a presence list through a partition. The virtual time passes in a moment.
 // Run it with: node partition.test.js
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -8,7 +8,7 @@ for (const rng of [1, 2, 3]) {
   test(`a server that is cut off goes offline, and comes back (rng ${rng})`, async () => {
     const network = createNetwork({ rng, loss: 0.02, delay: ['5ms', '40ms'] });
     async function start(name, connect) {
-      const peer = await network.createPeer({ overlay: 'mesh', connect });
+      const peer = await network.createPeer({ profile: 'lan', connect });
       const online = peer.map('online');
       await online.set(name, true, { ephemeral: true });
       return { peer, online };
@@ -20,7 +20,7 @@ for (const rng of [1, 2, 3]) {
     await network.runUntil(areAllOnline);
 
     network.partition([three.peer]);
-    await network.run('1m');
+    await network.run('15s');
     assert.deepEqual([...one.online.keys()], ['web-1', 'web-2']);
     assert.deepEqual([...three.online.keys()], ['web-3']);
 

@@ -17,6 +17,8 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm ci && npm run build
+      # Since 24.04, Ubuntu restricts the namespaces that keep submissions off the network.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # Exit code 1 says that some submissions have no grade, so the part is complete.
       - run: npx --no-install lab grade-all class --shard ${{ matrix.part }}/4 || [ $? = 1 ]
       # An artifact cannot have all file names that students use, but an archive can.

@@ -13,6 +13,9 @@ import type { Session } from './documents-harness.js';
 /** The version of Node that all recipes name. */
 export const recipeNode = 26;
 
+/** Without this step, Ubuntu's runners refuse namespaces. It must not change this machine. */
+const allowNamespaces = 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0';
+
 interface Step {
   readonly uses?: string;
   readonly with?: Readonly<Record<string, string>>;
@@ -38,8 +41,11 @@ export async function runWorkflow(
     for (const part of strategy?.matrix.part ?? [0]) {
       const workspace = mkdtempSync(join(session.folder, 'job-'));
       const filled = JSON.stringify(steps).replace(/\$\{\{ matrix\.part \}\}/g, `${part}`);
+      let hasNamespaces = false;
       for (const step of JSON.parse(filled) as Step[]) {
+        if (/\blab(\.js)? grade/.test(step.run ?? '')) expect(hasNamespaces, step.run).toBe(true);
         if (step.run === undefined) runAction(step, workspace, artifacts, repositories);
+        else if (step.run === allowNamespaces) hasNamespaces = true;
         else await runCommand(session, step, workspace, artifacts);
       }
     }

@@ -13,6 +13,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { system } from '@hearsay/runtime/system/system';
 import type { Edition, Stage } from '../grade/course-file.js';
+import { namespaceWarnings } from '../program/sandbox/namespace.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { hasProcessTable } from '../program/sandbox/process-table.js';
 import { removeFolder } from '../program/submission/submission-files.js';
@@ -137,7 +138,7 @@ async function runStage(
       programs.sources,
       tester.programs.flatMap(({ screen }) => screen),
       tester.entries,
-    ),
+    ).concat(namespaceWarnings()),
     events: [...tester.events],
     factsLeftOut: 0,
     rng: run.rng,

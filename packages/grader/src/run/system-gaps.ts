@@ -6,6 +6,7 @@ import { missingIpOf, ownIpsFor } from '@hearsay/cluster/ports/run-ports';
 import { canListSockets } from '@hearsay/runtime/system/socket-table';
 import { system } from '@hearsay/runtime/system/system';
 import type { Adapter } from '../program/adapters/adapter.js';
+import { namespaceWarnings } from '../program/sandbox/namespace.js';
 import { type Outcome, skippedPrefix } from './outcome.js';
 import type { Scenario } from './scenario/scenario.js';
 import { needsOwnIps } from './startup-addresses.js';
@@ -39,9 +40,9 @@ export function withSkippedChecks(outcomes: readonly Outcome[]): Outcome[] {
   );
 }
 
-/** Names the limits of an adapter that this system does not enforce, if there are any. */
+/** Names the limits and the isolation that this system does not enforce, if there are any. */
 export function systemWarnings(): string[] {
-  if (system.hasProc) return [];
+  if (system.hasProc) return namespaceWarnings();
   const limits = system.hasUnixTools ? 'the limits on memory and processes' : 'all resource limits';
   return [
     `on ${system.name}, the lab has skipped ${limits}, and cannot see whether a busy machine ` +

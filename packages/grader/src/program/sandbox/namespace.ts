@@ -7,6 +7,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -30,6 +31,7 @@ interface TaskOptions {
 
 const script = join(projectFolder, 'packages/lab/bin/namespace.sh');
 const probeTimeoutMs = 10_000;
+const restriction = 'apparmor_restrict_unprivileged_userns';
 
 /** The flags of `unshare` that work, by PATH; undefined if there are none. */
 const knownFlags = new Map<string | undefined, string[] | undefined>();
@@ -45,6 +47,24 @@ function workingFlags(): string[] | undefined {
     spawnSync('unshare', wordsFor(flags, 'true'), { timeout: probeTimeoutMs }).status === 0;
   if (!knownFlags.has(PATH)) knownFlags.set(PATH, choices.find(works));
   return knownFlags.get(PATH);
+}
+
+/** Names the remedy if AppArmor keeps this user from using namespaces, as on Ubuntu 24.04. */
+export function namespaceWarnings(): string[] {
+  if (process.getuid?.() === 0 || process.env.HEARSAY_NO_NAMESPACES) return [];
+  if (!isRestrictedByAppArmor() || workingFlags() !== undefined) return [];
+  return [
+    "the programs could reach this machine's network, because AppArmor restricts namespaces: " +
+      `to allow them until the next boot, type \`sudo sysctl -w kernel.${restriction}=0\``,
+  ];
+}
+
+function isRestrictedByAppArmor(): boolean {
+  try {
+    return readFileSync(`/proc/sys/kernel/${restriction}`, 'utf8').trim() === '1';
+  } catch {
+    return false; // Other kernels do not have this setting.
+  }
 }
 
 function wordsFor(flags: readonly string[], ...command: string[]): string[] {

@@ -109,7 +109,10 @@ export class Host {
 
 function addIps(families: readonly Family[], host: number, device: string): string {
   const ips = { 4: `${ipAt(host)}/24`, 6: `${ipv6At(host)}/64 nodad` };
-  return families.map((family) => `ip addr add ${ips[family]} dev ${device}`).join('; ');
+  const commands = families.map((family) => `ip addr add ${ips[family]} dev ${device}`);
+  // The check for duplicate IPv6 addresses would delay the first packets for seconds.
+  if (families.includes(6)) commands.push(`echo 0 > /proc/sys/net/ipv6/conf/${device}/accept_dad`);
+  return commands.join('; ');
 }
 
 export class Lan {

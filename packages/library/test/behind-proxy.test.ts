@@ -1,4 +1,4 @@
-/** Peers with real sockets behind proxies that accept first, like the sidecars of a service mesh. */
+/** Peers with real sockets behind proxies that accept first, like sidecars of a service mesh. */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { newSecret } from '@hearsay/runtime/keys/secrets';

@@ -8,19 +8,9 @@ const { join } = require('node:path');
 if (process.pid === 1) {
   for (const [signal, number] of Object.entries({ SIGHUP: 1, SIGINT: 2, SIGTERM: 15 })) {
     process.on(signal, () => {
-      if (process.listenerCount(signal) === 1) exitAtOnce(128 + number);
+      if (process.listenerCount(signal) === 1) process.exit(128 + number);
     });
   }
-}
-
-/**
- * `process.exit` waits for the system's resolver, which waits for a silent name server. From Node
- * 22.15 on, the process can instead replace itself with one that only exits.
- */
-function exitAtOnce(code) {
-  if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap'))
-    process.execve?.(process.execPath, ['node', '--eval', `process.exit(${code})`], process.env);
-  process.exit(code);
 }
 
 /**

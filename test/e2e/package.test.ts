@@ -4,6 +4,7 @@
  */
 import { exec } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
@@ -14,13 +15,20 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { createServer } from 'node:tls';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { trustOfSecret } from '@hearsay/runtime/keys/admission';
+import { newKey } from '@hearsay/runtime/keys/credentials';
+import { newSecret } from '@hearsay/runtime/keys/secrets';
+import { issueCertificate } from '@hearsay/runtime/keys/x509';
+import { contextOptions } from '@hearsay/runtime/sockets/current-trust';
 import { version } from '@hearsay/runtime/version';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { documents, Markdown, root } from '../markdown.js';
 import { skipFor, whyMissing } from '../missing-tools.js';
 
@@ -275,6 +283,33 @@ describe.each([
     const { stdout } = await run(`bun -p "Bun.semver.order(Bun.version, '1.5.0') < 0"`, project);
     if (stdout.includes('true'))
       await expect(runWith({ transport: 'tls' })).rejects.toThrow(/ConfigError.*Bun 1\.5/);
+  });
+
+  test('Deno runs that program, and refuses --ca and a forged certificate', async (context) => {
+    skipFor(context, whyMissing('deno'));
+    const deno = (file: string) => run(`deno run -A "${file}"`, project);
+    const { stdout } = await deno(writeProgram(transports));
+    expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+    const withCa = writeProgram([{ ca: 'ca.pem', key: 'node.key', cert: 'node.crt' }]);
+    await expect(deno(withCa)).rejects.toThrow(/ConfigError.*not safe in Deno/);
+
+    // This server knows the label of the secret, which anyone can see, but not the secret.
+    const [secret, privateKey] = [newSecret(), newKey()];
+    const issuer = { name: trustOfSecret(secret).label, privateKey: newKey() };
+    const chain = `${issueCertificate({ name: 'hearsay', privateKey }, issuer)}`;
+    const onData = vi.fn();
+    const forger = createServer(contextOptions({ privateKey, chain }, []), (socket) =>
+      socket.on('error', () => {}).on('data', onData),
+    );
+    onTestFinished(() => void forger.close());
+    await once(forger.listen(0, '127.0.0.1'), 'listening');
+    const connect = [`127.0.0.1:${(forger.address() as AddressInfo).port}`];
+    const program = `import { createPeer } from 'hearsay';
+      const peer = await createPeer(${JSON.stringify({ overlay: 'mesh', secret, connect })});
+      peer.on('warning', (text) => /another secret/.test(text) && peer.close());`;
+    writeFileSync(join(project, 'forged.mjs'), program);
+    await deno('forged.mjs');
+    expect(onData).not.toHaveBeenCalled();
   });
 
   if (source === archive)

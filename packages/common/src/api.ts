@@ -233,7 +233,7 @@ export interface NodeStats {
   readonly ready: boolean;
   /** Open connections to and from other nodes. */
   readonly connections: number;
-  /** Counts the connections that failed for a different `secret`, `ca` or `network`. */
+  /** Counts the connections that failed for a certificate, or a different `secret` or `network`. */
   readonly connectionsRefused: number;
   /** Counts the malformed or unexpected messages that the node dropped. */
   readonly messagesInvalid: number;
@@ -241,6 +241,11 @@ export interface NodeStats {
   readonly messagesUnsent: number;
   /** Counts the times that the process was blocked or suspended. */
   readonly pauses: number;
+  /**
+   * When the first certificate in the chain of `cert` expires, in seconds since 1970. It is missing
+   * if none expires, as with a `secret`.
+   */
+  readonly certificateExpiryTimestampSeconds?: number;
 }
 
 export interface PeerStats extends NodeStats {

@@ -15,11 +15,65 @@ export const admissionRemedies = {
   'other-network': 'the other node has another --network, or none: give both nodes the same name',
 } as const;
 
-export type AdmissionFailure = keyof typeof admissionRemedies;
+/** What can be wrong with a certificate, and the remedy. */
+const certificateProblems = {
+  'certificate-expired': 'has expired: renew it, or correct the clocks',
+  'certificate-not-yet-valid':
+    'is not valid yet, or has an authority that is not: correct the clocks, or wait',
+  'authority-expired':
+    'depends on an intermediate or root certificate that has expired: renew that one in --cert ' +
+    'and --ca, or correct the clocks',
+  'unknown-authority':
+    'is from an authority that only one of the two nodes trusts, or lacks an intermediate ' +
+    'certificate: give both nodes the same --ca, and put all intermediates into --cert',
+  'certificate-usage':
+    'has the wrong key usage, or an issuer that may not issue it: get one with ' +
+    'digitalSignature, serverAuth and clientAuth',
+  'certificate-weak':
+    'has too weak a key or signature in its chain: use at least 2048 bits for RSA, and SHA-256',
+  'certificate-invalid': 'breaks a rule of X.509: find out which with openssl verify',
+} as const;
+
+/** Why a node refuses the certificate of another node. */
+export type CertificateFailure = keyof typeof certificateProblems;
+
+/** With `own-`, the other node has refused the certificate of this node. */
+export type AdmissionFailure =
+  | keyof typeof admissionRemedies
+  | CertificateFailure
+  | `own-${CertificateFailure}`;
+
+export function isCertificateFailure(reason: string): reason is CertificateFailure {
+  return Object.hasOwn(certificateProblems, reason);
+}
 
 export function isAdmissionFailure(reason: string): reason is AdmissionFailure {
-  return Object.hasOwn(admissionRemedies, reason);
+  const isOfCertificate = isCertificateFailure(reason.replace(/^own-/, ''));
+  return isOfCertificate || Object.hasOwn(admissionRemedies, reason);
 }
+
+export function remedyFor(reason: AdmissionFailure): string {
+  if (isCertificateFailure(reason))
+    return `the certificate of the other node ${certificateProblems[reason]}`;
+  const own = reason.replace(/^own-/, '');
+  if (!isCertificateFailure(own)) return admissionRemedies[own as keyof typeof admissionRemedies];
+  return `the other node refuses the certificate of this node, which ${certificateProblems[own]}`;
+}
+
+/** Scripts know another authority as `other-secret`, so only the remedy tells the two apart. */
+export function publicReason<R extends string>(reason: R): R | 'other-secret' {
+  return reason.endsWith('unknown-authority') ? 'other-secret' : reason;
+}
+
+/**
+ * Begins the only line that a node sends after it has refused a certificate. A `CertificateFailure`
+ * follows. Node cannot send the TLS alerts that would say the same.
+ */
+export const certificateRefusal = 'Certificate Refused:';
+
+export const slowHandshakeRemedy =
+  'the TLS handshake times out although TCP connects: look for a slow or lossy link, and for a ' +
+  'busy or frozen node';
 
 /** Why a connection was refused before its first message. */
 export type HandshakeFailure =
@@ -30,12 +84,12 @@ export type HandshakeFailure =
   | 'old-tls'
   /** The other side closed the connection before it had proved its identity. */
   | 'hung-up'
+  /** The dialed node has ended the handshake with a TLS alert. */
+  | 'tls-alert'
   | 'handshake-timed-out'
   | 'no-certificate'
   /** The certificate is not signed by its own key, or the other side does not have that key. */
   | 'certificate-forged'
-  /** By the local clock, the certificate has expired or is not valid yet. */
-  | 'certificate-expired'
   /** The certificate's key is not an Ed25519 key. */
   | 'certificate-unfit';
 

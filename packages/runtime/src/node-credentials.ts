@@ -5,11 +5,11 @@
 import { statSync } from 'node:fs';
 import { LIMITS } from '@hearsay/common/limits';
 import { attempt, success } from '@hearsay/common/result';
-import { readUpTo } from './files/text-file.js';
+import { decodeText, readUpTo } from './files/text-file.js';
 import { type Admission, watchTrustFiles } from './keys/admission.js';
 import { type AuthorityFiles, readAuthorityFiles } from './keys/authority-files.js';
 import { type Credentials, credentialsOf, selfSigned } from './keys/credentials.js';
-import { isExposed, readCredentials, readKey } from './keys/credentials-file.js';
+import { isExposed, pemBlocks, readCredentials, readKey } from './keys/credentials-file.js';
 import { readSecretFile, trustsOfSecrets } from './keys/secret-file.js';
 import type { Machine } from './machine.js';
 import { StartError, valueOrThrow } from './start-error.js';
@@ -27,10 +27,12 @@ const secretSource = 'HEARSAY_SECRET (or the option secret)';
 
 /** Reads the key and certificate, or creates temporary ones. Undefined in plain text. */
 export async function credentialsFor(
-  flags: CredentialFlags,
+  given: CredentialFlags,
   machine: Machine,
 ): Promise<Credentials | undefined> {
+  const flags = { ...given, cert: given.cert ?? ifCombined(given.key) };
   refuseConflicts(flags);
+  refuseUnsafeDeno(flags);
   const { transport, key, cert, ca } = flags;
   const admission = admissionBySecret(flags, machine);
   if (admission !== undefined) {
@@ -43,6 +45,13 @@ export async function credentialsFor(
   }
   if (ca !== undefined) return issuedCredentials({ ca, key, cert }, machine);
   return valueOrThrow(readCredentials(key, cert, machine.warn), 'INVALID_FILE');
+}
+
+/** The path, if its file holds both a key and a certificate. */
+function ifCombined(path: string | undefined): string | undefined {
+  const text = path === undefined ? '' : contentOf(path);
+  const kinds = ['PRIVATE KEY', 'CERTIFICATE'] as const;
+  return kinds.every((kind) => pemBlocks(text, kind).length > 0) ? path : undefined;
 }
 
 function refuseConflicts({ transport, key, cert, secret, secretFile, ca }: CredentialFlags): void {
@@ -66,7 +75,23 @@ function refuseConflicts({ transport, key, cert, secret, secretFile, ca }: Crede
   }
   const hasSecret = (secret ?? secretFile) !== undefined;
   if (key === undefined || (cert === undefined && !hasSecret)) {
-    throw conflict(`${given} needs ${other}: give both files, or neither`);
+    const fix = ifCombined(cert) ? `give ${cert} as --key` : 'give both files, or neither';
+    throw conflict(`${given} needs ${other}: ${fix}`);
+  }
+}
+
+/** Deno admits a forged certificate of X.509 version 1, and does not ask for its key. */
+function refuseUnsafeDeno({ transport, ca, secret, secretFile }: CredentialFlags): void {
+  const { deno } = process.versions;
+  if (deno === undefined) return;
+  if (ca !== undefined) {
+    const problem = '--ca is not safe in Deno, which does not verify every certificate';
+    throw new StartError('INVALID_OPTION', `${problem}: use a secret, or Node`);
+  }
+  const usesTls = transport === 'tls' || (secret ?? secretFile) !== undefined;
+  if (usesTls && /^(1|2\.[0-7])\./.test(deno)) {
+    const problem = `TLS and secrets are not supported in Deno ${deno}`;
+    throw new StartError('INVALID_OPTION', `${problem}: use Deno 2.8 or later, or Node`);
   }
 }
 
@@ -87,12 +112,18 @@ function admissionBySecret(
 
 async function issuedCredentials(files: AuthorityFiles, machine: Machine): Promise<Credentials> {
   const snapshot = () => Object.values(files).map(contentOf).join('\0');
+  // A renewal or a handshake would repeat the warnings about the files.
+  const warned = new Set<string>();
+  const warnOnce = (line: string) => {
+    if (!warned.has(line)) machine.warn(line);
+    warned.add(line);
+  };
   const read = () => {
-    const renewed = readAuthorityFiles(files);
+    const renewed = readAuthorityFiles(files, warnOnce);
     return renewed.ok ? success([renewed.value.trust]) : renewed;
   };
   const watch = watchTrustFiles({ file: files.ca, snapshot, read }, machine.warn);
-  const issued = valueOrThrow(readAuthorityFiles(files, machine.warn), 'INVALID_FILE');
+  const issued = valueOrThrow(readAuthorityFiles(files, warnOnce), 'INVALID_FILE');
   const { privateKey, certificate, trust } = issued;
   const canSign = privateKey.asymmetricKeyType === 'ed25519';
   return {
@@ -105,5 +136,5 @@ async function issuedCredentials(files: AuthorityFiles, machine: Machine): Promi
 /** Empty if the file cannot be read. Also empty for a pipe, which can be read only once. */
 function contentOf(path: string): string {
   const read = () => (statSync(path).isFile() ? readUpTo(path, LIMITS.configBytesMax) : undefined);
-  return attempt(read)?.toString('latin1') ?? '';
+  return decodeText(attempt(read) ?? Buffer.alloc(0)).text;
 }

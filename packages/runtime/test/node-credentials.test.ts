@@ -1,7 +1,8 @@
 /** Secrets and certificate authorities, from the options and the files to a connection. */
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { chmodSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { trustOfSecret } from '../src/keys/admission.js';
 import { type Credentials, makeCredentials, verifyCertificate } from '../src/keys/credentials.js';
@@ -15,6 +16,7 @@ import { scratchFolder } from './scratch.js';
 type Flags = Partial<Parameters<typeof credentialsFor>[0]>;
 
 const [secret, nextSecret] = [newSecret(), newSecret()];
+const patience = { dialMs: 30_000, handshakeMs: 30_000 };
 const labelsOf = (...secrets: string[]) => secrets.map((one) => trustOfSecret(one).label);
 
 async function load(flags: Flags, warn: (line: string) => void = () => {}) {
@@ -174,16 +176,149 @@ describe('with --ca', async () => {
   test('a node with a certificate from another authority is refused', async () => {
     const chain = [await createIssued('EC', 'node', otherRoot), otherRoot];
     const outcome = await outcomeOf(await load(filesOf(chain, otherRoot, root)));
-    expect(outcome).toMatchObject({ kind: 'handshakeFailed', reason: 'other-secret' });
+    expect(outcome).toMatchObject({ kind: 'handshakeFailed', reason: 'unknown-authority' });
   });
 
   test.each([
-    ['lacks its intermediate certificate', intermediate, {}, 'no root certificate in'],
+    ['lacks its intermediate certificate', intermediate, {}, 'add the missing intermediate'],
     ['has expired', root, { days: [-3, -1] }, 'renew it, or correct the clock'],
     ['is only for servers', root, { usages: ['1.3.6.1.5.5.7.3.1'] }, 'serverAuth and clientAuth'],
   ] as const)('a node does not start if its certificate %s', async (_, issuer, terms, error) => {
     const files = filesOf([await createIssued('EC', 'node', issuer, terms)], root);
     await expect(load(files)).rejects.toThrow(error);
+  });
+
+  /** Dials, and waits for an event at both nodes. */
+  async function connectTo(serverCredentials: Credentials, credentials: Credentials) {
+    const server = await openNode(() => {}, { credentials: serverCredentials, ...patience });
+    const client = await openNode(() => {}, { credentials, ...patience });
+    client.runtime.dial(server.runtime.listenAddress);
+    await until(() => client.node.received.length > 1 && server.node.received.length > 1);
+    return { client: client.node, server: server.node };
+  }
+
+  test.each(['RSA', 'EC', 'Ed25519'] as const)(
+    'a node with an %s key accepts connections',
+    async (kind) => {
+      const credentials = await load(filesOf([await createIssued(kind, 'node', root)], root));
+      const { client } = await connectTo(credentials, await load(filesOf([member], root)));
+      const { fingerprint } = credentials;
+      expect(client.received[1]).toMatchObject({ kind: 'opened', info: { fingerprint } });
+    },
+  );
+
+  describe('and an intermediate authority', async () => {
+    const otherTeam = await createIssued('EC', 'other team', root, { isAuthority: true });
+    const ours = await createIssued('EC', 'ours', intermediate);
+    const theirs = [await createIssued('EC', 'theirs', otherTeam), otherTeam];
+
+    test('a node needs no root, and sends the intermediate to a node that has only that', async () => {
+      const warn = vi.fn();
+      const withRoot = await load(filesOf([ours, intermediate], root), warn);
+      const { client, server } = await connectTo(
+        await load(filesOf([ours], intermediate), warn),
+        withRoot,
+      );
+      expect([client.received[1]?.kind, server.received[1]?.kind]).toEqual(['opened', 'opened']);
+      expect(warn).not.toHaveBeenCalled();
+    });
+
+    test('a node of another branch is refused, and is told why', async () => {
+      const { client, server } = await connectTo(
+        await load(filesOf([ours], intermediate)),
+        await load(filesOf(theirs, root)),
+      );
+      expect(server.received.slice(1)).toMatchObject([{ reason: 'unknown-authority' }]);
+      await until(() => client.text() === 'Certificate Refused:unknown-authority\n');
+    });
+
+    test('a file that also holds the root causes a warning at the start', async () => {
+      const warn = vi.fn();
+      await load(filesOf([ours], intermediate, root), warn);
+      const effect = 'CN=root admits the nodes of every authority below it';
+      expect(warn.mock.calls).toEqual([[expect.stringContaining(effect)]]);
+    });
+
+    test('a root still admits another branch, with one warning', async () => {
+      const warn = vi.fn();
+      const credentials = await load(filesOf([ours, intermediate], root), warn);
+      for (const _ of [1, 2]) {
+        const { server } = await connectTo(credentials, await load(filesOf(theirs, root)));
+        expect(server.received[1]?.kind).toBe('opened');
+      }
+      expect(warn.mock.calls).toEqual([[expect.stringContaining('authority (CN=other team)')]]);
+    });
+  });
+
+  describe('both sides learn the cause if a running node has', async () => {
+    const past = { days: [-3, -1] } as const;
+    const expired = await createIssued('EC', 'expired', root, { ...past, isAuthority: true });
+    const issued = (issuer: IssuedCertificate, terms = {}) =>
+      createIssued('EC', 'node', issuer, terms);
+    test.each([
+      ['certificate-expired', [await issued(root, past)]],
+      ['certificate-not-yet-valid', [await issued(root, { days: [1, 2] })]],
+      ['authority-expired', [await issued(expired), expired]],
+      ['unknown-authority', [await issued(intermediate)]],
+      ['certificate-usage', [await issued(root, { usages: ['1.3.6.1.5.5.7.3.3'] })]],
+    ])('the problem %s', async (reason, certificates) => {
+      const good = await load(filesOf([member], root));
+      // A node with these files would not start.
+      const identityOf = () => ({
+        privateKey: createPrivateKey(certificates[0]?.key ?? ''),
+        chain: certificates.map(({ cert }) => cert).join('\n'),
+      });
+      const trusts = good.admission?.trusts.map((trust) => ({ ...trust, identityOf })) ?? [];
+      const bad = { ...good, admission: { trusts } };
+      const [dialing, dialed] = [await connectTo(good, bad), await connectTo(bad, good)];
+      expect(dialing.server.received.slice(1)).toMatchObject([{ kind: 'handshakeFailed', reason }]);
+      expect(dialed.client.received.slice(1)).toMatchObject([{ kind: 'dialFailed', reason }]);
+      for (const refused of [dialing.client, dialed.server])
+        await until(() => refused.text() === `Certificate Refused:${reason}\n`);
+    });
+  });
+
+  test('a refused client that is not a node receives nothing', async () => {
+    const credentials = await load(filesOf([member], root));
+    const { runtime, node } = await openNode(() => {}, { credentials, ...patience });
+    const { key, cert } = await createIssued('EC', 'stranger', otherRoot);
+    const { ip: host, port } = runtime.listenAddress;
+    const names = { servername: 'ca.hearsay.invalid', ALPNProtocols: ['h2'] };
+    const socket = connect({ host, port, key, cert, ...names, rejectUnauthorized: false });
+    const onData = vi.fn();
+    await new Promise((closed) => socket.on('data', onData).on('error', closed).on('end', closed));
+    expect(node.received.slice(1)).toMatchObject([{ reason: 'unknown-authority' }]);
+    expect(onData).not.toHaveBeenCalled();
+  });
+
+  test('a node does not start if its authority has expired, unless the renewed one is there too', async () => {
+    const old = await createIssued('EC', 'root', undefined, {
+      isAuthority: true,
+      days: [-3, -1],
+      keys: root.keys,
+    });
+    await expect(load(filesOf([member], old))).rejects.toThrow('its authority CN=root is only');
+    expect(await outcomeOf(await load(filesOf([member], old, root)))).toMatchObject({
+      kind: 'opened',
+    });
+  });
+
+  test('one file may hold the key and the certificates, in any order and with text between', async () => {
+    const node = await createIssued('EC', 'node', intermediate);
+    const orders = [
+      [node.key, node.cert, intermediate.cert],
+      [intermediate.cert, node.cert, node.key],
+    ];
+    for (const blocks of orders) {
+      const text = blocks.map((block) => `Bag Attributes\n    localKeyID: 01\n${block}\n`).join('');
+      const key = fileWith(`\ufeff${text.replaceAll('\n', '\r\n')}`);
+      const ca = fileWith(root.cert);
+      for (const flags of [{ cert: key }, {}])
+        expect(await outcomeOf(await load({ ca, key, ...flags }))).toMatchObject({
+          kind: 'opened',
+        });
+      await expect(load({ ca, cert: key })).rejects.toThrow(`give ${key} as --key`);
+    }
   });
 
   test('a renewed key and certificate are used once both are written', async () => {

@@ -108,13 +108,19 @@ export const RECORDS = {
   evicted: warning({ bound: 'text', from: 'text' }),
   /** The TLS handshake of an incoming connection failed. */
   'handshake-failed': info({ reason: oneOf<HandshakeFailure>(), from: 'text' }),
-  /** Another node has a different secret, certificate authority or network name. */
+  /** TLS handshakes with a dialed node keep timing out. */
+  'handshake-slow': warning({ remedy: 'text', from: 'text' }),
+  /** Two nodes differ in secret or network name, or one refuses the other's certificate. */
   'not-admitted': warning({
     reason: oneOf<AdmissionFailure>(),
     remedy: 'text',
     dialedBy: oneOf<'us' | 'it'>(),
     from: 'text',
   }),
+  /** The node's chain of certificates is valid until `expires`. */
+  'certificate-read': fileOnly({ expires: 'text' }),
+  /** A certificate of that chain expires soon, or has expired. */
+  'certificate-expiring': warning({ expires: 'text', reason: 'text', remedy: 'text' }),
   /** The node has read a changed file, and now trusts this many secrets or authorities. */
   'trust-changed': info({ file: 'text', trusted: 'number' }),
   /** The node closed the connections of nodes that have only a removed secret or authority. */

@@ -2,12 +2,12 @@
  * The common part of seeds and peers: passes the runtime's events to the connections and timers,
  * and requests one wake for the next timer after each event.
  */
-import { type Address, formatAddress } from '../address.js';
+import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import type { LogRecord } from '../log/records.js';
 import type { Random } from '../random.js';
-import { type DialFailure, type HandshakeFailure, isAdmissionFailure } from '../reasons.js';
+import type { DialFailure, HandshakeFailure } from '../reasons.js';
 import type { Result } from '../result.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
 import { proveKeysAgain } from './key-proofs.js';
@@ -128,8 +128,7 @@ export abstract class BaseNode implements Node {
   }
 
   handshakeFailed(from: Address, reason: HandshakeFailure): void {
-    if (isAdmissionFailure(reason)) this.log.recordAdmissionFailure(reason, from, 'in');
-    else this.log.write({ event: 'handshake-failed', reason, from: formatAddress(from) });
+    this.connections.failedHandshakes.incomingFailed(from, reason);
     this.scheduleWake();
   }
 

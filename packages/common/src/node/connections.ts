@@ -19,13 +19,9 @@ import {
   isFromClosedNetwork,
   isTls,
 } from '../protocol/framing.js';
-import {
-  type CloseReason,
-  type DialFailure,
-  isAdmissionFailure,
-  type KeyRefusal,
-} from '../reasons.js';
+import { type CloseReason, type DialFailure, type KeyRefusal, publicReason } from '../reasons.js';
 import { type EvictionClass, EvictionPolicy } from './eviction-policy.js';
+import { FailedHandshakes } from './failed-handshakes.js';
 import type { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Runtime } from './runtime.js';
 import { SendQueue } from './send-queue.js';
@@ -114,6 +110,7 @@ export class Connection {
 }
 
 export class Connections {
+  readonly failedHandshakes: FailedHandshakes;
   private readonly all = new Map<ConnectionId, Connection>();
   private readonly evictionPolicy: EvictionPolicy<Connection>;
   private readonly silenceTimer: Timer;
@@ -138,6 +135,7 @@ export class Connections {
     private readonly initialHandler: ConnectionHandler,
     private readonly unidentifiedMax = connectionsMax,
   ) {
+    this.failedHandshakes = new FailedHandshakes(runtime, log, limits);
     this.evictionPolicy = new EvictionPolicy(limits);
     this.silenceTimer = timers.create((nowMs) => this.closeSilent(nowMs));
   }
@@ -245,6 +243,7 @@ export class Connections {
     const dialed = this.all.get(id);
     const nowMs = this.runtime.monotonicMs();
     if (dialed !== undefined) {
+      this.failedHandshakes.dialEnded(dialed.remote);
       dialed.lastActiveMs = nowMs;
       dialed.fingerprint = info.fingerprint;
       const reason = this.identityMismatch?.(dialed);
@@ -321,9 +320,8 @@ export class Connections {
   dialFailed(id: ConnectionId, reason: DialFailure): void {
     const connection = this.all.get(id);
     if (connection === undefined) return;
-    if (isAdmissionFailure(reason))
-      this.log.recordAdmissionFailure(reason, connection.remote, 'out');
-    this.removeAndNotify(connection, reason);
+    this.failedHandshakes.dialEnded(connection.remote, reason);
+    this.removeAndNotify(connection, publicReason(reason));
   }
 
   /** The addresses of the connected nodes that have one of these keys. */

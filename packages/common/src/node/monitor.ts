@@ -6,13 +6,19 @@
  */
 import type { NodeStats } from '../api.js';
 import type { EventName, LogRecord, RecordOf } from '../log/records.js';
+import { admissionRemedies } from '../reasons.js';
 import type { RateLimitedLog } from './rate-limited-log.js';
 import type { Node } from './runtime.js';
+
+const plainRemedies: readonly string[] = Object.values(admissionRemedies);
 
 export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = NodeStats> {
   private readonly counts = new Map<EventName, number>();
   private watched: N | undefined;
   private hasLostAddress = false;
+  private expiryMs: number | undefined;
+  /** The last failed handshake that its reason does not explain, until a connection succeeds. */
+  private handshake: { readonly reasons: readonly string[]; readonly remedy: string } | undefined;
 
   abstract stats(): Stats;
   protected abstract get log(): RateLimitedLog;
@@ -27,6 +33,12 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
     this.add(event);
     if (event === 'address-lost') this.hasLostAddress = true;
     else if (event === 'address-restored' || event === 'peer-started') this.hasLostAddress = false;
+    if (event === 'certificate-read') this.expiryMs = Date.parse(record.expires);
+    else if (event === 'neighbor' || event === 'registered') this.handshake = undefined;
+    else if (event === 'handshake-slow')
+      this.handshake = { reasons: ['handshake-timed-out', 'unanswered'], remedy: record.remedy };
+    else if (event === 'not-admitted' && !plainRemedies.includes(record.remedy))
+      this.handshake = { reasons: [record.reason], remedy: record.remedy };
   }
 
   /** Counts an event that has no record. */
@@ -52,7 +64,15 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
   whyNotReady(members = 0): string | undefined {
     if (!this.isWatching) return 'this node is starting';
     if (this.count('left') + this.count('stopped') > 0) return 'this node is leaving';
-    return this.whyUnhealthy() ?? this.whyNotJoined(members);
+    return this.whyUnhealthy() ?? this.withCause(this.whyNotJoined(members));
+  }
+
+  /** A problem that ends with another reason in parentheses is newer than the failed handshake. */
+  private withCause(problem: string | undefined): string | undefined {
+    if (problem === undefined || this.handshake === undefined) return problem;
+    const { reasons, remedy } = this.handshake;
+    const [, named] = /\((.+)\)$/.exec(problem) ?? [];
+    return named === undefined || reasons.includes(named) ? `${problem}; ${remedy}` : problem;
   }
 
   protected get node(): N {
@@ -72,6 +92,7 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
       messagesInvalid: status.dropped,
       messagesUnsent: status.lost,
       pauses: this.count('woke-late'),
+      ...(this.expiryMs && { certificateExpiryTimestampSeconds: this.expiryMs / 1_000 }),
     };
   }
 }

@@ -5,13 +5,17 @@
  *
  * A seed without a name serves the peers of any network. So it repeats any greeting, and its peers
  * answer its liveness requests although it does not greet them.
+ *
+ * In place of its first message, the other node may say that it has refused this node's certificate.
  */
 import { isTls } from '../protocol/framing.js';
+import { certificateRefusal, isCertificateFailure, publicReason } from '../reasons.js';
 import type { Connection, Connections } from './connections.js';
 import type { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Runtime } from './runtime.js';
 
 const greetingPattern = /^Network:[\w./-]{0,64}\n$/;
+const refusalPattern = new RegExp(`^${certificateRefusal}[a-z-]+\n$`);
 const livenessRequestPattern = /^Liveness Request:[^\r\n]*\r?\n?$/;
 
 interface Awaited {
@@ -45,6 +49,8 @@ export class NetworkGate {
   bytesReceived(id: ConnectionId, chunk: Uint8Array): void {
     const connection = this.connections.get(id);
     if (connection === undefined) return;
+    if (!connection.hasReceived && matches(refusalPattern, chunk))
+      return this.certificateRefused(connection, chunk);
     const awaited = this.name === undefined ? undefined : this.awaited.get(connection);
     // `Connections` explains a node that uses TLS, which is the more basic difference.
     const isFirstTls = !connection.hasReceived && isTls(chunk);
@@ -68,6 +74,16 @@ export class NetworkGate {
     if (direction === 'out') this.connections.opened(id, awaited.info);
     else this.runtime.send(id, this.greeting);
     if (chunk.length > length) this.connections.bytesReceived(id, chunk.subarray(length));
+  }
+
+  private certificateRefused(connection: Connection, line: Uint8Array): void {
+    const given = Buffer.from(line).toString('latin1').slice(certificateRefusal.length, -1);
+    // A later version may know more causes.
+    const reason = `own-${isCertificateFailure(given) ? given : 'certificate-invalid'}` as const;
+    const { failedHandshakes } = this.connections;
+    if (connection.direction === 'in') failedHandshakes.incomingFailed(connection.remote, reason);
+    else failedHandshakes.dialEnded(connection.remote, reason);
+    this.connections.closeAndNotify(connection, publicReason(reason));
   }
 
   /** The own greeting tells a node that has dialed why it is refused. */

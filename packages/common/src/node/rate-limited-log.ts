@@ -7,7 +7,7 @@
 import { type Address, formatAddress } from '../address.js';
 import type { Limits } from '../limits.js';
 import type { EventName, LogRecord } from '../log/records.js';
-import { type AdmissionFailure, admissionRemedies } from '../reasons.js';
+import { type AdmissionFailure, publicReason, remedyFor } from '../reasons.js';
 import { RateLimiter, type TokenBucket } from '../token-bucket.js';
 import type { Runtime } from './runtime.js';
 import type { Timer, Timers } from './timers.js';
@@ -49,9 +49,9 @@ export class RateLimitedLog {
     const subject = `${reason} ${way} ${other.ip}`;
     if (!this.admissionRates.take(subject, this.runtime.monotonicMs()))
       return this.countUnlogged('not-admitted');
-    const [remedy, from] = [admissionRemedies[reason], formatAddress(other)];
+    const [remedy, from] = [remedyFor(reason), formatAddress(other)];
     const dialedBy = way === 'out' ? 'us' : 'it';
-    this.write({ event: 'not-admitted', reason, remedy, dialedBy, from });
+    this.write({ event: 'not-admitted', reason: publicReason(reason), remedy, dialedBy, from });
   }
 
   /** Logs a record that any node can cause, within the common limit. */

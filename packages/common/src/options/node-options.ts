@@ -17,7 +17,9 @@ export const keyOptions = {
     heading: 'Encryption (--transport tls):',
     help: 'private key of this node (create it with: peer keygen)',
   }),
-  cert: file('--cert FILE', unset('a temporary one'), { help: 'certificate of that key' }),
+  cert: file('--cert FILE', unset('a temporary one'), {
+    help: 'certificate of that key, unless the --key file holds it',
+  }),
   secretFile: file('--secret-file FILE', unset('HEARSAY_SECRET, or none'), {
     heading: 'Closed network:',
     help: 'admit only nodes that have a secret of this file (create one with: hearsay secret)',

@@ -6,7 +6,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import type { PeerStats, SeedStats } from '@hearsay/common/api';
 import { version } from '../version.js';
 
-type Stats = PeerStats & SeedStats;
+type Stats = Required<PeerStats & SeedStats>;
 type Metric = readonly [type: 'gauge' | 'counter', help: string];
 
 /** The name of a metric follows from its key: `pauses` is `hearsay_pauses_total`. */
@@ -15,11 +15,15 @@ const metrics: Record<keyof Stats, Metric> = {
   connections: ['gauge', 'Open connections to and from other nodes.'],
   connectionsRefused: [
     'counter',
-    'Connections that failed for a different secret, authority or network name.',
+    'Connections that failed for a certificate, secret or network name.',
   ],
   messagesInvalid: ['counter', 'Malformed or unexpected messages that the node dropped.'],
   messagesUnsent: ['counter', 'Messages that the node dropped because a receiver read too slowly.'],
   pauses: ['counter', 'Times that the process was blocked or suspended.'],
+  certificateExpiryTimestampSeconds: [
+    'gauge',
+    'When the first certificate of the chain expires; +Inf if none does.',
+  ],
   members: ['gauge', 'Members by status, including this peer.'],
   neighbors: ['gauge', 'Peers that this peer is connected to.'],
   seedsRegistered: ['gauge', 'Seeds with which the peer is registered.'],
@@ -40,8 +44,10 @@ const metrics: Record<keyof Stats, Metric> = {
 export function metricsText(role: NodeRole, stats: Partial<Stats>): string {
   const labels = `{role="${role}",version="${version}",node_version="${process.version}"}`;
   const build: Metric = ['gauge', 'Always 1. The labels give the role and the versions.'];
-  const families = Object.entries(stats).map(([key, value]) => {
-    const metric = metrics[key as keyof Stats];
+  const all: Partial<Stats> = { certificateExpiryTimestampSeconds: Infinity, ...stats };
+  const families = Object.entries(metrics).flatMap(([key, metric]) => {
+    const value = all[key as keyof Stats];
+    if (value === undefined) return [];
     const words = key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
     const name = metric[0] === 'counter' ? `${words}_total` : words;
     return familyText(name, metric, samplesOf(value));
@@ -50,6 +56,7 @@ export function metricsText(role: NodeRole, stats: Partial<Stats>): string {
 }
 
 function samplesOf(value: Stats[keyof Stats]): string[] {
+  if (value === Infinity) return [' +Inf'];
   if (typeof value !== 'object') return [` ${Number(value)}`];
   return Object.entries(value).map(([status, count]) => `{status="${status}"} ${count}`);
 }

@@ -3,7 +3,7 @@
  * is derived from it, so every node that has the secret can issue its own certificate. With `--ca`
  * the authorities and the certificate come from files. In both cases, TLS verification decides.
  */
-import { hkdfSync, type KeyObject } from 'node:crypto';
+import { hkdfSync, type KeyObject, type X509Certificate } from 'node:crypto';
 import type { Result } from '@hearsay/common/result';
 import { keyFromSecret } from '@hearsay/common/signatures';
 import { issueCertificate } from './x509.js';
@@ -16,6 +16,10 @@ export interface Trust {
   readonly authorities: readonly string[];
   /** The key and the PEM certificates that the node with this key shows. */
   identityOf(privateKey: KeyObject): { readonly privateKey: KeyObject; readonly chain: string };
+  /** Only with `--ca`: the node's certificate and its issuers, up to a trusted authority. */
+  readonly ownChain?: readonly X509Certificate[];
+  /** Gets the certificate of each node that this trust admits. */
+  readonly onAdmitted?: (certificate: X509Certificate) => void;
 }
 
 export interface Admission {

@@ -7,6 +7,7 @@ import { createSecureContext } from 'node:tls';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { FileUse } from '../files/text-file.js';
 import type { Trust } from './admission.js';
+import { type Certificates, chainOf, hasIssued, isRoot, nameOf } from './chains.js';
 import { isValidAt } from './credentials.js';
 import { describeValidity, readCertificates, readKeyPair } from './credentials-file.js';
 
@@ -31,7 +32,7 @@ const neededUsages = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 /** The error is one line. Never throws. */
 export function readAuthorityFiles(
   { ca, key, cert }: AuthorityFiles,
-  warn: (line: string) => void = () => {},
+  warn: (line: string) => void,
 ): Result<Issued, string> {
   const authorities = readCertificates(ca, authorityUse);
   if (!authorities.ok) return authorities;
@@ -40,38 +41,70 @@ export function readAuthorityFiles(
   const { privateKey, certificates } = pair.value;
   const [certificate] = certificates;
   const refuse = (problem: string) => failure(`${cert}: ${problem}`);
-  if (!leadsToRoot(certificate, certificates, authorities.value)) {
-    const fix = 'put the root certificate there, and add intermediate certificates to this file';
-    return refuse(`no root certificate in ${ca} has issued this certificate: ${fix}`);
+  const ownChain = chainOf(certificate, certificates, authorities.value);
+  if (ownChain === undefined) {
+    return refuse(
+      `no authority in ${ca} has issued this certificate: put the certificate of its issuer ` +
+        `(${certificate.issuer?.replaceAll('\n', ', ')}) there, or add the missing ` +
+        'intermediate certificates to this file',
+    );
   }
-  if (!isValidAt(certificate, Date.now())) {
-    return refuse(`${describeValidity(certificate)}: renew it, or correct the clock`);
-  }
-  if (neededUsages.some((usage) => certificate.keyUsage?.includes(usage) === false)) {
-    return refuse('a node is both server and client: get one with serverAuth and clientAuth');
-  }
-  const chain = certificates.join('');
+  const problem = problemOf(ownChain);
+  if (problem !== undefined) return refuse(problem);
+  // Another node may trust only the root, and then needs the intermediates of both files.
+  const intermediates = [...ownChain, ...certificates].filter((one) => !isRoot(one));
+  const chain = [...new Set([certificate, ...intermediates].map(String))].join('');
   const pem = privateKey.export({ type: 'pkcs8', format: 'pem' });
   if (attempt(() => createSecureContext({ key: pem, cert: chain, ca: [] })) === undefined) {
     return refuse('TLS refuses this certificate, probably for a weak key: get a new one');
   }
-  const identityOf = () => ({ privateKey, chain });
-  const trust = { label: 'ca', authorities: authorities.value.map(String), identityOf };
+  const trust: Trust = {
+    label: 'ca',
+    authorities: authorities.value.map(String),
+    identityOf: () => ({ privateKey, chain }),
+    ownChain,
+    onAdmitted: watchBranches(ca, authorities.value, certificate, warn),
+  };
   return success({ privateKey, certificate, trust });
 }
 
-function leadsToRoot(
-  certificate: X509Certificate,
-  intermediates: readonly X509Certificate[],
-  authorities: readonly X509Certificate[],
-): boolean {
-  const reached = new Set([certificate]);
-  // The loop also visits the certificates that it adds.
-  for (const subject of reached) {
-    for (const issuer of [...authorities, ...intermediates]) {
-      if (subject.issuer !== issuer.subject) continue;
-      if (attempt(() => subject.verify(issuer.publicKey))) reached.add(issuer);
+function problemOf(chain: Certificates): string | undefined {
+  for (const one of chain) {
+    const name = one === chain[0] ? 'this certificate' : `its authority ${nameOf(one)}`;
+    if (!isValidAt(one, Date.now()))
+      return `${name} ${describeValidity(one)}: renew it, or correct the clock`;
+    if (neededUsages.some((usage) => one.keyUsage?.includes(usage) === false)) {
+      const fix = 'get one with serverAuth and clientAuth';
+      return `${name} has the wrong key usage, since a node is both server and client: ${fix}`;
     }
+    // Old root certificates have no extensions.
+    if (one !== chain[0] && !one.ca && !isRoot(one))
+      return `${name} may not issue certificates: get one from an authority with CA:TRUE`;
   }
-  return authorities.some((root) => reached.has(root) && root.issuer === root.subject);
+  return undefined;
+}
+
+/**
+ * An authority also admits the certificates of all authorities below it, which may belong to other
+ * teams. This warns if the file seems to mean less, and when such a certificate is first admitted.
+ */
+function watchBranches(
+  file: string,
+  authorities: Certificates,
+  own: X509Certificate,
+  warn: (line: string) => void,
+): NonNullable<Trust['onAdmitted']> {
+  const fix = 'keep only the authorities that issue the certificates of this network in the file';
+  for (const lower of authorities.filter((one) => !isRoot(one))) {
+    const upper = authorities.find((one) => hasIssued(one, lower));
+    if (upper === undefined) continue;
+    const effect = `admits the nodes of every authority below it, not only of ${nameOf(lower)}`;
+    warn(`${file}: ${nameOf(upper)} ${effect}: ${fix}`);
+  }
+  const expected = new Set([own.issuer, ...authorities.map(({ subject }) => subject)]);
+  return ({ issuer }) => {
+    if (expected.has(issuer)) return;
+    const other = `another intermediate authority (${issuer.replaceAll('\n', ', ')})`;
+    warn(`${file} has admitted a node of ${other}: if that node is a stranger, ${fix}`);
+  };
 }

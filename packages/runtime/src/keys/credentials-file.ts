@@ -11,6 +11,7 @@ import { type FileUse, readTextFile } from '../files/text-file.js';
 import { typedCommand } from '../process/typed-command.js';
 import { removePath } from '../system/files.js';
 import { system } from '../system/system.js';
+import type { Certificates } from './chains.js';
 import { type Credentials, credentialsOf, verifyCertificate } from './credentials.js';
 
 const keygenHint = `create a pair with ${typedCommand('peer keygen')}`;
@@ -22,8 +23,6 @@ interface KeyRules {
   /** Whether other keys than Ed25519 keys are accepted. */
   readonly isAnyType?: boolean;
 }
-
-type Certificates = readonly [X509Certificate, ...X509Certificate[]];
 
 /** Reads a key and its self-signed certificate. The error is one line. Never throws. */
 export function readCredentials(
@@ -37,13 +36,13 @@ export function readCredentials(
   const identity = verifyCertificate(certificate, Date.now());
   if (identity.ok) return success(credentialsOf(pair.value.privateKey, certificate));
   const problem =
-    identity.error === 'certificate-expired'
-      ? describeValidity(certificate)
-      : 'this certificate is not signed by its own key';
+    identity.error === 'certificate-forged'
+      ? 'this certificate is not signed by its own key'
+      : `this certificate ${describeValidity(certificate)}`;
   return failure(`${certificateFile}: ${problem}: ${keygenHint}`);
 }
 
-/** Reads a key, and a file of certificates of which the first belongs to the key. */
+/** The two files may be the same. The key's own certificate is the first of the result. */
 export function readKeyPair(
   keyFile: string,
   certificateFile: string,
@@ -55,8 +54,10 @@ export function readKeyPair(
   const use: FileUse = { flag: '--cert', content: 'certificate', createHint };
   const certificates = readCertificates(certificateFile, use);
   if (!certificates.ok) return certificates;
-  if (certificates.value[0].checkPrivateKey(key.value)) {
-    return success({ privateKey: key.value, certificates: certificates.value });
+  const own = certificates.value.find((one) => one.checkPrivateKey(key.value));
+  if (own !== undefined) {
+    const others = certificates.value.filter((one) => one !== own);
+    return success({ privateKey: key.value, certificates: [own, ...others] });
   }
   return failure(
     `${certificateFile}: this certificate does not match the key in ${keyFile}: ${createHint}`,
@@ -68,7 +69,8 @@ export function readKey(keyFile: string, rules: KeyRules): Result<KeyObject, str
   const text = readTextFile(keyFile, { flag: '--key', content: 'private key', createHint });
   if (!text.ok) return text;
   const refuse = (problem: string) => failure(`${keyFile}: ${problem}`);
-  if (text.value.includes('-----BEGIN CERTIFICATE')) {
+  const [pem = ''] = pemBlocks(text.value, 'PRIVATE KEY');
+  if (pem === '' && pemBlocks(text.value, 'CERTIFICATE').length > 0) {
     return refuse('this is a certificate, not a key: exchange --key and --cert');
   }
   const worldReadable = isWorldReadable(keyFile);
@@ -76,10 +78,10 @@ export function readKey(keyFile: string, rules: KeyRules): Result<KeyObject, str
   if (worldReadable.value) {
     warn(`${keyFile}: all users of this machine or container can read this private key`);
   }
-  if (/^-----BEGIN ENCRYPTED |^Proc-Type: .*ENCRYPTED/m.test(text.value)) {
+  if (/^-----BEGIN ENCRYPTED |^Proc-Type: .*ENCRYPTED/m.test(pem)) {
     return refuse('this key has a password, which is not supported: save it without one');
   }
-  const key = attempt(() => createPrivateKey(text.value));
+  const key = attempt(() => createPrivateKey(pem));
   if (key === undefined) return refuse(`this is not a PEM private key: ${createHint}`);
   if (isAnyType || key.asymmetricKeyType === 'ed25519') return success(key);
   return refuse(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${createHint}`);
@@ -88,14 +90,22 @@ export function readKey(keyFile: string, rules: KeyRules): Result<KeyObject, str
 export function readCertificates(path: string, use: FileUse): Result<Certificates, string> {
   const text = readTextFile(path, use);
   if (!text.ok) return text;
-  const blocks = text.value.split(/(?=-----BEGIN )/).filter((one) => /^.*CERTIFICATE--/.test(one));
+  const blocks = pemBlocks(text.value, 'CERTIFICATE');
   const [first, ...others] = attempt(() => blocks.map((one) => new X509Certificate(one))) ?? [];
   if (first !== undefined) return success([first, ...others]);
   return failure(`${path}: this is not a PEM certificate: ${use.createHint}`);
 }
 
+/** The blocks of one kind, without the text that tools write between them. */
+export function pemBlocks(text: string, kind: 'CERTIFICATE' | 'PRIVATE KEY'): string[] {
+  const blocks = text.split(/(?=-----BEGIN )/);
+  return blocks
+    .filter((block) => new RegExp(`^-----BEGIN [A-Z\\d ]*${kind}-----`).test(block))
+    .map((block) => block.replace(/(-----END [A-Z\d ]+-----).*/s, '$1\n'));
+}
+
 export function describeValidity({ validFrom, validTo }: X509Certificate): string {
-  return `this certificate is only valid from ${validFrom} to ${validTo}`;
+  return `is only valid from ${validFrom} to ${validTo}`;
 }
 
 /** Whether all users can read a file, although this user could prevent that. */

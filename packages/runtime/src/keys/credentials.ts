@@ -56,8 +56,6 @@ export function credentialsOf(privateKey: KeyObject, certificate: X509Certificat
   return { privateKey, publicKey, certificate: certificate.toString(), fingerprint };
 }
 
-export type CertificateProblem = Extract<HandshakeFailure, `${string}certificate${string}`>;
-
 /**
  * Returns the key's fingerprint if the certificate is valid and signed by its own Ed25519 key.
  *
@@ -66,14 +64,15 @@ export type CertificateProblem = Extract<HandshakeFailure, `${string}certificate
 export function verifyCertificate(
   certificate: X509Certificate | undefined,
   wallMs: number,
-): Result<Fingerprint, CertificateProblem> {
+): Result<Fingerprint, HandshakeFailure> {
   if (certificate === undefined) return failure('no-certificate');
   // Reading an unsupported type of key throws.
   const key = attempt(() => certificate.publicKey);
   if (key?.asymmetricKeyType !== 'ed25519') return failure('certificate-unfit');
   if (!certificate.verify(key)) return failure('certificate-forged');
-  if (!isValidAt(certificate, wallMs)) return failure('certificate-expired');
-  return success(fingerprintOfKey(key));
+  if (isValidAt(certificate, wallMs)) return success(fingerprintOfKey(key));
+  const isEarly = wallMs < Date.parse(certificate.validFrom);
+  return failure(isEarly ? 'certificate-not-yet-valid' : 'certificate-expired');
 }
 
 /** Allows for `LIMITS.clockSkewMs`. False for invalid dates. */

@@ -6,6 +6,8 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { Admission, Trust } from '../keys/admission.js';
+import { asTrustAnchor } from '../keys/chains.js';
+import type { ExpiryWatch } from '../keys/expiry-watch.js';
 
 export interface TrustEvents {
   record(record: LogRecord): void;
@@ -29,6 +31,7 @@ export class CurrentTrust {
     admission: Admission,
     private readonly privateKey: KeyObject,
     private readonly events: TrustEvents,
+    private readonly expiry: ExpiryWatch,
   ) {
     this.use(admission.trusts);
     this.stopWatching = admission.watch?.((trusts, file) => this.change(trusts, file));
@@ -49,6 +52,10 @@ export class CurrentTrust {
     return this.contexts.get(trust);
   }
 
+  optionsOf({ identityOf, authorities }: Trust): SecureContextOptions {
+    return contextOptions(identityOf(this.privateKey), authorities);
+  }
+
   admit(socket: Socket, fingerprint: Fingerprint, trust: Trust): void {
     const key = this.keys.get(fingerprint) ?? { sockets: new Set(), trust };
     this.keys.set(fingerprint, key);
@@ -66,10 +73,10 @@ export class CurrentTrust {
   }
 
   private use(trusts: readonly Trust[]): void {
-    const contextOf = ({ identityOf, authorities }: Trust) =>
-      createSecureContext(contextOptions(identityOf(this.privateKey), authorities));
+    const contextOf = (trust: Trust) => createSecureContext(this.optionsOf(trust));
     this.contexts = new Map(trusts.map((trust) => [trust, contextOf(trust)]));
     this.authorities = new Set(trusts.flatMap(({ authorities }) => authorities));
+    this.expiry.watch(trusts.flatMap(({ ownChain = [] }) => ownChain));
   }
 
   private change(trusts: readonly Trust[], file: string): void {
@@ -96,11 +103,27 @@ export class CurrentTrust {
   }
 }
 
+/** All schemes of TLS 1.3. Node's builds with OpenSSL 3.0 omit Ed448 unless it is listed. */
+const signatureSchemes = [
+  ...['ecdsa_secp256r1_sha256', 'ecdsa_secp384r1_sha384', 'ecdsa_secp521r1_sha512'],
+  ...['ed25519', 'ed448'],
+  ...['pss_pss', 'pss_rsae', 'pkcs1'].flatMap((padding) =>
+    [256, 384, 512].map((bits) => `rsa_${padding}_sha${bits}`),
+  ),
+].join(':');
+
 /** The list of authorities replaces those of the system, also if it is empty. */
 export function contextOptions(
   { privateKey, chain }: ReturnType<Trust['identityOf']>,
   authorities: readonly string[],
 ): SecureContextOptions {
   const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
-  return { key, cert: chain, ca: [...authorities], minVersion: 'TLSv1.3' };
+  return {
+    key,
+    cert: chain,
+    ca: authorities.map(asTrustAnchor),
+    allowPartialTrustChain: true,
+    minVersion: 'TLSv1.3',
+    ...(process.versions.openssl.startsWith('3.0.') && { sigalgs: signatureSchemes }),
+  };
 }

@@ -15,14 +15,15 @@ import type { Limits } from '@hearsay/common/limits';
 import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { failure, success } from '@hearsay/common/result';
 import type { Trust } from '../keys/admission.js';
+import { isWholeRecord } from './client-hello.js';
 import type { ConnectCallback, ReadySocket } from './transport.js';
 
 /** What follows from the server name that a client has sent. */
 export interface Greeting {
   /** What the client's certificate is verified with. */
   readonly trust?: Trust;
-  /** Why the handshake must fail. It is not reported if the client will dial `again`. */
-  readonly refusal?: HandshakeFailure | 'again';
+  /** Why the handshake must fail. It is `unreported` if the client will dial again. */
+  readonly refusal?: HandshakeFailure | 'unreported';
 }
 
 interface PendingHandshake {
@@ -31,7 +32,7 @@ interface PendingHandshake {
   readonly timeout: NodeJS.Timeout;
   /** `waiting` has sent data, which OpenSSL has not seen yet. */
   stage: 'silent' | 'waiting' | 'started';
-  greeting?: Greeting;
+  greeting?: Greeting | undefined;
 }
 
 /**
@@ -64,8 +65,8 @@ export class PendingHandshakes {
     private readonly isClosedNetwork: boolean,
   ) {}
 
-  /** @param start hands the socket to OpenSSL. */
-  add(socket: Socket, onResult: ConnectCallback, start: () => void): void {
+  /** @param start gets the client's first record, and hands the socket to OpenSSL. */
+  add(socket: Socket, onResult: ConnectCallback, start: (hello: Buffer) => void): void {
     const key = endpointsKey(socket);
     // The same addresses again: the earlier connection has ended, but Node has not reported it yet.
     this.fail(key, 'hung-up');
@@ -84,16 +85,14 @@ export class PendingHandshakes {
     socket.once('data', (first: Buffer) => {
       handshake.stage = 'waiting';
       if (first[0] !== handshakeRecord) return fail('no-tls');
-      const putBack = readAhead(socket, first);
       // The end of a connection is read one poll after its data.
-      afterNextPoll(() => {
-        if (this.byEndpoints.get(key) !== handshake) return;
-        this.starters.set(handshake, () => {
-          putBack();
-          start();
-        });
-        this.takeTurn();
-      });
+      readAhead(socket, first, (putBack) =>
+        afterNextPoll(() => {
+          if (this.byEndpoints.get(key) !== handshake) return;
+          this.starters.set(handshake, () => start(putBack()));
+          this.takeTurn();
+        }),
+      );
     });
     if (this.byEndpoints.size > this.limits.handshakesMax) this.makeRoom(handshake);
   }
@@ -126,7 +125,7 @@ export class PendingHandshakes {
     this.fail(oldest as string, 'handshake-timed-out');
   }
 
-  greet(socket: Socket, greeting: Greeting): void {
+  greet(socket: Socket, greeting: Greeting | undefined): void {
     const handshake = this.byEndpoints.get(endpointsKey(socket));
     if (handshake !== undefined) handshake.greeting = greeting;
   }
@@ -148,6 +147,19 @@ export class PendingHandshakes {
     this.fail(endpointsKey(socket), reason);
   }
 
+  /**
+   * Sends a last line, and leaves the closing to the client or the timeout. A socket that is closed
+   * with unread bytes is reset, and the client could then miss the line.
+   */
+  rejectWith(line: string, socket: Socket, reason: HandshakeFailure): void {
+    const handshake = this.byEndpoints.get(endpointsKey(socket));
+    if (handshake === undefined) return void socket.destroy();
+    handshake.greeting = { refusal: 'unreported' };
+    socket.on('error', () => socket.destroy());
+    socket.resume().end(line);
+    handshake.onResult(failure(reason));
+  }
+
   dropAll(): void {
     for (const key of [...this.byEndpoints.keys()]) this.take(key)?.socket.destroy();
   }
@@ -163,7 +175,7 @@ export class PendingHandshakes {
     if (reason === 'hung-up' && stage === 'silent') return;
     const isStranger = reason === 'no-tls' || (stage === 'started' && greeting === undefined);
     const cause = this.isClosedNetwork && isStranger ? 'no-secret' : (greeting?.refusal ?? reason);
-    if (cause !== 'again') handshake.onResult(failure(cause));
+    if (cause !== 'unreported') handshake.onResult(failure(cause));
   }
 
   private take(key: string): PendingHandshake | undefined {
@@ -176,18 +188,25 @@ export class PendingHandshakes {
   }
 }
 
-/** Keeps reading, so that the socket notices its end. The returned function undoes the reading. */
-function readAhead(socket: Socket, first: Buffer): () => void {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  const keep = (chunk: Buffer) => {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > waitingBytesMax) socket.pause();
+/**
+ * Keeps reading, so that the socket notices its end.
+ * @param onRecord is called once the first record is whole. Its argument undoes the reading.
+ */
+function readAhead(socket: Socket, first: Buffer, onRecord: (putBack: () => Buffer) => void): void {
+  let bytes = Buffer.alloc(0);
+  const isEnough = () => isWholeRecord(bytes) || bytes.length > waitingBytesMax;
+  const putBack = () => {
+    socket.off('data', keep).pause().unshift(bytes);
+    return bytes;
   };
-  keep(first);
+  const keep = (chunk: Buffer) => {
+    const wasEnough = isEnough();
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length > waitingBytesMax) socket.pause();
+    if (!wasEnough && isEnough()) onRecord(putBack);
+  };
   socket.on('data', keep);
-  return () => socket.off('data', keep).pause().unshift(Buffer.concat(chunks));
+  keep(first);
 }
 
 function afterNextPoll(callback: () => void): void {

@@ -61,6 +61,8 @@ export class TcpConnection implements ReadSource {
     const { id, reader } = this;
     socket.setNoDelay(true);
     socket.on('data', (chunk) => {
+      // The socket of a refused node stays open until the refusal is written.
+      if (!this.isOpen) return;
       this.encryptedBytesAtChunk = encryptedBytesOf(socket);
       if (!reader.take(this, chunk)) socket.pause();
     });

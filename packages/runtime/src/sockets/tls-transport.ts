@@ -6,30 +6,52 @@
  * A node may have several secrets, but can show only one certificate. So a client lists the labels
  * of its secrets in the server name, and shows the certificate for the first. The server shows its
  * certificate for the first label that it knows. If the two differ, the client dials once more.
+ *
+ * Each secret has a TLS server of its own. One server that changed its certificate for each client
+ * would keep its first one too, and show whichever type of key the client prefers.
  */
 
-import { constants, type X509Certificate } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import type { Socket, TcpNetConnectOpts } from 'node:net';
-import { connect, createSecureContext, createServer, type TLSSocket } from 'node:tls';
+import { finished } from 'node:stream';
+import {
+  connect,
+  createSecureContext,
+  createServer,
+  type SecureContextOptions,
+  type Server,
+  type TLSSocket,
+} from 'node:tls';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
 import { labelsEnd } from '@hearsay/common/protocol/framing';
-import type { HandshakeFailure } from '@hearsay/common/reasons';
+import {
+  certificateRefusal,
+  type HandshakeFailure,
+  isCertificateFailure,
+} from '@hearsay/common/reasons';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Trust } from '../keys/admission.js';
+import { hasIssued, isRoot } from '../keys/chains.js';
 import {
   type Credentials,
   fingerprintOfKey,
   newKey,
   verifyCertificate,
 } from '../keys/credentials.js';
+import { ExpiryWatch } from '../keys/expiry-watch.js';
 import { issueCertificate } from '../keys/x509.js';
+import { serverNameOf } from './client-hello.js';
 import { CurrentTrust, contextOptions, type TrustEvents } from './current-trust.js';
+import { certificateFailureOf, handshakeFailureOf } from './handshake-causes.js';
 import { type Greeting, PendingHandshakes } from './pending-handshakes.js';
 import type { ConnectCallback, ReadySocket, Transport } from './transport.js';
 
 /** The issuer of the certificate that strangers see. */
 const closedName = 'hearsay closed network';
+
+/** Two nodes that agree on this ALPN name tell each other why they refuse a certificate. */
+const explainingProtocol = 'hearsay/1';
 
 /** Addresses for which the label that worked is remembered: more than a peer has connections. */
 const rememberedLabelsMax = 4_096;
@@ -40,43 +62,56 @@ export class TlsTransport implements Transport {
   private readonly trust: CurrentTrust | undefined;
   private readonly labelsByAddress = new BoundedMap<string, string>(rememberedLabelsMax);
   private readonly openContext;
-  /** Does not listen; it handles the sockets that `accept` receives. */
-  private readonly server;
+  /** No server listens; they handle the sockets that `accept` receives. */
+  private readonly openServer: Server;
+  private readonly servers = new WeakMap<Trust, Server>();
+  private readonly expiry: ExpiryWatch;
 
   constructor(
     { privateKey, certificate, admission }: Credentials,
     limits: Pick<Limits, 'handshakeMs' | 'handshakesMax'>,
     events: TrustEvents,
   ) {
-    this.trust = admission && new CurrentTrust(admission, privateKey, events);
+    this.expiry = new ExpiryWatch(events.record);
+    if (admission === undefined) this.expiry.watch([new X509Certificate(certificate)]);
+    this.trust = admission && new CurrentTrust(admission, privateKey, events, this.expiry);
     this.handshakes = new PendingHandshakes(limits, admission !== undefined);
     const identity = admission ? identityForStrangers() : { privateKey, chain: certificate };
     const options = contextOptions(identity, []);
     this.openContext = createSecureContext(options);
-    const greet = (socket: TLSSocket, serverName: string) => {
-      const greeting = this.greetingFor(serverName);
-      if (greeting !== undefined) this.handshakes.greet(socket, greeting);
-      return greeting?.trust && this.trust?.contextOf(greeting.trust);
-    };
-    this.server = createServer({
+    this.openServer = this.makeServer(options);
+  }
+
+  private makeServer(options: SecureContextOptions, trust?: Trust): Server {
+    const server = createServer({
       ...options,
       requestCert: true,
       rejectUnauthorized: false,
       // A resumed session would skip the certificates, and so outlive a removed secret.
       secureOptions: constants.SSL_OP_NO_TICKET,
-      SNICallback(this: TLSSocket, serverName, done) {
-        done(null, greet(this, serverName));
-      },
+      // A list of names would end the handshake of a client that offers only others.
+      ALPNCallback: ({ protocols }) =>
+        protocols.includes(explainingProtocol) ? explainingProtocol : protocols[0],
     });
-    this.server.on('secureConnection', (socket) => {
-      const { trust, refusal } = this.handshakes.greetingOf(socket) ?? {};
+    server.on('secureConnection', (socket) => {
+      const { refusal } = this.handshakes.greetingOf(socket) ?? {};
       const ready = this.verify(socket, socket.getPeerX509Certificate(), trust);
-      if (ready.ok && refusal === undefined) this.handshakes.complete(ready.value);
-      else this.handshakes.reject(socket, ready.ok ? 'hung-up' : ready.error);
+      if (ready.ok && refusal === undefined) return this.handshakes.complete(ready.value);
+      const reason = ready.ok ? 'hung-up' : ready.error;
+      const line = refusal === undefined ? explanationOf(socket, reason) : undefined;
+      if (line === undefined) this.handshakes.reject(socket, reason);
+      else this.handshakes.rejectWith(line, socket, reason);
     });
-    this.server.on('tlsClientError', (error, socket) => {
-      this.handshakes.reject(socket, handshakeFailureOf(error));
+    return server.on('tlsClientError', (error, socket) => {
+      this.handshakes.reject(socket, handshakeFailureOf(error, 'hung-up'));
     });
+  }
+
+  private serverFor(trust: Trust | undefined): Server {
+    if (trust === undefined || this.trust === undefined) return this.openServer;
+    const server = this.servers.get(trust) ?? this.makeServer(this.trust.optionsOf(trust), trust);
+    this.servers.set(trust, server);
+    return server;
   }
 
   /** @param onRedial undefined for the second attempt. */
@@ -93,11 +128,12 @@ export class TlsTransport implements Transport {
       ...(trust && { servername: trusts.map(({ label }) => label).join('.') + labelsEnd }),
       secureContext: (trust && this.trust?.contextOf(trust)) ?? this.openContext,
       rejectUnauthorized: false,
+      ALPNProtocols: [explainingProtocol],
       // A certificate shows membership. It names no host, since addresses change.
       checkServerIdentity: () => undefined,
     });
     const fail = (error: Error) => {
-      const reason = handshakeFailureOf(error);
+      const reason = handshakeFailureOf(error, 'tls-alert');
       onResult(failure(trust && reason === 'no-tls' ? 'no-secret' : reason));
     };
     // Earlier errors are not related to TLS.
@@ -109,7 +145,7 @@ export class TlsTransport implements Transport {
       const shared = others.find(({ label }) => certificate?.issuer === `CN=${label}`);
       const isOutdated = trust !== undefined && !this.trust?.isCurrent(trust);
       if (!onRedial || !(shared || isOutdated)) {
-        return onResult(this.verify(socket, certificate, trust));
+        return endDial(socket, this.verify(socket, certificate, trust), onResult);
       }
       if (shared) this.labelsByAddress.set(address, shared.label);
       onRedial(this.dial(options, onResult));
@@ -118,22 +154,27 @@ export class TlsTransport implements Transport {
   }
 
   accept(socket: Socket, onResult: ConnectCallback): void {
-    this.handshakes.add(socket, onResult, () => this.server.emit('connection', socket));
+    this.handshakes.add(socket, onResult, (hello) => {
+      const greeting = this.greetingFor(serverNameOf(hello));
+      this.handshakes.greet(socket, greeting);
+      this.serverFor(greeting?.trust).emit('connection', socket);
+    });
   }
 
   close(): void {
     this.handshakes.dropAll();
     this.trust?.close();
+    this.expiry.close();
   }
 
   /** Undefined if the client is not in a closed network. */
-  private greetingFor(serverName: string): Greeting | undefined {
-    if (!serverName.endsWith(labelsEnd)) return undefined;
+  private greetingFor(serverName: string | undefined): Greeting | undefined {
+    if (!serverName?.endsWith(labelsEnd)) return undefined;
     if (this.trust === undefined) return { refusal: 'needs-secret' };
     const labels = serverName.slice(0, -labelsEnd.length).split('.');
     const [trust] = labels.flatMap((label) => this.trust?.withLabel(label) ?? []);
     if (trust === undefined) return { refusal: 'other-secret' };
-    return trust.label === labels[0] ? { trust } : { trust, refusal: 'again' };
+    return trust.label === labels[0] ? { trust } : { trust, refusal: 'unreported' };
   }
 
   /** @param trust what OpenSSL has verified the certificate with. */
@@ -148,11 +189,16 @@ export class TlsTransport implements Transport {
       return identity.ok ? success({ socket, fingerprint: identity.value }) : identity;
     }
     if (certificate === undefined || trust === undefined) return failure('no-secret');
-    if (!socket.authorized) return failure(verificationFailureOf(`${socket.authorizationError}`));
+    if (!isAuthorized(socket, certificate, trust)) {
+      if (isRoot(certificate)) return failure('no-secret');
+      const hasCa = trust.ownChain !== undefined && certificate.issuer !== `CN=${closedName}`;
+      return failure(hasCa ? certificateFailureOf(socket, certificate) : 'other-secret');
+    }
     // The secret was removed during the handshake. The other node may have a current one too.
     if (!this.trust.isCurrent(trust)) return failure('hung-up');
     const fingerprint = fingerprintOfKey(certificate.publicKey);
     this.trust.admit(socket, fingerprint, trust);
+    trust.onAdmitted?.(certificate);
     return success({ socket, fingerprint });
   }
 }
@@ -164,17 +210,29 @@ function identityForStrangers() {
   return { privateKey: subject.privateKey, chain: certificate.toString() };
 }
 
-/** @param code OpenSSL's name for the error. */
-function verificationFailureOf(code: string): HandshakeFailure {
-  if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') return 'certificate-expired';
-  return code === 'DEPTH_ZERO_SELF_SIGNED_CERT' ? 'no-secret' : 'other-secret';
+/**
+ * Deno's verdict is wrong in both directions for a certificate that it cannot read, such as one
+ * from before 1970. It runs only with secrets, whose certificates need no check but the signature.
+ */
+function isAuthorized(socket: TLSSocket, certificate: X509Certificate, trust: Trust): boolean {
+  if (!('deno' in process.versions)) return socket.authorized;
+  const isIssuer = (pem: string) => hasIssued(new X509Certificate(pem), certificate);
+  return !isRoot(certificate) && trust.authorities.some(isIssuer);
 }
 
-/** Some errors are only described in OpenSSL's message, which differs between versions. */
-function handshakeFailureOf({ code = '', message }: NodeJS.ErrnoException): HandshakeFailure {
-  if (/protocol version|unsupported protocol/.test(message)) return 'old-tls';
-  if (/bad signature|signature failure/.test(message)) return 'certificate-forged';
-  // A TLS alert means that the other side has refused.
-  if (code === 'ECONNRESET' || code === 'EPIPE' || / alert /.test(message)) return 'hung-up';
-  return 'no-tls';
+/** Undefined unless a certificate is refused, and the other node understands the line. */
+function explanationOf(socket: TLSSocket, reason: HandshakeFailure): string | undefined {
+  const isDue = isCertificateFailure(reason) && socket.alpnProtocol === explainingProtocol;
+  return isDue ? `${certificateRefusal}${reason}\n` : undefined;
+}
+
+function endDial(
+  socket: TLSSocket,
+  result: Result<ReadySocket, HandshakeFailure>,
+  onResult: ConnectCallback,
+): void {
+  const line = result.ok ? undefined : explanationOf(socket, result.error);
+  // Bytes that the node has written during the dial would reach the refused node first.
+  if (line === undefined || socket.writableLength > 0) return onResult(result);
+  finished(socket.end(line), { readable: false }, () => onResult(result));
 }

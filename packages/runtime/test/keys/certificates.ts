@@ -59,6 +59,8 @@ interface Terms {
   readonly isAuthority?: boolean;
   readonly days?: readonly [number, number];
   readonly usages?: readonly string[];
+  /** For a renewal that keeps the key. */
+  readonly keys?: webcrypto.CryptoKeyPair;
 }
 
 /** As a user's own authority issues it. Without an issuer, it is a root certificate. */
@@ -66,9 +68,10 @@ export async function createIssued(
   kind: keyof typeof algorithms,
   name: string,
   issuer: IssuedCertificate | undefined,
-  { isAuthority = false, days: [first, last] = [-1, 1], usages }: Terms = {},
+  { isAuthority = false, days: [first, last] = [-1, 1], usages, keys }: Terms = {},
 ): Promise<IssuedCertificate> {
-  const generated = await webcrypto.subtle.generateKey(algorithms[kind], true, ['sign', 'verify']);
+  const generated =
+    keys ?? (await webcrypto.subtle.generateKey(algorithms[kind], true, ['sign', 'verify']));
   const subject = { name, kind, keys: generated as webcrypto.CryptoKeyPair };
   const signer = issuer ?? subject;
   const certificate = await X509CertificateGenerator.create({

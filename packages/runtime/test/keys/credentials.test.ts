@@ -17,15 +17,15 @@ test("a new certificate contains its key's fingerprint and is valid for ten year
 });
 
 test.each([
-  ['before its time', firstMs - LIMITS.clockSkewMs, -1],
-  ['after it', lastMs + LIMITS.clockSkewMs, 1],
+  ['before its time', firstMs - LIMITS.clockSkewMs, -1, 'certificate-not-yet-valid'],
+  ['after it', lastMs + LIMITS.clockSkewMs, 1, 'certificate-expired'],
 ])(
   'a certificate is accepted %s its validity by up to the allowed clock skew',
-  (_, wallMs, moreMs) => {
+  (_, wallMs, moreMs, error) => {
     expect(verifyCertificate(certificate, wallMs).ok).toBe(true);
     expect(verifyCertificate(certificate, wallMs + moreMs)).toEqual({
       ok: false,
-      error: 'certificate-expired',
+      error,
     });
   },
 );

@@ -9,7 +9,8 @@ import { makeCredentials } from '../../src/keys/credentials.js';
 import { PendingHandshakes } from '../../src/sockets/pending-handshakes.js';
 import { busyWait, connectClient, listenOnLoopback, openNode, until } from '../observed-node.js';
 
-const hello = Buffer.from('1603010200', 'hex');
+/** A whole record, since a handshake starts only with one. */
+const hello = Buffer.from('160301000101', 'hex');
 
 /** Lists the client ports of the handshakes that reach OpenSSL, and of those that fail before. */
 async function openServer() {

@@ -26,11 +26,13 @@ const rejectedCertificates: [string, TestCertificate, string][] = [
   [
     'a certificate for tomorrow',
     await createTestCertificate('Ed25519', [1, 3]),
-    'certificate-expired',
+    'certificate-not-yet-valid',
   ],
   ['an RSA key', await createTestCertificate('RSA'), 'certificate-unfit'],
   ['a key of another curve', await createTestCertificate('EC'), 'certificate-unfit'],
 ];
+
+const handshakeFailureAlert = Buffer.from('15030300020228', 'hex');
 
 /** Connects with Node's own TLS client. */
 function connectTls(to: Address, options: SecureContextOptions): Socket {
@@ -130,6 +132,7 @@ describe('dialing fails if the other side sends', () => {
     ['TLS 1.2', encrypted({ ...validCertificate, maxVersion: 'TLSv1.2' }), 'old-tls'],
     ['plain text', () => plainServer((socket) => socket.write('127.0.0.1:6001\n')), 'no-tls'],
     ['nothing, and hangs up', () => plainServer((socket) => socket.end()), 'hung-up'],
+    ['an alert', () => plainServer((socket) => socket.end(handshakeFailureAlert)), 'tls-alert'],
     ['nothing', () => plainServer(() => {}), 'handshake-timed-out'],
   ])('%s', async (_, makeServer, reason) => {
     const server = makeServer();

@@ -7,6 +7,7 @@ import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import { slowHandshakeRemedy } from '@hearsay/common/reasons';
 
 /** A connection that closes is tried again at once, so more of those failures are usual. */
 const symptoms = {
@@ -68,10 +69,19 @@ export class StalledLinks {
     const before = this.failures.get(neighbor);
     const count = before !== undefined && before.run === run ? before.count + 1 : 1;
     this.failures.setNewest(neighbor, { run, count });
-    const { failuresMin, remedy } = symptoms[reason];
+    const { failuresMin } = symptoms[reason];
     const quietMs = runtime.monotonicMs() - (this.warnedMs.get(neighbor) ?? -Infinity);
     if (count < failuresMin || quietMs < limits.unreachableWarningMs) return;
     this.warnedMs.setNewest(neighbor, runtime.monotonicMs());
-    log.write({ event: 'link-stalled', neighbor, reason, remedy });
+    log.write({ event: 'link-stalled', neighbor, reason, remedy: this.remedy(neighbor, reason) });
+  }
+
+  private remedy(neighbor: NodeId, reason: keyof typeof symptoms): string {
+    const { connections, settings } = this.context;
+    if (connections.failedHandshakes.isSlow(neighbor)) return slowHandshakeRemedy;
+    // Older versions refuse a certificate without a word.
+    if (reason === 'connections close at once' && settings.ca !== undefined)
+      return 'that member may refuse the --cert of this node: read its log, and check any proxy';
+    return symptoms[reason].remedy;
   }
 }

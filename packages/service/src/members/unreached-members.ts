@@ -92,15 +92,16 @@ export class UnreachedMembers {
   }
 
   private warn(): void {
-    const { runtime, selfId, health } = this.context.peer;
+    const { runtime, selfId, health, connections } = this.context.peer;
     if (health.isCongested || !this.warningRate.take(runtime.monotonicMs())) return;
     runtime.record({
       event: 'unreachable',
       advertised: selfId,
       seeds: this.context.neighbors.registeredSeeds(),
       remedy:
+        connections.failedHandshakes.incomingProblem ??
         'other members cannot connect to this peer, so it depends on its own connections: open ' +
-        'its port in the firewall, or give --advertise an IP:PORT that leads to it',
+          'its port in the firewall, or give --advertise an IP:PORT that leads to it',
     });
   }
 }

@@ -6,7 +6,7 @@
  * A seed without a name serves the peers of any network. So it repeats any greeting, and its peers
  * answer its liveness requests although it does not greet them.
  *
- * In place of its first message, the other node may say that it has refused this node's certificate.
+ * In place of its first message, the other node may say that it refuses this node's certificate.
  */
 import { isTls } from '../protocol/framing.js';
 import { certificateRefusal, isCertificateFailure, publicReason } from '../reasons.js';

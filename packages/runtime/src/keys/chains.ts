@@ -1,4 +1,4 @@
-/** The chain of certificates that leads from a node's certificate to an authority that it trusts. */
+/** The chain that leads from a node's certificate to an authority that the node trusts. */
 import { X509Certificate } from 'node:crypto';
 import { attempt } from '@hearsay/common/result';
 import { isValidAt } from './credentials.js';

@@ -1,6 +1,7 @@
 /** Logs when the chain of a node's certificate expires, and warns before that time. */
 import type { X509Certificate } from 'node:crypto';
 import type { LogRecord } from '@hearsay/common/log/records';
+import type { AdmissionFailure } from '@hearsay/common/reasons';
 import { expiryMsOf, nameOf } from './chains.js';
 
 const dayMs = 86_400_000;
@@ -34,6 +35,13 @@ export class ExpiryWatch {
       this.record({ event: 'certificate-read', expires: expiry.toISOString() });
       this.check(chain);
     });
+  }
+
+  /** Why other nodes refuse the chain, if a part of it has expired. */
+  get failure(): AdmissionFailure | undefined {
+    const index = [...this.warnAtMs.keys()].findIndex((one) => expiryMsOf(one) <= Date.now());
+    if (index < 0) return undefined;
+    return index === 0 ? 'own-certificate-expired' : 'own-authority-expired';
   }
 
   close(): void {

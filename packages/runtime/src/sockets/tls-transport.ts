@@ -29,6 +29,7 @@ import {
   certificateRefusal,
   type HandshakeFailure,
   isCertificateFailure,
+  publicReason,
 } from '@hearsay/common/reasons';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Trust } from '../keys/admission.js';
@@ -154,7 +155,12 @@ export class TlsTransport implements Transport {
   }
 
   accept(socket: Socket, onResult: ConnectCallback): void {
-    this.handshakes.add(socket, onResult, (hello) => {
+    // An older node hangs up without a word if it refuses this node's certificate.
+    const report: ConnectCallback = (result) => {
+      const cause = !result.ok && result.error === 'hung-up' && this.expiry.failure;
+      onResult(cause ? failure(cause) : result);
+    };
+    this.handshakes.add(socket, report, (hello) => {
       const greeting = this.greetingFor(serverNameOf(hello));
       this.handshakes.greet(socket, greeting);
       this.serverFor(greeting?.trust).emit('connection', socket);
@@ -190,9 +196,10 @@ export class TlsTransport implements Transport {
     }
     if (certificate === undefined || trust === undefined) return failure('no-secret');
     if (!isAuthorized(socket, certificate, trust)) {
-      if (isRoot(certificate)) return failure('no-secret');
       const hasCa = trust.ownChain !== undefined && certificate.issuer !== `CN=${closedName}`;
-      return failure(hasCa ? certificateFailureOf(socket, certificate) : 'other-secret');
+      const cause = hasCa ? certificateFailureOf(socket, certificate) : 'other-secret';
+      const isOpenNode = isRoot(certificate) && publicReason(cause) === 'other-secret';
+      return failure(isOpenNode ? 'no-secret' : cause);
     }
     // The secret was removed during the handshake. The other node may have a current one too.
     if (!this.trust.isCurrent(trust)) return failure('hung-up');

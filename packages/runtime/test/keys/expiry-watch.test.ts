@@ -40,7 +40,7 @@ test.each([
 
 test('an authority that expires first is named each day, and when it has expired', async () => {
   const authority = await lasting(70, 'root');
-  const { records, warningsAt } = await watching(await lasting(365), authority);
+  const { watch, records, warningsAt } = await watching(await lasting(365), authority);
   const expires = new Date(authority.validTo).toISOString();
   expect(records).toEqual([{ event: 'certificate-read', expires }]);
   const soon = {
@@ -51,8 +51,10 @@ test('an authority that expires first is named each day, and when it has expired
   expect(warningsAt(68 * 24)).toMatchObject([soon]);
   expect(warningsAt(68.9 * 24)).toEqual([]);
   expect(warningsAt(69.9 * 24)).toMatchObject([soon]);
+  expect(watch.failure).toBeUndefined();
   expect(warningsAt(70 * 24)).toMatchObject([{ reason: expect.stringContaining('has expired') }]);
   expect(warningsAt(70.5 * 24)).toEqual([]);
+  expect(watch.failure).toBe('own-authority-expired');
 });
 
 test('a renewal ends the warnings', async () => {

@@ -64,8 +64,9 @@ async function runClassroom50(name: string, checkout: string, hasAdapter: boolea
   if (!hasAdapter) rmSync(at(name, 'hearsay/course/adapter.yaml'));
   writeFileSync(at(name, 'autograder.py'), scriptOf(platformScripts.classroom50));
   const variables =
-    'RUNNER_ENVIRONMENT= CLASSROOM=networks ASSIGNMENT=gossip OWNER=kim ASSIGNMENT_TYPE=individual ' +
-    'SUBMISSION_TAG=submit/1 COMMIT_URL=https://example.org/c RELEASE_URL=https://example.org/r';
+    'RUNNER_ENVIRONMENT= CLASSROOM=networks ASSIGNMENT=gossip OWNER=kim ' +
+    'ASSIGNMENT_TYPE=individual SUBMISSION_TAG=submit/1 ' +
+    'COMMIT_URL=https://example.org/c RELEASE_URL=https://example.org/r';
   return session.run(`${variables} python3 ${at(name, 'autograder.py')}`, checkout);
 }
 

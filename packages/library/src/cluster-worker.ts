@@ -32,6 +32,7 @@ export class ClusterWorker {
   private entrance: Server | undefined;
   private httpServer: HttpServer | undefined;
   private timer: NodeJS.Timeout | undefined;
+  private pollNow: (() => Promise<void>) | undefined;
   private isClosed = false;
 
   /** Throws a `StartError`. */
@@ -85,16 +86,26 @@ export class ClusterWorker {
   keepEntranceOpen(parts: EntranceParts): void {
     if (this.offset === 0 || this.isClosed) return;
     const poll = async () => {
+      clearTimeout(this.timer);
+      this.pollNow = undefined;
       if (!(await this.openEntrance(parts))) this.keepEntranceOpen(parts);
     };
+    this.pollNow = poll;
     this.timer = setTimeout(poll, entrancePollMs).unref();
+  }
+
+  /** The neighbor may have had the given port, or the entrance. */
+  neighborLost(): void {
+    if (!this.isClosed) void this.pollNow?.();
   }
 
   /** @returns whether this worker now has the given ports. */
   private async openEntrance({ peer, serve, bindHttp }: EntranceParts): Promise<boolean> {
+    if (peer.agent.isClosing) return true;
     if (this.entrance === undefined) {
-      // The port must refuse connections until the members have noticed that its worker is gone.
-      if (peer.neighbors.has(formatAddress(this.addressAt(this.given.port)))) return false;
+      const formerId = formatAddress(this.addressAt(this.given.port));
+      // A fast probe recognizes the death of the former worker by its port's refusals.
+      if (this.given.detect === 'fast' && peer.neighbors.has(formerId)) return false;
       const bound = await listen([this.place.listen]);
       if (!bound.ok) return false;
       this.entrance = bound.value.server;

@@ -450,6 +450,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
         this.emit('neighbor', { address: record.neighbor });
       });
     } else if (record.event === 'neighbor-lost') {
+      this.#worker?.neighborLost();
       const address = record.neighbor;
       const reason = record.reason === 'refused: leaving' ? 'left' : record.reason;
       this.notify(() => this.emit('neighbor-lost', { address, reason }));

@@ -53,7 +53,7 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
     case 'name-unresolved': {
       const { name, reason, remedy } = record;
       const text = `${name} does not resolve (${reason}): ${remedy}`;
-      return { text, subject: `name ${name}`, isCause: true };
+      return { text, subject: `name ${name} ${reason}`, isCause: true };
     }
     case 'address-lost':
       return { text: `this machine no longer has the IP ${record.ip}: ${record.remedy}` };

@@ -53,9 +53,11 @@ export async function bindPorts(setup: NodeSetup): Promise<Listening & { ownAddr
   if (!listening.ok) throw cannotListen(setup, listening.error);
   try {
     const ownAddress = ownAddressOf(setup, listening.value.listenAddress);
-    refuseConnections(listening.value);
+    const { server, waiting } = listening.value;
+    // No node serves the port yet, and the other side will try again.
+    if (waiting === undefined) server.on('connection', (socket) => socket.destroy());
     await setup.open?.(ownAddress);
-    listening.value.server.removeAllListeners('connection');
+    server.removeAllListeners('connection');
     return { ...listening.value, ownAddress };
   } catch (error) {
     releasePorts(listening.value);
@@ -71,12 +73,8 @@ export async function bindHttp(endpoint: Endpoint, role: NodeRole, monitor: Moni
   return (await import('./http/serve-http.js')).serveHttp(endpoint, role, monitor);
 }
 
-/** No node serves the port yet, and the other side will try again. */
-export function refuseConnections({ server }: Listening): void {
-  server.on('connection', (socket) => socket.destroy());
-}
-
-export function releasePorts({ server, datagrams }: Listening): void {
+export function releasePorts({ server, datagrams, waiting = [] }: Listening): void {
+  for (const socket of waiting) socket.destroy();
   server.close();
   datagrams?.close();
 }

@@ -7,6 +7,7 @@
  * lead into the network of another program.
  */
 import { mkdirSync, readdirSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Address } from '@hearsay/common/address';
@@ -14,7 +15,7 @@ import { attempt } from '@hearsay/common/result';
 import { folderProblem, folderVariable, peerFolders } from './control/socket-files.js';
 import { FileLock } from './files/file-lock.js';
 import type { Machine } from './machine.js';
-import { cannotListen, refuseConnections, releasePorts } from './node-setup.js';
+import { cannotListen, releasePorts } from './node-setup.js';
 import { type DatagramPort, type Listening, listen } from './sockets/listen.js';
 import { isAlive } from './system/processes.js';
 import { system } from './system/system.js';
@@ -58,8 +59,10 @@ export async function takeWorkerPort(
     const inUseFix = `so are the other ports up to ${lastPort}: run fewer workers`;
     throw cannotListen(isRangeFull ? { inUseFix } : {}, [error]);
   }
-  const listening = bound.value;
-  refuseConnections(listening);
+  // Workers start together, and one that was refused would try again only after a pause.
+  const waiting: Socket[] = [];
+  bound.value.server.on('connection', (socket) => waiting.push(socket.on('error', () => {})));
+  const listening = { ...bound.value, waiting };
   const { port } = listening.listenAddress;
   const lock = locks.take(port);
   void locks.removeOrphans();

@@ -54,6 +54,7 @@ export class DiscoveryNode extends BaseNode {
       settings,
       self,
       selfId,
+      entrances: new BoundedMap(limits.namedPeersMax),
       banList: new BanList(runtime, limits),
       knownKeys: new KnownKeys({
         log,

@@ -3,7 +3,7 @@
  * one of config.txt. Datagrams use the same port or their own.
  */
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from '../files/system-error.js';
@@ -27,6 +27,8 @@ export interface Listening {
   readonly listenAddress: Address;
   /** Only set if requested. */
   readonly datagrams?: DatagramSocket;
+  /** Connections that have arrived before the node's start, and wait for it. */
+  readonly waiting?: Socket[];
 }
 
 /** Attempts to find a port that is free for both TCP and UDP. */

@@ -111,6 +111,7 @@ export class SocketRuntime implements Runtime {
       if (!this.isHalted) this.node.datagramReceived(from, bytes);
     });
     this.node.start();
+    for (const socket of listening.waiting?.splice(0) ?? []) this.accept(socket);
   }
 
   /** Accepts connections at a further port too. The caller closes that server. */

@@ -58,6 +58,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['docker-compose', 'docker-compose'],
     ['actionlint', 'actionlint'],
     ['bun', 'conda-forge bun'],
+    ['deno', 'conda-forge deno'],
     ['node-26', 'nodejs=26'],
   ])('fails early without %s (%s), unless that skip was asked for', (part, FAILING) => {
     const failed = run({ FAILING });

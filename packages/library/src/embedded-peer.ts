@@ -44,7 +44,7 @@ import { TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
-/** The longest wait for the seeds to dial back. A classic seed never does. */
+/** The longest wait for a name server, and for the seeds to dial back. A classic seed never does. */
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
@@ -471,7 +471,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected override async onStarted(running: RunningNode<ServicePeer>): Promise<void> {
-    const { agent } = running.node;
+    const { agent, discovery } = running.node;
     agent.listen((event) => this.#handleEvent(event), true);
     const { control, connect, neighbors, http } = this.#values;
     this.#worker?.keepEntranceOpen({
@@ -488,7 +488,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       if (this.closed) this.#controlSocket?.close();
     }
     await this.environment.waitUntil(() => this.closed || agent.hasJoined, joinMs);
-    await this.environment.waitUntil(() => this.closed || running.node.isListed, dialBackMs);
+    const isSettled = () => running.node.isListed && discovery.contacts?.isAnswered !== false;
+    await this.environment.waitUntil(() => this.closed || isSettled(), dialBackMs);
     const isAlone = agent.neighbors().length === 0 && this.#monitor.whyNotReady() !== undefined;
     if (isAlone && connect.length + neighbors.length > 0) {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';

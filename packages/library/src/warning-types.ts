@@ -44,12 +44,14 @@ export type SetupWarningCode =
 /** Each of these stands for the event of the same name in docs/reference/log-events.md. */
 export type LogWarningCode =
   | 'ADDRESS_LOST'
+  | 'CERTIFICATE_EXPIRING'
   | 'CLOCK_DIFFERS'
   | 'CONTENT_MISSED'
   | 'CONTROL_LOST'
   | 'GOSSIP_REFUSED'
   | 'HANDOVER_DOUBTFUL'
   | 'HANDOVER_FAILED'
+  | 'HANDSHAKE_SLOW'
   | 'KEY_REFUSED'
   | 'LINK_STALLED'
   | 'MAJORITY_LACKING'

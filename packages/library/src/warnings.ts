@@ -33,6 +33,12 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       const text = `a connection ${way} ${from} has failed, because ${remedy}`;
       return { text, subject: `${reason} ${way}`, isCause: dialedBy === 'us' };
     }
+    case 'certificate-expiring':
+      return { text: `${record.reason}: ${record.remedy}` };
+    case 'handshake-slow': {
+      const text = `connections to ${record.from} fail, because ${record.remedy}`;
+      return { text, subject: record.event, isCause: true };
+    }
     case 'neighbor-refused':
       return record.by === 'us' ? undefined : refusalWarning(record.by, record.reason);
     case 'key-refused': {

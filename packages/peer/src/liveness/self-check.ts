@@ -85,7 +85,7 @@ export class SelfCheck {
 
   /** Packets can be lost, so only several failures in a row count. */
   private checkAddress(attemptsLeft: number): void {
-    const { runtime, self, selfId } = this.context;
+    const { runtime, connections, self, selfId } = this.context;
     probeAddress(this.context, self, ({ kind }) => {
       if (kind === 'answered') return;
       if (attemptsLeft > 1) return this.checkAddress(attemptsLeft - 1);
@@ -94,8 +94,9 @@ export class SelfCheck {
         advertised: selfId,
         seeds: this.seeds,
         remedy:
+          connections.failedHandshakes.incomingProblem ??
           'give --advertise an IP:PORT at which others can connect to this peer, and open the ' +
-          'port in its firewall: until then no seed lists it',
+            'port in its firewall: until then no seed lists it',
       });
     });
   }

@@ -53,8 +53,10 @@ export async function serveHttp(
       clients.delete(socket);
     });
   });
+  const ip = parseIp(host) ?? host;
+  // Without a host, Node listens on `::`, or on 0.0.0.0 if the kernel has no IPv6.
   // Exclusive, or the workers of `node:cluster` would answer for each other.
-  server.listen({ host: parseIp(host) ?? host, port, exclusive: true });
+  server.listen({ host: ip === '::' ? undefined : ip, port, exclusive: true });
   const code = await once(server, 'listening').then(() => undefined, codeOf);
   if (code !== undefined) {
     const { cause, choice } = listenProblem(code, { ip: host, port });

@@ -32,7 +32,8 @@ const modules = join(dist, 'modules');
 /** The sources of the shipped declarations. They may import only each other and Node's modules. */
 const publicTypes = [
   'common/api',
-  ...['index', 'types', 'errors', 'testing/index', 'testing/types'].map((one) => `library/${one}`),
+  ...['index', 'types', 'warning-types', 'errors'].map((one) => `library/${one}`),
+  ...['index', 'types'].map((one) => `library/testing/${one}`),
 ];
 
 export async function libraryFiles() {

@@ -44,7 +44,7 @@ import { TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
-/** The longest wait for a name server, and for the seeds to dial back. A classic seed never does. */
+/** The longest wait for a name server, or for seeds to dial back. A classic seed never does. */
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;

@@ -1,7 +1,9 @@
 // A worker of node:cluster for cluster-workers.test.ts. It answers each request of its primary.
 import { createPeer } from 'hearsay';
 
-const peer = await createPeer(JSON.parse(process.env.OPTIONS));
+const peer = await createPeer(JSON.parse(process.env.OPTIONS)).catch(
+  ({ code }) => new Promise(() => process.send(code, () => process.exit(1))),
+);
 const warnings = [];
 peer.on('warning', (text) => warnings.push(text));
 const map = peer.map('m');

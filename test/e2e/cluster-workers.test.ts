@@ -2,7 +2,8 @@
 import cluster from 'node:cluster';
 import { randomBytes, randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Peer, PeerOptions } from '../../packages/library/src/index.js';
@@ -19,7 +20,8 @@ function createHost(more: PeerOptions = {}) {
   const secret = randomBytes(32).toString('hex');
   const common = { profile: 'lan', host, secret, connect: [`${host}:7000`] } as const;
   const options = { ...common, port: 7000, name: 'web', http: `${host}:9100`, ...more };
-  const env = { OPTIONS: JSON.stringify(options), HEARSAY_CONTROL_DIR: scratchFolder() };
+  const controlFolder = join(scratchFolder(), 'control');
+  const env = { OPTIONS: JSON.stringify(options), HEARSAY_CONTROL_DIR: controlFolder };
   const fork = async () => {
     cluster.setupPrimary({ exec: join(root, 'test/e2e/cluster-worker.js'), execArgv: [] });
     const worker = cluster.fork(env);
@@ -31,8 +33,8 @@ function createHost(more: PeerOptions = {}) {
       worker.send(request);
       return (await once(worker, 'message'))[0];
     };
-    const [address] = await Promise.race([once(worker, 'message'), exited]);
-    return { port: Number(`${address}`.split(':')[1]), call, signal, end };
+    const [address] = await once(worker, 'message');
+    return { address, port: Number(`${address}`.split(':')[1]), call, signal, end };
   };
   /** Starts three workers at once, and returns them in the order of their ports. */
   const forkThree = async () => {
@@ -42,7 +44,7 @@ function createHost(more: PeerOptions = {}) {
     return workers as [Worker, Worker, Worker];
   };
   type Worker = Awaited<ReturnType<typeof fork>>;
-  return { host, common, options, fork, forkThree };
+  return { host, common, options, controlFolder, fork, forkThree };
 }
 
 const namesAt = (peer: Peer) =>
@@ -60,6 +62,28 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
     const guest = await real.createPeer({ ...common, name: 'guest' });
     const names = ['guest', 'web', 'web-7001', 'web-7002'];
     await expect.poll(() => namesAt(guest), patiently).toEqual(names);
+  });
+
+  test('fail if another program has the given port, and skip its other ports', async () => {
+    const { host, fork, forkThree } = createHost();
+    const occupy = async (port: number) => {
+      const server = createServer().listen(port, host);
+      onTestFinished(() => void server.close());
+      return once(server, 'listening').then(() => server);
+    };
+    const [atGivenPort] = await Promise.all([occupy(7000), occupy(7001), occupy(9102)]);
+    const failed = await Promise.all([fork(), fork()]);
+    expect(failed.map(({ address }) => address)).toEqual(['ADDRESS_IN_USE', 'ADDRESS_IN_USE']);
+    atGivenPort.close();
+    expect((await forkThree()).map(({ port }) => port)).toEqual([7000, 7003, 7004]);
+  });
+
+  test('admit a new worker after their temporary files were removed', async () => {
+    const { fork, controlFolder } = createHost();
+    await fork();
+    rmSync(controlFolder, { recursive: true });
+    await expect.poll(() => existsSync(controlFolder), patiently).toBe(true);
+    expect((await fork()).port).toBe(7001);
   });
 
   test.each(['SIGKILL', 'SIGTERM'] as const)(

@@ -264,3 +264,20 @@ test('a program that exits as soon as its first message on a topic is published 
   await node(['program.mjs'], folder);
   expect(await received).toMatchObject([{ text: 'last words' }]);
 });
+
+test('a library that a request has loaded keeps neither its context nor mocked timers', async () => {
+  const folder = project('');
+  const program = `
+    const { AsyncLocalStorage } = require('node:async_hooks');
+    const { mock } = require('node:test');
+    const storage = new AsyncLocalStorage();
+    storage.run('a request', async () => {
+      const { createNetwork } = require('hearsay/testing');
+      mock.timers.enable();
+      const peer = await createNetwork().createPeer({ noSeeds: true });
+      peer.on('close', () => console.log(storage.getStore() ?? 'no context'));
+      await peer.close();
+    });`;
+  writeFileSync(join(folder, 'program.cjs'), program);
+  expect((await node(['program.cjs'], folder)).stdout).toBe('no context\n');
+});

@@ -3,18 +3,22 @@
  * moves with the worker's port: its name, its other ports and its files. A worker that does not
  * have the given port waits for it to become free, and then keeps it open as an entrance.
  */
+import { hash } from 'node:crypto';
 import type { Server } from 'node:net';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { addressesOf } from '@hearsay/common/node/host-name';
+import type { Endpoint } from '@hearsay/common/options/parsers';
 import { nameCharactersMax } from '@hearsay/common/options/profile';
 import { datagramPortOf, locateCheckedPeer, type Place } from '@hearsay/peer/cli/basic-setup';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
+import { folderVariable } from '@hearsay/runtime/control/socket-files';
 import type { HttpServer } from '@hearsay/runtime/http/serve-http';
 import type { Machine } from '@hearsay/runtime/machine';
-import type { NodeSetup } from '@hearsay/runtime/node-setup';
-import { listen } from '@hearsay/runtime/sockets/listen';
-import { takeWorkerPort, type WorkerPort } from '@hearsay/runtime/worker-port';
+import { type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
+import { type Listening, listen } from '@hearsay/runtime/sockets/listen';
+import { WorkerLocks } from '@hearsay/runtime/worker-locks';
+import { takeWorkerPort } from '@hearsay/runtime/worker-port';
 import type { EmbeddedPeerValues } from './node-options.js';
 
 const entrancePollMs = 500;
@@ -42,28 +46,41 @@ export class ClusterWorker {
     const local = [...seeds.flatMap(addressesOf), ...neighbors].filter(
       ({ ip }) => ip === place.listen.ip,
     );
-    const isReserved = (port: number) => local.some((address) => address.port === port);
-    const port = await takeWorkerPort(place.listen, datagramPortOf(given), isReserved, machine);
-    return new ClusterWorker(given, place, port);
+    const { http } = given;
+    const locks = WorkerLocks.open(place.listen);
+    if (locks === undefined) {
+      const risk = 'so a restarted one may be ready before it has found the others';
+      machine.warn(`the workers have no private folder, ${risk}: name one with ${folderVariable}`);
+    }
+    const listening = await takeWorkerPort({
+      given: place.listen,
+      datagramPort: datagramPortOf(given),
+      locks,
+      isReserved: (port) => local.some((address) => address.port === port),
+      isUsable: async (port) =>
+        !http?.port || isFree({ ...http, port: http.port + port - given.port }),
+    });
+    return new ClusterWorker(given, place, listening, locks);
   }
 
   private constructor(
     private readonly given: EmbeddedPeerValues,
     private readonly place: Place,
-    private readonly port: WorkerPort,
+    private readonly listening: Listening,
+    private readonly locks: WorkerLocks | undefined,
   ) {
-    this.offset = port.listening.listenAddress.port - given.port;
+    this.offset = listening.listenAddress.port - given.port;
   }
 
   /** Throws a `StartError`. */
   async setUp(machine: Machine): Promise<NodeSetup<ServicePeer>> {
-    const { listening, siblings } = this.port;
-    const ports = new Set(this.offset === 0 ? siblings : [this.given.port, ...siblings]);
-    const place = {
-      listen: listening.listenAddress,
-      contacts: { ...this.place.contacts, siblings: [...ports].map((one) => this.addressAt(one)) },
-    };
-    return { ...(await setUpPeer(this.values, machine, place)), bound: listening };
+    const { listenAddress } = this.listening;
+    // A worker that gets the given port must not take itself for the first while others run.
+    const ports = new Set((await this.locks?.heldPorts()) ?? [this.given.port]);
+    ports.delete(listenAddress.port);
+    const siblings = [...ports].map((port) => this.addressAt(port));
+    const place = { listen: listenAddress, contacts: { ...this.place.contacts, siblings } };
+    return { ...(await setUpPeer(this.values, machine, place)), bound: this.listening };
   }
 
   get values(): EmbeddedPeerValues {
@@ -76,7 +93,7 @@ export class ClusterWorker {
       ...given,
       port,
       givenPort: given.port,
-      name: name && name.slice(0, nameCharactersMax - suffix.length) + suffix,
+      name: name && shortened(name, nameCharactersMax - suffix.length) + suffix,
       advertise: advertise && this.addressAt(port),
       http: http && { ...http, port: http.port && http.port + offset },
       knownPeers: knownPeers && knownPeers + suffix,
@@ -109,6 +126,7 @@ export class ClusterWorker {
       const bound = await listen([this.place.listen]);
       if (!bound.ok) return false;
       this.entrance = bound.value.server;
+      this.locks?.take(this.given.port);
       serve(this.entrance);
     }
     // The former worker frees this port a little later.
@@ -124,7 +142,8 @@ export class ClusterWorker {
     // A new worker that gets the given port must find the HTTP port free.
     this.httpServer?.close();
     this.entrance?.close();
-    this.port.release();
+    releasePorts(this.listening);
+    this.locks?.release();
   }
 
   /** The address under which the other members know the worker that listens on a port. */
@@ -132,4 +151,17 @@ export class ClusterWorker {
     const { ip, port: first } = this.given.advertise ?? this.place.listen;
     return { ip, port: first + port - this.given.port };
   }
+}
+
+/** Other problems than a used port are left to the start, which names them. */
+async function isFree({ host = '127.0.0.1', port }: Endpoint): Promise<boolean> {
+  const bound = await listen([{ ip: host, port }]);
+  if (bound.ok) releasePorts(bound.value);
+  return bound.ok || bound.error.every(({ code }) => code !== 'EADDRINUSE');
+}
+
+/** Long names may differ only at their end, so a hash replaces what is cut off. */
+function shortened(name: string, lengthMax: number): string {
+  if (name.length <= lengthMax) return name;
+  return `${name.slice(0, lengthMax - 9)}-${hash('sha256', name).slice(0, 8)}`;
 }

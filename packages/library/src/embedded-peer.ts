@@ -48,6 +48,8 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
+/** A closing peer waits this long for the next call of a handler to finish. */
+const stuckHandlerMs = 3_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
@@ -466,6 +468,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     if (mapFile) this.claimFile(mapFile, '--data-dir');
     const sharesPort = values.port !== 0 && (await this.environment.isClusterWorker?.());
     if (!sharesPort) return setUpPeer(values, machine);
+    if (values.transport === 'tls' && closedBy(values) === undefined) {
+      // Without a secret, the others expect a fixed key at each address.
+      const inUseFix = 'several workers can use TLS only with a `secret` or `ca`';
+      return { ...(await setUpPeer(values, machine)), inUseFix };
+    }
     this.#worker = await ClusterWorker.create(values, machine);
     return this.#worker.setUp(machine);
   }
@@ -520,6 +527,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       [isHandedOver, this.#loss] = [true, loss];
     };
     const timeoutMs = this.#closeTimeoutMs ?? this.#values.closeTimeoutMs;
+    const endMs = this.environment.monotonicMs() + timeoutMs;
     if (!running.hasExited) agent.handOver(done, timeoutMs);
     await this.environment.waitUntil(() => running.hasExited || isHandedOver, timeoutMs);
     if (!running.hasExited) agent.handOver(done, 0);
@@ -533,10 +541,23 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       await this.environment.waitUntil(() => !running.node.hasConnections, LIMITS.leaveMs);
     }
     this.#controlSocket?.close();
-    const waiting = [...this.#handlers.queues].reduce((sum, { length }) => sum + length, 0);
-    if (waiting === 0) return;
-    const problem = `this peer closes while messages wait for a handler (${waiting})`;
-    const fix = 'they are handled only if the process keeps running';
+    if (this.#handlers.queues.size > 0) await this.#awaitHandlers(endMs);
+  }
+
+  /** A handler may be stuck, or may itself await `close`, so this waits only while calls finish. */
+  async #awaitHandlers(endMs: number): Promise<void> {
+    const { environment, inbox } = this;
+    const handlers = this.#handlers;
+    const isIdle = () => handlers.unfinished + inbox.size === 0;
+    for (let hasProgressed = true; hasProgressed && !isIdle(); ) {
+      const { finished } = handlers;
+      const waitMs = Math.min(endMs - environment.monotonicMs(), stuckHandlerMs);
+      const hasMoved = () => handlers.finished > finished || isIdle();
+      hasProgressed = waitMs > 0 && (await environment.waitUntil(hasMoved, waitMs));
+    }
+    if (handlers.unfinished === 0) return;
+    const problem = `this peer closes before its handlers have finished (${handlers.unfinished})`;
+    const fix = 'the messages are handled only if the process keeps running';
     this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
 

@@ -4,7 +4,7 @@
  * While the program lags behind, the callbacks of the maps go first in every second slice.
  */
 import { Fifo } from '@hearsay/common/fifo';
-import { withoutContext } from './async-context.js';
+import { inOwnContext, withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 
 /** After this time, the event loop gets a turn, so that the peer can answer its neighbors. */
@@ -93,7 +93,7 @@ export class Inbox {
     try {
       do {
         this.goesOn = false;
-        this.takeNext()?.();
+        inOwnContext(this.takeNext() as () => void);
       } while (this.goesOn && this.size > 0 && this.environment.monotonicMs() < this.sliceEndMs);
     } catch (error) {
       this.pause ??= Promise.resolve();

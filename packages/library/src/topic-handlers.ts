@@ -2,7 +2,7 @@
  * The handlers that a program has given to `subscribe`. A handler with a `concurrency` reads from a
  * queue of its own, as a `for await` loop does, and so has the same backpressure.
  */
-import { withoutContext } from './async-context.js';
+import { inOwnContext, withoutContext } from './async-context.js';
 import type { MessageQueue } from './message-queue.js';
 import type { Message, TopicHandler, TopicMessage } from './types.js';
 
@@ -13,12 +13,21 @@ interface Entry {
 
 export class TopicHandlers {
   readonly queues = new Set<MessageQueue>();
+  /** These count the calls of the handlers that have a `concurrency`. */
+  private started = 0;
+  finished = 0;
   private readonly entries = new Map<string, readonly Entry[]>();
 
   constructor(
     private readonly newQueue: () => MessageQueue,
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
+
+  /** The messages that a handler with a `concurrency` has yet to begin or to finish. */
+  get unfinished(): number {
+    const waiting = [...this.queues].reduce((sum, { length }) => sum + length, 0);
+    return waiting + this.started - this.finished;
+  }
 
   has(topic: string): boolean {
     return this.entries.has(topic);
@@ -59,7 +68,12 @@ export class TopicHandlers {
     const queue = this.newQueue();
     const reader = queue.read();
     this.queues.add(queue);
-    withoutContext(() => callForEach(reader, call, concurrency));
+    const counted = async (message: Message) => {
+      this.started += 1;
+      await inOwnContext(() => call(message));
+      this.finished += 1;
+    };
+    withoutContext(() => callForEach(reader, counted, concurrency));
     return {
       deliver: (message) => queue.push(message),
       stop: () => {

@@ -28,7 +28,8 @@ export interface HandlerOptions extends TopicOptions {
   /**
    * The most calls of the handler that may be pending at once; 1 handles the messages one after
    * another. Further messages wait as they do for `for await`, up to `queueSize`. Removing the
-   * handler discards them. Default: no limit.
+   * handler discards them. `close` waits for them, unless no call finishes for three seconds.
+   * Default: no limit.
    */
   readonly concurrency?: number | undefined;
 }

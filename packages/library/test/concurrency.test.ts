@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Gap, PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
-import { numbers, pair } from './nodes.js';
+import { numbers, pair, warningsOf } from './nodes.js';
 
 /** Each call of `handler` stays pending until the test finishes it. */
 async function setUp(options: PeerOptions = {}) {
@@ -80,15 +80,31 @@ test('a removed handler is not called for the messages that wait', async () => {
   expect(started).toEqual(['0']);
 });
 
-test('closing warns of the messages that wait, and the handler still gets them', async () => {
-  const { receiver, started, handler, send, finish } = await setUp();
+test('closing waits for the messages that a handler has yet to finish', async () => {
+  const { network, receiver, send } = await setUp();
+  const warnings = warningsOf(receiver);
+  const finished: string[] = [];
+  const handler = async ({ text }: { text: string }) => {
+    await new Promise<void>((done) => network.after('2s', done));
+    finished.push(text);
+  };
+  receiver.subscribe('t', handler, { concurrency: 2 });
+  await send(6);
+  await receiver.close();
+  expect([finished, warnings]).toEqual([numbers(6), []]);
+});
+
+test.each([1, 4])('closing warns of a stuck handler, which still gets all %i', async (count) => {
+  const { network, receiver, started, handler, send, finish } = await setUp();
   const codes: string[] = [];
   receiver.on('warning', (_, { code }) => codes.push(code));
   receiver.subscribe('t', handler, { concurrency: 2 });
-  await send(4);
+  await send(count);
+  const startMs = network.elapsed;
   await receiver.close();
+  expect(network.elapsed - startMs).toBeLessThan(5_000);
   await finish();
-  expect([codes, started]).toEqual([['HANDLERS_BEHIND'], numbers(4)]);
+  expect([codes, started]).toEqual([['HANDLERS_BEHIND'], numbers(count)]);
 });
 
 test('a concurrency keeps the limits of the topic, and must be a positive integer', async () => {

@@ -43,9 +43,12 @@ describe.each(worlds)('with %s peers', (_name, createWorld) => {
       pair(world, { overlay: 'mesh' }),
     );
     const stores: unknown[] = [];
-    const note = () => void stores.push(storage.getStore());
+    const note = () => {
+      stores.push(storage.getStore());
+      storage.enterWith('another callback');
+    };
     storage.run('second request', () => {
-      receiver.subscribe('t', note);
+      receiver.subscribe('u', note);
       receiver.subscribe('t', note, { concurrency: 2 });
       receiver.validate('t', () => note() ?? 'accept');
       receiver.respond(() => note() ?? 'answer');
@@ -55,10 +58,11 @@ describe.each(worlds)('with %s peers', (_name, createWorld) => {
     await storage.run('third request', async () => {
       await receiver.map('m').set('key', 1);
       await sender.ask('x', { onAnswer: () => own.push(storage.getStore()) });
-      await sender.publish('x', { topic: 't', receipts: true });
+      const topics = ['t', 't', 'u', 'u'];
+      await Promise.all(topics.map((topic) => sender.publish('x', { topic, receipts: true })));
       own.push(storage.getStore());
     });
-    await world.runUntil(() => stores.length === 5);
+    await world.runUntil(() => stores.length === 8);
     expect(new Set(stores)).toEqual(new Set([undefined]));
     expect(new Set(own)).toEqual(new Set(['third request']));
   });

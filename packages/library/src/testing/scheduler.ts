@@ -3,10 +3,12 @@
  * each step that concerns the user's code, until all promises that follow from it have run. So that
  * code takes no virtual time, and a run depends on no real clock.
  */
-// Fake timers replace the global `setImmediate` and `process.nextTick`, so only this one is used.
-import { setImmediate } from 'node:timers';
+import timers from 'node:timers';
 import type { Simulator } from '@hearsay/simulator/simulator';
 import { withoutContext } from '../async-context.js';
+
+/** Fake timers replace the global function, `process.nextTick`, and even the module's property. */
+const { setImmediate } = timers;
 
 interface Waiter {
   readonly condition: () => boolean;

@@ -94,7 +94,7 @@ test('commands.md lists every command; `npm run cli-docs` rewrites it', async ()
   await expect(commandsPage).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
 });
 
-/** All that stands in code font or in a fenced block, a line each; YAML and pm2 have other flags. */
+/** All that stands in code font or in a block, a line each; YAML and pm2 have other flags. */
 const texts = documents().flatMap(({ prose, blocks }) => [
   ...codeIn(prose).map((text) => text.replaceAll('\n', ' ')),
   ...blocks.flatMap(({ info, lines }) => (/^(yaml|sh pm2)/.test(info) ? [] : lines)),

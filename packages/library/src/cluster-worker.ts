@@ -32,12 +32,12 @@ export interface EntranceParts {
 
 export class ClusterWorker {
   /** The distance of this worker's port from the given one. */
-  readonly offset: number;
+  private readonly offset: number;
   private entrance: Server | undefined;
   private httpServer: HttpServer | undefined;
   private timer: NodeJS.Timeout | undefined;
   private pollNow: (() => Promise<void>) | undefined;
-  private isClosed = false;
+  private isClosing = false;
 
   /** Throws a `StartError`. */
   static async create(given: EmbeddedPeerValues, machine: Machine): Promise<ClusterWorker> {
@@ -101,7 +101,7 @@ export class ClusterWorker {
   }
 
   keepEntranceOpen(parts: EntranceParts): void {
-    if (this.offset === 0 || this.isClosed) return;
+    if (this.offset === 0 || this.isClosing) return;
     const poll = async () => {
       clearTimeout(this.timer);
       this.pollNow = undefined;
@@ -113,12 +113,11 @@ export class ClusterWorker {
 
   /** The neighbor may have had the given port, or the entrance. */
   neighborLost(): void {
-    if (!this.isClosed) void this.pollNow?.();
+    if (!this.isClosing) void this.pollNow?.();
   }
 
   /** @returns whether this worker now has the given ports. */
   private async openEntrance({ peer, serve, bindHttp }: EntranceParts): Promise<boolean> {
-    if (peer.agent.isClosing) return true;
     if (this.entrance === undefined) {
       const formerId = formatAddress(this.addressAt(this.given.port));
       // A fast probe recognizes the death of the former worker by its port's refusals.
@@ -126,22 +125,26 @@ export class ClusterWorker {
       const bound = await listen([this.place.listen]);
       if (!bound.ok) return false;
       this.entrance = bound.value.server;
-      this.locks?.take(this.given.port);
+      if (!this.isClosing) this.locks?.take(this.given.port);
       serve(this.entrance);
     }
     // The former worker frees this port a little later.
-    const binding = this.isClosed ? undefined : bindHttp();
+    const binding = this.isClosing ? undefined : bindHttp();
     this.httpServer = await binding?.catch(() => undefined);
-    if (this.isClosed) this.close();
+    if (this.isClosing) this.closeEntrance();
     return binding === undefined || this.httpServer !== undefined;
   }
 
-  close(): void {
-    this.isClosed = true;
+  /** Closing can take seconds, during which another worker should have the entrance. */
+  closeEntrance(): void {
+    this.isClosing = true;
     clearTimeout(this.timer);
-    // A new worker that gets the given port must find the HTTP port free.
     this.httpServer?.close();
     this.entrance?.close();
+  }
+
+  close(): void {
+    this.closeEntrance();
     releasePorts(this.listening);
     this.locks?.release();
   }

@@ -3,8 +3,6 @@
  * and events, and runs the code of the program outside of the peer's own calls.
  */
 
-import { inspect } from 'node:util';
-import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
@@ -18,7 +16,7 @@ import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
 import { isLive } from '@hearsay/service/members/member-entry';
-import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/service/types';
+import type { AgentError, AgentEvent, Done } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
   errorOf,
@@ -39,6 +37,13 @@ import { AbortError, TimeoutError } from './errors.js';
 import { MessageQueue } from './message-queue.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
+import {
+  answerOf,
+  checkFunction,
+  type FailureListener,
+  shown,
+  verdictOf,
+} from './program-functions.js';
 import { type MapCall, SharedMap } from './shared-map.js';
 import { TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -48,8 +53,6 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
-/** A closing peer waits this long for the next call of a handler to finish. */
-const stuckHandlerMs = 3_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
@@ -57,8 +60,6 @@ const backlogBytesMax = 8_000_000;
 
 const aloneWarning =
   'published without a neighbor, so the message may be lost: see ready({ members })';
-
-const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 
 export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> implements api.Peer {
   readonly #values: EmbeddedPeerValues;
@@ -291,10 +292,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   // Responders and validators
 
-  #failed(code: api.WarningCode, what: string, error: unknown): void {
+  readonly #failed: FailureListener = (code, what, error) => {
     this.#monitor.add('handler-failed');
     if (this.mayWarn(what)) this.warn(`${what}: ${shown(error)}`, code, { error });
-  }
+  };
 
   /** Two modules of one program can each set their function, without knowing of the other. */
   #warnIfReplaced(call: string, code: api.WarningCode, before: unknown, after: unknown): void {
@@ -316,24 +317,12 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     }
     const remove = this.node.agent.respond((query, reply) => {
       this.notify(async () => {
-        const answer = await this.#answerOf(responder, query);
+        const answer = await answerOf(responder, query, this.#failed);
         if (!this.closed) reply(answer);
       });
       return true;
     });
     this.#responder = { call: responder, remove };
-  }
-
-  async #answerOf(responder: api.Responder, query: api.Query): Promise<Reply> {
-    try {
-      const text: unknown = await responder(query);
-      if (text === undefined) return { text: '', error: 'no handler' };
-      if (typeof text === 'string') return { text };
-      throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
-    } catch (error) {
-      this.#failed('RESPONDER_FAILED', 'the responder has failed', error);
-      return { text: '', error: shown(error) };
-    }
   }
 
   validate(topic: string, validator: api.Validator | undefined): void {
@@ -354,15 +343,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     message: api.TopicMessage,
     decide: (verdict: api.Verdict) => void,
   ): Promise<void> {
-    let verdict: api.Verdict = 'ignore';
-    try {
-      const value = await validator(message);
-      if (verdicts.includes(value)) verdict = value;
-      else throw new Error(`it returned ${shown(value)}, not 'accept', 'ignore' or 'reject'`);
-    } catch (error) {
-      const line = `the validator of ${message.topic} has failed, so the message is ignored`;
-      this.#failed('VALIDATOR_FAILED', line, error);
-    }
+    const verdict = await verdictOf(validator, message, this.#failed);
     if (!this.closed) decide(verdict);
   }
 
@@ -521,6 +502,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   protected override async onClosing(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
+    this.#worker?.closeEntrance();
     agent.refuseWaiting(closedError('publish()'));
     let isHandedOver = false;
     const done: HandoverDone = (loss) => {
@@ -541,22 +523,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       await this.environment.waitUntil(() => !running.node.hasConnections, LIMITS.leaveMs);
     }
     this.#controlSocket?.close();
-    if (this.#handlers.queues.size > 0) await this.#awaitHandlers(endMs);
-  }
-
-  /** A handler may be stuck, or may itself await `close`, so this waits only while calls finish. */
-  async #awaitHandlers(endMs: number): Promise<void> {
-    const { environment, inbox } = this;
-    const handlers = this.#handlers;
-    const isIdle = () => handlers.unfinished + inbox.size === 0;
-    for (let hasProgressed = true; hasProgressed && !isIdle(); ) {
-      const { finished } = handlers;
-      const waitMs = Math.min(endMs - environment.monotonicMs(), stuckHandlerMs);
-      const hasMoved = () => handlers.finished > finished || isIdle();
-      hasProgressed = waitMs > 0 && (await environment.waitUntil(hasMoved, waitMs));
-    }
-    if (handlers.unfinished === 0) return;
-    const problem = `this peer closes before its handlers have finished (${handlers.unfinished})`;
+    if (this.#handlers.queues.size === 0) return;
+    const unfinished = await this.#handlers.finish(this.environment, this.inbox, endMs);
+    if (unfinished === 0) return;
+    const problem = `this peer closes before its handlers have finished (${unfinished})`;
     const fix = 'the messages are handled only if the process keeps running';
     this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
@@ -574,15 +544,4 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
 function closedError(call = 'the call') {
   return { code: 'CLOSED', message: `the peer is closed: await ${call} before close()` } as const;
-}
-
-function checkFunction(name: string, value: unknown): void {
-  if (value === undefined || typeof value === 'function') return;
-  throw invalidOption(name, value, 'Use a function, or undefined to remove it.');
-}
-
-/** Makes one short line of a value, since an error's message may quote text from another peer. */
-function shown(value: unknown): string {
-  const text = value instanceof Error ? value.message || value.name : inspect(value, { depth: 0 });
-  return escapeControlCharacters(`${text}`.slice(0, 200));
 }

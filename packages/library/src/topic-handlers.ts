@@ -3,8 +3,13 @@
  * queue of its own, as a `for await` loop does, and so has the same backpressure.
  */
 import { inOwnContext, withoutContext } from './async-context.js';
+import type { Environment } from './environment.js';
+import type { Inbox } from './inbox.js';
 import type { MessageQueue } from './message-queue.js';
 import type { Message, TopicHandler, TopicMessage } from './types.js';
+
+/** A closing peer waits this long for the next call of a handler to finish. */
+const stuckMs = 3_000;
 
 interface Entry {
   deliver(message: Message): unknown;
@@ -15,19 +20,13 @@ export class TopicHandlers {
   readonly queues = new Set<MessageQueue>();
   /** These count the calls of the handlers that have a `concurrency`. */
   private started = 0;
-  finished = 0;
+  private finished = 0;
   private readonly entries = new Map<string, readonly Entry[]>();
 
   constructor(
     private readonly newQueue: () => MessageQueue,
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
-
-  /** The messages that a handler with a `concurrency` has yet to begin or to finish. */
-  get unfinished(): number {
-    const waiting = [...this.queues].reduce((sum, { length }) => sum + length, 0);
-    return waiting + this.started - this.finished;
-  }
 
   has(topic: string): boolean {
     return this.entries.has(topic);
@@ -54,6 +53,27 @@ export class TopicHandlers {
   /** Call this in a callback of the inbox. */
   deliver(message: Message): void {
     for (const entry of this.entries.get(message.topic ?? '') ?? []) entry.deliver(message);
+  }
+
+  /**
+   * Waits for the handlers that have a `concurrency`. A handler may be stuck, or may itself await
+   * `close`, so the wait lasts only while calls finish.
+   * @returns the number of messages that are still unfinished.
+   */
+  async finish(environment: Environment, inbox: Inbox, endMs: number): Promise<number> {
+    const isIdle = () => this.unfinished + inbox.size === 0;
+    for (let hasProgressed = true; hasProgressed && !isIdle(); ) {
+      const { finished } = this;
+      const waitMs = Math.min(endMs - environment.monotonicMs(), stuckMs);
+      const hasMoved = () => this.finished > finished || isIdle();
+      hasProgressed = waitMs > 0 && (await environment.waitUntil(hasMoved, waitMs));
+    }
+    return this.unfinished;
+  }
+
+  private get unfinished(): number {
+    const waiting = [...this.queues].reduce((sum, { length }) => sum + length, 0);
+    return waiting + this.started - this.finished;
   }
 
   private remove(topic: string, entry: Entry): boolean {

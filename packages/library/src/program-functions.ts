@@ -1,0 +1,53 @@
+/** Calls a program's responder or validator. Whatever it does, the peer gets a usable result. */
+import { inspect } from 'node:util';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import type { Reply } from '@hearsay/service/types';
+import { invalidOption } from './option-reader.js';
+import type * as api from './types.js';
+
+export type FailureListener = (code: api.WarningCode, what: string, error: unknown) => void;
+
+const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
+
+export function checkFunction(name: string, value: unknown): void {
+  if (value === undefined || typeof value === 'function') return;
+  throw invalidOption(name, value, 'Use a function, or undefined to remove it.');
+}
+
+export async function answerOf(
+  responder: api.Responder,
+  query: api.Query,
+  failed: FailureListener,
+): Promise<Reply> {
+  try {
+    const text: unknown = await responder(query);
+    if (text === undefined) return { text: '', error: 'no handler' };
+    if (typeof text === 'string') return { text };
+    throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
+  } catch (error) {
+    failed('RESPONDER_FAILED', 'the responder has failed', error);
+    return { text: '', error: shown(error) };
+  }
+}
+
+export async function verdictOf(
+  validator: api.Validator,
+  message: api.TopicMessage,
+  failed: FailureListener,
+): Promise<api.Verdict> {
+  try {
+    const value = await validator(message);
+    if (verdicts.includes(value)) return value;
+    throw new Error(`it returned ${shown(value)}, not 'accept', 'ignore' or 'reject'`);
+  } catch (error) {
+    const what = `the validator of ${message.topic} has failed, so the message is ignored`;
+    failed('VALIDATOR_FAILED', what, error);
+    return 'ignore';
+  }
+}
+
+/** Makes one short line of a value, since an error's message may quote text from another peer. */
+export function shown(value: unknown): string {
+  const text = value instanceof Error ? value.message || value.name : inspect(value, { depth: 0 });
+  return escapeControlCharacters(`${text}`.slice(0, 200));
+}

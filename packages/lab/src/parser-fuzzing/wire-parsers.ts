@@ -19,6 +19,7 @@ import {
 } from '@hearsay/common/protocol/voting-message';
 import { readSigned } from '@hearsay/common/signatures';
 import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
+import { isWholeRecord, serverNameOf } from '@hearsay/runtime/sockets/client-hello';
 import { mapFileHeader, parseMapFile } from '@hearsay/service/maps/map-file';
 import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
 import { decodeBatch } from '@hearsay/service/wire/batch';
@@ -179,6 +180,15 @@ export const wireParsers: readonly Parser[] = [
     samples: [
       `${mapFileHeader}["writer","10.0.0.1:7000/17/a",2,5,1]\n[3,9,"m","k",{"a":[1]}]\n` +
         '[4,10,"m","b","AAE=","base64"]\n[5,11,"m","k"]\n["outdated",1,2]\n["end",3]\n',
+    ],
+  },
+  {
+    name: 'TLS hello',
+    accepts: (text) => isWholeRecord(bytesOf(text)) && serverNameOf(bytesOf(text)) !== undefined,
+    samples: [
+      // The server name follows one cipher suite, one compression and another extension.
+      `\x16\x03\x01\0\x42\x01\0\0\x3e\x03\x03${'r'.repeat(32)}\0\0\x02\x13\x01\x01\0\0\x13` +
+        '\0\x2b\0\x03\x02\x03\x04\0\0\0\x08\0\x06\0\0\x03a.b',
     ],
   },
   {

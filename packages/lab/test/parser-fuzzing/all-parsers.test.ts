@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { findParsers, packages, parsersIn } from './find-parsers.js';
 
 const oneValue = 'checks the value of one flag by a fixed pattern or another parser';
+const knownCertificate = 'reads a certificate that the node has made or has already read';
 
 /** What looks like a parser and is not fuzzed, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {
@@ -33,6 +34,9 @@ const exceptions: Readonly<Record<string, string>> = {
   'grader/src/run/replay.ts asStored': 'reads the JSON that it has just written',
   'grader/src/program/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
   'runtime/src/keys/x509.ts issueCertificate': 'reads the certificate that it has made',
+  'runtime/src/keys/chains.ts asTrustAnchor': knownCertificate,
+  'runtime/src/sockets/tls-transport.ts TlsTransport': knownCertificate,
+  'runtime/src/sockets/tls-transport.ts isAuthorized': knownCertificate,
   'runtime/src/version.ts version': 'reads package.json',
   'seed/src/cli/setup.ts keepKey':
     'gives two values of `seed data` to OpenSSL, as `key files` does',

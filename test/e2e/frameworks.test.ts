@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { version } from '@hearsay/runtime/version';
-import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Markdown, root } from '../markdown.js';
 import { skipFor } from '../missing-tools.js';
 import { type Host, hearsay, Lan, whyNoHosts } from './hosts.js';
@@ -110,7 +110,6 @@ test('two hosts with three workers each lose no message or key in a reload by pm
     }),
   );
   const errorLogs = () => machines.map(({ host }) => host.sh('cat pm2/logs/*error*.log')).join('');
-  onTestFailed(() => console.log(readWorkers().map(({ name, isRunning }) => [name, isRunning])));
   const running = () => readWorkers().filter(({ isRunning }) => isRunning);
   const expectAllDelivered = async (workerCount: number) => {
     const senders = () => running().filter(({ all }) => all('sent').length >= 20);
@@ -119,6 +118,7 @@ test('two hosts with three workers each lose no message or key in a reload by pm
     await expect.poll(() => missingAt(nowMs).slice(0, 5), patiently).toEqual([]);
   };
 
+  await expect.poll(() => running().length, patiently).toBe(6);
   write('traffic', '');
   await expectAllDelivered(6);
   for (const { pm2 } of machines) {
@@ -139,7 +139,10 @@ test('two hosts with three workers each lose no message or key in a reload by pm
 
   const workers = readWorkers();
   expect([workers.length, workers.flatMap(({ all }) => all('gap'))]).toEqual([12, []]);
-  expect(errorLogs()).toBe('');
+  // A worker rightly warns if the other host has yet to start, or if this machine is too busy.
+  const isAboutTime = (line: string) => /'(NOT_JOINED|HANDSHAKE_SLOW|LINK_STALLED)'/.test(line);
+  const errors = errorLogs().split('\n');
+  expect(errors.filter((line) => line !== '' && !isAboutTime(line))).toEqual([]);
   await second.pm2(stop);
   expect(running()).toEqual([]);
 }, 600_000);

@@ -98,8 +98,9 @@ export function readRequest(member: string | api.Member, given: api.AskOptions) 
   throw invalidOption('member', member, 'Use a name, an address or a member.');
 }
 
-export function readHandlerOptions(topic: string, given: api.HandlerOptions | undefined) {
-  if (given === undefined) return {};
+export function readHandlerOptions(topic: string, options: api.HandlerOptions | null | undefined) {
+  if (options === undefined) return {};
+  const given = options ?? {};
   checkNames(given, ['rate', 'size', 'concurrency']);
   const { concurrency, ...limits } = given;
   // A concurrency alone leaves the limits of the topic as they are.

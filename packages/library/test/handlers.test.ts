@@ -48,6 +48,15 @@ test('a subscription without a handler outlasts handlers, and keeps its limits',
   await expect(send('call', 'ab')).rejects.toMatchObject({ code: 'TEXT_TOO_LONG' });
 });
 
+test('a handler with null as its options gets the default limits', async () => {
+  const { receiver, send } = await setUp();
+  receiver.subscribe('t', { size: 2 });
+  const texts: string[] = [];
+  receiver.subscribe('t', ({ text }) => texts.push(text), null as never);
+  await send('t', 'abc');
+  expect(texts).toEqual(['abc']);
+});
+
 test('unsubscribe removes the handlers, whose removers then do nothing', async () => {
   const { receiver, send } = await setUp();
   const calls: string[] = [];

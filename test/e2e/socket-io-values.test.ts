@@ -199,7 +199,7 @@ test('a value that cannot be sent is reported, and stops nothing else', async ()
     a.io.timeout(1).emit('value', value, () => {});
     a.io.serverSideEmit('value', value);
   }
-  a.io.to(nested(100_000)).emit('value', 'for nobody');
+  a.io.to(nested(100_000)).emit('value', 'for no client');
   a.io.emit('value', 'fine');
 
   expect(await a.io.fetchSockets()).toMatchObject([{ id: client.socket.id }]);

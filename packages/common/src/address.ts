@@ -48,6 +48,10 @@ function unmapIpv4(ip: string): string {
   return halves.flatMap((half) => [half >> 8, half & 0xff]).join('.');
 }
 
+export function isIpv6(ip: string): boolean {
+  return ip.includes(':');
+}
+
 /**
  * A host from user input: a canonical IP or a lower-case name in ASCII; undefined if it is neither.
  * A mistyped IP is not taken for a name.

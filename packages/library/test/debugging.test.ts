@@ -23,7 +23,7 @@ describe.each(worlds)('with %s peers', (_name, createWorld) => {
     const calls = [
       () => sender.publish({} as string),
       () => sender.map('m').set('key', new Date()),
-      () => sender.request('nobody', 'x', { timeout: 100 }),
+      () => sender.request('unknown-member', 'x', { timeout: 100 }),
       () => sender.request(receiver.address, 'x', { timeout: 100 }),
       () => sender.ready({ members: 3, timeout: 1 }),
     ];

@@ -15,6 +15,7 @@ import { codeOf } from './files/system-error.js';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';
+import { ipsInHosts } from './sockets/name-servers.js';
 import { socketIp } from './sockets/socket-address.js';
 import { systemShell } from './system-shell.js';
 import { version } from './version.js';
@@ -95,13 +96,6 @@ function ownIps(): string[] | undefined {
     // Some sandboxes forbid the call, and it needs a free file descriptor.
     return undefined;
   }
-}
-
-function ipsInHosts(hosts: string, name: string): string[] {
-  return hosts.split('\n').flatMap((line) => {
-    const [ip = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);
-    return names.includes(name.toLowerCase()) ? socketIp(ip) : [];
-  });
 }
 
 /** Milliseconds for a dial, and for the hang-up of a proxy that has no program behind it. */

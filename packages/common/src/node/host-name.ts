@@ -2,7 +2,7 @@
  * A host name with a port, as in `--connect web:7000` or a line of config.txt. Its addresses may
  * change while the node runs. Each change is logged, and a lasting failure is logged once.
  */
-import { type Address, formatAddress, formatIp, isWildcardIp } from '../address.js';
+import { type Address, formatAddress, formatIp, isIpv6, isWildcardIp } from '../address.js';
 import type { Result } from '../result.js';
 import type { NodeContext } from './base-node.js';
 
@@ -26,7 +26,6 @@ export function addressesOf(contact: Contact): readonly Address[] {
  * @param ownIp decides the family. Without it, IPv4 is preferred.
  */
 export function usableIps(ips: readonly string[], ownIp?: string): string[] {
-  const isIpv6 = (ip: string) => ip.includes(':');
   const usesIpv6 = ownIp === undefined ? ips.every(isIpv6) : isIpv6(ownIp);
   // Name servers block a name by answering with a wildcard.
   return [...new Set(ips)].filter((ip) => isIpv6(ip) === usesIpv6 && !isWildcardIp(ip)).sort();

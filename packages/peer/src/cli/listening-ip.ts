@@ -1,6 +1,6 @@
 /** Chooses the IP of a peer that was given none: the one that leads to the other nodes. */
 
-import { type Address, isLoopbackIp } from '@hearsay/common/address';
+import { type Address, isIpv6, isLoopbackIp } from '@hearsay/common/address';
 import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
 import { isLinkLocalIp, type Machine } from '@hearsay/runtime/machine';
 import { behaviorOf } from '../settings/behavior.js';
@@ -18,8 +18,6 @@ const farAway = ['203.0.113.1', '2001:db8::1'].map((ip) => ({ ip, port: 9 }));
 const debianOwnIp = '127.0.1.1';
 /** So many members of each family are checked, if their name has both. */
 const checkedMax = 16;
-
-const isIpv6 = (ip: string) => ip.includes(':');
 
 export async function chooseIp(
   { host, port, preset }: PeerValues,

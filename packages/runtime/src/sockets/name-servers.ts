@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { parseHost } from '@hearsay/common/address';
 import { codeOf } from '../files/system-error.js';
 import { system } from '../system/system.js';
+import { socketIp } from './socket-address.js';
 
 /** Short IPs such as `127.1`, and the names of the loopback interface. */
 const notInDns = /^[\d.]+$|(?:^|\.)localhost$/;
@@ -14,12 +15,20 @@ export async function namesToAsk(host: string): Promise<string[]> {
   if (!system.usesResolvConf || notInDns.test(name)) return [];
   const read = (path: string) => readFile(path, 'utf8').catch(() => '');
   const [hosts, resolvConf] = await Promise.all([read('/etc/hosts'), read('/etc/resolv.conf')]);
-  if (hosts.replaceAll(/#.*/g, '').toLowerCase().split(/\s+/).includes(name)) return [];
+  if (ipsInHosts(hosts, name).length > 0) return [];
   const { LOCALDOMAIN, RES_OPTIONS = '' } = process.env;
   // The machine's own domain is the default, and the variables override the file.
   const lines = [`domain ${hostname().replace(/^[^.]*\.?/, '')}`, resolvConf];
   if (LOCALDOMAIN !== undefined) lines.push(`search ${LOCALDOMAIN}`);
   return searchOrder(name, [...lines, `options ${RES_OPTIONS}`].join('\n'));
+}
+
+/** The IPs that the text of /etc/hosts has for a name, in their order there. */
+export function ipsInHosts(hosts: string, name: string): string[] {
+  return hosts.split('\n').flatMap((line) => {
+    const [ip = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);
+    return names.includes(name.toLowerCase()) ? socketIp(ip) : [];
+  });
 }
 
 /** The name alone and with each search domain, in the order that resolv.conf(5) describes. */

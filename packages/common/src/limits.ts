@@ -578,11 +578,17 @@ export const LIMITS = {
   // Topics
 
   /** Topics to which one peer can subscribe. */
-  topicsMax: 2_000,
-  /** Bytes of their list, with the longest names and limits. It fits into a connection's queue. */
+  topicsMax: 100_000,
+  /** Bytes of the list that a node of 29134f90 reads at once. It fits into a connection's queue. */
   topicListBytesMax: 400_000,
-  /** Bytes of the different topic lists of all members: 200 lists of 1,000 long names. */
-  topicListsBytesMax: 33_554_432,
+  /** Bytes of memory for the topics of all other members: 300,000 names of 40 characters. */
+  topicListsBytesMax: 50_331_648,
+  /** Bytes of the topics in one frame. */
+  topicPageBytes: 8_192,
+  /** Bytes of such frames that a neighbor gets before it must ask for more. */
+  topicWindowBytes: 131_072,
+  /** Milliseconds for which a new member stays off the list while its topics keep arriving. */
+  topicListWaitMs: 10_000,
   /** Messages per second and author on a topic without a limit of its own. */
   topicMessagesPerSecondMax: 1_000,
   /** Milliseconds of a topic's rate that a receiver accepts at once: repair brings bursts. */

@@ -64,5 +64,6 @@ export type LogWarningCode =
   | 'NOT_READY'
   | 'OLD_VERSION'
   | 'OWN_KEY_REFUSED'
+  | 'TOPICS_UNKNOWN'
   | 'TRUST_ENDED'
   | 'UNREACHABLE';

@@ -110,6 +110,8 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `${record.reason}, and waits no longer: the maps may lack entries` };
     case 'maps-unsupported':
       return { text: `not all members share the maps: ${record.remedy}` };
+    case 'topics-unknown':
+      return { text: `the topics of ${record.peer} exceed this peer's memory: ${record.remedy}` };
     case 'control-lost':
       return { text: `the control socket ${record.path} is lost: ${record.reason}` };
     default:

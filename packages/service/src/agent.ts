@@ -16,6 +16,7 @@ import {
   mapNameProblem,
   profileProblem,
   tagsProblem,
+  topicCountProblem,
   topicProblem,
 } from '@hearsay/common/options/profile';
 import { decode } from '@hearsay/common/protocol/codec';
@@ -74,37 +75,40 @@ export class Agent {
   setTags(changes: api.TagChanges): Result<api.Tags, types.AgentError> {
     if (!isObject(changes)) return checks.invalidOption(tagsProblem(changes) as string);
     const tags = checks.withoutRemoved({ ...this.profile.tags, ...changes });
-    return this.setProfile({ ...this.profile, tags }, { ...tags }, (one) => one.tags ?? {});
+    return this.setProfile({ ...this.profile, tags }, { ...tags });
   }
 
   /** The topics that this peer subscribes to. */
   get topics(): string[] {
-    return Object.keys(this.profile.topics ?? {});
+    return [...this.service.subscriptions.own.keys()];
   }
 
   /** Subscribing to a topic again replaces its limits. */
   subscribe(topic: string, { rate, size }: TopicLimits = {}): Result<undefined, types.AgentError> {
-    const problem = topicProblem(topic, { rate, size });
+    const { subscriptions } = this.service;
+    const count = subscriptions.own.size + (subscriptions.own.has(topic) ? 0 : 1);
+    const problem =
+      topicProblem(topic, { rate, size }) ??
+      (count === 1 ? profileProblem(this.profile, count) : topicCountProblem(count));
     if (problem !== undefined) return checks.invalidOption(problem);
-    const topics = { ...this.profile.topics, [topic]: { rate, size } };
-    return this.setProfile({ ...this.profile, topics }, undefined, (one) => one.topics?.[topic]);
+    if (this.context.isStopped) return failure(ended);
+    this.run(() => subscriptions.subscribe(topic, { rate, size }));
+    return success(undefined);
   }
 
   unsubscribe(topic: string): void {
-    const { [topic]: _, ...topics } = this.profile.topics ?? {};
-    this.setProfile({ ...this.profile, topics }, undefined, (one) => one.topics?.[topic]);
+    this.run(() => this.service.subscriptions.unsubscribe(topic));
   }
 
   private get profile(): Profile {
     return this.service.members.list.profile;
   }
 
-  /** @param partOf selects what may have changed, since comparing thousands of topics is slow. */
-  private setProfile<T>(profile: Profile, result: T, partOf: (profile: Profile) => unknown) {
-    const problem = profileProblem(profile);
+  private setProfile<T>(profile: Profile, result: T) {
+    const problem = profileProblem(profile, this.service.subscriptions.own.size);
     if (problem !== undefined) return checks.invalidOption(problem);
     if (this.context.isStopped) return failure(ended);
-    const isSame = JSON.stringify(partOf(profile)) === JSON.stringify(partOf(this.profile));
+    const isSame = JSON.stringify(profile.tags) === JSON.stringify(this.profile.tags ?? {});
     if (!isSame) this.run(() => this.service.members.list.setProfile(profile));
     if (!isSame) this.owners.check();
     return success(result);

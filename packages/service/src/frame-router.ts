@@ -8,12 +8,14 @@ import type { Members } from './members/members.js';
 import type { Detours } from './queries/detours.js';
 import type { Sender } from './streams/sender.js';
 import type { Streams } from './streams/streams.js';
+import type { Subscriptions } from './topics/subscriptions.js';
 import { decodeStreamMessage, type StreamMessage } from './wire/stream-message.js';
 
 export interface FrameHandlers {
   readonly context: ServiceContext;
   readonly members: Members;
   readonly streams: Streams;
+  readonly subscriptions: Subscriptions;
   readonly detours: Detours;
   readonly handover: Handover;
   readonly catchUp: CatchUp;
@@ -88,8 +90,11 @@ function handle(
       return void parts.catchUp.heard(channel, message.level);
     case 'detour':
       return void parts.detours.receive(channel.neighbor, message, body);
+    case 'topics':
+      return parts.subscriptions.receive(channel, message, body);
     case 'hello':
       streams.greeted(sender, message);
+      parts.subscriptions.greeted(channel);
       parts.members.clocks.greeted(channel.neighbor, streams.startMs - (channel.startMs ?? 0));
       return void parts.catchUp.heard(channel);
     case 'ack':

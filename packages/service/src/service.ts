@@ -20,6 +20,7 @@ import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { ended } from './checks.js';
 import { Bridge } from './compat/bridge.js';
 import { OldNodes } from './compat/old-nodes.js';
+import { TopicLists } from './compat/topic-lists.js';
 import { ServiceContext, type SigningOptions } from './context.js';
 import { routeFrame } from './frame-router.js';
 import { Handover } from './handover/handover.js';
@@ -36,7 +37,7 @@ import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
 import { PublishQueue } from './topics/publish-queue.js';
-import { TopicLists } from './topics/topic-lists.js';
+import { Subscriptions } from './topics/subscriptions.js';
 import {
   type AgentWireMessage,
   agentExtension,
@@ -62,6 +63,7 @@ export interface ServiceOptions extends SigningOptions {
 export class MessagingService implements Service {
   readonly context: ServiceContext;
   readonly members: Members;
+  readonly subscriptions: Subscriptions;
   readonly broadcasts: Broadcasts;
   readonly answers: Answers;
   readonly queries: Queries;
@@ -97,6 +99,7 @@ export class MessagingService implements Service {
       this.catchUp.changed();
     });
     const { list } = this.members;
+    this.subscriptions = new Subscriptions(context, list);
     this.broadcasts = new Broadcasts(context);
     this.stalledLinks = new StalledLinks(context.peer, (address) => this.members.runAt(address));
     this.detours = new Detours(context, list, {
@@ -105,8 +108,10 @@ export class MessagingService implements Service {
     });
     this.answers = new Answers(context, list, this.detours);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
-    this.topicLists = new TopicLists(context.peer, list, this.answers);
-    this.delivery = new Delivery(context, list, this.answers, (one) => this.lines.addToGossip(one));
+    this.topicLists = new TopicLists(context.peer, list, this.answers, this.subscriptions);
+    this.delivery = new Delivery(context, list, this.subscriptions, this.answers, (one) =>
+      this.lines.addToGossip(one),
+    );
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
       receive: (sender, payload) => routeFrame(this, sender, payload),
@@ -153,14 +158,16 @@ export class MessagingService implements Service {
 
   /** A peer that has a name, a tag or a topic announces itself at once. */
   private start(): void {
-    const { name, tags = {}, topics = {} } = this.members.list.profile;
-    const isDescribed = name !== undefined || Object.keys({ ...tags, ...topics }).length > 0;
+    const { name, tags = {} } = this.members.list.profile;
+    const hasTopics = this.subscriptions.own.size > 0;
+    const isDescribed = name !== undefined || Object.keys(tags).length > 0 || hasTopics;
     if (isDescribed || this.context.peer.settings.announcesAtStart) this.members.list.activate();
     if (this.mapStore?.data.writers.size) this.useMaps();
   }
 
   /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
   private flush(): void {
+    this.subscriptions.flush();
     this.broadcasts.forwardPending();
     this.maps?.flush();
     this.catchUp.flush();
@@ -190,6 +197,7 @@ export class MessagingService implements Service {
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
     if (change === 'answered') this.catchUp.answered(neighbor);
     else this.catchUp.changed();
+    this.subscriptions.neighborChanged(neighbor, change);
     const hasEnded = change === 'disconnected' || change === 'removed';
     if (hasEnded && this.streams.isActive) this.stalledLinks.ended(neighbor);
     switch (change) {
@@ -315,7 +323,7 @@ export class MessagingService implements Service {
     const { members, bridge, queries } = this;
     if (message.kind === 'member') {
       return members.list.receive(neighbor, message, (merge) =>
-        this.topicLists.complete(message, neighbor.id, () => {
+        this.topicLists.complete(message, neighbor, () => {
           merge();
           if (message.profile.hasOldNeighbor) this.oldNodes.check();
         }),

@@ -390,6 +390,8 @@ export const RECORDS = {
   'maps-incomplete': warning({ reason: 'text' }),
   /** Maps are in use, but an older version or a classic program is in the network. */
   'maps-unsupported': warning({ remedy: 'text' }),
+  /** The topics of all members exceed their memory, so the peer has dropped the longest list. */
+  'topics-unknown': warning({ peer: 'text', remedy: 'text' }),
   /** The peer refused a query, topic message or large message. */
   'message-refused': warning({
     topic: 'text?',

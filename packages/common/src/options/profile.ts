@@ -74,15 +74,17 @@ export function mergeTags<T extends string | null>(entries: Entries<T>, warn: Wa
 
 /** Combines the limits of a topic that is named several times. */
 export function mergeTopics(entries: Entries<TopicLimits>, warn: Warn) {
-  const limitsOf = (topic: string): TopicLimits => {
-    const all = entries.flatMap(([name, limits]) => (name === topic ? Object.entries(limits) : []));
-    return lastValues<number>(all, (key, dropped, kept) => {
+  const stated = new Map<string, [string, number][]>();
+  for (const [topic, limits] of entries) {
+    if (!stated.has(topic)) stated.set(topic, []);
+    stated.get(topic)?.push(...Object.entries(limits));
+  }
+  const limitsOf = (topic: string, all: Entries<number>): TopicLimits =>
+    lastValues(all, (key, dropped, kept) => {
       const [before, after] = [dropped, kept].map(key === 'size' ? exactBytesText : String);
       warn(`the topic ${topic} has one ${key}, so ${after} replaces ${before}: leave one out`);
     });
-  };
-  const topics = new Set(entries.map(([topic]) => topic));
-  return Object.fromEntries([...topics].map((topic) => [topic, limitsOf(topic)]));
+  return Object.fromEntries([...stated].map(([topic, all]) => [topic, limitsOf(topic, all)]));
 }
 
 function lastValues<T>(
@@ -137,16 +139,24 @@ export function mapNameProblem(name: unknown): string | undefined {
 }
 
 /** Checks the name, the tags and the number of topics. `topicProblem` checks each topic. */
-export function profileProblem({ version, name, tags, topics = {} }: Profile): string | undefined {
-  const problem = (name === undefined ? undefined : nameProblem(name)) ?? tagsProblem(tags ?? {});
+export function profileProblem(
+  { version, name, tags, topics = {} }: Profile,
+  count = Object.keys(topics).length,
+): string | undefined {
+  const problem =
+    (name === undefined ? undefined : nameProblem(name)) ??
+    tagsProblem(tags ?? {}) ??
+    topicCountProblem(count);
   if (problem !== undefined) return problem;
-  const count = Object.keys(topics).length;
-  if (count > LIMITS.topicsMax)
-    return `a peer may have ${LIMITS.topicsMax} topics, not ${count}: let messages share a topic`;
   // With topics, the record needs room for the hash of their list.
   const shortest = { version, name, tags, topics: count > 0 ? { a: {} } : undefined };
   const bytes = Buffer.byteLength(JSON.stringify(shortest));
   return bytes > LIMITS.profileBytesMax ? tooLarge(`they would have ${bytes} bytes`) : undefined;
+}
+
+export function topicCountProblem(count: number): string | undefined {
+  if (count <= LIMITS.topicsMax) return undefined;
+  return `a peer may have ${LIMITS.topicsMax} topics, not ${count}: let messages share a topic`;
 }
 
 function tooLarge(cause: string): string {

@@ -15,13 +15,18 @@ export interface Profile {
   readonly version: string;
   readonly name?: string | undefined;
   readonly tags?: Tags | undefined;
+  /** The topics of the options, or those that a record holds. `Subscriptions` has all of them. */
   readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
   /** The start time of its process, in the records of other members. Older versions omit it. */
   readonly run?: number | undefined;
   /** It has a neighbor that offers this extension, but no streams. */
   readonly hasOldNeighbor?: true | undefined;
-  /** The hash of its topic list, if the record has no room for all its topics. */
+  /** The hash of its topic list for older versions, if the record has no room for all topics. */
   readonly topicsHash?: string | undefined;
+  /** The version of its topic list when it wrote the record. Older versions omit it. */
+  readonly topicsVersion?: number | undefined;
+  /** It has topics that neither the record nor the list with that hash names. */
+  readonly hasMoreTopics?: true | undefined;
 }
 
 const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;

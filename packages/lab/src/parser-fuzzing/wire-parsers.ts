@@ -29,6 +29,7 @@ import {
   encodeStreamMessage,
   parseStreamKey,
 } from '@hearsay/service/wire/stream-message';
+import { decodePage } from '@hearsay/service/wire/topics-frame';
 import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
 
 const messages = [
@@ -162,10 +163,19 @@ export const wireParsers: readonly Parser[] = [
     samples: [
       encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 2, true]] }),
       encodeStreamMessage({ type: 'base', stream, next: 3, totals: [['a:b', 2]], proof: 'x' }),
+      encodeStreamMessage({ type: 'topics', needs: ['[::1]:1'], notes: [['[::1]:1', 7, 2, 1]] }),
       ...batches.map((batch) =>
         encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5 }, bytesOf(batch)),
       ),
     ].map(textOf),
+  },
+  {
+    name: 'topic page',
+    accepts: (text) => decodePage(text) !== undefined,
+    samples: [
+      'Page:{"member":"[::1]:1","run":7,"number":2,"version":3,"size":2,"first":1,' +
+        '"add":["a:b",["c",{"rate":5,"size":9}]],"remove":["d"]}',
+    ],
   },
   {
     // Frames have the same lines as the data file.

@@ -92,8 +92,8 @@ export class Channel {
   // Sending
 
   /** Sends a short message ahead of the batches that wait. */
-  send(message: StreamMessage): boolean {
-    return this.write(frameOf(message), false);
+  send(message: StreamMessage, part?: Uint8Array): boolean {
+    return this.write(frameOf(message, part), false);
   }
 
   /** Sends a frame behind this peer's own lines, and outside of the windows. */

@@ -57,10 +57,16 @@ export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): Mem
   return [...all].filter((one) => one !== entry && isNamesake(one));
 }
 
-/** Users are not told when a member gains or loses an old neighbor. */
+/** Users are not told of old neighbors. `Subscriptions` reports the topics that have a version. */
 export function isSameProfile(before: Profile, after: Profile): boolean {
-  const textOf = ({ hasOldNeighbor: _, topics, ...shown }: Profile) =>
-    JSON.stringify([shown, shown.topicsHash ?? topics]);
+  const textOf = ({ version, name, tags, run, topics, topicsHash, topicsVersion }: Profile) =>
+    JSON.stringify([
+      version,
+      name,
+      tags,
+      run,
+      topicsVersion === undefined && (topicsHash ?? topics),
+    ]);
   return textOf(before) === textOf(after);
 }
 

@@ -322,7 +322,7 @@ export class MemberList {
     this.report('update', successor, 'self', address);
   }
 
-  private report(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId): void {
+  report(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId): void {
     const { address: peer, profile } = entry.claim;
     const tags = Object.entries(profile.tags ?? {}).map((pair) => pair.join('='));
     this.context.peer.log.writeRequired({

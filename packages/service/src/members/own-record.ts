@@ -5,7 +5,7 @@
 
 import { hash } from 'node:crypto';
 import type { Timer } from '@hearsay/common/node/timers';
-import { isKey, type Profile } from '@hearsay/common/protocol/member-profile';
+import { isKey, type Profile, type TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
@@ -13,8 +13,22 @@ import { encodeProfile } from '../wire/compat/member-record.js';
 
 export const hashOfTopics = (text: string) => hash('sha256', text, 'base64url').slice(0, 22);
 
+/** The topics of this peer. */
+interface CurrentTopics {
+  readonly own: {
+    readonly version: number;
+    readonly size: number;
+    keys(): Iterable<string>;
+    limitsOf(topic: string): TopicLimits;
+  };
+  /** Old nodes learn topics only from the record, and from the list that it names. */
+  readonly areForOldNodes: boolean;
+}
+
 export class OwnRecord {
   claim: MemberClaim;
+  /** `Subscriptions` sets this before the first record is written. */
+  currentTopics!: () => CurrentTopics;
   /** Tells this process from others that have had its address. */
   readonly run: number;
   /** The highest incarnation of this peer that others may know. */
@@ -50,10 +64,14 @@ export class OwnRecord {
     // The clock was set back. Other members refuse its earlier time, so that need not be beaten.
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const { topics: kept, topicsText } = this.shortenTopics();
-    const profile = { ...this.claim.profile, topicsHash: topicsText && hashOfTopics(topicsText) };
-    const json = encodeProfile({ ...profile, topics: kept, run: this.run });
-    const record = this.context.signed(`${selfId}:${incarnation}:${json}`);
+    const { topicsText, ...described } = this.describeTopics();
+    const profile = { ...this.claim.profile, ...described };
+    const recordOf = (one: Profile) =>
+      this.context.signed(`${selfId}:${incarnation}:${encodeProfile({ ...one, run: this.run })}`);
+    let record = recordOf(profile);
+    // The longest address and the longest tags leave no room. Others then take it for an old node's.
+    if (Buffer.byteLength(`Member:suspect:${record}`) > limits.messageBytesMax)
+      record = recordOf({ ...profile, topicsVersion: undefined });
     this.knownIncarnation = incarnation;
     this.claim = { ...this.claim, incarnation, record, profile, topicsText };
     this.context.sendToPartners(encodeAgentMessage(this.claim));
@@ -73,24 +91,33 @@ export class OwnRecord {
     return incarnation > runtime.wallMs() + limits.clockSkewMs;
   }
 
-  /** A record has only the first topics, and only those that older versions accept. */
-  private shortenTopics(): Pick<Profile, 'topics'> & { topicsText?: string } {
+  /** A record has a short list. For old nodes, it has the start of a long one and its hash. */
+  private describeTopics() {
     const { limits, selfId } = this.context.peer;
-    const { version, name, tags, topics = {} } = this.claim.profile;
-    const fitting = (bytesMax: number) => {
-      let kept: Profile['topics'];
-      for (const topic of Object.keys(topics).filter(isKey)) {
-        const more = { version, name, tags, topics: { ...kept, [topic]: topics[topic] ?? {} } };
-        if (Buffer.byteLength(JSON.stringify(more)) > bytesMax) break;
-        kept = more.topics;
+    const { version, name, tags } = this.claim.profile;
+    const { own, areForOldNodes } = this.currentTopics();
+    const fitting = (bytesMax: number, isAccepted: (topic: string) => boolean) => {
+      const kept: [string, TopicLimits][] = [];
+      let bytes = 0;
+      for (const topic of own.keys()) {
+        if (!isAccepted(topic) && areForOldNodes) continue;
+        const entry: (typeof kept)[number] = [topic, own.limitsOf(topic)];
+        bytes += Buffer.byteLength(JSON.stringify(entry)) - 1;
+        if (bytes > bytesMax || !isAccepted(topic)) break;
+        kept.push(entry);
       }
-      return kept;
+      const topics = kept.length > 0 ? Object.fromEntries(kept) : undefined;
+      return { topics, hasMoreTopics: kept.length < own.size || undefined };
     };
-    const kept = fitting(limits.profileBytesMax);
-    if (Object.keys(kept ?? {}).length === Object.keys(topics).length) return { topics: kept };
-    // Beyond 29 characters of the address, the hash would not fit into a signed message.
-    const bytesMax = limits.profileBytesMax - Math.max(0, selfId.length - 29);
-    return { topics: fitting(bytesMax), topicsText: JSON.stringify(topics) };
+    const others = Buffer.byteLength(JSON.stringify({ version, name, tags, topics: {} })) - 1;
+    const room = limits.profileBytesMax - others;
+    const short = { ...fitting(room, isKey), topicsVersion: own.version, topicsHash: undefined };
+    if (!short.hasMoreTopics || !areForOldNodes) return { ...short, topicsText: undefined };
+    const { topics: listed, hasMoreTopics } = fitting(limits.topicListBytesMax - 1, () => true);
+    const topicsText = JSON.stringify(listed);
+    // Beyond 19 characters of the address, hash and version would not fit into a signed message.
+    const { topics } = fitting(room - Math.max(0, selfId.length - 19), isKey);
+    return { ...short, topics, hasMoreTopics, topicsHash: hashOfTopics(topicsText), topicsText };
   }
 
   private checkClock(): void {

@@ -14,7 +14,8 @@ import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/str
 import { add, sumOf, type Totals } from '../streams/totals.js';
 import { type Entry, idOf } from '../wire/batch.js';
 import type { TopicTotals } from '../wire/stream-message.js';
-import { subscribes, TopicLimiter } from './topic-limits.js';
+import type { Subscriptions } from './subscriptions.js';
+import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
 
 export class Delivery implements StreamReader {
@@ -26,17 +27,18 @@ export class Delivery implements StreamReader {
   /** @param onGossip is called for gossip that has come in a stream, before it is delivered. */
   constructor(
     private readonly context: ServiceContext,
-    private readonly members: MemberList,
+    members: MemberList,
+    private readonly subscriptions: Subscriptions,
     private readonly answers: Answers,
     private readonly onGossip: (arrived: Arrived) => void,
   ) {
     this.validation = new Validation(context);
-    this.limiter = new TopicLimiter(context.peer, members);
+    this.limiter = new TopicLimiter(context.peer, members, subscriptions);
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
   }
 
   subscribes(topic: string | undefined): boolean {
-    return subscribes(this.members.profile, topic);
+    return topic === undefined || this.subscriptions.own.has(topic);
   }
 
   judge(arrived: Arrived, done: () => void): void {
@@ -115,8 +117,9 @@ export class Delivery implements StreamReader {
     const wanted = [...(totals ?? [])].filter(
       ([topic, some]) => some > 0 && this.subscribes(topic || undefined),
     );
+    const { own } = this.subscriptions;
     const areCounted =
-      totals && Object.keys(this.members.profile.topics ?? {}).every((topic) => totals.has(topic));
+      totals && own.size <= totals.size && [...own.keys()].every((topic) => totals.has(topic));
     const uncounted = areCounted ? 0 : count - sumOf(totals ?? []);
     this.report(author, isVague || uncounted > 0 ? sumOf(wanted) + uncounted : wanted, 'expired');
   }

@@ -18,10 +18,12 @@ import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
 import { Receipts } from './receipts.js';
 import type { FallbackRoute, Outgoing, Route, Sent } from './route.js';
+import type { Subscriptions } from './subscriptions.js';
 
 export interface PublisherParts {
   readonly context: ServiceContext;
   readonly members: Members;
+  readonly subscriptions: Subscriptions;
   readonly answers: Answers;
   readonly streams: Streams;
   readonly delivery: Delivery;
@@ -34,7 +36,7 @@ export class Publisher {
   private readonly batches: Route = { send: (message, onSent) => this.addToBatch(message, onSent) };
 
   constructor(private readonly parts: PublisherParts) {
-    this.receipts = new Receipts(parts.context, parts.members, parts.answers);
+    this.receipts = new Receipts(parts.context, parts.members, parts.subscriptions, parts.answers);
   }
 
   /** Whether a message travels as gossip even without old nodes, which needs no member list. */

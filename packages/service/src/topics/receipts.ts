@@ -1,24 +1,29 @@
 /** Knows the recipients of each topic, and collects their receipts for a message of this peer. */
 
 import type { NamedMember } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { failure, success } from '@hearsay/common/result';
 import { ended } from '../checks.js';
 import type { ServiceContext } from '../context.js';
+import { isLive, nameOf } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Answers } from '../queries/answers.js';
 import type { Outgoing, Sent } from './route.js';
-import { subscribes } from './topic-limits.js';
+import type { Subscriptions } from './subscriptions.js';
 
 export class Receipts {
-  /** The recipients of each topic, for as long as the member list stays the same. */
-  private readonly recipients = new Map<string | undefined, NamedMember[]>();
+  /** The live members in each array of subscribers, while the member list stays the same. */
+  private readonly recipients: BoundedMap<object | undefined, NamedMember[]>;
   private revision = -1;
 
   constructor(
     private readonly context: ServiceContext,
     private readonly members: Members,
+    private readonly subscriptions: Subscriptions,
     private readonly answers: Answers,
-  ) {}
+  ) {
+    this.recipients = new BoundedMap(context.peer.limits.countedTopicsMax);
+  }
 
   /** Call `collect` when the message is sent. The call of its user ends with the last receipt. */
   expect({ topic, bytes, options, done }: Outgoing, hasOldNodes: boolean) {
@@ -69,16 +74,19 @@ export class Receipts {
   }
 
   recipientsOf(topic: string | undefined): NamedMember[] {
-    const { members, context } = this;
-    const isFull = this.recipients.size > context.peer.limits.countedTopicsMax;
-    if (this.revision !== members.list.revision || isFull) this.recipients.clear();
-    this.revision = members.list.revision;
-    const known = this.recipients.get(topic);
+    const { entries, revision } = this.members.list;
+    if (this.revision !== revision) this.recipients.clear();
+    this.revision = revision;
+    const subscribers = topic === undefined ? undefined : this.subscriptions.subscribersOf(topic);
+    const known = this.recipients.get(subscribers);
     if (known !== undefined) return known;
-    const subscribers = members.select('live', (profile) => subscribes(profile, topic));
-    const others = subscribers.filter(({ address }) => address !== context.peer.selfId);
-    this.recipients.set(topic, others);
-    return others;
+    const recipients: NamedMember[] = [];
+    for (const address of subscribers ?? entries.keys()) {
+      const entry = address === this.context.peer.selfId ? undefined : entries.get(address);
+      if (entry !== undefined && isLive(entry.status)) recipients.push(nameOf(entry));
+    }
+    this.recipients.set(subscribers, recipients);
+    return recipients;
   }
 }
 

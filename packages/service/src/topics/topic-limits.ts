@@ -1,17 +1,16 @@
 /**
- * The rate and size limits of topics. Subscribers state their limits on the member list, and the
+ * The rate and size limits of topics. Subscribers state their limits with their topics, and the
  * strictest holds for all. So a publisher gets an error for a message that some peers would drop.
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
-import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import { refusal } from '../checks.js';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
+import type { Subscriptions } from './subscriptions.js';
 
 interface Limit {
   readonly value: number;
@@ -19,24 +18,27 @@ interface Limit {
   readonly by?: string;
 }
 
+type Limits = { readonly rate: Limit; readonly size: Limit };
+
 /** A message may come both in its stream and as a flooded line, so each way counts separately. */
 type Way = 'own' | 'stream' | 'line';
 
-/** All peers want a message without a topic. */
-export function subscribes({ topics = {} }: Profile, topic: string | undefined): boolean {
-  return topic === undefined || Object.hasOwn(topics, topic);
-}
-
 export class TopicLimiter {
-  private readonly strictest: BoundedMap<string, { rate: Limit; size: Limit }>;
-  private revision = -1;
+  /** The strictest of each array of stated limits, at a revision of the member list. */
+  private readonly strictest = new WeakMap<object, Limits & { revision: number }>();
+  private readonly unlimited: Limits;
   private readonly rates: Record<Way, RateLimiter>;
 
   constructor(
     private readonly context: HostContext,
     private readonly members: MemberList,
+    private readonly subscriptions: Subscriptions,
   ) {
-    this.strictest = new BoundedMap(context.limits.countedMakersMax);
+    const { topicMessagesPerSecondMax, contentBytesMax } = context.limits;
+    this.unlimited = {
+      rate: { value: topicMessagesPerSecondMax },
+      size: { value: contentBytesMax },
+    };
     const counter = () => new RateLimiter(1, 1, context.limits.countedMakersMax);
     this.rates = { own: counter(), stream: counter(), line: counter() };
   }
@@ -81,21 +83,21 @@ export class TopicLimiter {
     return this.rates[way].bucketOf(`${topic} ${author} ${rate}`, burst, rate);
   }
 
-  private limitsOf(topic: string): { rate: Limit; size: Limit } {
-    const { limits } = this.context;
-    if (this.revision !== this.members.revision) this.strictest.clear();
-    this.revision = this.members.revision;
-    return this.strictest.getOrCreate(topic, () => {
-      let rate: Limit = { value: limits.topicMessagesPerSecondMax };
-      let size: Limit = { value: limits.contentBytesMax };
-      for (const { status, claim } of this.members.entries.values()) {
-        if (!isLive(status) || !subscribes(claim.profile, topic)) continue;
-        const { name: by = claim.address, topics } = claim.profile;
-        const own = topics?.[topic];
-        if (own?.rate !== undefined && own.rate < rate.value) rate = { value: own.rate, by };
-        if (own?.size !== undefined && own.size < size.value) size = { value: own.size, by };
-      }
-      return { rate, size };
-    });
+  private limitsOf(topic: string): Limits {
+    const stated = this.subscriptions.limitsOf(topic);
+    if (stated === undefined) return this.unlimited;
+    const { revision, entries } = this.members;
+    const known = this.strictest.get(stated);
+    if (known?.revision === revision) return known;
+    let { rate, size } = this.unlimited;
+    for (const one of stated) {
+      const entry = entries.get(one.member);
+      if (entry === undefined || !isLive(entry.status)) continue;
+      const by = entry.claim.profile.name ?? one.member;
+      if (one.rate !== undefined && one.rate < rate.value) rate = { value: one.rate, by };
+      if (one.size !== undefined && one.size < size.value) size = { value: one.size, by };
+    }
+    this.strictest.set(stated, { rate, size, revision });
+    return { rate, size };
   }
 }

@@ -11,8 +11,6 @@ import {
   isIntegerUpTo,
   isKey,
   isPrintable,
-  isRate,
-  isSize,
   isTopic,
   type Profile,
 } from '@hearsay/common/protocol/member-profile';
@@ -24,6 +22,7 @@ import {
   isTopicBody,
   type TopicBody,
 } from './compat/topic-lines.js';
+import { areLimits } from './topics-frame.js';
 
 export const agentExtension = 'agent';
 
@@ -41,7 +40,7 @@ export interface MemberClaim {
   readonly profile: Profile;
   /** The text after the status, as the member wrote and signed it. */
   readonly record: string;
-  /** The topic list with the record's hash, once it is known. The profile then has all topics. */
+  /** The topic list with the record's hash, once it is known. */
   readonly topicsText?: string | undefined;
 }
 
@@ -118,10 +117,7 @@ const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => 
 const isThreeIntegers = (value: unknown) =>
   Array.isArray(value) && value.length === 3 && value.every(Number.isSafeInteger);
 const isTags = isMapOf(isKey, isPrintable);
-export const isTopics = isMapOf(
-  isTopic,
-  (one) => isObject(one) && isAbsentOr(one.rate, isRate) && isAbsentOr(one.size, isSize),
-);
+export const isTopics = isMapOf(isTopic, areLimits);
 
 const isProfile = ({ version, name, tags, topics, run }: Fields) =>
   isPrintable(version) &&

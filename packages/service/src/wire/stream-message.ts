@@ -8,6 +8,7 @@ import { type Fields, parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import { encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopic } from '@hearsay/common/protocol/member-profile';
+import { type TopicsFrame, topicsFrameChecks } from './topics-frame.js';
 
 export const streamsExtension = 'streams';
 
@@ -162,6 +163,7 @@ export type StreamMessage =
   | { readonly type: 'keep'; readonly stream: StreamKey }
   | Data
   | Detour
+  | TopicsFrame
   | Piece
   | Read
   | Ack;
@@ -237,6 +239,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   piece: {},
   read: { pieces: isCount, blockedMs: isCount },
   level: { level: isCount },
+  topics: topicsFrameChecks,
   map: {
     kind: (value) => mapKinds.some((kind) => kind === value),
     sum: optional(isCount),

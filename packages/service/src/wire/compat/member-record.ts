@@ -5,18 +5,30 @@
  */
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 
-const hiddenPattern = /^\{"version":\[([01])(?:,"([\w-]{22})")?[^\]]*\],/;
+type HiddenFields = Pick<
+  Profile,
+  'hasOldNeighbor' | 'topicsHash' | 'topicsVersion' | 'hasMoreTopics'
+>;
 
-export function encodeProfile({ hasOldNeighbor, topicsHash, version, ...rest }: Profile): string {
+const hiddenPattern = /^\{"version":\[([01])(?:,"([\w-]{22})")?(?:,(\d{1,15})(,1)?)?[^\]]*\],/;
+
+export function encodeProfile(profile: Profile): string {
+  const { hasOldNeighbor, topicsHash, topicsVersion, hasMoreTopics, version, ...rest } = profile;
   const json = JSON.stringify({ version, ...rest });
-  if (hasOldNeighbor === undefined && topicsHash === undefined) return json;
-  const hidden = [hasOldNeighbor ? 1 : 0, ...(topicsHash === undefined ? [] : [topicsHash])];
-  return `{"version":${JSON.stringify(hidden)},${json.slice(1)}`;
+  const more = topicsVersion !== undefined && hasMoreTopics ? 1 : undefined;
+  const ofTopics = [topicsHash, topicsVersion, more].filter((one) => one !== undefined);
+  if (hasOldNeighbor === undefined && ofTopics.length === 0) return json;
+  return `{"version":${JSON.stringify([hasOldNeighbor ? 1 : 0, ...ofTopics])},${json.slice(1)}`;
 }
 
-export function hiddenFieldsIn(json: string): Pick<Profile, 'hasOldNeighbor' | 'topicsHash'> {
-  const [, flag, topicsHash] = hiddenPattern.exec(json) ?? [];
-  return { hasOldNeighbor: flag === '1' || undefined, topicsHash };
+export function hiddenFieldsIn(json: string): HiddenFields {
+  const [, flag, topicsHash, digits, more] = hiddenPattern.exec(json) ?? [];
+  return {
+    hasOldNeighbor: flag === '1' || undefined,
+    topicsHash,
+    topicsVersion: digits === undefined ? undefined : Number(digits),
+    hasMoreTopics: more !== undefined || undefined,
+  };
 }
 
 /**

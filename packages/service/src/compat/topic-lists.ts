@@ -1,15 +1,17 @@
 /**
- * Topic lists that do not fit into a member's record, which then has their hash. A peer fetches
- * each list once: from the neighbor that sent the record, or else from the member.
+ * Topic lists as nodes of 29134f90 exchange them. If a list does not fit into a member's record,
+ * the record has its hash. Newer members write such records only while an old node is a member. A
+ * peer fetches each list once: from the neighbor that sent the record, or else from the member.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import { parseObject } from '@hearsay/common/json';
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import { hashOfTopics } from '../members/own-record.js';
 import type { Answers } from '../queries/answers.js';
+import type { Subscriptions } from '../topics/subscriptions.js';
 import { isTopics, type MemberClaim } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
 
@@ -21,16 +23,17 @@ export class TopicLists {
     private readonly context: HostContext,
     private readonly members: MemberList,
     private readonly answers: Answers,
+    private readonly subscriptions: Subscriptions,
   ) {}
 
   /** Gives a claim its list before `merge`, unless the list is late or a suspicion may be over. */
-  complete(claim: MemberClaim, from: NodeId, merge: () => void): void {
-    const { entries, own } = this.members;
+  complete(claim: MemberClaim, neighbor: Neighbor, done: () => void): void {
+    const [{ entries }, from] = [this.members, neighbor.id];
+    const merge = () => this.subscriptions.prepare(claim, neighbor, done);
     const { topicsHash: hash } = claim.profile;
     if (hash === undefined) return merge();
-    // This peer's own topics may have changed since its last record.
-    const known = this.claimsWith(hash).find((one) => one.topicsText && one !== own.claim);
-    if (known !== undefined) attach(claim, known.topicsText, known.profile.topics);
+    const known = this.claimsWith(hash).find((one) => one.topicsText);
+    if (known !== undefined) Object.assign(claim, { topicsText: known.topicsText });
     if (known !== undefined || !isLive(claim.status)) return merge();
     const source = knowsDirectLines(entries.get(from)?.claim.profile) ? from : claim.address;
     if (!this.wanted.has(hash)) this.fetch(hash, [source], this.context.limits.refuteMs);
@@ -45,14 +48,14 @@ export class TopicLists {
     const hash = hashOfTopics(text);
     const waiting = this.wanted.get(hash);
     if (waiting === undefined) return undefined;
-    const topics = parseObject(text);
-    if (!isTopics(topics)) return 'malformed topic list';
+    if (!isTopics(parseObject(text))) return 'malformed topic list';
     const texts = new Set([...this.members.entries.values()].map(({ claim }) => claim.topicsText));
     const bytes = [...texts].reduce((sum, one = '') => sum + one.length, text.length);
     if (bytes > this.context.limits.topicListsBytesMax) return 'too many topic lists';
-    for (const claim of [...this.claimsWith(hash), ...waiting.keys()]) attach(claim, text, topics);
-    this.members.revision += 1;
+    const late = this.claimsWith(hash);
+    for (const claim of [...late, ...waiting.keys()]) Object.assign(claim, { topicsText: text });
     this.wanted.delete(hash);
+    for (const { address } of late) this.subscriptions.recordCompleted(address);
     for (const merge of waiting.values()) merge();
     return undefined;
   }
@@ -80,8 +83,4 @@ export class TopicLists {
     const claims = [...this.members.entries.values()].map(({ claim }) => claim);
     return claims.filter(({ profile }) => profile.topicsHash === hash);
   }
-}
-
-function attach(claim: MemberClaim, topicsText: string | undefined, topics: unknown): void {
-  Object.assign(claim, { topicsText, profile: { ...claim.profile, topics } });
 }

@@ -1,0 +1,254 @@
+/**
+ * Keeps a list of topics for each other member, in step with the member list and within a bound on
+ * memory. It tells users of a changed list as an update of the member.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { parseObject } from '@hearsay/common/json';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { ServiceContext } from '../context.js';
+import { isLive } from '../members/member-entry.js';
+import type { MemberList } from '../members/member-list.js';
+import type { MemberClaim } from '../wire/agent-message.js';
+import { type ListNote, type Page, subscriptionOf } from '../wire/topics-frame.js';
+import { MemberTopics } from './member-topics.js';
+import type { TopicIndex } from './topic-index.js';
+
+export interface OtherTopicsEvents {
+  dropped(list: MemberTopics): void;
+  /** The list was dropped for lack of memory, in the state that the note names. */
+  refused(list: MemberTopics, note: ListNote): void;
+  /** There is a new list, or more room. */
+  mayRead(): void;
+  /** The first old node has become a member, or the last one has ended. */
+  oldMembersChanged(): void;
+}
+
+/** A list with its state on the member list. */
+class Followed extends MemberTopics {
+  /** The highest version that users know of. */
+  reportedVersion = 0;
+  reportRate: TokenBucket | undefined;
+  /** This tells whether a record has other topics than the one that was read. */
+  recordKey: string | undefined;
+  /** The claims that wait for this version, by the neighbor that has sent them. */
+  joining: { version: number; untilMs: number; merges: Map<NodeId, () => void> } | undefined;
+  lastPage: Pick<Page, 'version' | 'size'> | undefined;
+  isDead = false;
+  /** This ends the wait of the claims, reports an update, or drops the list of a dead member. */
+  timer: Timer | undefined;
+}
+
+/** A list that was dropped is read again if this multiple of its size is free. */
+const roomFactor = 1.1;
+
+export class OtherTopics {
+  readonly lists = new Map<NodeId, Followed>();
+  revision = 0;
+  logBytes = 0;
+  /** Whether the current event of the member list is an update that this class has caused. */
+  isReporting = false;
+  private readonly oldMembers = new Set<NodeId>();
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: MemberList,
+    private readonly index: TopicIndex,
+    private readonly events: OtherTopicsEvents,
+  ) {}
+
+  get hasOldMembers(): boolean {
+    return this.oldMembers.size > 0;
+  }
+
+  // The member list
+
+  /** @param expect asks for a list, and returns false if that is not possible. */
+  prepare(
+    claim: MemberClaim,
+    from: NodeId,
+    merge: () => void,
+    expect: (note: ListNote) => boolean,
+  ) {
+    const { address, status, profile } = claim;
+    const { run, topicsVersion: version } = profile;
+    const entry = this.members.entries.get(address);
+    const finish = () => {
+      merge();
+      this.follow(address);
+    };
+    // A claim that has waited for the list of an old node may be outdated.
+    const isOutdated = entry !== undefined && claim.incarnation < entry.claim.incarnation;
+    const isKnown = entry !== undefined && isLive(entry.status) && entry.claim.profile.run === run;
+    const isFormerRun = this.lists.get(address)?.joining && this.lists.get(address)?.run !== run;
+    if (!isLive(status) || isOutdated || (isKnown && isFormerRun)) return finish();
+    const list = this.listOf(claim);
+    if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version ?? 0);
+    this.readRecord(list, claim);
+    if (run === undefined || version === undefined || !list.isBehind(version)) return finish();
+    const isComing = list.refusedBytesPerTopic === undefined && expect([address, run, version, 0]);
+    // A refutation must not wait.
+    if (!isComing || isKnown || entry?.status === 'suspect') return finish();
+    const { runtime, limits } = this.context.peer;
+    if (list.joining === undefined) {
+      const untilMs = runtime.monotonicMs() + limits.topicListWaitMs;
+      list.joining = { version, untilMs, merges: new Map() };
+      this.timerOf(list).after(limits.refuteMs);
+    }
+    list.joining.merges.set(from, finish);
+  }
+
+  /** Brings a member's list in line with its entry. */
+  follow(member: NodeId): void {
+    const entry = this.members.entries.get(member);
+    if (member === this.context.peer.selfId) return;
+    const isThere = entry !== undefined && isLive(entry.status);
+    this.setIsOld(member, isThere && entry.claim.profile.topicsVersion === undefined);
+    if (this.lists.get(member)?.joining !== undefined) return;
+    const list = isThere ? this.listOf(entry.claim) : this.lists.get(member);
+    if (list === undefined) return;
+    if (isThere) {
+      list.isDead = false;
+      this.readRecord(list, entry.claim);
+      this.report(list);
+    } else if (entry?.status !== 'dead' || entry.identity === 'replaced') this.drop(list);
+    else if (!list.isDead) {
+      list.isDead = true;
+      this.timerOf(list).after(this.context.peer.settings.retentionMs);
+    }
+  }
+
+  private setIsOld(member: NodeId, isOld: boolean): void {
+    const before = this.hasOldMembers;
+    if (isOld) this.oldMembers.add(member);
+    else this.oldMembers.delete(member);
+    if (before !== this.hasOldMembers) this.events.oldMembersChanged();
+  }
+
+  private listOf({ address, profile }: MemberClaim): Followed {
+    const known = this.lists.get(address);
+    if (known !== undefined && known.run === profile.run) return known;
+    if (known !== undefined) this.drop(known);
+    const list = new Followed(address, profile.run, this.index, this);
+    list.reportedVersion = profile.topicsVersion ?? 0;
+    this.lists.set(address, list);
+    this.events.mayRead();
+    return list;
+  }
+
+  private drop(list: Followed): void {
+    list.clear();
+    list.timer?.clear();
+    this.lists.delete(list.member);
+    this.revision += 1;
+    this.events.dropped(list);
+    this.events.mayRead();
+  }
+
+  private timerOf(list: Followed): Timer {
+    list.timer ??= this.context.peer.timers.create(() => {
+      if (list.joining !== undefined) this.endJoining(list);
+      else if (list.isDead) this.drop(list);
+      else this.report(list);
+    });
+    return list.timer;
+  }
+
+  private endJoining(list: Followed): void {
+    const merges = list.joining?.merges.values() ?? [];
+    list.joining = undefined;
+    list.timer?.clear();
+    list.reportedVersion = Math.max(list.reportedVersion, list.version ?? 0);
+    for (const merge of merges) merge();
+  }
+
+  /** Updates are as rare as a member's records may be, so changes in between share one. */
+  private report(list: Followed): void {
+    const { runtime, limits } = this.context.peer;
+    const entry = this.members.entries.get(list.member);
+    if (list.version === undefined || list.version <= list.reportedVersion) return;
+    if (entry === undefined || !isLive(entry.status) || entry.claim.profile.run !== list.run)
+      return;
+    const nowMs = runtime.monotonicMs();
+    list.reportRate ??= new TokenBucket(limits.ownClaimsMax, limits.ownClaimsPerSecondMax);
+    if (!list.reportRate.take(nowMs))
+      return this.timerOf(list).set(list.reportRate.readyAtMs(nowMs));
+    list.reportedVersion = list.version;
+    this.isReporting = true;
+    this.members.report('update', entry, list.member);
+    this.isReporting = false;
+  }
+
+  // Topics
+
+  /** A record counts unless the log has brought, or is bringing, at least as much. */
+  private readRecord(list: Followed, { profile, topicsText }: MemberClaim): void {
+    const { topicsVersion, topicsHash, hasMoreTopics } = profile;
+    const isWhole = !hasMoreTopics && (topicsHash === undefined || topicsText !== undefined);
+    const version = isWhole ? topicsVersion : undefined;
+    if (topicsVersion !== undefined && !list.isBehind(topicsVersion)) return;
+    if (list.log !== undefined && (version === undefined || version <= list.loggedVersion)) return;
+    const key = `${version} ${topicsText ? topicsHash : JSON.stringify(profile.topics)}`;
+    if (key === list.recordKey) return;
+    list.recordKey = key;
+    const topics = Object.entries((topicsText ? parseObject(topicsText) : profile.topics) ?? {});
+    list.readRecord(
+      topics.map(([topic, limits]) => subscriptionOf(topic, limits as TopicLimits)),
+      version,
+    );
+    this.changed(list);
+  }
+
+  /** @returns false if the page does not continue the list's log. */
+  read(given: MemberTopics, page: Page, text: string, isOldest: boolean): boolean {
+    const list = given as Followed;
+    if (!list.read(page, text, isOldest)) return false;
+    list.lastPage = { version: page.version, size: page.size };
+    [list.recordKey, list.refusedBytesPerTopic] = [undefined, undefined];
+    this.changed(list);
+    const { joining } = list;
+    const { runtime, limits } = this.context.peer;
+    if (joining === undefined) this.report(list);
+    else if (!list.isBehind(joining.version)) this.endJoining(list);
+    else this.timerOf(list).set(Math.min(joining.untilMs, runtime.monotonicMs() + limits.refuteMs));
+    return true;
+  }
+
+  // Memory
+
+  hasRoomFor({ refusedBytesPerTopic }: MemberTopics, size: number): boolean {
+    return roomFactor * size * (refusedBytesPerTopic ?? 0) <= this.freeBytes;
+  }
+
+  private get freeBytes(): number {
+    return this.context.peer.limits.topicListsBytesMax - this.index.bytes - this.logBytes;
+  }
+
+  /** The lists of dead members give way first, and then the longest. */
+  private changed(list: Followed): void {
+    this.revision += 1;
+    if (list.size === 0) this.events.mayRead();
+    if (this.freeBytes >= 0) return;
+    const weightOf = (one: Followed) => (one.log?.bytes ?? 0) + 64 * one.size;
+    const lists = [...this.lists.values()].filter((one) => weightOf(one) > 0);
+    lists.sort((a, b) => Number(b.isDead) - Number(a.isDead) || weightOf(b) - weightOf(a));
+    for (const one of lists) {
+      if (this.freeBytes >= 0) return;
+      if (one.isDead) this.drop(one);
+      else this.refuse(one);
+    }
+  }
+
+  private refuse(list: Followed): void {
+    const [{ member, run, size, lastPage }, { freeBytes }] = [list, this];
+    list.clear();
+    list.refusedBytesPerTopic = (this.freeBytes - freeBytes) / Math.max(1, size);
+    if (run !== undefined && lastPage !== undefined)
+      this.events.refused(list, [member, run, lastPage.version, lastPage.size]);
+    const remedy = 'use fewer topics, since recipients, receipts and limits leave this member out';
+    this.context.peer.log.write({ event: 'topics-unknown', peer: member, remedy });
+    if (list.joining !== undefined) this.endJoining(list);
+  }
+}

@@ -1,0 +1,165 @@
+/**
+ * The topics of this peer, and the log in which it tells others of their changes.
+ *
+ * The log must not grow with the number of changes, and no reader should have to read the whole
+ * list again. So when the log is much longer than the list, a change also repeats the subscriptions
+ * of the oldest pages that still hold, and those pages are dropped.
+ */
+
+import type { HostContext } from '@hearsay/common/node/service';
+import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { encodePage, type Subscription, subscriptionOf, topicOf } from '../wire/topics-frame.js';
+import { TopicLog } from './topic-log.js';
+
+export interface Moment {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+}
+
+interface Entry {
+  subscription: Subscription;
+  readonly since: Moment | undefined;
+  /** The last page that names the topic. */
+  page: number;
+}
+
+/** A log may be this much longer than its list before its oldest pages are dropped. */
+const slack = { factor: 1.5, bytes: 2_048 };
+/** For each byte of a change, at most this many bytes of old pages are repeated. */
+const repeatFactor = 2;
+
+const bytesOf = (one: Subscription) => topicOf(one).length + (typeof one === 'string' ? 3 : 48);
+
+export class OwnTopics {
+  /** This grows with each change. It is 0 until the peer has had a topic. */
+  version = 0;
+  /** The version at which a topic was last added. */
+  addedVersion = 0;
+  log = new TopicLog(1);
+  private readonly entries = new Map<string, Entry>();
+  /** The topics whose change is not in the log yet. */
+  private readonly unwritten = new Set<string>();
+  private listBytes = 0;
+  private repeatableBytes = 0;
+
+  constructor(
+    private readonly context: HostContext,
+    private readonly run: number,
+    private readonly sign: (text: string) => string,
+  ) {}
+
+  get size(): number {
+    return this.entries.size;
+  }
+
+  has(topic: string): boolean {
+    return this.entries.has(topic);
+  }
+
+  keys(): IterableIterator<string> {
+    return this.entries.keys();
+  }
+
+  limitsOf(topic: string): TopicLimits {
+    const subscription = this.entries.get(topic)?.subscription;
+    return typeof subscription === 'object' ? subscription[1] : {};
+  }
+
+  /** When `subscribe` added the topic. This is undefined for a topic from the options. */
+  sinceOf(topic: string): Moment | undefined {
+    return this.entries.get(topic)?.since;
+  }
+
+  /** Adds a topic, or replaces its limits. @returns whether that is a change. */
+  set(topic: string, limits: TopicLimits, since?: Moment): boolean {
+    const [entry, subscription] = [this.entries.get(topic), subscriptionOf(topic, limits)];
+    if (entry === undefined) {
+      this.entries.set(topic, { subscription, since, page: 0 });
+      this.addedVersion = this.version + 1;
+    } else {
+      const { rate, size } = this.limitsOf(topic);
+      if (rate === limits.rate && size === limits.size) return false;
+      this.listBytes -= bytesOf(entry.subscription);
+      entry.subscription = subscription;
+    }
+    this.listBytes += bytesOf(subscription);
+    return this.changed(topic);
+  }
+
+  /** @returns whether the peer had the topic. */
+  delete(topic: string): boolean {
+    const entry = this.entries.get(topic);
+    if (entry === undefined) return false;
+    this.entries.delete(topic);
+    this.listBytes -= bytesOf(entry.subscription);
+    return this.changed(topic);
+  }
+
+  private changed(topic: string): true {
+    this.version += 1;
+    this.unwritten.add(topic);
+    return true;
+  }
+
+  /** Puts the changes since the last call into the log. @returns whether there were any. */
+  write(): boolean {
+    const { unwritten } = this;
+    if (unwritten.size === 0) return false;
+    if (unwritten.size > this.size) {
+      // The list is shorter than its changes. The missing number makes each reader begin anew.
+      this.log = new TopicLog(this.log.next + 1);
+      this.writePages(this.keys());
+    } else {
+      const repeatedBytes = this.dropOldPages();
+      const bytesBefore = this.log.bytes;
+      this.writePages(unwritten);
+      this.repeatableBytes += repeatFactor * (this.log.bytes - bytesBefore - repeatedBytes);
+    }
+    unwritten.clear();
+    return true;
+  }
+
+  /** @returns the bytes of the subscriptions that must be repeated. */
+  private dropOldPages(): number {
+    const { log, unwritten } = this;
+    const { topicPageBytes } = this.context.limits;
+    let repeatedBytes = 0;
+    // What earlier changes have saved up must not make this one large.
+    const savedBytesMax = 2 * topicPageBytes + repeatFactor * 256 * unwritten.size;
+    this.repeatableBytes = Math.min(this.repeatableBytes, savedBytesMax);
+    while (log.bytes + repeatedBytes > slack.factor * this.listBytes + slack.bytes) {
+      if (log.first === log.next || log.textAt(log.first).length > this.repeatableBytes) break;
+      this.repeatableBytes -= log.textAt(log.first).length;
+      for (const one of log.pageAt(log.first).add) {
+        if (this.entries.get(topicOf(one))?.page !== log.first) continue;
+        unwritten.add(topicOf(one));
+        repeatedBytes += bytesOf(one);
+      }
+      log.dropBefore(log.first + 1);
+    }
+    return repeatedBytes;
+  }
+
+  private writePages(topics: Iterable<string>): void {
+    const { log, run, version, size } = this;
+    const { selfId: member, limits } = this.context;
+    const [add, remove]: [Subscription[], string[]] = [[], []];
+    let bytes = 0;
+    const endPage = (first?: number) => {
+      const head = { member, run, number: log.next, version, size, first };
+      log.append(this.sign(encodePage({ ...head, add: add.splice(0), remove: remove.splice(0) })));
+      bytes = 0;
+    };
+    for (const topic of topics) {
+      if (bytes >= limits.topicPageBytes) endPage();
+      const entry = this.entries.get(topic);
+      bytes += bytesOf(entry?.subscription ?? topic);
+      if (entry === undefined) remove.push(topic);
+      else {
+        add.push(entry.subscription);
+        entry.page = log.next;
+      }
+    }
+    endPage(log.first);
+  }
+}

@@ -64,38 +64,34 @@ export function parseTopic(text: string): Result<Entries<TopicLimits>, string> {
 /** A peer's own tags; null removes one. Of several values for a key, the last one counts. */
 export function mergeTags<T extends string | null>(entries: Entries<T>, warn: Warn) {
   const shown = (key: string, value: T) => (value === null ? `--delete ${key}` : `${key}=${value}`);
-  return lastValues(entries, (key, dropped, kept) =>
+  const last = Object.fromEntries(entries);
+  for (const [key, dropped] of entries) {
+    const kept = last[key] as T;
+    if (dropped === kept) continue;
     warn(
       `a tag has one value, so ${shown(key, kept)} replaces ${shown(key, dropped)}: ` +
         'give each value a key of its own',
-    ),
-  );
+    );
+  }
+  return last;
 }
 
 /** Combines the limits of a topic that is named several times. */
 export function mergeTopics(entries: Entries<TopicLimits>, warn: Warn) {
-  const stated = new Map<string, [string, number][]>();
+  const merged = new Map<string, TopicLimits>();
   for (const [topic, limits] of entries) {
-    if (!stated.has(topic)) stated.set(topic, []);
-    stated.get(topic)?.push(...Object.entries(limits));
+    const before = merged.get(topic);
+    merged.set(topic, before === undefined ? limits : { ...before, ...limits });
   }
-  const limitsOf = (topic: string, all: Entries<number>): TopicLimits =>
-    lastValues(all, (key, dropped, kept) => {
+  for (const [topic, limits] of merged.size < entries.length ? entries : []) {
+    for (const key of ['rate', 'size'] as const) {
+      const [dropped, kept] = [limits[key], merged.get(topic)?.[key]];
+      if (dropped === undefined || kept === undefined || dropped === kept) continue;
       const [before, after] = [dropped, kept].map(key === 'size' ? exactBytesText : String);
       warn(`the topic ${topic} has one ${key}, so ${after} replaces ${before}: leave one out`);
-    });
-  return Object.fromEntries([...stated].map(([topic, all]) => [topic, limitsOf(topic, all)]));
-}
-
-function lastValues<T>(
-  entries: Entries<T>,
-  onDropped: (key: string, dropped: T, kept: T) => void,
-): Record<string, T> {
-  const last = Object.fromEntries(entries);
-  for (const [key, value] of entries) {
-    if (value !== last[key]) onDropped(key, value, last[key] as T);
+    }
   }
-  return last;
+  return Object.fromEntries(merged);
 }
 
 export const nameCharactersMax = 64;

@@ -98,7 +98,10 @@ export function readCommandLine<O extends Options>(
   try {
     command.parse(args, { from: 'user' });
     const given = parseArgs(program, command, args);
-    const values = rows.map(({ name, option, added }) => [name, valueIn(command, option, added)]);
+    const values = rows.map(({ name, option, added, texts }) => {
+      const isGivenList = option.kind === 'list' && texts.size > 0;
+      return [name, isGivenList ? [...texts.values()].flat() : valueIn(command, option, added)];
+    });
     const stderr = rows
       .flatMap(({ option, texts }) => replacementWarning(option, [...texts.keys()]) ?? [])
       .map((line) => `${program.name}: ${escapeControlCharacters(line)}\n`)
@@ -278,7 +281,7 @@ function toCommander(option: Option, texts: Map<string, unknown>): CommanderOpti
       if (parsed.ok) {
         texts.delete(text);
         texts.set(text, parsed.value);
-        return kind === 'list' ? [...texts.values()].flat() : parsed.value;
+        return parsed.value;
       }
       const suggested = suggestValue(text, (value) => parse(value).ok);
       const suggestion = suggested === undefined ? '' : `\nDid you mean ${flag} ${suggested}?`;

@@ -26,6 +26,15 @@ export interface OtherTopicsEvents {
   oldMembersChanged(): void;
 }
 
+/** A new member stays off the member list until this version of its topics has arrived. */
+interface Joining {
+  readonly version: number;
+  readonly incarnation: number;
+  readonly untilMs: number;
+  /** These merge the claim that each neighbor has sent. */
+  readonly merges: Map<NodeId, () => void>;
+}
+
 /** A list with its state on the member list. */
 class Followed extends MemberTopics {
   /** The highest version that users know of. */
@@ -33,8 +42,7 @@ class Followed extends MemberTopics {
   reportRate: TokenBucket | undefined;
   /** This tells whether a record has other topics than the one that was read. */
   recordKey: string | undefined;
-  /** The claims that wait for this version, by the neighbor that has sent them. */
-  joining: { version: number; untilMs: number; merges: Map<NodeId, () => void> } | undefined;
+  joining: Joining | undefined;
   lastPage: Pick<Page, 'version' | 'size'> | undefined;
   isDead = false;
   /** This ends the wait of the claims, reports an update, or drops the list of a dead member. */
@@ -82,8 +90,9 @@ export class OtherTopics {
     // A claim that has waited for the list of an old node may be outdated.
     const isOutdated = entry !== undefined && claim.incarnation < entry.claim.incarnation;
     const isKnown = entry !== undefined && isLive(entry.status) && entry.claim.profile.run === run;
-    const isFormerRun = this.lists.get(address)?.joining && this.lists.get(address)?.run !== run;
-    if (!isLive(status) || isOutdated || (isKnown && isFormerRun)) return finish();
+    const known = this.lists.get(address);
+    const isFormerRun = known?.run !== run && claim.incarnation < (known?.joining?.incarnation ?? 0);
+    if (!isLive(status) || isOutdated || isFormerRun) return finish();
     const list = this.listOf(claim);
     if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version ?? 0);
     this.readRecord(list, claim);
@@ -94,7 +103,7 @@ export class OtherTopics {
     const { runtime, limits } = this.context.peer;
     if (list.joining === undefined) {
       const untilMs = runtime.monotonicMs() + limits.topicListWaitMs;
-      list.joining = { version, untilMs, merges: new Map() };
+      list.joining = { version, incarnation: claim.incarnation, untilMs, merges: new Map() };
       this.timerOf(list).after(limits.refuteMs);
     }
     list.joining.merges.set(from, finish);

@@ -9,11 +9,11 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import type { Neighbor, NeighborChange } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
-import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { MemberClaim } from '../wire/agent-message.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
@@ -29,7 +29,9 @@ export class Subscriptions {
   private readonly exchange: TopicExchange;
   /** The members of a closed network trust each other, so their pages need no signature. */
   private readonly signsPages: boolean;
-  private readonly needsTimer;
+  private readonly needsTimer: Timer;
+  /** The members whose changes did not come over a connection of their own at the last check. */
+  private unreached = new Set<NodeId>();
   private channelRevision = 0;
 
   constructor(
@@ -55,7 +57,7 @@ export class Subscriptions {
       hasRoomFor: (list, size) => others.hasRoomFor(list, size),
       read: (...page) => others.read(...page),
     });
-    this.needsTimer = peer.timers.create(() => this.exchange.need(this.unreached()));
+    this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
     for (const topic in topics) {
       own.set(topic, topics[topic] as TopicLimits);
@@ -67,10 +69,7 @@ export class Subscriptions {
     };
     context.listeners.add((event) => {
       if (!('member' in event)) return;
-      const { address, previousAddress } = event.member as {
-        address: NodeId;
-        previousAddress?: NodeId;
-      };
+      const { address, previousAddress } = event.member;
       if (!others.isReporting) this.checkNeedsSoon();
       if (event.event === 'dead') others.follow(address);
       if (previousAddress !== undefined) others.follow(previousAddress);
@@ -165,8 +164,10 @@ export class Subscriptions {
   }
 
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
+    if (change === 'answered') return;
     if (change === 'disconnected' || change === 'removed') this.exchange.remove(neighbor);
-    if (change !== 'answered' || this.exchange.hasNeeds) this.checkNeedsSoon();
+    this.channelRevision += 1;
+    this.checkNeedsSoon();
   }
 
   /** @returns why the frame was dropped, if it was. */
@@ -184,21 +185,24 @@ export class Subscriptions {
     return undefined;
   }
 
-  /** The pause lets a member that joins connect, and one that has crashed be suspected. */
   private checkNeedsSoon(): void {
     const { settings, limits } = this.context.peer;
     if (settings.overlay === 'mesh' && this.members.isActive && !this.needsTimer.isSet)
       this.needsTimer.after(limits.refuteMs);
   }
 
-  /** The live members whose changes do not come over a connection of their own. */
-  private unreached(): NodeId[] {
-    const { context, exchange, members } = this;
-    return [...this.others.lists.keys()].filter((member) => {
-      const [entry, neighbor] = [members.entries.get(member), context.neighbors.get(member)];
-      if (entry?.claim.profile.topicsVersion === undefined || !isLive(entry.claim.status))
-        return false;
-      return !neighbor?.isAnswering || exchange.runOf(neighbor) === undefined;
+  /** It takes two checks, so that a member that joins can connect, and a crash is noticed first. */
+  private checkNeeds(): void {
+    const before = this.unreached;
+    const unreached = [...this.others.lists.keys()].filter((member) => {
+      const { status, profile } = this.members.entries.get(member)?.claim ?? {};
+      const neighbor = this.context.neighbors.get(member);
+      const isThere = status === 'alive' || (status === 'suspect' && before.has(member));
+      const isReached = neighbor?.isAnswering && this.exchange.runOf(neighbor) !== undefined;
+      return isThere && !isReached && profile?.topicsVersion !== undefined;
     });
+    this.unreached = new Set(unreached);
+    this.exchange.need(unreached.filter((member) => before.has(member)));
+    if (unreached.length > 0) this.checkNeedsSoon();
   }
 }

@@ -76,10 +76,6 @@ export class TopicExchange {
     return this.links.get(neighbor)?.run;
   }
 
-  get hasNeeds(): boolean {
-    return this.needs.length > 0;
-  }
-
   isCurrent(channel: Channel): boolean {
     return this.links.get(channel.neighbor)?.channel === channel;
   }

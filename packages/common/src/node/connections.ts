@@ -24,7 +24,7 @@ import { type EvictionClass, EvictionPolicy } from './eviction-policy.js';
 import { FailedHandshakes } from './failed-handshakes.js';
 import type { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Runtime } from './runtime.js';
-import { SendQueue } from './send-queue.js';
+import { type FrameBytes, lengthOf, SendQueue } from './send-queue.js';
 import type { Timer, Timers } from './timers.js';
 
 export interface ConnectionHandler {
@@ -179,10 +179,11 @@ export class Connections {
     connection.decoder.bytesMax = bytesMax;
   }
 
-  /** Allows binary frames between the lines of a connection. */
+  /** Allows binary frames between the lines of a connection. A payload is never overwritten. */
   acceptBinary(connection: Connection, onBinary: (payload: Buffer) => void): void {
     connection.decoder.binaryBytesMax = this.limits.frameBytesMax;
     connection.onBinary = onBinary;
+    this.runtime.expectBulk?.(connection.id);
   }
 
   /** Sends a message. Returns false if the connection is closed or its queue is full. */
@@ -198,19 +199,28 @@ export class Connections {
   }
 
   /** Sends one whole frame, as `send` or as `forward` does. */
-  sendBytes(connection: Connection, bytes: Uint8Array, isForwarded: boolean): boolean {
+  sendBytes(connection: Connection, bytes: FrameBytes, isForwarded: boolean): boolean {
     if (connection.isClosed) return false;
     if (!connection.isFull) {
-      connection.isFull = !this.runtime.send(connection.id, bytes);
+      this.write(connection, bytes);
       return true;
     }
-    if (!this.canQueue(connection, bytes.length, isForwarded)) {
+    const length = lengthOf(bytes);
+    if (!this.canQueue(connection, length, isForwarded)) {
       this.lostMessages += 1;
       return false;
     }
     connection.sendQueue.push(bytes, isForwarded);
-    this.queuedBytes += bytes.length;
+    this.queuedBytes += length;
     return true;
+  }
+
+  private write(connection: Connection, bytes: FrameBytes): void {
+    const { runtime } = this;
+    const { id } = connection;
+    connection.isFull = ArrayBuffer.isView(bytes)
+      ? !runtime.send(id, bytes)
+      : !(runtime.sendParts?.(id, bytes) ?? runtime.send(id, Buffer.concat(bytes)));
   }
 
   /** Whether a full connection may queue more bytes. Unidentified clients get no queue. */
@@ -346,8 +356,8 @@ export class Connections {
     while (canSend()) {
       const bytes = connection.sendQueue.shift();
       if (bytes === undefined) return;
-      this.queuedBytes -= bytes.length;
-      connection.isFull = !this.runtime.send(connection.id, bytes);
+      this.queuedBytes -= lengthOf(bytes);
+      this.write(connection, bytes);
     }
   }
 

@@ -42,6 +42,10 @@ export interface Runtime {
   dial(to: Address): ConnectionId;
   /** Sends bytes in order. Returns false if the buffer is full: wait for `drained`. */
   send(connection: ConnectionId, bytes: Uint8Array): boolean;
+  /** Does the same as `send` with the joined parts, but need not copy them. */
+  sendParts?(connection: ConnectionId, parts: readonly Uint8Array[]): boolean;
+  /** The connection will carry long frames, which are cheaper to read and write in long chunks. */
+  expectBulk?(connection: ConnectionId): void;
   /** Bytes that have arrived since the last chunk, but wait for the rest of their TLS record. */
   withheldBytes?(connection: ConnectionId): number;
   /** Closes a connection after its bytes have been sent. No more events follow from it. */

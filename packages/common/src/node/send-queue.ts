@@ -4,20 +4,29 @@
  */
 import { Fifo } from '../fifo.js';
 
+/** One whole frame. Its parts stay adjacent, and nobody may change their bytes afterwards. */
+export type FrameBytes = Uint8Array | readonly Uint8Array[];
+
+export function lengthOf(frame: FrameBytes): number {
+  return ArrayBuffer.isView(frame)
+    ? frame.length
+    : frame.reduce((sum, { length }) => sum + length, 0);
+}
+
 export class SendQueue {
   bytes = 0;
-  private readonly ownMessages = new Fifo<Uint8Array>();
-  private readonly forwardedMessages = new Fifo<Uint8Array>();
+  private readonly ownMessages = new Fifo<FrameBytes>();
+  private readonly forwardedMessages = new Fifo<FrameBytes>();
 
-  push(bytes: Uint8Array, isForwarded: boolean): void {
-    this.bytes += bytes.length;
+  push(bytes: FrameBytes, isForwarded: boolean): void {
+    this.bytes += lengthOf(bytes);
     (isForwarded ? this.forwardedMessages : this.ownMessages).push(bytes);
   }
 
   /** Undefined if the queue is empty. */
-  shift(): Uint8Array | undefined {
+  shift(): FrameBytes | undefined {
     const bytes = this.ownMessages.shift() ?? this.forwardedMessages.shift();
-    this.bytes -= bytes?.length ?? 0;
+    if (bytes !== undefined) this.bytes -= lengthOf(bytes);
     return bytes;
   }
 }

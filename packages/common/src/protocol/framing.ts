@@ -124,8 +124,7 @@ export class FrameDecoder {
     const bytes = Buffer.isBuffer(chunk)
       ? chunk
       : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-    // Almost all messages are ASCII. Decoded as Latin-1 they give the same text in half the time.
-    const encoding = isAscii(bytes) ? 'latin1' : 'utf8';
+    let encoding: Encoding | undefined;
     let start = 0;
     while (start < bytes.length) {
       if (this.binary !== undefined || this.beginsBinary(bytes[start])) {
@@ -135,6 +134,8 @@ export class FrameDecoder {
       const end = bytes.indexOf(lineFeed, start);
       if (end < 0) break;
       this.isLineFramed = true;
+      // Almost all messages are ASCII. Latin-1 gives the same text for them in half the time.
+      encoding ??= isAscii(bytes) ? 'latin1' : 'utf8';
       const event = this.takeLine(bytes, start, end, encoding);
       start = end + 1;
       if (event !== undefined) events.push(event);
@@ -187,6 +188,7 @@ export class FrameDecoder {
         events.push({ kind: 'binary', payload: bytes.subarray(start + binaryHeadBytes, end) });
         return end;
       }
+      if (length <= bytesMax) this.binary = { frame: Buffer.allocUnsafe(end - start), filled: 0 };
     }
     const { frame, filled } = this.binary ?? { frame: Buffer.alloc(binaryHeadBytes), filled: 0 };
     const copied = bytes.copy(frame, filled, start);

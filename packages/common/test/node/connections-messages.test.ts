@@ -209,3 +209,18 @@ describe('an answer', () => {
     expect(harness.runtime.sentTo(connection.id)).toEqual(['🦊\n', 'ñ\n', 'ñ\n', '\n']);
   });
 });
+
+test('the parts of a frame stay adjacent in the queue, and count with all their bytes', () => {
+  const harness = new ConnectionsHarness({ linkQueueRelayedBytesMax: 10 });
+  const { connections, runtime } = harness;
+  const connection = harness.dial();
+  const frame = [Buffer.from('head'), Buffer.from('body')];
+  runtime.fullConnections.add(connection.id);
+  const results = [1, 2, 3].map(() => connections.sendBytes(connection, frame, true));
+  expect(results).toEqual([true, true, false]);
+  connections.drained(connection.id);
+  connections.send(connection, 'own');
+  connections.drained(connection.id);
+  expect(runtime.sentTo(connection.id)).toEqual(['headbody', 'headbody', 'own']);
+  expect(connection.sendQueue.bytes).toBe(0);
+});

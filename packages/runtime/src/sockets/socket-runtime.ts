@@ -157,6 +157,17 @@ export class SocketRuntime implements Runtime {
     return connection.send(bytes);
   }
 
+  sendParts(id: ConnectionId, parts: readonly Uint8Array[]): boolean {
+    let hasRoom = true;
+    for (const part of parts) hasRoom = this.send(id, part);
+    return hasRoom;
+  }
+
+  expectBulk(id: ConnectionId): void {
+    const connection = this.connections.get(id);
+    if (connection !== undefined) connection.isBulk = true;
+  }
+
   withheldBytes(id: ConnectionId): number {
     return this.connections.get(id)?.withheldBytes ?? 0;
   }

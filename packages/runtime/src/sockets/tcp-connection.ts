@@ -9,6 +9,14 @@ import type { ConnectionId, ConnectionInfo, Node } from '@hearsay/common/node/ru
 import type { DialFailure } from '@hearsay/common/reasons';
 import { dialFailureOf } from './socket-address.js';
 
+const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
+/** Bytes of long frames that share a write. Node's own limit would allow one frame in each turn. */
+const bulkWriteBytesMax = LIMITS.streamWindowBytes / 2;
+/** For this part of a turn, the large chunks of long frames are delivered at once. */
+const bulkMs = turnMs / 10;
+/** Until chunks have taken this long, no turn is scheduled only to start the count again. */
+const uncountedMs = bulkMs / 5;
+
 /**
  * One plain or encrypted socket.
  *
@@ -17,6 +25,7 @@ import { dialFailureOf } from './socket-address.js';
  * as for thirty thousand.
  */
 export class TcpConnection implements ReadSource {
+  isBulk = false;
   /** Sent in this turn but not written yet. */
   private unsentChunks: Uint8Array[] = [];
   private unsentBytes = 0;
@@ -142,19 +151,18 @@ export class TcpConnection implements ReadSource {
     this.unsentChunks.push(bytes);
     this.unsentBytes += bytes.length;
     const waiting = this.socket.writableLength + this.unsentBytes;
-    if (waiting > this.socket.writableHighWaterMark) this.isFull = true;
+    const bytesMax = this.isBulk ? bulkWriteBytesMax : this.socket.writableHighWaterMark;
+    if (waiting > bytesMax) this.isFull = true;
     return !this.isFull;
   }
 
   /** Writes all queued bytes at once. */
   flush(): void {
     if (this.unsentChunks.length === 0) return;
-    const { unsentChunks, unsentBytes, socket } = this;
+    const { socket } = this;
+    const chunks = joinSmall(this.unsentChunks);
     this.unsentChunks = [];
     this.unsentBytes = 0;
-    // Joining is faster for many small chunks, but would be a costly copy of large ones.
-    const isJoined = unsentChunks.length > 1 && unsentBytes < unsentChunks.length * briefBytesMax;
-    const chunks = isJoined ? [Buffer.concat(unsentChunks, unsentBytes)] : unsentChunks;
     if (!this.isOpen) this.earlyWrites.push(...chunks);
     if (chunks.length === 1) return void socket.write(chunks[0] as Uint8Array);
     socket.cork();
@@ -204,6 +212,20 @@ export class TcpConnection implements ReadSource {
   }
 }
 
+/** Joining is faster for small chunks that follow each other, but a costly copy of large ones. */
+function joinSmall(chunks: Uint8Array[]): Uint8Array[] {
+  if (chunks.length === 1) return chunks;
+  const joined: Uint8Array[] = [];
+  const isSmall = (chunk?: Uint8Array) => chunk !== undefined && chunk.length <= briefBytesMax;
+  for (let start = 0, end = 1; start < chunks.length; end += 1) {
+    if (isSmall(chunks[start]) && isSmall(chunks[end])) continue;
+    const run = chunks.slice(start, end);
+    joined.push(run.length === 1 ? (run[0] as Uint8Array) : Buffer.concat(run));
+    start = end;
+  }
+  return joined;
+}
+
 /** A TLS socket has no public count of these. The result is 0 for a socket without this handle. */
 function encryptedBytesOf(socket: Socket): number {
   const { _handle: tls } = socket as { _handle?: { _parent?: { bytesRead?: number } } };
@@ -211,12 +233,12 @@ function encryptedBytesOf(socket: Socket): number {
 }
 
 export interface ReadSource {
+  /** Whether it carries long frames. A frame that is delivered in slices must be copied. */
+  readonly isBulk?: boolean;
   deliver(bytes: Uint8Array): void;
   /** All held bytes were delivered: read on. */
   resume(): void;
 }
-
-const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
 
 /**
  * Shares the node's time between connections. Node delivers all data of one socket before the next,
@@ -225,11 +247,13 @@ const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
  * Small chunks are delivered at once. A connection with a large chunk is paused, and after each
  * poll the chunks are delivered in slices, in turn, for a limited time. Timers, new connections and
  * small messages come before the next turn.
+ *
+ * The chunks of long frames are not sliced, and they wait only if the node is busy.
  */
 export class FairReader {
   /** One chunk per paused connection, in the order of their turns. */
   private readonly pending = new Map<ReadSource, Uint8Array>();
-  /** Milliseconds spent on small chunks in this poll. */
+  /** Milliseconds spent since the last turn on chunks that did not wait. */
   private spentMs = 0;
   private isTurnScheduled = false;
   /** Whether this poll has accepted a connection. */
@@ -243,15 +267,21 @@ export class FairReader {
    * @returns false if the chunk is held: do not read before `resume` is called.
    */
   take(source: ReadSource, chunk: Uint8Array): boolean {
-    this.scheduleTurn();
-    if (chunk.length > briefBytesMax || this.spentMs >= turnMs) {
+    if (!this.mayPass(source, chunk)) {
       this.pending.set(source, chunk);
+      this.scheduleTurn();
       return false;
     }
     const startMs = performance.now();
     source.deliver(chunk);
     this.spentMs += performance.now() - startMs;
+    if (this.spentMs >= uncountedMs) this.scheduleTurn();
     return true;
+  }
+
+  private mayPass({ isBulk = false }: ReadSource, chunk: Uint8Array): boolean {
+    if (chunk.length <= briefBytesMax) return this.spentMs < turnMs;
+    return isBulk && this.spentMs < bulkMs && this.pending.size === 0 && !this.hasAccepted;
   }
 
   /**
@@ -293,8 +323,9 @@ export class FairReader {
     // A source that is added again moves to the end and is visited again.
     for (const [source, chunk] of this.pending) {
       this.pending.delete(source);
-      source.deliver(chunk.subarray(0, sliceBytesMax));
-      if (chunk.length > sliceBytesMax) this.pending.set(source, chunk.subarray(sliceBytesMax));
+      const length = source.isBulk ? chunk.length : sliceBytesMax;
+      source.deliver(chunk.subarray(0, length));
+      if (chunk.length > length) this.pending.set(source, chunk.subarray(length));
       else source.resume();
       if (performance.now() >= endMs) break;
     }

@@ -163,3 +163,40 @@ describe('a callback for the end of a turn', () => {
     expect(delivered).toEqual([`a ${sliceBytesMax}`, 'a on', 'judged']);
   });
 });
+
+describe('the large chunks of long frames', () => {
+  const bytes = 4 * sliceBytesMax;
+
+  test('are delivered at once and whole by an idle node', () => {
+    const { reader, delivered, source } = createFairReader();
+    expect(reader.take({ ...source('a'), isBulk: true }, Buffer.alloc(bytes))).toBe(true);
+    expect(delivered).toEqual([`a ${bytes}`]);
+  });
+
+  test('wait behind small chunks once they have taken some time', async () => {
+    const { reader, delivered, source } = createFairReader(turnMs / 5);
+    const bulk = { ...source('a'), isBulk: true };
+    expect(reader.take(bulk, Buffer.alloc(bytes))).toBe(true);
+    expect(reader.take(bulk, Buffer.alloc(bytes))).toBe(false);
+    expect(reader.take(source('b'), Buffer.from('psst'))).toBe(true);
+    await nextTurn();
+    expect(delivered).toEqual([`a ${bytes}`, 'b 4', `a ${bytes}`, 'a on']);
+    expect(reader.take(bulk, Buffer.alloc(bytes))).toBe(true);
+  });
+
+  test('overtake neither a chunk that waits nor a client that connects', () => {
+    const [waiting, accepting] = [createFairReader(), createFairReader()];
+    waiting.reader.take(waiting.source('a'), Buffer.alloc(bytes));
+    accepting.reader.connectionAccepted();
+    for (const { reader, source } of [waiting, accepting])
+      expect(reader.take({ ...source('b'), isBulk: true }, Buffer.alloc(bytes))).toBe(false);
+  });
+});
+
+test('the time of small chunks does not add up over many polls', async () => {
+  const { reader, source } = createFairReader(turnMs / 100);
+  for (let poll = 0; poll < 300; poll += 1) {
+    expect(reader.take(source('a'), Buffer.from('psst'))).toBe(true);
+    await nextTurn();
+  }
+});

@@ -128,6 +128,20 @@ describe('sending', () => {
     writing.mockRestore();
   });
 
+  test('long frames share a turn, and their bodies are not copied', async () => {
+    const { runtime, node } = await openNode();
+    const { received } = await connectClient(runtime.listenAddress);
+    await until(() => node.eventNames().includes('opened'));
+    runtime.expectBulk(1);
+    const writing = vi.spyOn(Socket.prototype, 'write');
+    const [head, body] = [Buffer.from('head'), Buffer.alloc(70_000, 'b')];
+    const parts = [...Array<Buffer>(50).fill(head), body];
+    expect([runtime.sendParts(1, parts), runtime.sendParts(1, parts)]).toEqual([true, true]);
+    await until(() => received() === parts.join('').repeat(2));
+    expect(writing.mock.calls.map(([chunk]) => chunk === body)).toEqual([false, true, false, true]);
+    writing.mockRestore();
+  });
+
   test('messages received from several connections in one poll are forwarded in one write', async () => {
     const { runtime, node } = await openNode((to, event) => {
       if (event.kind === 'bytesReceived') to.send(1, event.chunk);

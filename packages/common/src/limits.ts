@@ -610,6 +610,8 @@ export const LIMITS = {
   batchMessagesMax: 1_024,
   /** Bytes after which the next batch begins, so that most batches fit into one frame. */
   batchBytesMax: 61_440,
+  /** Milliseconds for which a batch stays open while each turn brings more messages. */
+  batchMs: 1,
   /** Bytes of a batch in one frame. A larger batch takes several, and other messages can pass. */
   framePartBytesMax: 65_536,
   /** Bytes of any binary frame: the totals of `countedTopicsMax` long topics fit. */
@@ -629,6 +631,12 @@ export const LIMITS = {
   holdMs: 500,
   /** Milliseconds between the notes to a neighbor that takes a stream from another peer. */
   noteIntervalMs: 1_000,
+  /** Neighbors that get all messages of an author in a mesh, while another member lacks some. */
+  keepersMax: 2,
+  /** Milliseconds until a peer in a mesh acknowledges messages, and between the author's checks. */
+  keepCheckMs: 200,
+  /** Milliseconds for which an author leaves nothing out after a neighbor has asked for all. */
+  wholeBatchesMs: 2_000,
   /** Milliseconds for a source to catch up with another neighbor; doubled up to the next value. */
   sourcePatienceMs: 500,
   sourcePatienceMsMax: 8_000,
@@ -654,6 +662,8 @@ export const LIMITS = {
   streamRequestsPerSecondMax: 200,
   /** Topics of one stream that are counted separately. Gaps on further ones are not exact. */
   countedTopicsMax: 1_200,
+  /** Topics that a `pass` counts at once. More would outweigh the data, and wait for the tick. */
+  passedTopicsMax: 32,
   /** Milliseconds for which a message is still flooded to an old node that has just appeared. */
   lateFloodMs: 2_000,
 

@@ -23,6 +23,7 @@ export interface FrameHandlers {
 }
 
 const malformed = 'malformed stream message';
+const countedTypes = new Set<StreamMessage['type']>(['data', 'base', 'pass', 'map']);
 
 export function routeFrame(parts: FrameHandlers, sender: Sender, given: Buffer): void {
   const { channel } = sender;
@@ -56,7 +57,7 @@ function handle(
 ): string | undefined {
   const { streams, context } = parts;
   const { channel } = sender;
-  const isCounted = message.type === 'data' || message.type === 'base' || message.type === 'map';
+  const isCounted = countedTypes.has(message.type);
   if (!isCounted) context.peer.runtime.requestBatchEnd();
   else if (!streams.inflow.count(channel, message, bytes))
     return 'more data than the window allows';
@@ -75,10 +76,12 @@ function handle(
       return void streams.table.find(message.stream)?.source.lacked(channel);
     case 'forgot':
       return void streams.table.receiveSamples(message.streams);
-    case 'keep': {
-      const known = streams.table.find(message.stream);
-      return known && void streams.backfill(known.stream, (other) => other === channel);
-    }
+    case 'pass':
+      return streams.receiver.receivePass(channel, message, body);
+    case 'retell':
+      return void streams.receiveRetell(sender, message);
+    case 'keep':
+      return void streams.receiveKeep(sender, message);
     case 'closing':
     case 'staying':
       return void parts.handover.closingMembers.receive(channel, message);

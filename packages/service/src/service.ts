@@ -114,8 +114,9 @@ export class MessagingService implements Service {
     );
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
+      members: this.members,
+      subscriptions: this.subscriptions,
       receive: (sender, payload) => routeFrame(this, sender, payload),
-      lost: (sender) => this.handover.absent.add(sender),
     });
     this.lines = new carriers.NumberedLines(context, this.members, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {

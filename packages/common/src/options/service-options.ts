@@ -69,6 +69,11 @@ export interface ServiceBehavior {
   readonly trustsOwnConnections: boolean;
   /** A large message waits for its receipts unless the caller says otherwise. */
   readonly awaitsLargeReceipts: boolean;
+  /**
+   * The library lets the event loop turn after each message that it publishes or delivers. A
+   * program may then exit as soon as `publish` has resolved.
+   */
+  readonly yieldsAfterEachMessage: boolean;
 }
 
 /** The fields below are options of the peer itself, whose table explains them. */

@@ -15,11 +15,6 @@ export interface Behavior extends ServiceBehavior {
   readonly forgetsFormerNeighbors: boolean;
   /** Without `--host`, the peer listens where other machines reach it, and follows a new IP. */
   readonly choosesIp: boolean;
-  /**
-   * The library lets the event loop turn after each message that it publishes or delivers. A
-   * program may then exit as soon as `publish` has resolved.
-   */
-  readonly yieldsAfterEachMessage: boolean;
 }
 
 const behaviors = {

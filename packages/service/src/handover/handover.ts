@@ -12,18 +12,15 @@ import { ended } from '../checks.js';
 import type { OldNodes } from '../compat/old-nodes.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
-import type { Members } from '../members/members.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
-import { AbsentMembers } from './absent-members.js';
 import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
 
 export interface HandoverParts {
   readonly context: ServiceContext;
-  readonly members: Members;
   readonly streams: Streams;
   readonly queue: PublishQueue;
   readonly maps: Maps | undefined;
@@ -44,6 +41,8 @@ interface Wait {
   /** This is undefined until all messages have left the queue. */
   streams?: StreamHandover[];
   repeatMs: number;
+  /** Keepers are still fetching messages, which only `history` or a second crash would need. */
+  isCopying?: boolean;
 }
 
 /** A question is repeated when the time of the wait has doubled, within these bounds. */
@@ -51,23 +50,25 @@ const repeatMsMin = 10;
 const repeatMsMax = 1_000;
 /** A healthy neighbor has answered after this time. */
 const answerMs = 250;
+/** The longest wait for copies that no present member needs. */
+const copyingMs = 2_500;
 /** A peer that runs out of time says this early where its stream ends, since links can be slow. */
 const noticeMs = 2 * repeatMsMax;
 
 export class Handover {
   readonly closingMembers: ClosingMembers;
-  readonly absent: AbsentMembers;
   private readonly waits = new Set<Wait>();
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
+  /** The messages of this peer up to this one were flushed, so a further flush need not copy them. */
+  private flushed = 0;
   private hasLoggedWait = false;
   private hasGivenNotice = false;
   private readonly timer: Timer;
 
   constructor(private readonly parts: HandoverParts) {
-    const { timers, runtime, limits } = parts.context.peer;
-    this.absent = new AbsentMembers(parts.members, limits.absentHoldersMax);
+    const { timers, runtime } = parts.context.peer;
     this.closingMembers = new ClosingMembers(parts.context);
     this.timer = timers.create(() => runtime.requestBatchEnd());
   }
@@ -102,8 +103,10 @@ export class Handover {
     for (const wait of this.waits) {
       const loss = this.advance(wait, heirs);
       const isOver = this.nowMs >= wait.endMs || context.isStopped;
-      if (isOver || (wait.isClose ? this.mayClose(wait, heirs, loss) : loss === undefined)) {
+      const isDone = wait.isClose ? this.mayClose(wait, heirs, loss) : loss === undefined;
+      if (isOver || (isDone && !wait.isCopying)) {
         this.waits.delete(wait);
+        if (loss === undefined) this.flushed = Math.max(this.flushed, wait.streams?.[0]?.last ?? 0);
         wait.done(loss);
       } else dueMs = Math.min(dueMs, wait.repeatMs, wait.endMs);
     }
@@ -127,13 +130,17 @@ export class Handover {
     const isRepeated = this.nowMs >= wait.repeatMs;
     if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
     let messages = wait.queued();
-    if (messages === 0) wait.streams ??= this.streamsOf(({ log }) => wait.isClose && !log.isEmpty);
+    const isHeld = ({ log }: Stream) => wait.isClose && !log.isEmpty;
+    if (messages === 0) wait.streams ??= this.streamsOf(isHeld, wait.isClose ? 0 : this.flushed);
+    wait.isCopying = false;
     // A node without streams acknowledges nothing, so it only gets the messages as lines.
     const hasOnlyOld = heirs.staying.length === 0 && oldNodes.isAnyAnswering;
     for (const stream of hasOnlyOld ? [] : (wait.streams ?? this.streamsOf(() => false))) {
       const count = stream.unsafeCount(heirs);
       messages += count;
-      if (count === 0 || wait.streams === undefined) continue;
+      const lacksCopies = waitedMs < copyingMs && stream.lacksCopies(heirs);
+      wait.isCopying ||= lacksCopies;
+      if ((count === 0 && !lacksCopies) || wait.streams === undefined) continue;
       if (isRepeated) stream.repeat(heirs, waitedMs >= answerMs);
       stream.ask(heirs);
     }
@@ -144,11 +151,15 @@ export class Handover {
   }
 
   /** This peer's own stream, and the wanted ones of others. */
-  private streamsOf(isWanted: (stream: Stream) => boolean): StreamHandover[] {
-    const { own, table } = this.parts.streams;
+  private streamsOf(isWanted: (stream: Stream) => boolean, flushed = 0): StreamHandover[] {
+    const { context, streams } = this.parts;
+    const { own, table } = streams;
     own?.seal();
     const foreign = table.values().filter(({ stream }) => isWanted(stream));
-    return [...(own ? [own] : []), ...foreign].map(({ stream }) => new StreamHandover(stream));
+    return [
+      ...(own ? [new StreamHandover(context.peer, own.stream, flushed)] : []),
+      ...foreign.map(({ stream }) => new StreamHandover(context.peer, stream)),
+    ];
   }
 
   private mayClose(wait: Wait, heirs: Heirs, loss: Loss | undefined): boolean {
@@ -231,7 +242,7 @@ export class Handover {
     const expectsBesides = (addresses: readonly NodeId[]) =>
       oldNodes.undecided().length > 0 ||
       context.neighbors.expectsOthers(new Set([...this.closingMembers.addresses, ...addresses]));
-    const { absent } = this;
+    const { absent } = streams;
     return { staying: streams.staying, isAnyAbsent: expectsBesides([]), absent, expectsBesides };
   }
 

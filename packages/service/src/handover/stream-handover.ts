@@ -1,10 +1,15 @@
-/** Finds out whether a member that stays has one stream up to its present end. */
+/**
+ * Finds out whether a member that stays has one stream up to its present end. In a mesh, the others
+ * may have only its position, so a few of them are asked to fetch a copy.
+ */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { HostContext } from '@hearsay/common/node/service';
+import type { AbsentMembers } from '../streams/absent-members.js';
+import { chooseKeepers, hasPassed } from '../streams/keepers.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Note } from '../wire/stream-message.js';
-import type { AbsentMembers } from './absent-members.js';
 
 export interface Heirs {
   /** The neighbors that are not closing. */
@@ -18,12 +23,19 @@ export interface Heirs {
 
 export class StreamHandover {
   private readonly first: number;
-  private readonly last: number;
+  readonly last: number;
   private readonly asked = new Set<Sender>();
   /** This latecomer was asked to fetch the messages from before its start. */
   private keeper: Sender | undefined;
+  /** These neighbors were asked to fetch what was left out for them. */
+  private readonly copiers = new Set<Sender>();
 
-  constructor(private readonly stream: Stream) {
+  /** @param flushed the messages up to this one need no further copy. */
+  constructor(
+    private readonly context: HostContext,
+    private readonly stream: Stream,
+    private readonly flushed = 0,
+  ) {
     this.first = stream.log.first;
     this.last = stream.log.next - 1;
   }
@@ -40,13 +52,31 @@ export class StreamHandover {
       // Messages that expire during the wait still need a member that stays, to tell of the gap.
       Math.min(first - 1, stream.acknowledged),
       ...(staying.length === 0 ? absent.positionsIn(stream) : []),
-      ...staying.filter((one) => !this.isLatecomer(one)).map((one) => this.lastAt(one)),
+      ...staying
+        .filter((one) => !this.isLatecomer(one) && !this.hasPassed(one))
+        .map((one) => this.lastAt(one)),
     );
     const heldLater = staying.map((one) => {
       const heldFrom = one.held.get(stream)?.first ?? Infinity;
       return Math.min(last, this.lastAt(one)) - Math.max(heldFrom - 1, safeUpTo);
     });
     return Math.max(0, last - safeUpTo - Math.max(0, ...heldLater));
+  }
+
+  /** Whether fewer members that stay have all messages than could have them. */
+  lacksCopies({ staying }: Heirs): boolean {
+    const { author } = this.stream;
+    // An author that stays has its messages, and gives out the copies itself.
+    if (staying.some((one) => one.channel.neighbor.id === author && this.lastAt(one) >= this.last))
+      return false;
+    const mayFetch = (one: Sender) => this.hasPassed(one) && one.channel.neighbor.isAnswering;
+    return staying.some(mayFetch) && this.holders(staying).length < this.context.limits.keepersMax;
+  }
+
+  private holders(staying: readonly Sender[]): Sender[] {
+    return staying.filter(
+      (one) => this.lastAt(one) >= this.last && !this.hasPassed(one) && !this.isLatecomer(one),
+    );
   }
 
   /** Counts the messages of which an absent member may hear nothing, if no neighbor stays. */
@@ -64,25 +94,61 @@ export class StreamHandover {
    * Asks each neighbor for its position, as soon as it has been sent all messages. Any version
    * answers a seeking note at once if it is ahead, so the first note leaves one message out.
    */
-  ask({ staying }: Heirs): void {
+  ask(heirs: Heirs): void {
     const { stream, last } = this;
-    const { key, log } = stream;
-    for (const sender of staying) {
-      if (this.asked.has(sender) || (sender.positionIn(stream) ?? Infinity) <= last) continue;
+    const [key, first, , , ...passed] = stream.noteOf(false);
+    this.askForCopies(heirs);
+    for (const sender of heirs.staying) {
+      if (this.asked.has(sender)) continue;
+      if (sender.selection?.untoldFrom !== undefined) sender.hurry(stream);
+      if ((sender.positionIn(stream) ?? Infinity) <= last) continue;
       const notes: Note[] = [
-        [key, log.first, last - 1, true],
-        [key, log.first, last, false],
+        [key, first, last - 1, true, ...passed],
+        [key, first, last, false, ...passed],
       ];
       if (sender.channel.send({ type: 'notes', notes })) this.asked.add(sender);
+    }
+  }
+
+  /** The neighbors that have come to the end can fetch a copy without delaying their messages. */
+  private askForCopies({ staying, isAnyAbsent }: Heirs): void {
+    const { stream, copiers, context } = this;
+    const { runtime, settings, limits } = context;
+    const holders = this.holders(staying).slice(0, limits.keepersMax);
+    const able = staying.filter((one) => this.lastAt(one) >= this.last && this.hasPassed(one));
+    const asked = able.filter((one) => copiers.has(one));
+    const count = Math.max(0, limits.keepersMax - holders.length - asked.length);
+    const fresh = chooseKeepers(
+      able.filter((one) => !copiers.has(one)),
+      stream,
+      count,
+    );
+    // A further pass would drop a copy, on which an absent member may depend.
+    const forMs = isAnyAbsent ? settings.retentionMs : limits.noteIntervalMs;
+    for (const sender of [...holders, ...asked, ...fresh])
+      if (sender.selection?.stream === stream) sender.sendWhole(runtime.monotonicMs() + forMs);
+    for (const sender of fresh) {
+      copiers.add(sender);
+      sender.channel.send({ type: 'keep', stream: stream.key, from: this.firstToCopy });
     }
   }
 
   /** @param isLate whether the members that should have the messages have had their time. */
   repeat({ staying }: Heirs, isLate: boolean): void {
     this.asked.clear();
+    // A neighbor may have stopped, or may have been fetching other messages when it was asked.
+    if (isLate) this.copiers.clear();
     if (!isLate || (this.keeper !== undefined && staying.includes(this.keeper))) return;
     this.keeper = staying.find((one) => this.isLatecomer(one) && one.channel.understands('keep'));
     this.keeper?.channel.send({ type: 'keep', stream: this.stream.key });
+  }
+
+  private get firstToCopy(): number {
+    return Math.max(this.first, this.stream.log.first, this.flushed + 1);
+  }
+
+  private hasPassed(sender: Sender): boolean {
+    return hasPassed(sender, this.stream, this.firstToCopy);
   }
 
   private lastAt(sender: Sender): number {

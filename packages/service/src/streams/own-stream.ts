@@ -1,29 +1,28 @@
 /**
- * The stream that this peer writes. The messages of one turn form a batch. The peer stops taking
- * messages while its neighbors are too far behind, but no single neighbor can stop it for long:
- * - it waits while all neighbors have more than the send buffer to read;
+ * The stream that this peer writes. A single message leaves at the end of its turn. If messages
+ * follow each other closely, a batch stays open while the next turns bring more, so that they share
+ * one write.
+ *
+ * The peer stops taking messages while its subscribers are too far behind, but no single one can
+ * stop it for long:
+ * - it waits while all subscribers have more than the send buffer to read;
  * - it also waits for a neighbor that is about to lose messages, but only half of the time;
  * - it does not wait for a neighbor that has stopped reading.
  */
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import {
-  type Batch,
-  type BatchHead,
-  type Entry,
-  encodeBatch,
-  entryBytesMax,
-} from '../wire/batch.js';
+import { type Batch, type BatchHead, BatchWriter, type NewEntry } from '../wire/batch.js';
 import type { Sender } from './sender.js';
 import type { Stream } from './stream.js';
-import type { Stored } from './stream-log.js';
+import { type NewBatch, type Stored, topicsOf } from './stream-log.js';
+import { add } from './totals.js';
 
 export interface OwnStreamHost {
   readonly context: HostContext;
   readonly senders: ReadonlyMap<unknown, Sender>;
   readonly sign: ((text: string) => string) | undefined;
   /** Adds a batch of this peer to its log. */
-  store(stream: Stream, batch: Batch, body?: Uint8Array): Stored;
+  store(stream: Stream, batch: NewBatch, parts: readonly Uint8Array[]): Stored;
 }
 
 /** This is told how many more bytes of a message a neighbor has acknowledged. */
@@ -49,19 +48,25 @@ const noLag: Lag = {
 };
 
 const recheckMs = 50;
+/** An open batch leaves when so many turns in a row have brought no message. */
+const idleTurnsMax = 3;
 
 export class OwnStream {
   /** Whether `add` must not be called now. `onRoom` follows. */
   isFull = false;
   onRoom: (() => void) | undefined;
-  private entries: Entry[] = [];
-  private bytes = 0;
+  private readonly writer = new BatchWriter();
+  private topics: Stored['topics'] = '';
+  private openedMs = 0;
+  private sealedMs = Number.NEGATIVE_INFINITY;
+  private idleTurns = 0;
   private turnBytes = 0;
   private readonly bufferBytes: number;
   private sentAt = 0;
   private listeners: { bytes: number; onSent: SentListener }[] = [];
   private readonly lags = new WeakMap<Sender, Lag>();
   private checkedMs = 0;
+  private checkedNext = 1;
   private readonly timer: Timer;
 
   constructor(
@@ -76,62 +81,98 @@ export class OwnStream {
   /** The place of the next message. */
   get head(): BatchHead {
     const { author, run, log } = this.stream;
-    const sentAt = this.entries.length > 0 ? this.sentAt : this.host.context.runtime.wallMs();
-    return { author, run, first: log.next + this.entries.length, sentAt };
+    const { count } = this.writer;
+    const sentAt = count > 0 ? this.sentAt : this.host.context.runtime.wallMs();
+    return { author, run, first: log.next + count, sentAt };
   }
 
-  /** @param bytes the size of the content. */
-  add(entry: Entry, bytes: number, onSent?: SentListener): void {
+  /** Copies a message into the open batch. @param bytes the size of the content. */
+  add(entry: NewEntry, bytes: number, onSent?: SentListener): void {
     const { runtime, limits } = this.host.context;
-    if (bytes >= limits.batchBytesMax) this.seal();
-    if (this.entries.length === 0) {
+    const { writer } = this;
+    const { topic = '' } = entry;
+    const isAlone = bytes >= limits.batchBytesMax;
+    if (isAlone) this.seal();
+    if (writer.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
+      this.openedMs = runtime.monotonicMs();
+      this.topics = topic;
       runtime.requestBatchEnd();
+    } else if (topic !== this.topics) {
+      if (typeof this.topics === 'string') this.topics = new Map([[this.topics, writer.count]]);
+      add(this.topics, topic, 1);
     }
-    this.entries.push(entry);
-    this.bytes += bytes + entryBytesMax + (entry.topic?.length ?? 0);
+    writer.add(entry, bytes, isAlone);
+    this.idleTurns = 0;
     if (onSent !== undefined) this.listeners.push({ bytes, onSent });
-    if (this.bytes < limits.batchBytesMax && this.entries.length < limits.batchMessagesMax) return;
+    if (!isAlone && writer.bytes < limits.batchBytesMax && writer.count < limits.batchMessagesMax)
+      return;
     // After a few batches the turn must end, so that a loop cannot starve the sockets.
-    this.turnBytes += Math.max(this.bytes, limits.batchBytesMax);
+    this.turnBytes += Math.max(bytes, writer.bytes, limits.batchBytesMax);
     this.isFull = this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
 
   /** Adds a message that has been sent as a numbered line. `seal` must precede its writing. */
   addLine(batch: Batch, body?: Buffer, onSent?: SentListener): void {
-    const stored = this.host.store(this.stream, batch, body);
+    const parts = [Buffer.from(`${batch.header}\n`), ...(body ? [body] : [])];
+    const stored = this.store(batch.first, batch.header, topicsOf(batch, 0), parts);
     if (onSent !== undefined) watch(stored, [{ bytes: body?.length ?? 0, onSent }]);
+  }
+
+  /** Ends the current batch, unless the next turn may bring more messages for it. */
+  endTurn(): void {
+    if (this.writer.count === 0) return;
+    const { runtime, limits, settings } = this.host.context;
+    const isLoaded = this.openedMs - this.sealedMs < limits.batchMs;
+    const mayWait = isLoaded && !settings.yieldsAfterEachMessage && this.idleTurns < idleTurnsMax;
+    if (!mayWait || runtime.monotonicMs() - this.openedMs >= limits.batchMs) return this.seal();
+    this.idleTurns += 1;
+    runtime.requestBatchEnd();
   }
 
   /** Ends the current batch. */
   seal(): void {
-    const { entries, listeners, stream, host, sentAt } = this;
-    if (entries.length === 0) return;
-    const head = { author: stream.author, run: stream.run, first: stream.log.next, sentAt };
-    const { header, body } = encodeBatch(head, entries, host.sign);
-    [this.entries, this.listeners, this.bytes] = [[], [], 0];
-    const stored = host.store(stream, { ...head, form: 'Batch', header, entries }, body);
-    if (listeners.length > 0) watch(stored, listeners);
+    const { writer, listeners, head } = this;
+    if (writer.count === 0) return;
+    const { header, parts } = writer.finish(
+      { ...head, first: this.stream.log.next },
+      this.host.sign,
+    );
+    const stored = this.store(head.first - 1, header, this.topics, parts);
+    if (listeners.length > 0) watch(stored, listeners.splice(0));
+  }
+
+  private store(last: number, header: string, topics: Stored['topics'], parts: Uint8Array[]) {
+    const publishedMs = this.host.context.runtime.monotonicMs();
+    this.sealedMs = publishedMs;
+    const batch = { last, header, topics, publishedMs, refused: undefined };
+    return this.host.store(this.stream, batch, parts);
   }
 
   /** The bytes that have yet to be sent to the neighbors that still read. */
   get unsentBytes(): number {
+    const nowMs = this.host.context.runtime.monotonicMs();
     const senders = [...this.host.senders.values()];
-    return senders.reduce((sum, one) => sum + (this.unreadBytesOf(one) ?? 0), this.bytes);
+    return senders.reduce(
+      (sum, one) => sum + (this.unreadBytesOf(one, nowMs) ?? 0),
+      this.writer.bytes,
+    );
   }
 
   /** Decides whether the peer may go on. This follows each turn and each acknowledgement. */
   check(): void {
     const { runtime, limits, settings } = this.host.context;
+    this.turnBytes = 0;
+    if (!this.isFull && this.checkedNext === this.stream.log.next) return;
+    this.checkedNext = this.stream.log.next;
     const nowMs = runtime.monotonicMs();
     const { bufferBytes } = this;
-    this.turnBytes = 0;
     const farBehind: Lag[] = [];
     let isAnyReading = false;
     let isAnyReady = false;
     for (const sender of this.host.senders.values()) {
-      const bytes = this.unreadBytesOf(sender);
+      const bytes = this.unreadBytesOf(sender, nowMs);
       const lag = this.lags.get(sender) as Lag;
       const wasWaitedFor = lag.state === 'waited-for';
       lag.debtMs = Math.max(0, lag.debtMs + (wasWaitedFor ? 1 : -1) * (nowMs - this.checkedMs));
@@ -140,6 +181,9 @@ export class OwnStream {
       if (bytes <= bufferBytes) lag.state = 'keeping-up';
       else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
       if (lag.state === 'keeping-up' && bytes > settings.retentionBytes / 4) farBehind.push(lag);
+      // A neighbor that gets none of the messages does not suffer from waiting for the others.
+      const isIdle = nowMs - (sender.selection?.servedMs ?? nowMs) > limits.stallMs;
+      if (bytes <= bufferBytes && isIdle) continue;
       isAnyReady ||= bytes <= bufferBytes;
       isAnyReading = true;
     }
@@ -153,13 +197,12 @@ export class OwnStream {
   }
 
   /** Undefined for a neighbor that has stopped reading. */
-  private unreadBytesOf(sender: Sender): number | undefined {
-    const { runtime, limits } = this.host.context;
+  private unreadBytesOf(sender: Sender, nowMs: number): number | undefined {
+    const { limits } = this.host.context;
     const { log } = this.stream;
-    const nowMs = runtime.monotonicMs();
-    const lag = this.lags.get(sender) ?? { ...noLag };
-    this.lags.set(sender, lag);
-    const wanted = sender.positionIn(this.stream);
+    if (!this.lags.has(sender)) this.lags.set(sender, { ...noLag });
+    const lag = this.lags.get(sender) as Lag;
+    const wanted = sender.unsentIn(this.stream);
     const position = wanted || lag.position;
     if (position !== lag.position || lag.wasComplete) lag.movedMs = nowMs;
     lag.position = position;
@@ -167,7 +210,7 @@ export class OwnStream {
     if (lag.wasComplete) return 0;
     const activeMs = Math.max(lag.movedMs, wanted ? sender.channel.acknowledgedMs : 0);
     if (nowMs - activeMs > limits.stallMs) return undefined;
-    return log.offset - (log.find(Math.max(position, log.first))?.offset ?? 0);
+    return log.isEmpty ? log.offset : log.bytesFrom(position);
   }
 }
 

@@ -4,35 +4,44 @@ import type { NodeId } from '@hearsay/common/address';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
+import { readSigned } from '@hearsay/common/signatures';
 import type { Channel } from '../link/channel.js';
 import type { Inflow } from '../link/inflow.js';
+import type { Subscriptions } from '../topics/subscriptions.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
-import { type Base, type Data, type End, streamKeyOf } from '../wire/stream-message.js';
+import { type Base, type Data, type End, type Pass, streamKeyOf } from '../wire/stream-message.js';
 import { emptyPast } from './past.js';
-import type { Retention } from './retention.js';
+import type { Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
-import { refusedOnTheWay, type Stream, type StreamHost } from './stream.js';
+import { type Arrived, refusedOnTheWay, type Stream, type StreamHost } from './stream.js';
 import type { StreamTable } from './stream-table.js';
 import type { Transfer, Transfers } from './transfers.js';
 
 /** Says why a header cannot be from its author, if so. */
 export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => string | undefined;
 
+type Position = Pick<Base, 'next' | 'proof'>;
+
 export interface ReceiverHost extends StreamHost {
   readonly inflow: Inflow;
-  readonly retention: Retention;
+  readonly subscriptions: Subscriptions;
   readonly table: StreamTable;
   readonly transfers: Transfers;
+  runAt(address: NodeId): number | undefined;
+  /** Whether this peer needs even the messages that it has not subscribed to. */
+  needsWhole(stream: Stream): boolean;
 }
 
 export class Receiver {
   private readonly context: HostContext;
+  private readonly isClosed: boolean;
 
   constructor(
     private readonly streams: ReceiverHost,
     private readonly verify: Verifier | undefined,
   ) {
     this.context = streams.context;
+    this.isClosed = closedBy(streams.context.settings) !== undefined;
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
@@ -64,12 +73,12 @@ export class Receiver {
       else channel.send({ type: 'notes', notes: [[data.stream, 0, 0, true]] });
       return undefined;
     }
-    const bytes = this.streams.retention.copy(parts);
-    const whole = parts.length === 1 ? (parts[0] as Buffer) : Buffer.from(bytes);
-    const batch = decodeBatch(whole, this.verify !== undefined);
+    const { neighbor } = channel;
+    const bytes = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+    const isTrusted = this.isClosed && neighbor.id === stream.author && !isResumed;
+    const batch = decodeBatch(bytes, this.verify !== undefined, isTrusted ? 'author' : 'relay');
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
       return isResumed ? void source.dropped(channel, data.last) : 'malformed batch';
-    const { neighbor } = channel;
     const { entries } = batch;
     const isNext = batch.first <= stream.nextToReceive && lastOf(batch) >= stream.nextToReceive;
     if (isNext && data.refused && !older && !source.acceptLoss(channel, 'refused'))
@@ -78,19 +87,97 @@ export class Receiver {
       source.dropped(channel, data.last);
       return undefined;
     }
-    this.streams.inflow.charge(channel, entries.length);
     source.brought(channel, bytes.length);
-    // The author reports its progress from the acknowledgements, so this one precedes the receipt.
-    if (entries.some(({ wantsReceipt }) => wantsReceipt)) this.streams.inflow.acknowledge(channel);
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
-    const publishedMs = this.context.runtime.monotonicMs() - data.ageMs;
+    this.add(channel, data.ageMs, { stream, batch, bytes, refusals, isCopy: stream === older });
+    return undefined;
+  }
+
+  private add(
+    channel: Channel,
+    ageMs: number,
+    fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'passed' | 'isCopy'>,
+  ): void {
+    const { stream, batch, bytes, refusals, passed, isCopy } = fields;
+    const { inflow } = this.streams;
+    const { neighbor } = channel;
+    inflow.charge(channel, batch.entries.length);
+    // The author reports its progress from the acknowledgements, so this one precedes the receipt.
+    if (batch.entries.some((one) => one?.wantsReceipt)) inflow.acknowledge(channel);
+    const publishedMs = this.context.runtime.monotonicMs() - ageMs;
     const from = neighbor.id;
     stream.add(
-      { stream, batch, bytes, publishedMs, from, neighbor, refusals, isJudged: false },
+      {
+        stream,
+        batch,
+        bytes,
+        passed,
+        publishedMs,
+        from,
+        neighbor,
+        refusals,
+        isCopy,
+        isJudged: false,
+      },
       true,
     );
+  }
+
+  /** @param bytes an excerpt, or nothing. */
+  receivePass(channel: Channel, pass: Pass, bytes: Buffer): string | undefined {
+    const { neighbor } = channel;
+    const { from, next, ageMs } = pass;
+    const { stream, source } = this.streams.table.find(pass.stream) ?? {};
+    if (!stream || source?.current?.channel !== channel || source.olderFrom(channel))
+      return undefined;
+    if (neighbor.id !== stream.author || from > next) return 'pass without authority';
+    if (next < stream.nextToReceive) return undefined;
+    if (from > stream.nextToReceive) return void source.dropped(channel, next - 1);
+    const isExcerpt = bytes.length > 0;
+    const batch = isExcerpt ? decodeBatch(bytes, this.verify !== undefined, 'excerpt') : undefined;
+    if (
+      isExcerpt &&
+      (batch?.form !== 'Batch' || batch.first !== from || lastOf(batch) + 1 !== next)
+    )
+      return 'malformed batch';
+    const proof = batch?.header ?? pass.proof;
+    if (from < next && !this.isOwnWord(stream, { next, proof }, neighbor))
+      return 'position without proof';
+    source.brings(channel, next - 1);
+    if (from < next && !this.mayPass(stream, source.current, pass)) return undefined;
+    source.brought(channel, bytes.length);
+    const nowMs = this.context.runtime.monotonicMs();
+    const { totals, counts, since } = pass;
+    const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
+    const passed = { next, totals, counts, since, proof, firstMs, lastMs };
+    stream.authorRun ??= this.streams.runAt(stream.author);
+    if (batch === undefined || next === stream.nextToReceive) stream.pass(passed);
+    else this.add(channel, ageMs, { stream, batch, bytes, refusals: new Map(), passed });
+    if (counts !== undefined && stream.log.open)
+      channel.send({ type: 'retell', stream: stream.key });
     return undefined;
+  }
+
+  /** The body of an excerpt has no signature, so the key of the connection must be the author's. */
+  private isOwnWord(stream: Stream, position: Position, neighbor: Neighbor): boolean {
+    if (this.provenTime(stream, position, neighbor) === undefined) return false;
+    return !this.verify || readSigned(position.proof ?? '')?.signer === neighbor.fingerprint;
+  }
+
+  /** Asks for the messages again if this peer may need some that the author has left out. */
+  private mayPass(stream: Stream, author: Supplier, { next, version }: Pass): boolean {
+    const { subscriptions } = this.streams;
+    const { addedVersion } = subscriptions.own;
+    const { cleared } = stream;
+    const isCurrent = version >= (next - 1 <= cleared.last ? cleared.version : addedVersion);
+    const whole = this.streams.needsWhole(stream) || undefined;
+    if (isCurrent && !whole) return true;
+    // Later subscriptions do not concern these messages, so the next attempt always gets further.
+    stream.cleared = { last: author.last, version: addedVersion };
+    subscriptions.flush();
+    author.channel.send({ type: 'retell', stream: stream.key, from: stream.nextToReceive, whole });
+    return false;
   }
 
   private isGenuine({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
@@ -151,7 +238,7 @@ export class Receiver {
   }
 
   /** When the author wrote the proof. Without signatures any position is believed. */
-  private provenTime({ key, author }: Stream, { next, proof = '' }: Base | End, from: Neighbor) {
+  private provenTime({ key, author }: Stream, { next, proof = '' }: Position, from: Neighbor) {
     if (this.verify === undefined || next === 1) return -Infinity;
     const head = decodeHeader(proof, true);
     if (head === undefined || streamKeyOf(head.author, head.run) !== key) return undefined;
@@ -161,8 +248,8 @@ export class Receiver {
 
   /** In an open network, a neighbor could hide a stream's beginning by calling it too old. */
   private isAfterStart(sentAt: number): boolean {
-    const { runtime, settings } = this.context;
+    const { runtime } = this.context;
     const startedAt = runtime.wallMs() - (runtime.monotonicMs() - this.streams.startMs);
-    return closedBy(settings) === undefined && sentAt > startedAt + clockToleranceMs;
+    return !this.isClosed && sentAt > startedAt + clockToleranceMs;
   }
 }

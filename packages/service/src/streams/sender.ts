@@ -1,12 +1,14 @@
 /**
  * What this peer sends to one neighbor: the streams that it wants, in turn and as far as the window
- * allows, and for all other streams a note of how far this peer is.
+ * allows, and for all other streams a note of how far this peer is. In a mesh, a `Selection` leaves
+ * out the messages of this peer that the neighbor has not subscribed to.
  */
 
-import type { BoundedMap } from '@hearsay/common/bounded-map';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
-import { type Base, type Frame, frameOf, type Note, type Want } from '../wire/stream-message.js';
+import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
+import type { DataFrames } from './data-frames.js';
+import type { Schedule } from './schedule.js';
+import { Selection, type SelectionHost } from './selection.js';
 import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
@@ -15,18 +17,27 @@ import type { Stored } from './stream-log.js';
 interface Cursor {
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
-  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume' | 'awakeMs'>;
+  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume' | 'awakeMs' | 'since'>;
   /** The neighbor may have asked for messages from before its start. */
   mayBeEarly: boolean;
 }
 
-export interface SenderHost {
-  readonly context: HostContext;
-  /** The latest frames, since several neighbors usually get the same ones at about one time. */
-  readonly frames: BoundedMap<string, Frame>;
+/** The messages that a neighbor has acknowledged, by a note or by sending them. */
+export interface Held {
+  readonly first: number;
+  readonly last: number;
+  /** It lacks the earlier messages because their author has left them out. */
+  readonly hasPassed: boolean;
+}
+
+export interface SenderHost extends SelectionHost {
+  readonly frames: DataFrames;
+  readonly schedule: Pick<Schedule, 'due' | 'forgetEager'>;
   noteOf(stream: Stream, channel: Channel): Note;
-  /** Fetches older messages than the log has. @returns false if that cannot be done. */
-  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean): boolean;
+  /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
+  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean;
+  /** Whether the author is out of reach, but may return with the messages that it has left out. */
+  awaitsAuthorOf(stream: Stream): boolean;
 }
 
 const notesPerFrameMax = 512;
@@ -34,19 +45,19 @@ const notesPerFrameMax = 512;
 export class Sender {
   /** This is undefined until the neighbor has sent its `hello`. */
   start: Start | undefined;
-  /** The messages that the neighbor has acknowledged, by a note or by sending them. */
-  readonly held = new WeakMap<Stream, { first: number; last: number }>();
+  readonly held = new WeakMap<Stream, Held>();
   /** The streams that the neighbor has yet to hear of. The last ones are named first. */
   unannounced: Stream[] = [];
+  /** This is undefined until this peer publishes in a mesh. */
+  selection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
   /** The streams with a cursor that may have something to send. The first one has its turn. */
   private readonly ready = new Set<Stream>();
-  /** The streams that the neighbor takes from another peer, so that their notes can wait. */
-  private readonly supplied = new WeakSet<Stream>();
+  /** The notes on these streams can wait, since the neighbor has a source or was told of one. */
+  private readonly supplied = new WeakMap<Stream, 'has-source' | 'told'>();
   /** The first note on a stream never waits, since the neighbor seeks only where it has one. */
-  private readonly named = new WeakSet<Stream>();
-  private readonly urgentNotes = new Set<Stream>();
-  private readonly laterNotes = new Set<Stream>();
+  private readonly lastNotes = new WeakMap<Stream, Note>();
+  private readonly notes = new Set<Stream>();
   /** The batch of which a part has been sent. No other data may come before its rest. */
   private current: { stream: Stream; stored: Stored; offset: number } | undefined;
 
@@ -55,57 +66,127 @@ export class Sender {
     readonly channel: Channel,
   ) {}
 
-  /** The next message that the neighbor will be sent, if it wants the stream. */
+  /** The next message that the neighbor will hear of, if it wants the stream. */
   positionIn(stream: Stream): number | undefined {
+    return this.selectionOf(stream)?.untoldFrom ?? this.unsentIn(stream);
+  }
+
+  /** The same, but behind the messages that are left out. */
+  unsentIn(stream: Stream): number | undefined {
     return this.current?.stream === stream
       ? this.current.stored.first
       : this.cursors.get(stream)?.next;
   }
 
-  /** A repeated request never moves back, since the batches in between are on their way. */
-  wanted(stream: Stream, want: Cursor['want']): void {
-    const next = Math.max(want.from, this.cursors.get(stream)?.next ?? 0);
-    this.cursors.set(stream, { next, want, mayBeEarly: next > 0 && want.awakeMs !== undefined });
-    this.ready.add(stream);
+  select(own: Stream): void {
+    this.selection = new Selection(this.host, this.channel, own);
   }
 
-  holds(stream: Stream, first: number, last: number): void {
+  /** A repeated request never moves back, since the batches in between are on their way. */
+  wanted(stream: Stream, want: Cursor['want']): void {
+    const before = this.cursors.get(stream)?.next ?? 0;
+    const next = Math.max(want.from, before);
+    if (next > before) this.selectionOf(stream)?.reset();
+    this.cursors.set(stream, { next, want, mayBeEarly: next > 0 && want.awakeMs !== undefined });
+    this.host.schedule.forgetEager();
+    this.hurry(stream);
+  }
+
+  /** Tells the neighbor its position at once, also if the last messages were left out. */
+  hurry(stream: Stream): void {
+    this.selectionOf(stream)?.hurry();
+    if (this.cursors.has(stream)) this.changed(stream);
+  }
+
+  sendWhole(untilMs: number): void {
+    const { selection } = this;
+    if (selection === undefined) return;
+    selection.wholeUntilMs = Math.max(selection.wholeUntilMs, untilMs);
+    this.hurry(selection.stream);
+  }
+
+  retell(stream: Stream, { from, whole }: Retell): void {
+    const { runtime, limits } = this.host.context;
+    const [selection, cursor] = [this.selectionOf(stream), this.cursors.get(stream)];
+    if (selection === undefined || cursor === undefined) return;
+    if (whole) this.sendWhole(runtime.monotonicMs() + limits.wholeBatchesMs);
+    selection.forgetTotals();
+    if (from !== undefined && from > 0 && from < cursor.next) {
+      this.forget(stream);
+      this.wanted(stream, { ...cursor.want, from, awakeMs: undefined, resume: undefined });
+    }
+    this.hurry(stream);
+  }
+
+  holds(stream: Stream, first: number, last: number, hasPassed = false): void {
     if (last === 0) return;
     stream.acknowledged = Math.max(stream.acknowledged, last);
     const known = this.held.get(stream) ?? { first, last };
     this.held.set(stream, {
-      first: Math.min(known.first, first),
+      first: hasPassed ? first : Math.min(known.first, first),
       last: Math.max(known.last, last),
+      hasPassed,
     });
   }
 
-  noted(stream: Stream, [, first, last, isSeeking]: Note): void {
-    this.holds(stream, first, last);
+  noted(stream: Stream, [, first, last, isSeeking, hasPassed]: Note): void {
+    this.holds(stream, first, last, hasPassed === true);
     const cursor = this.cursors.get(stream);
-    if (!isSeeking) {
-      this.supplied.add(stream);
-      if (cursor !== undefined && cursor.next > 0) cursor.next = Math.max(cursor.next, last + 1);
+    if (isSeeking) {
+      this.supplied.delete(stream);
+      this.forget(stream);
+      if (stream.log.next - 1 > last) this.noteSoon(stream);
       return;
     }
-    this.forget(stream);
-    this.supplied.delete(stream);
-    if (stream.log.next - 1 > last) this.urgentNotes.add(stream);
+    if (!this.supplied.has(stream)) this.host.schedule.forgetEager();
+    this.supplied.set(stream, 'has-source');
+    if (cursor === undefined || cursor.next === 0 || cursor.next > last) return;
+    cursor.next = last + 1;
+    this.selectionOf(stream)?.reset();
+  }
+
+  /** Whether the neighbor must hear of each change of the stream at once. */
+  isEager(stream: Stream): boolean {
+    return this.cursors.has(stream) || !this.supplied.has(stream) || !this.lastNotes.has(stream);
   }
 
   changed(stream: Stream): void {
-    if (this.cursors.has(stream)) this.ready.add(stream);
-    else if (this.supplied.has(stream) && this.named.has(stream)) this.laterNotes.add(stream);
-    else this.urgentNotes.add(stream);
+    (this.cursors.has(stream) ? this.ready : this.notes).add(stream);
+    this.host.schedule.due.add(this);
+  }
+
+  /**
+   * Tells the neighbor of the changes that could wait.
+   * @param isQuiet whether the author sees to it that each member with a source gets the stream.
+   */
+  grown(stream: Stream, isQuiet: boolean): void {
+    if (this.cursors.has(stream)) return;
+    const isServed = this.supplied.get(stream) === 'has-source' && this.channel.understands('pass');
+    if (isQuiet && isServed) return;
+    const note = this.host.noteOf(stream, this.channel);
+    if (`${note}` !== `${this.lastNotes.get(stream)}`) this.noteSoon(stream);
   }
 
   noteSoon(stream: Stream): void {
-    this.urgentNotes.add(stream);
+    this.notes.add(stream);
+    this.host.schedule.due.add(this);
   }
 
   forget(stream: Stream): void {
     this.cursors.delete(stream);
     this.ready.delete(stream);
-    if (this.current?.stream === stream && this.isRecent) this.current = undefined;
+    this.selectionOf(stream)?.reset();
+    this.host.schedule.forgetEager();
+    if (this.current?.stream === stream && this.isRecent) this.endTransfer();
+  }
+
+  endTransfer(): void {
+    if (this.current !== undefined) this.current.stored.readers -= 1;
+    this.current = undefined;
+  }
+
+  private selectionOf(stream: Stream): Selection | undefined {
+    return this.selection?.stream === stream ? this.selection : undefined;
   }
 
   /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
@@ -116,16 +197,13 @@ export class Sender {
     this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
   }
 
-  get hasUrgentWork(): boolean {
-    return this.ready.size + this.urgentNotes.size > 0;
+  /** Whether something waits for room on the channel. */
+  get isBlocked(): boolean {
+    return this.ready.size + this.notes.size > 0 || this.current !== undefined;
   }
 
-  get hasWork(): boolean {
-    return (
-      this.hasUrgentWork ||
-      this.laterNotes.size + this.unannounced.length > 0 ||
-      this.current !== undefined
-    );
+  get hasWorkForTick(): boolean {
+    return this.isBlocked || this.unannounced.length > 0 || this.selection?.hasWork === true;
   }
 
   /** Names more streams, at a pace that leaves the neighbor room for its requests. */
@@ -136,75 +214,112 @@ export class Sender {
     for (const stream of this.unannounced.splice(-count)) this.noteSoon(stream);
   }
 
-  /** @param isTick whether the notes that could wait are due. */
+  /** @param isTick whether the positions that could wait are due. */
   flush(isTick = false): void {
-    this.sendNotes(this.urgentNotes);
-    if (isTick) this.sendNotes(this.laterNotes);
+    if (this.notes.size > 0) this.sendNotes();
     if (this.start === undefined) return;
-    while (this.channel.hasRoom) {
+    this.sendBatches();
+    const { selection, channel } = this;
+    const next = selection?.isDue(isTick) && this.cursors.get(selection.stream)?.next;
+    if (!selection || !next || next < selection.stream.log.first) return;
+    if (this.current !== undefined || !channel.hasRoom || !selection.tell(next, isTick))
+      this.hurry(selection.stream);
+  }
+
+  private sendBatches(): void {
+    while (this.isBlocked && this.channel.hasRoom) {
       if (this.current !== undefined) {
         if (!this.sendPart(this.current)) return;
         continue;
       }
       const { value: stream } = this.ready.values().next();
       if (stream === undefined) return;
-      this.ready.delete(stream);
-      const outcome = this.step(stream, this.cursors.get(stream) as Cursor);
-      if (outcome !== 'idle') this.ready.add(stream);
+      const cursor = this.cursors.get(stream) as Cursor;
+      const outcome = this.step(stream, cursor);
+      const isDone = outcome === 'idle' || (cursor.next >= stream.log.next && outcome === 'more');
+      if (isDone || this.ready.size > 1) this.ready.delete(stream);
+      if (!isDone) this.ready.add(stream);
       if (outcome === 'blocked') return;
     }
   }
 
-  private sendNotes(streams: Set<Stream>): void {
-    if (streams.size === 0) return;
-    const all = [...streams];
+  private sendNotes(): void {
+    const all = [...this.notes];
     for (let at = 0; at < all.length; at += notesPerFrameMax) {
       const some = all.slice(at, at + notesPerFrameMax);
       const notes = some.map((stream) => this.host.noteOf(stream, this.channel));
       if (!this.channel.send({ type: 'notes', notes })) return;
-      for (const stream of some) {
-        streams.delete(stream);
-        this.named.add(stream);
-        this.laterNotes.delete(stream);
+      for (const [index, stream] of some.entries()) {
+        const wasEager = this.isEager(stream);
+        this.notes.delete(stream);
+        this.lastNotes.set(stream, notes[index] as Note);
         // The neighbor now knows that there is more, and will ask for it if it has no source.
-        if (stream.log.next > 1) this.supplied.add(stream);
+        if (stream.log.next > 1 && !this.supplied.has(stream)) this.supplied.set(stream, 'told');
+        if (wasEager !== this.isEager(stream)) this.host.schedule.forgetEager();
       }
     }
   }
 
   private step(stream: Stream, cursor: Cursor): 'idle' | 'more' | 'blocked' {
     const { log } = stream;
-    const { historyMs, acceptsLoss } = cursor.want;
+    const { historyMs, acceptsLoss, since } = cursor.want;
     const isStart = cursor.next === 0;
     if (log.next === 0 || cursor.next >= log.next) return 'idle';
+    const stored = log.find(cursor.next);
+    if (stored !== undefined && !cursor.mayBeEarly && (acceptsLoss || !stored.refused))
+      return this.sendBatch(stream, cursor, stored);
     const sinceMs = (this.start as Start).earliestMs - historyMs;
     if (cursor.mayBeEarly) return this.correctStart(stream, cursor, sinceMs);
-    const stored = log.find(cursor.next);
-    const isMissing = isStart ? log.evictedMs >= sinceMs : stored === undefined;
-    if ((isMissing || stored?.refused !== undefined) && !acceptsLoss) {
+    const copied = since === undefined ? undefined : log.find(since);
+    const isMissing = isStart ? copied === undefined && log.evictedMs >= sinceMs : !stored;
+    if ((isMissing || stored !== undefined) && !acceptsLoss) {
       if (!this.channel.send({ type: 'lacks', stream: stream.key })) return 'blocked';
       this.forget(stream);
       this.noteSoon(stream);
       return 'idle';
     }
-    if (isMissing && this.host.backfill(stream, (other) => other !== this.channel)) return 'idle';
-    if (stored !== undefined) {
-      const [last, bytes = 0] = cursor.want.resume ?? [];
-      const offset = last === stored.last && bytes < stored.bytes.length ? bytes : 0;
-      this.current = { stream, stored, offset };
-      cursor.next = stored.last + 1;
-      return 'more';
+    if (isMissing) {
+      const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
+      if (this.host.backfill(stream, (other) => other !== this.channel, from)) return 'idle';
+      if (since === undefined && this.host.awaitsAuthorOf(stream)) return 'idle';
     }
-    const base = isStart ? this.startOf(stream, sinceMs) : this.baseAt(stream, log.first);
+    const base =
+      isStart && since === undefined
+        ? this.startOf(stream, sinceMs)
+        : this.baseAt(stream, copied?.first ?? log.first);
     if (!this.channel.sendCounted(frameOf(base))) return 'blocked';
     cursor.next = base.next;
+    this.selectionOf(stream)?.reset();
     return 'more';
+  }
+
+  private sendBatch(stream: Stream, cursor: Cursor, stored: Stored): 'more' | 'blocked' {
+    const selection = cursor.want.since === undefined ? this.selectionOf(stream) : undefined;
+    // Only a numbered line can bring a neighbor into the middle of a batch.
+    const share = (cursor.next === stored.first && selection?.shareOf(stored)) || 'all';
+    if (share !== 'none' && selection?.untoldFrom !== undefined)
+      return selection.tell(cursor.next, false) ? 'more' : 'blocked';
+    if (share === 'all') {
+      const [last, bytes = 0] = cursor.want.resume ?? [];
+      const offset = last === stored.last && bytes < stored.size ? bytes : 0;
+      this.current = { stream, stored, offset };
+      stored.readers += 1;
+      selection?.sentWhole(stored);
+    } else selection?.leaveOut(stored);
+    cursor.next = stored.last + 1;
+    if (share !== 'some' || selection === undefined) return 'more';
+    if (selection.tell(cursor.next, false, this.host.frames.excerptOf(stored, selection.isWanted)))
+      return 'more';
+    selection.reset();
+    cursor.next = stored.first;
+    return 'blocked';
   }
 
   private correctStart(stream: Stream, cursor: Cursor, sinceMs: number): 'more' | 'blocked' {
     const base = this.startOf(stream, sinceMs);
     const isNews = base.next > cursor.next || base.vague;
     if (isNews && !this.channel.sendCounted(frameOf({ ...base, start: true }))) return 'blocked';
+    if (base.next > cursor.next) this.selectionOf(stream)?.reset();
     cursor.next = Math.max(cursor.next, base.next);
     cursor.mayBeEarly = false;
     return 'more';
@@ -245,26 +360,13 @@ export class Sender {
 
   private sendPart(current: NonNullable<Sender['current']>): boolean {
     const { stream, stored, offset } = current;
-    const { bytes, last, refused, publishedMs, onSent } = stored;
-    const end = Math.min(bytes.length, offset + this.channel.partBytesMax);
-    const more = end < bytes.length || undefined;
-    const frame = this.host.frames.getOrCreate(`${stream.key} ${last} ${offset} ${end}`, () => {
-      const ageMs = this.ageOf(publishedMs) as number;
-      const data = {
-        type: 'data',
-        stream: stream.key,
-        last,
-        ageMs,
-        refused,
-        more,
-        offset,
-      } as const;
-      return frameOf(data, bytes.subarray(offset, end));
-    });
-    const notify = onSent && (() => onSent(offset / bytes.length, end / bytes.length));
+    const { size, onSent } = stored;
+    const end = Math.min(size, offset + this.channel.partBytesMax);
+    const frame = this.host.frames.partOf(stream, stored, offset, end);
+    const notify = onSent && (() => onSent(offset / size, end / size));
     if (!this.channel.sendCounted(frame, notify)) return false;
     current.offset = end;
-    if (!more) this.current = undefined;
+    if (end === size) this.endTransfer();
     return true;
   }
 

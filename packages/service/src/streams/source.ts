@@ -30,7 +30,7 @@ type SourceState =
   /** No neighbor had the message `at`, so this one goes on past what it lacks or has refused. */
   | { readonly kind: 'skipping'; readonly from: Supplier; readonly at: number }
   /** The neighbor sends the messages before the log into a second stream, which has no reader. */
-  | { readonly kind: 'backfilling'; readonly from: Supplier; readonly older: Stream }
+  | { readonly kind: 'backfilling'; readonly from: Supplier; older: Stream; since: number }
   /** This peer has discarded data of that neighbor, so the transfer must begin anew. */
   | { readonly kind: 'interrupted'; readonly from: Supplier };
 
@@ -56,6 +56,8 @@ const authorTriesMax = 5;
 
 export class Source {
   readonly suppliers = new Map<Channel, Supplier>();
+  /** Whether the neighbors were told that this peer has its present source. */
+  isAnnounced = false;
   private state: SourceState = { kind: 'seeking' };
   /** The bytes of new batches that have arrived. */
   private bytes = 0;
@@ -91,6 +93,13 @@ export class Source {
     return this.state.kind === 'seeking' ? undefined : this.state.from;
   }
 
+  /** The channel to the author, if that is the source and may leave messages out. */
+  get selectingAuthor(): Channel | undefined {
+    const channel = this.current?.channel;
+    const isAuthor = channel?.neighbor.id === this.stream.author && channel.understands('pass');
+    return isAuthor && this.context.settings.overlay === 'mesh' ? channel : undefined;
+  }
+
   noted(channel: Channel, first: number, last: number): void {
     const { runtime, limits } = this.context;
     const supplier = this.suppliers.get(channel) ?? { ...untried, channel, first, last };
@@ -103,6 +112,9 @@ export class Source {
     const mayTake = this.current === supplier ? isAhead : this.current === undefined && isAhead;
     const isBetter = isAuthor && this.current !== supplier && last > 0;
     if ((mayTake || isBetter) && !this.lacksNext(supplier)) this.take(supplier);
+    // The author may only have put off telling its position.
+    else if (isAhead && !this.timer.isSet)
+      this.selectingAuthor?.send({ type: 'retell', stream: this.stream.key });
     this.watch();
   }
 
@@ -173,7 +185,7 @@ export class Source {
    * Fetches the messages before the log, and gives each neighbor one try at that.
    * @returns false if no neighbor is left that may have them.
    */
-  backfill(mayAsk: (channel: Channel) => boolean, createOlder: () => Stream): boolean {
+  backfill(mayAsk: (channel: Channel) => boolean, since: number, createOlder: () => Stream) {
     if (this.state.kind === 'backfilling') return true;
     const { key, log } = this.stream;
     // A source that has joined late too can ask its own source.
@@ -184,13 +196,14 @@ export class Source {
     if (best === undefined) return false;
     best.backfilledBefore = log.first;
     if (this.current !== undefined) this.seek(this.current.channel);
-    this.state = { kind: 'backfilling', from: best, older: createOlder() };
+    this.state = { kind: 'backfilling', from: best, older: createOlder(), since };
     best.channel.send({
       type: 'want',
       stream: key,
       from: 0,
       historyMs: allHistoryMs,
       acceptsLoss: true,
+      since,
     });
     this.timer.clear();
     this.watch();
@@ -207,7 +220,10 @@ export class Source {
   olderChanged(): void {
     const { state, stream } = this;
     if (state.kind !== 'backfilling' || state.older.log.next < stream.log.first) return;
-    if (state.older.log.next === stream.log.first) stream.log.prepend(state.older.log);
+    const { log } = state.older;
+    const isFromAuthor = state.from.channel.neighbor.id === stream.author;
+    if (log.next === stream.log.first) stream.log.prepend(log);
+    if (isFromAuthor && stream.log.first > state.since) stream.log.before = 'evicted';
     this.replace(state.from);
   }
 
@@ -226,8 +242,8 @@ export class Source {
 
   /** Tells a neighbor to stop sending, and to say at once when it has more. */
   private seek(channel: Channel): void {
-    const { key, log } = this.stream;
-    channel.send({ type: 'notes', notes: [[key, log.first, Math.max(0, log.next - 1), true]] });
+    this.isAnnounced = false;
+    channel.send({ type: 'notes', notes: [this.stream.noteOf(true)] });
   }
 
   /** @param fallback becomes the source if no neighbor is ahead. */
@@ -253,6 +269,7 @@ export class Source {
     if (supplier !== current || state.kind === 'interrupted') {
       if (current !== undefined) this.seek(current.channel);
       this.timer.clear();
+      this.isAnnounced = false;
       this.state = { kind: 'following', from: supplier };
     }
     if (this.lacksNext(supplier)) this.state = { kind: 'skipping', from: supplier, at: from };
@@ -288,7 +305,12 @@ export class Source {
     const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
     const isHeldBack = current?.channel.isHeldBack === true;
     if (this.state.kind === 'backfilling') {
-      if (!isWorking && !isHeldBack && !this.toleratesSlow(this.state.from)) this.replace();
+      const { from } = this.state;
+      if (!isWorking && !isHeldBack && !this.toleratesSlow(from)) {
+        // The author has what it has left out, so it is asked again if the link recovers.
+        if (from.channel === this.selectingAuthor) delete from.backfilledBefore;
+        this.replace();
+      }
     } else if (this.stream.nextToReceive > watched.last || isWorking) this.patience.reset();
     else if (!isHeldBack) {
       const isKept =

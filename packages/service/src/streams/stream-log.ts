@@ -5,7 +5,8 @@
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
-import { type Batch, lastOf } from '../wire/batch.js';
+import type { Batch } from '../wire/batch.js';
+import type { Pass } from '../wire/stream-message.js';
 import {
   addSpan,
   emptyPast,
@@ -16,34 +17,55 @@ import {
   spanFor,
   unknownPast,
 } from './past.js';
-import { add, difference, subtract, type Totals } from './totals.js';
+import { add, type Counts, difference, subtract, type Totals } from './totals.js';
 
-export interface Stored {
+export interface NewBatch {
+  readonly last: number;
+  readonly header: string;
+  /** The topic of all its messages from the log's end on, or the number on each topic. */
+  readonly topics: string | Totals;
+  /** When it was published, by this peer's monotonic clock. */
+  readonly publishedMs: number;
+  readonly refused: readonly number[] | undefined;
+}
+
+export interface Stored extends NewBatch {
   log: StreamLog;
   /** The batch may begin before `first`, if the log had those messages already. */
   readonly first: number;
-  readonly last: number;
-  readonly bytes: Buffer;
-  /** When it was published, and when it was stored, by this peer's monotonic clock. */
-  readonly publishedMs: number;
+  /** Where the retention has its bytes, how many they are, and since when. */
+  readonly position: number;
+  readonly size: number;
   readonly storedMs: number;
   /** The bytes that the log had taken before this batch. */
   readonly offset: number;
-  /** The topic of all its messages, or the number on each topic. */
-  readonly topics: string | Totals;
-  readonly refused: readonly number[] | undefined;
+  /** The neighbors that have been sent only a part of it. For them, its bytes outlast eviction. */
+  readers: number;
+  rescued: Buffer | undefined;
   /** This is told the share of the batch that a neighbor has just acknowledged. */
   onSent: ((before: number, after: number) => void) | undefined;
+}
+
+/** Messages that the author has left out, all or some of them. The fields are those of `Pass`. */
+export interface Passed extends Pick<Pass, 'next' | 'proof' | 'totals' | 'counts' | 'since'> {
+  readonly firstMs: number;
+  readonly lastMs: number;
 }
 
 export class StreamLog {
   /** The number of the next message. It is 0 until the peer knows where it begins to read. */
   next = 0;
-  /** These count the messages before `next`. They are undefined if a count is missing. */
+  /**
+   * These count the messages before `next`, or before `open.first`. They are undefined if a count
+   * is missing.
+   */
   totals: Totals | undefined;
+  /** The author has yet to count the messages from `first` on. These of them have arrived. */
+  open: { readonly first: number; readonly arrived: Totals } | undefined;
   /** The bytes that the log has taken so far. */
   offset = 0;
-  hasEvicted = false;
+  /** Why the log lacks the messages before `first`. The author may have those that it passed. */
+  before: 'unread' | 'passed' | 'evicted' = 'unread';
   private batches = new Fifo<Stored>();
   /** These cover all messages before `first`. */
   private spans: Span[] = [];
@@ -65,62 +87,107 @@ export class StreamLog {
       sinceMs = nextMs;
     }
     this.skipTo(next, past, sinceMs);
+    if (this.before === 'passed') this.before = 'unread';
+  }
+
+  /** Drops all batches, and goes on after messages that were not sent or not all sent. */
+  pass(passed: Passed, arrived: Counts = []): void {
+    const { next, totals, firstMs, lastMs, proof } = passed;
+    const counts = passed.since === (this.open?.first ?? this.next) ? passed.counts : undefined;
+    const told = totals && new Map(totals);
+    if (next > this.next) {
+      this.evictUpTo(this.next);
+      const span = spanFor(this.spans, this.next, firstMs, this.limits.pastSpansMax);
+      span.lastMs = Math.max(span.lastMs, lastMs);
+      span.proof = proof;
+      const added = this.open ? undefined : (counts ?? difference(told, this.totals, Infinity));
+      if (added === undefined) span.totals = undefined;
+      for (const [topic, number] of added ?? []) if (span.totals) add(span.totals, topic, number);
+      this.before = 'passed';
+    }
+    this.totals = told ?? this.totals;
+    const isCounted = totals !== undefined || counts !== undefined;
+    this.open = isCounted ? undefined : (this.open ?? { first: this.next, arrived: new Map() });
+    this.count(isCounted ? (counts ?? []) : arrived);
+    this.next = next;
+  }
+
+  /**
+   * Counts the messages from `next` to a later position with these totals. The result is right for
+   * the topics of which all messages arrive. `count` is the number of all that are counted.
+   */
+  countUpTo(next: number, totals: Totals | undefined) {
+    const { first = this.next, arrived = [] } = this.open ?? {};
+    const topics = difference(totals, this.totals, next - first);
+    if (topics === undefined) return { topics, count: next - this.next };
+    let count = next - first;
+    for (const [topic, number] of arrived) {
+      if (topics.has(topic)) topics.set(topic, Math.max(0, (topics.get(topic) ?? 0) - number));
+      count -= number;
+    }
+    return { topics, count };
   }
 
   private skipTo(next: number, past: Past, sinceMs: number): void {
     const first = Math.max(1, this.next);
     if (next > first) {
-      const totals = difference(past.totals, first > 1 ? this.totals : new Map(), next - first);
+      const before = first > 1 ? this.totals : new Map();
+      const totals = this.open ? undefined : difference(past.totals, before, next - first);
       const firstMs = Math.max(sinceMs, this.evictedMs);
       addSpan(this.spans, { ...past, first, firstMs, totals }, this.limits.pastSpansMax);
     }
     this.next = next;
     this.totals = past.totals;
+    this.open = undefined;
   }
 
   /** Takes over a log that ends where this one begins. */
-  prepend({ batches, spans }: StreamLog): void {
+  prepend({ batches, spans, before }: StreamLog): void {
     for (let at = 0; at < batches.length; at += 1) (batches.at(at) as Stored).log = this;
     while (this.batches.length > 0) batches.push(this.batches.shift() as Stored);
     this.batches = batches;
     this.spans = spans;
+    if (before === 'evicted') this.before = before;
   }
 
   /** @param batch must have the message `next`. */
-  append(
-    batch: Batch,
-    fields: Pick<Stored, 'bytes' | 'publishedMs' | 'storedMs' | 'refused'>,
-  ): Stored {
-    const { next: first, offset } = this;
-    const topics = topicsOf(batch, first - batch.first);
-    const { bytes, publishedMs, storedMs, refused } = fields;
-    const last = lastOf(batch);
+  append(batch: NewBatch, position: number, size: number, storedMs: number): Stored {
+    const { last, header, topics, publishedMs, refused } = batch;
     const stored: Stored = {
       log: this,
-      first,
+      first: this.next,
       last,
-      bytes,
-      publishedMs,
-      storedMs,
-      offset,
+      header,
       topics,
+      publishedMs,
       refused,
+      position,
+      size,
+      storedMs,
+      offset: this.offset,
+      readers: 0,
+      rescued: undefined,
       onSent: undefined,
     };
     this.batches.push(stored);
     this.next = last + 1;
-    this.offset += bytes.length;
-    const { totals, limits } = this;
-    if (totals === undefined) return stored;
-    for (const [topic, number] of countsOf(stored))
-      if (totals.has(topic) || totals.size < limits.countedTopicsMax || topic === '')
-        add(totals, topic, number);
+    this.offset += size;
+    this.count(countsOf(stored));
     return stored;
   }
 
-  /** Does nothing if the batch was dropped by `restart`. */
+  private count(counts: Counts): void {
+    const totals = this.open?.arrived ?? this.totals;
+    if (totals === undefined) return;
+    for (const [topic, number] of counts)
+      if (totals.has(topic) || totals.size < this.limits.countedTopicsMax || topic === '')
+        add(totals, topic, number);
+      else if (this.open) this.totals = undefined;
+  }
+
+  /** Does nothing if the batch was dropped by `restart` or `pass`. */
   evict({ last }: Stored): void {
-    this.hasEvicted ||= last >= this.first;
+    if (last >= this.first) this.before = 'evicted';
     this.evictUpTo(last);
   }
 
@@ -128,8 +195,8 @@ export class StreamLog {
     while ((this.batches.at(0)?.last ?? Infinity) <= last) {
       const stored = this.batches.shift() as Stored;
       const span = spanFor(this.spans, stored.first, stored.publishedMs, this.limits.pastSpansMax);
-      span.proof = headerOf(stored);
-      if (this.totals === undefined) span.totals = undefined;
+      span.proof = stored.header;
+      if (this.totals === undefined || this.open) span.totals = undefined;
       for (const [topic, number] of countsOf(stored))
         if (span.totals && this.totals?.has(topic)) add(span.totals, topic, number);
     }
@@ -149,6 +216,11 @@ export class StreamLog {
     if (number < this.first || number >= this.next) return undefined;
     const newest = this.batches.at(this.batches.length - 1) as Stored;
     return number >= newest.first ? newest : this.batches.at(this.indexOf(number));
+  }
+
+  /** The bytes of the retained batches from this message on. */
+  bytesFrom(number: number): number {
+    return this.offset - (this.find(Math.max(number, this.first))?.offset ?? this.offset);
   }
 
   /** The first retained message after all that were published before a time, or `next`. */
@@ -173,7 +245,7 @@ export class StreamLog {
     if (position === 1) return emptyPast();
     const start = this.indexOf(position);
     const later = this.spans.filter(({ first }) => first >= position);
-    const isCounted = this.totals !== undefined && later.every((span) => span.totals);
+    const isCounted = this.totals && !this.open && later.every((span) => span.totals);
     const totals = isCounted ? new Map(this.totals) : undefined;
     if (totals !== undefined) {
       for (const span of later) subtract(totals, span.totals ?? []);
@@ -181,11 +253,11 @@ export class StreamLog {
         subtract(totals, countsOf(this.batches.at(index) as Stored));
     }
     const before = this.batches.at(start - 1);
-    if (before) return { totals, lastMs: before.publishedMs, proof: headerOf(before) };
+    if (before) return { totals, lastMs: before.publishedMs, proof: before.header };
     const { lastMs, proof } = this.spans.at(-1 - later.length) ?? unknownPast;
     // A later batch proves as well that the earlier messages exist.
     const oldest = this.batches.at(0);
-    const laterProof = oldest ? headerOf(oldest) : later.at(-1)?.proof;
+    const laterProof = oldest ? oldest.header : later.at(-1)?.proof;
     return { totals, lastMs, proof: proof ?? laterProof };
   }
 
@@ -215,18 +287,19 @@ export class StreamLog {
   }
 }
 
-function headerOf({ bytes }: Stored): string {
-  return bytes.toString('utf8', 0, bytes.indexOf(0x0a));
-}
-
-function topicsOf({ entries }: Batch, start: number): Stored['topics'] {
+/** The topics of the messages from an index on, apart from those that are left out. */
+export function topicsOf({ entries }: Batch, start: number): Stored['topics'] {
   const only = entries[start]?.topic;
-  if (entries.every(({ topic }) => topic === only)) return only ?? '';
+  if (entries.every((one) => one !== undefined && one.topic === only)) return only ?? '';
   const totals: Totals = new Map();
-  for (const { topic = '' } of entries.slice(start)) add(totals, topic, 1);
+  for (const one of entries.slice(start)) if (one !== undefined) add(totals, one.topic ?? '', 1);
   return totals;
 }
 
-export function countsOf({ topics, first, last }: Stored): [topic: string, count: number][] {
-  return typeof topics === 'string' ? [[topics, last - first + 1]] : [...topics];
+export function countsOf({
+  topics,
+  first,
+  last,
+}: Pick<Stored, 'topics' | 'first' | 'last'>): Counts {
+  return typeof topics === 'string' ? [[topics, last - first + 1]] : topics;
 }

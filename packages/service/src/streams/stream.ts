@@ -7,24 +7,29 @@ import type { NodeId } from '@hearsay/common/address';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
-import { type StreamKey, streamKeyOf } from '../wire/stream-message.js';
+import { type Note, type StreamKey, streamKeyOf } from '../wire/stream-message.js';
 import { emptyPast, type Past, unknownPast } from './past.js';
+import type { Retention } from './retention.js';
 import { clockOffsetOf } from './start-time.js';
-import { countsOf, type Stored, StreamLog } from './stream-log.js';
-import { difference, type Totals } from './totals.js';
+import { countsOf, type Passed, type Stored, StreamLog, topicsOf } from './stream-log.js';
+import { sumOf, type Totals } from './totals.js';
 
 /** A verified batch with the facts of its arrival. */
 export interface Arrived {
   readonly stream: Stream;
-  /** Users get the buffers of its messages, so these must not be parts of `bytes`. */
+  /** The buffers of its messages are parts of `bytes`, which are stored before users get them. */
   readonly batch: Batch;
   readonly bytes: Buffer;
+  /** This is given if the batch is an excerpt, which is delivered but not stored. */
+  readonly passed?: Passed | undefined;
   readonly publishedMs: number;
   /** The sender as it appears in the log, and its neighbor, if it is one. */
   readonly from: string;
   readonly neighbor: Neighbor | undefined;
   /** The reason for each message that is refused, by its index. The reader's `judge` adds to it. */
   readonly refusals: Map<number, string>;
+  /** The batch is only fetched for others, and may have been judged before. */
+  readonly isCopy?: boolean | undefined;
   isJudged: boolean;
   /** When a hole before it is given up. */
   dueMs?: number;
@@ -45,11 +50,14 @@ export interface StreamReader {
   skipped(author: NodeId, count: number, topics: Totals | undefined, isVague: boolean): void;
   /** The reader may have missed any number of messages of any authors. */
   lostTrack(): void;
+  /** Whether `judge` must see topics to which the reader has not subscribed. */
+  judgesOtherTopics?(): boolean;
 }
 
 export interface StreamHost {
   readonly context: HostContext;
   readonly reader: StreamReader;
+  readonly retention: Retention;
   readonly startMs: number;
   /** The bytes of the batches that wait for a verdict. */
   unjudgedBytes: number;
@@ -89,11 +97,15 @@ export class Stream {
   readonly openedClockMs: number;
   /** The last message that any neighbor has had. */
   acknowledged = 0;
+  /** The messages up to `last` were published before the reader's topics went beyond `version`. */
+  cleared = { last: 0, version: 0 };
+  /** The start time of the author's process, if it has left messages out. */
+  authorRun: number | undefined;
   private lowestSeen = Number.POSITIVE_INFINITY;
   /** The batches that wait for a verdict or for earlier ones, in order. */
   private readonly waiting: Arrived[] = [];
   /** A jump that waits for the verdicts on the batches before it. */
-  private jumps: { next: number; past: Past; isStart: boolean }[] = [];
+  private jumps: ({ next: number; past: Past; isStart: boolean } | Passed)[] = [];
   private isAdvancing = false;
   private readonly holeTimer: Timer;
 
@@ -111,12 +123,26 @@ export class Stream {
     this.holeTimer = timers.create(() => this.giveUpHole());
   }
 
+  noteOf(isSeeking: boolean): Note {
+    const { key, log } = this;
+    const note = [key, log.first, Math.max(0, log.next - 1), isSeeking] as const;
+    return log.before === 'passed' ? [...note, true] : note;
+  }
+
   /** Goes on at a later message. The reader hears of a gap, unless this is its beginning. */
   jump(next: number, past: Past, isStart = false): void {
     if (next <= this.nextToReceive) return;
     this.jumps.push({ next, past, isStart });
     this.activeMs = Math.max(this.activeMs, past.lastMs);
     this.nextToReceive = next;
+    this.advance();
+  }
+
+  /** Goes on after messages that the reader has not subscribed to. */
+  pass(passed: Passed): void {
+    this.jumps.push(passed);
+    this.activeMs = Math.max(this.activeMs, passed.lastMs);
+    this.nextToReceive = passed.next;
     this.advance();
   }
 
@@ -194,23 +220,20 @@ export class Stream {
 
   private commit(arrived: Arrived): void {
     const { log, host, doubt } = this;
-    const { batch, bytes, publishedMs, refusals } = arrived;
+    const { batch, bytes, publishedMs, refusals, passed } = arrived;
     const start = log.next - batch.first;
     const refused = refusals.size > 0 ? [...refusals.keys()] : undefined;
-    const storedMs = host.context.runtime.monotonicMs();
-    const stored = log.append(batch, { bytes, publishedMs, storedMs, refused });
+    const topics = topicsOf(batch, start);
+    const added = { last: lastOf(batch), header: batch.header, topics, publishedMs, refused };
+    const counts = countsOf({ topics, first: log.next, last: added.last });
+    const stored = passed ? undefined : host.retention.store(log, added, [bytes]);
+    if (passed) log.pass(passed, counts);
     this.isUnsettled = false;
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = Math.max(this.activeMs, publishedMs);
     this.sentAt = Math.max(this.sentAt, batch.sentAt);
     this.isVague = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
-    if (this.isVague)
-      host.reader.skipped(
-        this.author,
-        lastOf(batch) - stored.first + 1,
-        new Map(countsOf(stored)),
-        true,
-      );
+    if (this.isVague) host.reader.skipped(this.author, sumOf(counts), new Map(counts), true);
     else host.reader.deliver(arrived, start);
     host.changed(this, stored, arrived.neighbor);
   }
@@ -218,13 +241,19 @@ export class Stream {
   private takeJump(): boolean {
     const jump = this.jumps.shift();
     if (jump === undefined) return false;
-    const { next, past, isStart } = jump;
     const { log, host } = this;
+    if (!('past' in jump)) {
+      this.isUnsettled = false;
+      if (log.next === 1) this.beganMs = jump.firstMs;
+      if (jump.next >= log.next) log.pass(jump);
+      host.changed(this);
+      return true;
+    }
+    const { next, past, isStart } = jump;
     if (next <= log.next) return true;
     if (log.next > 0 && !isStart) {
       this.isUnsettled = false;
-      const count = next - log.next;
-      const topics = difference(past.totals, log.totals, count);
+      const { count, topics } = log.countUpTo(next, past.totals);
       host.reader.skipped(this.author, count, topics, this.isVague);
       this.isVague = past.lastMs < this.doubt.untilMs;
     } else this.isVague ||= this.doubt.untilMs > (this.beganMs ?? -Infinity);

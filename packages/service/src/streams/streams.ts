@@ -2,13 +2,14 @@
  * Streams carry what programs publish, as the epidemic broadcast trees of Scuttlebutt do. Each
  * process numbers its messages from 1, across all topics. That sequence is its stream, which is
  * named by the address and a number for the run. The messages of one turn of the event loop form
- * batches of bounded size. Every peer keeps a log of every stream, whatever its topics.
+ * batches of bounded size. Every peer keeps a log of every stream. With seeds that log has all
+ * topics, and in a mesh only the latest batches that the peer has wanted as a whole.
  *
  * Invariants:
  * - A log has no hole. It holds the messages from `first` to before `next`, grows at its end, and
- *   loses its oldest batches to the retention. A jump empties it.
+ *   loses its oldest batches to the retention. A jump or a pass empties it.
  * - The reader's position never moves back. Each number that it passes after its beginning is
- *   delivered once, or refused, or counted in a gap.
+ *   delivered once, or refused, or counted in a gap, or on a topic that the reader does not want.
  * - A peer asks one neighbor at a time for a stream: its source, which pushes the batches eagerly.
  *   The other neighbors are lazy, and only announce their range in `notes`.
  * - A sender stops when a window of its bytes is unacknowledged. The receiver acknowledges after a
@@ -37,6 +38,10 @@
  *    `end` to the neighbors that are behind. They report a gap for what no other neighbor has.
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
  *    the messages before it, and after `holeMs` the hole becomes a gap.
+ * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
+ *    (`Selection`). The neighbor has them sent again if it has subscribed meanwhile (`Receiver`).
+ *    While a member is behind or away, a few neighbors get all messages (`Keepers`). A peer that
+ *    lacks messages only because of a pass lets no neighbor give them up while the author may return.
  *
  * Limits: A peer reports only the loss of messages that some member has heard of. So the last
  * messages of an author that crashes can vanish without a gap.
@@ -44,55 +49,62 @@
  * wire/stream-message.ts has the frames, and the transcripts `stream-*.txt` show them at work.
  */
 
+import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
 import { Uplink } from '../link/uplink.js';
-import type { Batch } from '../wire/batch.js';
+import type { Members } from '../members/members.js';
+import type { Subscriptions } from '../topics/subscriptions.js';
 import {
-  type Frame,
   type Hello,
+  type Keep,
   type Note,
   parseStreamKey,
+  type Retell,
   streamKeyOf,
   streamsExtension,
   type Want,
 } from '../wire/stream-message.js';
+import { AbsentMembers } from './absent-members.js';
+import { DataFrames } from './data-frames.js';
+import { Keepers } from './keepers.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
 import { Receiver } from './receiver.js';
 import { Retention } from './retention.js';
+import { Schedule } from './schedule.js';
 import { Sender } from './sender.js';
 import { StartTime } from './start-time.js';
 import { Stream, type StreamHost, type StreamReader } from './stream.js';
-import type { Stored } from './stream-log.js';
+import type { NewBatch, Stored } from './stream-log.js';
 import { StreamTable } from './stream-table.js';
 import { Transfers } from './transfers.js';
 
 export interface StreamsOptions {
   readonly reader: StreamReader;
+  readonly members: Members;
+  readonly subscriptions: Subscriptions;
   /** Other parts use the same channels, so this gets every frame first. */
   receive(sender: Sender, payload: Buffer): void;
-  /** The channel has closed, although its neighbor was not closing. */
-  lost(sender: Sender): void;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
 const runsMax = 999_983;
-/** These are two windows of full frames. */
-const sharedFramesMax = 16;
 
 /** Keeps the streams and the channels over which they travel. */
 export class Streams {
   readonly context: HostContext;
   readonly senders = new Map<Neighbor, Sender>();
-  readonly frames = new BoundedMap<string, Frame>(sharedFramesMax);
+  readonly frames: DataFrames;
+  readonly schedule: Schedule;
+  readonly absent: AbsentMembers;
+  readonly subscriptions: Subscriptions;
   readonly table: StreamTable;
   readonly transfers: Transfers;
   readonly retention: Retention;
@@ -115,29 +127,30 @@ export class Streams {
   private readonly startTime: StartTime;
   /** Neighbors have named these runs of the earlier processes at this address. */
   private readonly formerRuns = new BoundedMap<number, true>(2 * LIMITS.streamsMax);
-  private readonly tickTimer: Timer;
+  /** This is undefined unless the peer publishes in a mesh. */
+  private keepers: Keepers | undefined;
 
   constructor(
     protected readonly service: ServiceContext,
     private readonly options: StreamsOptions,
   ) {
     const { peer: context, signer } = service;
-    const { runtime, settings, timers } = context;
+    const { runtime, settings } = context;
     this.context = context;
     this.reader = options.reader;
     this.sign = signer && ((text) => service.signed(text));
     this.startTime = new StartTime(runtime);
     this.startMs = this.startTime.ms;
+    this.subscriptions = options.subscriptions;
     this.retention = new Retention(context);
+    this.frames = new DataFrames(context, this.retention);
+    this.absent = new AbsentMembers(context, options.members, this);
     this.uplink = new Uplink(context, this.senders);
     this.inflow = new Inflow(context, this);
     this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
     this.table = new StreamTable(this);
     this.transfers = new Transfers(signer === undefined || closedBy(settings) !== undefined);
-    this.tickTimer = timers.create(() => {
-      for (const sender of this.senders.values()) sender.announceMore();
-      this.flush(true);
-    });
+    this.schedule = new Schedule(this);
   }
 
   /** Offers the extension to all neighbors. @param others further names for the same line. */
@@ -154,7 +167,7 @@ export class Streams {
   /** Begins the stream of this peer, if it has none yet. */
   openOwn(): OwnStream {
     if (this.own !== undefined) return this.own;
-    const { runtime, selfId } = this.context;
+    const { runtime, selfId, settings } = this.context;
     let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
     while (this.formerRuns.has(run) || this.table.find(streamKeyOf(selfId, run)))
       run = 1 + (run % runsMax);
@@ -162,87 +175,93 @@ export class Streams {
     stream.log.restart(1, emptyPast());
     stream.beganMs = runtime.monotonicMs();
     this.own = new OwnStream(this, stream);
+    if (settings.overlay === 'mesh') this.keepers = new Keepers(this, stream);
     // The neighbors would ask for it anyway, and a program may end right after its first message.
     for (const sender of this.senders.values()) {
-      sender.noteSoon(stream);
+      this.introduce(stream, sender);
       sender.wanted(stream, { from: 0, historyMs: 0, acceptsLoss: false });
     }
     this.activate();
     return this.own;
   }
 
-  store(stream: Stream, batch: Batch, body?: Uint8Array): Stored {
-    const bytes = this.retention.join(batch.header, body);
-    const nowMs = this.context.runtime.monotonicMs();
-    const fields = { bytes, publishedMs: nowMs, storedMs: nowMs, refused: undefined };
-    const stored = stream.log.append(batch, fields);
+  private introduce(own: Stream, sender: Sender): void {
+    if (this.keepers !== undefined) sender.select(own);
+    sender.noteSoon(own);
+  }
+
+  store(stream: Stream, batch: NewBatch, parts: readonly Uint8Array[]): Stored {
+    const stored = this.retention.store(stream.log, batch, parts);
     this.changed(stream, stored);
+    this.keepers?.watch();
     return stored;
   }
 
   changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
-    if (stored !== undefined) this.retention.add(stored);
+    if (stored && from) this.senders.get(from)?.holds(stream, stored.first, stored.last);
     this.table.changed(stream);
-    let isUrgent = stream === this.own?.stream;
-    for (const [neighbor, sender] of this.senders) {
-      if (stored !== undefined && neighbor === from)
-        sender.holds(stream, stored.first, stored.last);
-      sender.changed(stream);
-      isUrgent ||= sender.hasUrgentWork;
-    }
-    if (isUrgent) this.context.runtime.requestBatchEnd();
-    else this.tickSoon();
+    this.schedule.changed(stream);
+    if (this.retention.isOver) this.context.runtime.requestBatchEnd();
   }
 
   noteOf(stream: Stream, channel: Channel): Note {
-    const { key, log } = stream;
-    const source = this.table.find(key)?.source;
+    const source = this.table.find(stream.key)?.source;
     // A source skips the messages that a note names, which would end a backfill.
-    const last = source?.olderFrom(channel) ? 0 : Math.max(0, log.next - 1);
-    return [key, log.first, last, source?.current === undefined && stream !== this.own?.stream];
+    if (source?.olderFrom(channel)) return [stream.key, stream.log.first, 0, false];
+    return stream.noteOf(source?.current === undefined && stream !== this.own?.stream);
   }
 
-  /** Only a peer that joined late can get older messages. Those that it evicted would go again. */
-  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean): boolean {
+  /** A peer gets the older messages that it has not read. Those that it evicted would go again. */
+  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean {
     const source = this.table.find(stream.key)?.source;
-    if (source === undefined || stream.log.hasEvicted) return false;
-    const { context, startMs, reader } = this;
+    if (source === undefined || stream.log.before === 'evicted') return false;
+    const { context, retention, startMs, reader } = this;
     const host: StreamHost = {
       context,
+      retention,
       startMs,
       unjudgedBytes: 0,
       reader: { judge: reader.judge.bind(reader), deliver() {}, skipped() {}, lostTrack() {} },
-      changed: (_, stored) => {
-        if (stored !== undefined) this.retention.add(stored);
-        source.olderChanged();
-      },
+      changed: () => source.olderChanged(),
     };
-    return source.backfill(mayAsk, () => new Stream(host, stream.author, stream.run));
+    return source.backfill(mayAsk, since, () => new Stream(host, stream.author, stream.run));
+  }
+
+  needsWhole(stream: Stream): boolean {
+    if (this.context.settings.overlay !== 'mesh' || this.reader.judgesOtherTopics?.()) return true;
+    return this.schedule.eagerFor(stream).some((one) => one.unsentIn(stream) !== undefined);
+  }
+
+  awaitsAuthorOf({ log, author, authorRun }: Stream): boolean {
+    const { runtime, settings } = this.context;
+    if (log.before !== 'passed' || this.service.isClosing) return false;
+    const isRetained = runtime.monotonicMs() - log.evictedMs < settings.retentionMs;
+    return isRetained && this.options.members.mayStillRun(author, authorRun);
+  }
+
+  runAt(address: NodeId): number | undefined {
+    return this.options.members.runAt(address);
+  }
+
+  senderTo(address: NodeId): Sender | undefined {
+    const neighbor = this.service.neighbors.get(address);
+    return neighbor && this.senders.get(neighbor);
   }
 
   /** Sends what is due. This runs at the end of each turn in which a stream has changed. */
   flush(isTick = false): void {
     if (!this.isActive) return;
-    this.own?.seal();
-    let hasWork = this.inflow.acknowledgeAll();
-    for (const sender of this.senders.values()) {
-      sender.flush(isTick);
-      hasWork ||= sender.hasWork;
-    }
-    // A frame has the age of its batch, so it is not kept for long.
-    if (isTick) this.frames.clear();
-    hasWork ||= this.frames.size > 0;
+    if (isTick || this.service.isClosing) this.own?.seal();
+    else this.own?.endTurn();
+    if (this.inflow.acknowledgeAll()) this.schedule.tickSoon();
+    this.schedule.flush(isTick);
+    this.frames.clear();
     this.retention.evict();
-    if (hasWork) this.tickSoon();
     this.own?.check();
   }
 
-  private tickSoon(): void {
-    if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
-  }
-
   leave(): void {
-    this.flush();
+    this.flush(true);
     this.tellEnd();
     this.table.leave(this.staying);
   }
@@ -290,7 +309,8 @@ export class Streams {
     this.channelRevision += 1;
     const runs = this.table.runsAt(neighbor.id);
     channel.greet({ ...this.startTime.greeting, ...(runs.length > 0 && { runs }) });
-    if (this.own !== undefined) sender.noteSoon(this.own.stream);
+    this.schedule.forgetEager();
+    if (this.own !== undefined) this.introduce(this.own.stream, sender);
     sender.flush();
   }
 
@@ -301,6 +321,7 @@ export class Streams {
     sender.start = this.startTime.read(hello, sender.channel.offeredMs);
     if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);
     this.table.announce(sender);
+    this.schedule.due.add(sender);
   }
 
   neighborRemoved(neighbor: Neighbor): void {
@@ -311,7 +332,10 @@ export class Streams {
     this.startTime.channelClosed();
     this.channelRevision += 1;
     for (const { source } of this.table.values()) source.removed(sender.channel);
-    if (!this.service.closing.has(neighbor)) this.options.lost(sender);
+    sender.endTransfer();
+    this.schedule.due.delete(sender);
+    this.schedule.forgetEager();
+    if (!this.service.closing.has(neighbor)) this.absent.add(sender);
   }
 
   // Requests
@@ -323,6 +347,18 @@ export class Streams {
     const known = want.stream === this.own?.stream.key ? this.own : this.table.find(want.stream);
     if (known !== undefined) sender.wanted(known.stream, want);
     return undefined;
+  }
+
+  receiveRetell(sender: Sender, retell: Retell): void {
+    if (retell.stream === this.own?.stream.key) sender.retell(this.own.stream, retell);
+  }
+
+  receiveKeep(sender: Sender, { stream: key, from = 1, behind = [] }: Keep): void {
+    const stream = this.table.find(key)?.stream;
+    if (stream === undefined) return;
+    if (from < stream.log.first) this.backfill(stream, (one) => one === sender.channel, from);
+    for (const member of behind.slice(0, this.context.limits.absentHoldersMax))
+      this.senderTo(member)?.grown(stream, false);
   }
 
   receiveNotes(sender: Sender, notes: readonly Note[]): string | undefined {

@@ -6,6 +6,8 @@
  */
 export type Totals = Map<string, number>;
 
+export type Counts = Iterable<readonly [topic: string, count: number]>;
+
 export function add(totals: Totals, topic: string, number: number): void {
   const sum = (totals.get(topic) ?? 0) + number;
   if (sum === 0) totals.delete(topic);
@@ -13,11 +15,11 @@ export function add(totals: Totals, topic: string, number: number): void {
 }
 
 /** Topics that are not counted stay so. */
-export function subtract(totals: Totals, part: Iterable<readonly [string, number]>): void {
+export function subtract(totals: Totals, part: Counts): void {
   for (const [topic, number] of part) if (totals.has(topic)) add(totals, topic, -number);
 }
 
-export function sumOf(totals: Iterable<readonly [string, number]>): number {
+export function sumOf(totals: Counts): number {
   return [...totals].reduce((sum, [, number]) => sum + number, 0);
 }
 

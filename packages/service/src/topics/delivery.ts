@@ -1,6 +1,6 @@
 /**
- * Gives the messages of the streams to the users of this peer. Every peer carries all messages, and
- * only subscribers see them. A message that a subscriber will never get is reported as a gap.
+ * Gives the messages of the streams to the users of this peer, if they have subscribed to them. A
+ * message that a subscriber will never get is reported as a gap.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -41,12 +41,20 @@ export class Delivery implements StreamReader {
     return topic === undefined || this.subscriptions.own.has(topic);
   }
 
+  judgesOtherTopics(): boolean {
+    for (const topic of this.validation.validators.keys()) if (!this.subscribes(topic)) return true;
+    return false;
+  }
+
   judge(arrived: Arrived, done: () => void): void {
     const { validation, limiter } = this;
     const { batch, refusals, neighbor } = arrived;
-    const isLimited = ({ topic }: Entry, index: number) =>
-      topic !== undefined && topic !== batch.entries[index - 1]?.topic && limiter.isLimited(topic);
-    if (validation.isIdle && !batch.entries.some(isLimited)) return done();
+    // A copy may hold messages that have counted against their topic's rate already.
+    const isLimited = (topic: string | undefined): topic is string =>
+      topic !== undefined && arrived.isCopy !== true && limiter.isLimited(topic);
+    const beginsLimitedTopic = (entry: Entry | undefined, index: number) =>
+      entry?.topic !== batch.entries[index - 1]?.topic && isLimited(entry?.topic);
+    if (validation.isIdle && !batch.entries.some(beginsLimitedTopic)) return done();
     const { runtime, settings } = this.context.peer;
     // Catching up is no burst, so a message counts at the time when it was published. Only the
     // author's clock tells that time for a flooded line.
@@ -56,18 +64,22 @@ export class Delivery implements StreamReader {
     const atMs = nowMs - Math.min(ageMs, settings.retentionMs);
     const envelopeAt = this.envelopesOf(arrived);
     let openCount = batch.entries.length;
-    for (const [index, { topic, content }] of batch.entries.entries()) {
+    for (const [index, entry] of batch.entries.entries()) {
       const decided = (refusal: string | undefined) => {
         if (refusal === undefined) refusals.delete(index);
         else refusals.set(index, refusal);
         openCount -= 1;
         if (openCount === 0) done();
       };
+      if (entry === undefined) {
+        decided(undefined);
+        continue;
+      }
+      const { topic, content } = entry;
       const message = messageOf(envelopeAt(index), topic, copyOf(content));
-      const excess =
-        topic !== undefined && limiter.isLimited(topic)
-          ? limiter.take('stream', topic, Buffer.byteLength(content), batch.author, atMs)
-          : undefined;
+      const excess = isLimited(topic)
+        ? limiter.take('stream', topic, Buffer.byteLength(content), batch.author, atMs)
+        : undefined;
       // A peer with a validator of its own does not depend on the verdict of another.
       const isStopped = refusals.has(index) && !validation.validators.has(topic ?? '');
       if (excess !== undefined) decided(validation.refuse(message, excess));
@@ -93,9 +105,13 @@ export class Delivery implements StreamReader {
     /** Consecutive messages with the same outcome share one receipt. */
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
     const refused: Totals = new Map();
+    const isRetold = batch.first <= arrived.stream.cleared.last;
     for (let index = start; index < entries.length; index += 1) {
-      const { topic, content, wantsReceipt } = entries[index] as Entry;
-      if (!this.subscribes(topic)) continue;
+      const entry = entries[index];
+      if (entry === undefined) continue;
+      const { topic, content, wantsReceipt } = entry;
+      if (!this.subscribes(topic) || (isRetold && this.precedesSubscription(arrived, topic)))
+        continue;
       const error = refusals.size === 0 ? undefined : refusals.get(index);
       if (error === undefined) {
         this.reportRefused(author, refused);
@@ -110,6 +126,18 @@ export class Delivery implements StreamReader {
     this.reportRefused(author, refused);
     for (const { start: index, count, error } of receipts)
       this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
+  }
+
+  /**
+   * An author that sends messages again also sends those from just before the subscription. Clocks
+   * may sleep or be set, so a message counts as earlier only if all of them say so.
+   */
+  private precedesSubscription({ batch, publishedMs }: Arrived, topic = ''): boolean {
+    const { runtime, settings } = this.context.peer;
+    const since = this.subscriptions.own.sinceOf(topic);
+    if (since === undefined || settings.wantsHistory) return false;
+    const publishedAt = runtime.wallMs() - (runtime.monotonicMs() - publishedMs);
+    return publishedMs < since.monotonicMs && Math.max(publishedAt, batch.sentAt) < since.wallMs;
   }
 
   skipped(author: NodeId, count: number, totals: Totals | undefined, isVague: boolean): void {

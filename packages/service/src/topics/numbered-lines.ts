@@ -104,8 +104,8 @@ export class NumberedLines implements Route {
     const { runtime } = this.context.peer;
     const place = this.place(line, neighbor);
     if (place !== 'new') return place === 'known';
-    const bytes = this.streams.retention.join(line, data);
-    const batch = decodeBatch(Buffer.from(bytes), this.context.signer !== undefined);
+    const bytes = Buffer.concat([Buffer.from(`${line}\n`), ...(data ? [data] : [])]);
+    const batch = decodeBatch(bytes, this.context.signer !== undefined);
     if (batch === undefined) return false;
     // A flooded line has no age, and a wrong clock must not make it seem older than a subscriber.
     const publishedMs = runtime.monotonicMs();

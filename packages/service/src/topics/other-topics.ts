@@ -91,7 +91,8 @@ export class OtherTopics {
     const isOutdated = entry !== undefined && claim.incarnation < entry.claim.incarnation;
     const isKnown = entry !== undefined && isLive(entry.status) && entry.claim.profile.run === run;
     const known = this.lists.get(address);
-    const isFormerRun = known?.run !== run && claim.incarnation < (known?.joining?.incarnation ?? 0);
+    const isFormerRun =
+      known?.run !== run && claim.incarnation < (known?.joining?.incarnation ?? 0);
     if (!isLive(status) || isOutdated || isFormerRun) return finish();
     const list = this.listOf(claim);
     if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version ?? 0);

@@ -4,10 +4,11 @@
  *
  * A message that older versions must get travels in one of their lines: gossip, `Topic` or `Large`.
  * Such a *numbered line* also names its stream and its number, so it is the header of a batch of
- * one message. Decoding never throws.
+ * one message. An *excerpt* is a batch from which the author has left out some messages. It keeps
+ * the header, so its hash does not fit. Decoding never throws.
  */
 
-import { hash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { formatEndpoint, type NodeId, parseNodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
@@ -22,6 +23,13 @@ export interface Entry {
   /** Bytes and long texts are a buffer, for which subscribers get the field `data`. */
   readonly content: string | Buffer;
   readonly wantsReceipt: boolean;
+}
+
+/** A message on its way into a batch, which copies the content. */
+export interface NewEntry extends Omit<Entry, 'content'> {
+  readonly content: string | Uint8Array;
+  /** Subscribers get this text as bytes. */
+  readonly isLarge?: boolean;
 }
 
 /** A plain message is one of the assignment: a short text without a topic. */
@@ -40,73 +48,102 @@ export interface BatchHead {
 export interface Batch extends BatchHead {
   readonly form: 'Batch' | 'Gossip' | 'Topic' | 'Large';
   readonly header: string;
-  readonly entries: readonly Entry[];
+  /** A message that is left out of an excerpt is undefined. */
+  readonly entries: readonly (Entry | undefined)[];
 }
 
 const isBytesFlag = 1;
 const receiptFlag = 2;
 /** The topic is that of the message before, so its length and its name are left out. */
 const sameTopicFlag = 4;
+/** This byte alone stands for a message that is left out of an excerpt. */
+const omittedFlag = 8;
 /** The flags, the length of the topic, and the length of the content. */
-export const entryBytesMax = 6;
+const entryBytesMax = 6;
 
 const headerPattern =
   /^Batch:(\d{1,12}\.\d{3}):(\S+?):(\d{1,6}):(\d{1,12}):(\d{1,5}):([0-9a-f]{64})?(?::Signed:|$)/;
 const runPattern = /^(\d+\.\d{3})(?!0{6})(\d{6})$/;
 const signaturePattern = /:Signed:[\w-]{43}:[\w-]{86}$/;
 
-/** The body is valid only until the next call. @param sign adds a signature to a text. */
-export function encodeBatch(
-  { author, run, first, sentAt }: BatchHead,
-  entries: readonly Entry[],
-  sign?: (text: string) => string,
-): { header: string; body: Buffer } {
-  const body = encodeBody(entries);
-  const sum = sign === undefined ? '' : hash('sha256', body, 'hex');
-  const text = ['Batch', formatTimestamp(sentAt), author, run, first, entries.length, sum].join(
-    ':',
-  );
-  return { header: sign?.(text) ?? text, body };
-}
+/** Writes the body of one batch after another into the same memory, since fresh memory is slow. */
+export class BatchWriter {
+  count = 0;
+  /** The size of the body so far. */
+  bytes = 0;
+  private body = Buffer.alloc(0);
+  private lastTopic = '';
+  private tail: Uint8Array | undefined;
 
-/** Most bodies are written here, since fresh memory is slow. A character takes up to 3 bytes. */
-const scratch = Buffer.allocUnsafeSlow(262_144);
-
-function encodeBody(entries: readonly Entry[]): Buffer {
-  let size = 0;
-  for (const { topic = '', content } of entries)
-    size += entryBytesMax + topic.length + (typeof content === 'string' ? 3 : 1) * content.length;
-  const body = size <= scratch.length ? scratch : Buffer.allocUnsafe(size);
-  let at = 0;
-  let lastTopic = '';
-  for (const { topic = '', content, wantsReceipt } of entries) {
-    const isText = typeof content === 'string';
+  /**
+   * @param bytes the size of the content.
+   * @param isLast whether `finish` follows at once. The content is then not copied.
+   */
+  add({ topic = '', content, wantsReceipt, isLarge }: NewEntry, bytes: number, isLast = false) {
+    const isString = typeof content === 'string';
+    const isSameTopic = topic === this.lastTopic;
+    const body = this.withRoom(entryBytesMax + topic.length + (isLast ? 0 : bytes));
+    let at = this.bytes;
     body[at] =
-      (isText ? 0 : isBytesFlag) |
+      (isString && !isLarge ? 0 : isBytesFlag) |
       (wantsReceipt ? receiptFlag : 0) |
-      (topic === lastTopic ? sameTopicFlag : 0);
+      (isSameTopic ? sameTopicFlag : 0);
     at += 1;
-    if (topic !== lastTopic) {
+    if (!isSameTopic) {
       body[at] = topic.length;
       at += 1 + body.write(topic, at + 1, 'latin1');
-      lastTopic = topic;
+      this.lastTopic = topic;
     }
-    if (!isText) body.set(content, at + 4);
-    const length = isText ? body.write(content, at + 4) : content.length;
-    at = body.writeUInt32BE(length, at) + length;
+    at = body.writeUInt32BE(bytes, at);
+    if (isLast) this.tail = isString ? Buffer.from(content) : content;
+    else if (!isString) body.set(content, at);
+    // Only a text in ASCII has as many bytes as characters, and Latin-1 writes that faster.
+    else body.write(content, at, bytes, bytes === content.length ? 'latin1' : 'utf8');
+    this.bytes = at + (isLast ? 0 : bytes);
+    this.count += 1;
   }
-  return body.subarray(0, at);
+
+  /** The parts are valid only until the next call. @param sign adds a signature to a text. */
+  finish({ author, run, first, sentAt }: BatchHead, sign?: (text: string) => string) {
+    const { tail, count } = this;
+    const body = this.body.subarray(0, this.bytes);
+    const sum = sign === undefined ? '' : hashOf(body, tail);
+    const text = ['Batch', formatTimestamp(sentAt), author, run, first, count, sum].join(':');
+    const header = sign?.(text) ?? text;
+    const parts: Uint8Array[] = [Buffer.from(`${header}\n`), body];
+    if (tail !== undefined) parts.push(tail);
+    this.count = 0;
+    this.bytes = 0;
+    this.lastTopic = '';
+    this.tail = undefined;
+    return { header, parts };
+  }
+
+  private withRoom(bytes: number): Buffer {
+    const needed = this.bytes + bytes;
+    if (needed > this.body.length) this.body = Buffer.concat([this.body], 2 * needed);
+    return this.body;
+  }
 }
 
-function decodeBody(body: Buffer, count: number): Entry[] | undefined {
-  const entries: Entry[] = [];
+function hashOf(body: Buffer, tail: Uint8Array | undefined): string {
+  if (tail === undefined) return hash('sha256', body, 'hex');
+  return createHash('sha256').update(body).update(tail).digest('hex');
+}
+
+function decodeBody(body: Buffer, count: number, isExcerpt: boolean): Batch['entries'] | undefined {
+  const entries: (Entry | undefined)[] = [];
   let topic: string | undefined;
   let at = 0;
-  while (entries.length < count && at + entryBytesMax <= body.length) {
+  while (entries.length < count && at < body.length) {
     const flags = body[at] as number;
     at += 1;
+    if (isExcerpt && flags === omittedFlag) {
+      entries.push(undefined);
+      continue;
+    }
     if ((flags & sameTopicFlag) === 0) {
-      const end = at + 1 + (body[at] as number);
+      const end = at + 1 + (body[at] ?? 0);
       topic = body.toString('latin1', at + 1, end) || undefined;
       if (topic !== undefined && !isTopic(topic)) return undefined;
       at = end;
@@ -116,10 +153,48 @@ function decodeBody(body: Buffer, count: number): Entry[] | undefined {
     at = start + body.readUInt32BE(at);
     if (at === start || at > body.length) return undefined;
     const content =
-      flags & isBytesFlag ? body.subarray(start, at) : body.toString('utf8', start, at);
+      flags & isBytesFlag ? body.subarray(start, at) : body.toString(undefined, start, at);
     entries.push({ topic, content, wantsReceipt: (flags & receiptFlag) !== 0 });
   }
   return entries.length === count && at === body.length ? entries : undefined;
+}
+
+/** Makes excerpts of a batch that this peer has written. */
+export class Excerpts {
+  /** Each run has the consecutive messages on one topic, so its first message names that topic. */
+  private readonly runs: { topic: string; start: number; end: number; count: number }[] = [];
+  private readonly headerBytes: number;
+
+  constructor(private readonly bytes: Buffer) {
+    this.headerBytes = bytes.indexOf(0x0a) + 1;
+    let run: Excerpts['runs'][number] | undefined;
+    for (let at = this.headerBytes; at < bytes.length; at = run.end) {
+      const isSameTopic = ((bytes[at] as number) & sameTopicFlag) !== 0;
+      const lengthAt = isSameTopic ? at + 1 : at + 2 + (bytes[at + 1] as number);
+      if (run === undefined || !isSameTopic) {
+        run = { topic: bytes.toString('latin1', at + 2, lengthAt), start: at, end: at, count: 0 };
+        this.runs.push(run);
+      }
+      run.end = lengthAt + 4 + bytes.readUInt32BE(lengthAt);
+      run.count += 1;
+    }
+  }
+
+  /** @param isWanted gets `''` for a message without a topic. */
+  of(isWanted: (topic: string) => boolean): Buffer {
+    const { bytes, runs, headerBytes } = this;
+    const wanted = runs.map(({ topic }) => isWanted(topic));
+    const size = runs.reduce(
+      (sum, one, n) => sum + (wanted[n] ? one.end - one.start : one.count),
+      0,
+    );
+    const excerpt = Buffer.allocUnsafe(headerBytes + size).fill(omittedFlag);
+    let at = bytes.copy(excerpt, 0, 0, headerBytes);
+    runs.forEach(({ start, end, count }, n) => {
+      at += wanted[n] ? bytes.copy(excerpt, at, start, end) : count;
+    });
+    return excerpt;
+  }
 }
 
 export interface Header extends BatchHead {
@@ -167,20 +242,25 @@ function decodeNumberedLine(line: string): Header | undefined {
 /**
  * The buffers of the entries are parts of `bytes`. The signature itself is not checked here.
  * @param isSigned whether the network signs its messages.
+ * @param origin the hash is not checked if the bytes come straight from their author.
  */
-export function decodeBatch(bytes: Buffer, isSigned: boolean): Batch | undefined {
+export function decodeBatch(
+  bytes: Buffer,
+  isSigned: boolean,
+  origin: 'relay' | 'author' | 'excerpt' = 'relay',
+): Batch | undefined {
   const end = bytes.indexOf(0x0a);
   if (end < 0 || end > LIMITS.messageBytesMax) return undefined;
   const [header, body] = [bytes.toString('utf8', 0, end), bytes.subarray(end + 1)];
   const head = decodeHeader(header, isSigned);
   if (head === undefined) return undefined;
   const { form, author, run, first, sentAt, count, sha256, topic, text } = head;
-  const isHashed = form === 'Large' || (form === 'Batch' && isSigned);
+  const isHashed = form === 'Large' || (form === 'Batch' && isSigned && origin === 'relay');
   if (isHashed && hash('sha256', body, 'hex') !== sha256) return undefined;
   if (text !== undefined && body.length > 0) return undefined;
   // As in older versions, only the recipients of `Large` send a receipt.
   const single = { topic, content: text ?? body, wantsReceipt: form === 'Large' };
-  const entries = form === 'Batch' ? decodeBody(body, count) : [single];
+  const entries = form === 'Batch' ? decodeBody(body, count, origin === 'excerpt') : [single];
   return entries && { form, author, run, first, sentAt, header, entries };
 }
 

@@ -6,7 +6,7 @@
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { type Fields, parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
-import { encodeBinaryFrame } from '@hearsay/common/protocol/framing';
+import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopic } from '@hearsay/common/protocol/member-profile';
 import { type TopicsFrame, topicsFrameChecks } from './topics-frame.js';
 
@@ -15,8 +15,17 @@ export const streamsExtension = 'streams';
 /** `ip:port/run` names the stream of one run of one author. */
 export type StreamKey = string;
 
-/** The sender has the messages from `first` to `last`. If it seeks, it has no source for more. */
-export type Note = readonly [stream: StreamKey, first: number, last: number, isSeeking: boolean];
+/**
+ * The sender has the messages from `first` to `last`. If it seeks, it has no source for more. If it
+ * has passed, the author has left out messages before `first`, so its earlier notes no longer hold.
+ */
+export type Note = readonly [
+  stream: StreamKey,
+  first: number,
+  last: number,
+  isSeeking: boolean,
+  hasPassed?: true,
+];
 
 /** The number of messages on each topic, where `''` stands for no topic. */
 export type TopicTotals = readonly (readonly [topic: string, count: number])[];
@@ -50,6 +59,8 @@ export interface Want {
   readonly awakeMs?: number | undefined;
   /** The sender has the first bytes of the batch that ends with this message. */
   readonly resume?: readonly [last: number, bytes: number] | undefined;
+  /** The sender fetches a copy, for which it needs whole batches, and none before this message. */
+  readonly since?: number | undefined;
 }
 
 /** The following batches of the stream begin with the message `next`. */
@@ -92,6 +103,44 @@ export interface Data {
   readonly more?: true | undefined;
 }
 
+/**
+ * The author leaves out the messages from `from` to before `next`, since the receiver has not
+ * subscribed to them. If it has subscribed to some, an excerpt of one batch follows the line.
+ */
+export interface Pass extends Pick<Base, 'stream' | 'next' | 'proof'> {
+  readonly type: 'pass';
+  readonly from: number;
+  /** The oldest version of the receiver's topics by which the author has chosen. */
+  readonly version: number;
+  /** The ages of the first and of the last of these messages. */
+  readonly firstAgeMs: number;
+  readonly ageMs: number;
+  /** These count all messages before `next`. */
+  readonly totals?: TopicTotals | undefined;
+  /** These count only the messages from `since` on. */
+  readonly counts?: TopicTotals | undefined;
+  readonly since?: number | undefined;
+}
+
+/** The author should tell its position and its totals, and go back to `from` if that is given. */
+export interface Retell {
+  readonly type: 'retell';
+  readonly stream: StreamKey;
+  readonly from?: number;
+  /** For some time, the author should leave nothing out. */
+  readonly whole?: true | undefined;
+}
+
+/** The receiver should fetch the messages that it lacks, since the sender may end. */
+export interface Keep {
+  readonly type: 'keep';
+  readonly stream: StreamKey;
+  /** The messages before this one are not needed. */
+  readonly from?: number;
+  /** These members may not hear the author, so the receiver sends them a note. */
+  readonly behind?: readonly NodeId[];
+}
+
 const mapKinds = ['note', 'push', 'missed', 'fetch', 'audit', 'answer', 'unfollow'] as const;
 
 /** The lines of a delta of the shared maps follow it. */
@@ -109,7 +158,7 @@ export interface MapFrame {
 
 export interface Ack {
   readonly type: 'ack';
-  /** The sender has read this many bytes of `base`, `data` and `map` frames. */
+  /** The sender has read this many bytes of `base`, `data`, `pass` and `map` frames. */
   readonly bytes: number;
   /** So many of those bytes belong to `map` frames. */
   readonly mapBytes?: number | undefined;
@@ -159,9 +208,10 @@ export type StreamMessage =
   | Base
   | End
   | Intent
-  /** The receiver should fetch the messages from before its start, since the sender may end. */
-  | { readonly type: 'keep'; readonly stream: StreamKey }
+  | Keep
   | Data
+  | Pass
+  | Retell
   | Detour
   | TopicsFrame
   | Piece
@@ -215,6 +265,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     acceptsLoss: isFlag,
     awakeMs: optional(isCount),
     resume: optional(tupleOf(isCount, isCount)),
+    since: optional(isCount),
   },
   lacks: { stream: isKey },
   base: {
@@ -226,7 +277,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   end: positionChecks,
   closing: { others: optional(listOf(isKey)) },
   staying: {},
-  keep: { stream: isKey },
+  keep: { stream: isKey, from: optional(isCount), behind: optional(listOf(isKey)) },
   data: {
     stream: isKey,
     last: isCount,
@@ -234,6 +285,16 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     refused: optional(listOf(isCount)),
     offset: optional(isCount),
   },
+  pass: {
+    ...positionChecks,
+    from: isCount,
+    version: isCount,
+    firstAgeMs: isCount,
+    ageMs: isCount,
+    counts: optional(areTotals),
+    since: optional(isCount),
+  },
+  retell: { stream: isKey, from: optional(isCount) },
   ack: { bytes: isCount, mapBytes: optional(isCount) },
   detour: { from: isAddress, to: isAddress, hops: isCount },
   piece: {},
@@ -264,6 +325,15 @@ export interface Frame {
 export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
   const name: FrameName = message.type === 'map' ? `map/${message.kind}` : message.type;
   return { name, bytes: encodeStreamMessage(message, part) };
+}
+
+/** A frame whose last bytes, the part, have yet to be filled in. */
+export function frameWithRoom(message: Data, partBytes: number): Frame {
+  const line = `${JSON.stringify(message)}\n`;
+  const bytes = Buffer.allocUnsafe(binaryHeadBytes + line.length + partBytes);
+  bytes[0] = 0xff;
+  bytes.write(line, bytes.writeUInt32BE(line.length + partBytes, 1), 'latin1');
+  return { name: message.type, bytes };
 }
 
 /** @returns the whole frame. */

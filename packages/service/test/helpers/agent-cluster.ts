@@ -28,7 +28,7 @@ export class AgentCluster extends TestCluster {
       signer: transport === 'tls' ? testSigner(`key of ${port}`) : undefined,
       udp: { secret: String(port), name: String(port), utcOffsetMsAt: () => 0 },
       carriers,
-      neighbors: neighbors.map(addressAt),
+      [settings?.overlay === 'mesh' ? 'connect' : 'neighbors']: neighbors.map(addressAt),
       settings: { transport, neighborsMin: Math.max(1, neighbors.length), ...settings },
     };
     this.signers.set(port, options.signer);

@@ -1,7 +1,13 @@
 /** Batches, the frames that carry them, and the numbered lines of older versions. */
 
 import { encodeBinaryFrame, FrameDecoder } from '@hearsay/common/protocol/framing';
-import { decodeBatch, type Entry, encodeBatch, idsOfStream } from '@hearsay/service/wire/batch';
+import {
+  BatchWriter,
+  decodeBatch,
+  type Entry,
+  Excerpts,
+  idsOfStream,
+} from '@hearsay/service/wire/batch';
 import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -21,9 +27,25 @@ const entry: fc.Arbitrary<Entry> = fc.record(
 const entries = fc.array(entry, { minLength: 1 });
 
 function bytesOf(some: readonly Entry[], isSigned = false): Buffer {
-  const { header, body } = encodeBatch(head, some, isSigned ? (text) => text : undefined);
-  return Buffer.concat([Buffer.from(`${header}\n`), body]);
+  const writer = new BatchWriter();
+  for (const [at, one] of some.entries())
+    writer.add(one, Buffer.byteLength(one.content), at === some.length - 1 && at % 2 === 0);
+  return Buffer.concat(writer.finish(head, isSigned ? (text) => text : undefined).parts);
 }
+
+test('an excerpt has the wanted messages at their places, and passes for no whole batch', () => {
+  const property = fc.property(
+    entries,
+    fc.subarray(['', 't', 'socket.io:/chat']),
+    (some, topics) => {
+      const excerpt = new Excerpts(bytesOf(some)).of((topic) => topics.includes(topic));
+      const wanted = some.map((one) => (topics.includes(one.topic ?? '') ? one : undefined));
+      expect(decodeBatch(excerpt, false, 'excerpt')?.entries).toEqual(wanted);
+      if (wanted.includes(undefined)) expect(decodeBatch(excerpt, false)).toBeUndefined();
+    },
+  );
+  fc.assert(property, { seed: 1 });
+});
 
 test('any messages come out of a batch as they went in', () => {
   const property = fc.property(entries, fc.boolean(), (some, isSigned) => {

@@ -1,0 +1,105 @@
+/**
+ * Decides which neighbor hears of a change when, so that a turn costs nothing for the neighbors
+ * that it does not concern:
+ * - A neighbor that wants the stream or seeks a source is served at the end of the turn.
+ * - An author in a mesh soon gets a note, by which it learns who is behind (`Keepers`).
+ * - The other neighbors get a note at the next tick. A peer that has the stream from such an author
+ *   tells them only once, since they have it from the author too.
+ */
+
+import type { HostContext } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { Sender } from './sender.js';
+import type { Stream } from './stream.js';
+import type { StreamTable } from './stream-table.js';
+
+export interface ScheduleHost {
+  readonly context: HostContext;
+  readonly senders: ReadonlyMap<unknown, Sender>;
+  readonly table: StreamTable;
+  flush(isTick?: boolean): void;
+}
+
+export class Schedule {
+  /** The senders that have something to send, or wait for room. */
+  readonly due = new Set<Sender>();
+  private readonly eager = new Map<Stream, readonly Sender[]>();
+  /** The streams that have changed since the last tick, and since their authors were told. */
+  private readonly grown = new Set<Stream>();
+  private readonly unacknowledged = new Set<Stream>();
+  private readonly tickTimer: Timer;
+  private readonly authorsTimer: Timer;
+
+  constructor(private readonly host: ScheduleHost) {
+    const { timers } = host.context;
+    this.tickTimer = timers.create(() => {
+      for (const sender of host.senders.values()) sender.announceMore();
+      host.flush(true);
+    });
+    this.authorsTimer = timers.create(() => {
+      this.tellAuthors();
+      host.flush();
+    });
+  }
+
+  /** The result of `Sender.isEager` may have changed. */
+  forgetEager(): void {
+    if (this.eager.size > 0) this.eager.clear();
+  }
+
+  eagerFor(stream: Stream): readonly Sender[] {
+    const known = this.eager.get(stream);
+    if (known !== undefined) return known;
+    const eager = [...this.host.senders.values()].filter((one) => one.isEager(stream));
+    this.eager.set(stream, eager);
+    return eager;
+  }
+
+  changed(stream: Stream): void {
+    const { context, table } = this.host;
+    const eager = this.eagerFor(stream);
+    for (const sender of eager) sender.changed(stream);
+    if (eager.length > 0) context.runtime.requestBatchEnd();
+    this.grown.add(stream);
+    this.tickSoon();
+    if (this.unacknowledged.has(stream) || !table.find(stream.key)?.source.selectingAuthor) return;
+    this.unacknowledged.add(stream);
+    if (!this.authorsTimer.isSet) this.authorsTimer.after(context.limits.keepCheckMs);
+  }
+
+  flush(isTick: boolean): void {
+    if (isTick) this.tick();
+    for (const sender of this.due) {
+      sender.flush(isTick);
+      if (!sender.isBlocked) this.due.delete(sender);
+      if (sender.hasWorkForTick) this.tickSoon();
+    }
+  }
+
+  tickSoon(): void {
+    if (!this.tickTimer.isSet) this.tickTimer.after(this.host.context.limits.noteIntervalMs);
+  }
+
+  private tick(): void {
+    const { senders, table } = this.host;
+    this.tellAuthors();
+    for (const stream of this.grown) {
+      const source = table.find(stream.key)?.source;
+      const isQuiet = source?.isAnnounced === true && source.selectingAuthor !== undefined;
+      for (const sender of senders.values()) sender.grown(stream, isQuiet);
+      if (source !== undefined) source.isAnnounced = true;
+    }
+    this.grown.clear();
+    this.forgetEager();
+    for (const sender of senders.values()) this.due.add(sender);
+  }
+
+  private tellAuthors(): void {
+    const { senders, table } = this.host;
+    for (const stream of this.unacknowledged) {
+      const author = table.find(stream.key)?.source.selectingAuthor;
+      senders.get(author?.neighbor)?.grown(stream, false);
+    }
+    this.unacknowledged.clear();
+  }
+}

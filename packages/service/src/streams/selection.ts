@@ -1,0 +1,163 @@
+/**
+ * Chooses which messages of this peer a neighbor in a mesh gets. The others are left out, and the
+ * neighbor is told in `pass` frames how far the stream has come and on which topics. Such a frame
+ * waits for the next wanted message or the next tick, so a message costs only its subscribers.
+ *
+ * The neighbor may have subscribed since this peer has last heard of it. So each frame names the
+ * version of the topics by which it was chosen, and the neighbor can ask for it again.
+ */
+
+import type { HostContext } from '@hearsay/common/node/service';
+import type { Channel } from '../link/channel.js';
+import type { Subscriptions } from '../topics/subscriptions.js';
+import { frameOf, type Pass } from '../wire/stream-message.js';
+import type { Stream } from './stream.js';
+import { countsOf, type Stored } from './stream-log.js';
+import { add, type Totals } from './totals.js';
+
+export interface SelectionHost {
+  readonly context: HostContext;
+  readonly subscriptions: Subscriptions;
+}
+
+/** The messages that were left out since the last frame. */
+interface Untold {
+  readonly from: number;
+  readonly version: number;
+  readonly firstMs: number;
+  readonly offset: number;
+  last: Stored;
+}
+
+export class Selection {
+  /** Until this time the neighbor gets whole batches, because it keeps or relays them. */
+  wholeUntilMs = Number.NEGATIVE_INFINITY;
+  /** When the neighbor was last sent a message that it has subscribed to. */
+  servedMs = Number.NEGATIVE_INFINITY;
+  private untold: Untold | undefined;
+  /** The messages that the neighbor has yet to count. Without these it needs the totals. */
+  private counts: { readonly since: number; readonly topics: Totals } | undefined;
+  private hasTotals = false;
+  /** The last frame had no counts. */
+  private isOpen = false;
+  private isUrgent = false;
+
+  constructor(
+    private readonly host: SelectionHost,
+    private readonly channel: Channel,
+    readonly stream: Stream,
+  ) {}
+
+  /** The first message of which the neighbor has heard nothing, if some were left out. */
+  get untoldFrom(): number | undefined {
+    return this.untold?.from;
+  }
+
+  /** The neighbor's position has changed in another way than by this object. */
+  reset(): void {
+    this.untold = undefined;
+    this.forgetTotals();
+  }
+
+  forgetTotals(): void {
+    this.counts = undefined;
+    this.hasTotals = false;
+  }
+
+  /** The next frame does not wait for the tick. */
+  hurry(): void {
+    this.isUrgent = true;
+  }
+
+  readonly isWanted = (topic: string): boolean =>
+    topic === '' || this.host.subscriptions.subscribes(this.channel.neighbor.id, topic);
+
+  shareOf({ topics, header, publishedMs }: Stored): 'all' | 'some' | 'none' {
+    // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
+    if (this.version === undefined || !header.startsWith('Batch')) {
+      this.servedMs = publishedMs;
+      return 'all';
+    }
+    let wantedCount = 0;
+    const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
+    for (const topic of all) if (this.isWanted(topic)) wantedCount += 1;
+    if (wantedCount > 0) this.servedMs = publishedMs;
+    if (wantedCount === all.length) return 'all';
+    if (this.wholeUntilMs === Number.NEGATIVE_INFINITY) return wantedCount > 0 ? 'some' : 'none';
+    if (this.nowMs < this.wholeUntilMs) return 'all';
+    // A relay that still needs all batches learns of their end only from a frame.
+    this.wholeUntilMs = Number.NEGATIVE_INFINITY;
+    this.hurry();
+    return wantedCount > 0 ? 'some' : 'none';
+  }
+
+  sentWhole(stored: Stored): void {
+    if (this.isOpen) this.count(stored);
+  }
+
+  leaveOut(stored: Stored): void {
+    const { first: from, publishedMs: firstMs, offset } = stored;
+    this.untold ??= { from, version: this.version as number, firstMs, offset, last: stored };
+    this.untold.last = stored;
+    this.count(stored);
+  }
+
+  get hasWork(): boolean {
+    return this.untold !== undefined || this.isOpen;
+  }
+
+  /** Messages that the neighbor may ask for again must not wait until they are evicted. */
+  isDue(isTick: boolean): boolean {
+    const { untold } = this;
+    if (untold === undefined) return isTick && this.isOpen;
+    const isLong =
+      untold.last.offset - untold.offset > this.host.context.settings.retentionBytes / 16;
+    return isTick || this.isUrgent || isLong || untold.version !== this.version;
+  }
+
+  /**
+   * Sends what the neighbor has yet to hear about the messages before `next`.
+   * @param excerpt has the wanted messages of the one batch that is left out.
+   */
+  tell(next: number, isTick: boolean, excerpt?: Buffer): boolean {
+    const { untold, counts, hasTotals, nowMs } = this;
+    const { key, log } = this.stream;
+    const topicCount = (hasTotals ? counts?.topics.size : log.totals?.size) ?? 0;
+    const isCounted = isTick || topicCount <= this.host.context.limits.passedTopicsMax;
+    const pass: Pass = {
+      type: 'pass',
+      stream: key,
+      from: untold?.from ?? next,
+      next,
+      version: untold?.version ?? 0,
+      firstAgeMs: Math.floor(nowMs - (untold?.firstMs ?? nowMs)),
+      ageMs: Math.floor(nowMs - (untold?.last.publishedMs ?? nowMs)),
+      proof: excerpt ? undefined : untold?.last.header,
+      ...(isCounted && !hasTotals && { totals: [...(log.pastOf(next).totals ?? [])] }),
+      ...(isCounted && hasTotals && { since: counts?.since, counts: [...(counts?.topics ?? [])] }),
+    };
+    if (!this.channel.sendCounted(frameOf(pass, excerpt))) return false;
+    this.untold = undefined;
+    this.isUrgent = false;
+    this.isOpen = !isCounted;
+    this.hasTotals ||= isCounted;
+    if (isCounted) this.counts = undefined;
+    return true;
+  }
+
+  private count(stored: Stored): void {
+    if (!this.hasTotals) return;
+    const counted = this.stream.log.totals;
+    this.counts ??= { since: stored.first, topics: new Map() };
+    for (const [topic, number] of countsOf(stored))
+      if (counted?.has(topic)) add(this.counts.topics, topic, number);
+  }
+
+  private get version(): number | undefined {
+    return this.host.subscriptions.versionOf(this.channel);
+  }
+
+  private get nowMs(): number {
+    return this.host.context.runtime.monotonicMs();
+  }
+}

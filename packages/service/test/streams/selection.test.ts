@@ -1,0 +1,213 @@
+/** In a mesh, messages travel only to their subscribers, and the promises of the streams stay. */
+import { LIMITS } from '@hearsay/common/limits';
+import type { PeerValues } from '@hearsay/peer/settings/options';
+import { idAt } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
+import { numbered, StreamCluster } from '../helpers/stream-cluster.js';
+
+/** Peer 1 is the author. Each further peer has the topics of its letters, such as `ab`. */
+class Mesh extends StreamCluster {
+  constructor(
+    topics: readonly string[],
+    private readonly settings: Partial<PeerValues> = {},
+  ) {
+    super({ transport: settings.transport ?? 'tcp' });
+    for (const [at, letters] of ['', ...topics].entries()) this.add(at + 1, letters);
+    this.wait(3_000);
+  }
+
+  add(port: number, letters: string, more: Partial<PeerValues> = {}): this {
+    const topics = Object.fromEntries([...letters].map((letter) => [letter, {}]));
+    const others = Array.from({ length: port - 1 }, (_, at) => at + 1);
+    const lan = {
+      overlay: 'mesh',
+      livenessIntervalMs: 1_000,
+      strikesMax: 6,
+      detect: 'fast',
+    } as const;
+    const settings = { ...lan, messageRate: 10_000_000, ...this.settings, ...more };
+    return this.start(port, others, { name: `m${port}`, topics, settings });
+  }
+
+  /** Publishes each text in one turn, on the topic of its first letter. */
+  send(...texts: string[]): this {
+    for (const text of texts) this.burst(1, [text], { topic: text[0] as string });
+    return this;
+  }
+
+  /** From now on, counts the bytes that reach each peer. */
+  countBytes(): (port: number) => number {
+    const bytes = new Map<string | undefined, number>();
+    this.simulator.tapStreams(({ counterpart }, { length }) => {
+      const to = counterpart?.owner.id;
+      bytes.set(to, (bytes.get(to) ?? 0) + length);
+    });
+    return (port) => bytes.get(idAt(port)) ?? 0;
+  }
+}
+
+const on = (topic: string, count: number, length = 0) =>
+  numbered(1, count, length).map((text) => topic + text);
+const mixed = (count: number) => numbered(1, count).flatMap((n) => [`a${n}`, `b${n}`, `c${n}`]);
+const only = (letters: string, texts: string[]) =>
+  texts.filter((text) => letters.includes(text[0] as string));
+
+describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
+  test('a member gets the bodies of its own topics only, in their order and with their IDs', () => {
+    const cluster = new Mesh(['ab', 'b', '', 'abc'], { transport });
+    const bytesAt = cluster.countBytes();
+    const texts = mixed(200).map((text) => text.padEnd(500, '.'));
+    for (let at = 0; at < texts.length; at += 10) cluster.send(...texts.slice(at, at + 10)).wait(5);
+    cluster.wait(1_500);
+    expect([2, 3, 4].map((port) => cluster.streamAt(port))).toEqual(
+      ['ab', 'b', ''].map((letters) => only(letters, texts)),
+    );
+    const onB = cluster.messagesAt(5).filter(({ topic }) => topic === 'b');
+    expect(cluster.messagesAt(3)).toEqual(onB);
+    expect(bytesAt(3)).toBeLessThan(bytesAt(5) / 2);
+    expect(bytesAt(4)).toBeLessThan(bytesAt(5) / 30);
+  });
+
+  test('a subscriber that was cut off gets its messages from a keeper after the author has crashed', () => {
+    const cluster = new Mesh(['a', 'b', '', ''], { transport }).send('a0', 'b0').wait(1_500);
+    cluster
+      .cut([2], [1, 3, 4, 5])
+      .send(...mixed(20))
+      .wait(1_000)
+      .peerAt(1)
+      .kill();
+    cluster.wait(10_000).heal().wait(20_000);
+    expect(cluster.streamAt(2)).toEqual(['a0', ...on('a', 20)]);
+    expect([3, 4, 5].flatMap((port) => cluster.gapsAt(port))).toEqual([]);
+  });
+});
+
+test('noteIntervalMs: the members that get no messages exchange no frames among each other', () => {
+  const cluster = new Mesh(['a', '', '', '', '', '']).send('a0').wait(3_000);
+  const frames = cluster.tapFrames();
+  for (const text of on('a', 100)) cluster.send(text).wait(100);
+  const notes = frames.filter(({ type }) => type === 'notes');
+  expect(frames.filter(({ type }) => type === 'pass').length).toBeLessThanOrEqual(5 * 11);
+  expect(notes.length).toBeLessThanOrEqual(5 * 11 + 10_000 / LIMITS.keepCheckMs);
+  cluster.wait(3_000);
+  frames.length = 0;
+  cluster.wait(30_000);
+  expect(frames.filter(({ type }) => type !== 'read' && type !== 'piece')).toEqual([]);
+});
+
+describe('a topic counts from the call of subscribe', () => {
+  test('also if the author hears of the call only after it has published', () => {
+    const cluster = new Mesh(['b', 'a']).send('a0', 'b0').wait(1_500).send('a1').wait(100);
+    cluster.agent(2).subscribe('a');
+    cluster.send('a2', 'b2', 'a3').wait(50);
+    expect(cluster.streamAt(2)).toEqual(['b0', 'a2', 'b2', 'a3']);
+  });
+
+  test('also if the member is cut off from the author', () => {
+    const cluster = new Mesh(['', '', '']).send('a0').wait(1_500).cut([1], [2]);
+    cluster.agent(2).subscribe('a');
+    expect(cluster.send('a1', 'b1').wait(4_000).streamAt(2)).toEqual(['a1']);
+  });
+
+  test('and a member that subscribes all the time keeps up', () => {
+    const cluster = new Mesh(['a']);
+    const texts = mixed(300);
+    for (let at = 0; at < texts.length; at += 3) {
+      cluster.agent(2).subscribe(`user:${at}`);
+      cluster.send(...texts.slice(at, at + 3)).wait(1);
+    }
+    expect(cluster.wait(20).streamAt(2)).toEqual(only('a', texts));
+  });
+});
+
+test('a validator sees its topic without a subscription', () => {
+  const cluster = new Mesh(['a', '']);
+  const seen: string[] = [];
+  cluster.agent(3).validate('a', ({ text }, decide) => {
+    seen.push(text);
+    decide('accept');
+  });
+  cluster.send(...mixed(3)).wait(1_500);
+  expect([seen, cluster.streamAt(3)]).toEqual([on('a', 3), []]);
+});
+
+describe('keepers', () => {
+  test('bring the messages around a cut link, and get no more when it works again', () => {
+    const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500).cut([1], [2]);
+    expect(cluster.send('a1', 'b1').wait(1_500).streamAt(2)).toEqual(['a0', 'a1']);
+    cluster.heal().wait(LIMITS.sourcePatienceMsMax).send('a2').wait(1_000 + LIMITS.wholeBatchesMs);
+    const bytesAt = cluster.countBytes();
+    cluster.send(...on('a', 100, 900)).wait(1_500);
+    expect(cluster.messagesAt(2)).toHaveLength(103);
+    expect(Math.max(...[3, 4, 5].map(bytesAt))).toBeLessThan(5_000);
+  });
+
+  test.each(['flush', 'close'])(
+    'have the history after %s, although nobody had subscribed',
+    (call) => {
+      const cluster = new Mesh(['', '', '']).send(...mixed(5)).wait(2_000);
+      if (call === 'close')
+        expect(cluster.finish((done) => cluster.agent(1).handOver(done))).toBe(undefined);
+      else
+        expect(cluster.finish((done) => cluster.agent(1).flush(done))).toMatchObject({ ok: true });
+      cluster.peerAt(1).kill();
+      cluster.add(5, 'b', { wantsHistory: true });
+      expect(cluster.wait(5_000).streamAt(5)).toEqual(on('b', 5));
+    },
+  );
+
+  test('hand their copies on when they close', () => {
+    const cluster = new Mesh(['', '', '', '']).send(...mixed(5)).wait(2_000);
+    for (const port of [1, 2, 3, 4]) cluster.wait(1_000).agent(port).leave();
+    cluster.wait(1_000).add(6, 'b', { wantsHistory: true });
+    expect(cluster.wait(5_000).streamAt(6)).toEqual(on('b', 5));
+  });
+});
+
+describe('gaps', () => {
+  const wide = (round: number) => numbered(1, 100).map((n) => `user:${n} ${round}`);
+
+  test('are exact among many topics, whose counts the member has yet to get', () => {
+    const cluster = new Mesh([''], { retentionMs: 2_000 });
+    cluster.agent(2).subscribe('user:7');
+    const send = (round: number) => {
+      for (const text of wide(round))
+        cluster.burst(1, [text], { topic: text.split(' ')[0] as string });
+      cluster.wait(10);
+    };
+    cluster.wait(100);
+    for (const round of [1, 2]) send(round);
+    cluster.cut([1], [2]).wait(10_000);
+    for (const round of [3, 4, 5]) send(round);
+    cluster.wait(5_000).heal().wait(20_000);
+    expect(cluster.streamAt(2)).toEqual(['user:7 1', 'user:7 2', 3]);
+    expect(cluster.gapsAt(2)).toMatchObject([{ exact: true, topics: { 'user:7': 3 } }]);
+  });
+
+  /** Only peer 3 hears of the last messages, and only an excerpt. */
+  const withLoneReader = () => {
+    const cluster = new Mesh(['a', 'a', '']).send('a0', 'b0').wait(1_500);
+    return cluster.cut([1], [2, 4]).send('a1', 'b1', 'a2').wait(10);
+  };
+
+  test('tell a subscriber exactly what an author has taken with it in a crash', () => {
+    const cluster = withLoneReader();
+    cluster.peerAt(1).kill();
+    cluster.wait(20_000);
+    expect(cluster.gapsAt(2)).toMatchObject([{ exact: true, topics: { a: 2 } }]);
+    expect(cluster.gapsAt(4)).toEqual([]);
+  });
+
+  test('wait for an author that is only cut off', () => {
+    const cluster = withLoneReader().cut([1], [3]).wait(30_000);
+    expect(cluster.heal().wait(30_000).streamAt(2)).toEqual(['a0', 'a1', 'a2']);
+  });
+});
+
+test('sendBufferBytes: the only subscriber slows the publisher, however many other members idle', () => {
+  const cluster = new Mesh(['a', '', ''], { retentionBytes: 4_000_000 }).send('a0').wait(3_000);
+  cluster.agent(2).setBusy(true);
+  expect(cluster.send(...on('a', 8_000, 900)).wait(1_500).acceptedCount).toBeLessThan(2_000);
+  cluster.agent(2).setBusy(false);
+  expect(cluster.wait(1_000).messagesAt(2)).toHaveLength(8_001);
+});

@@ -58,7 +58,8 @@ export class OwnStream {
   private readonly writer = new BatchWriter();
   private topics: Stored['topics'] = '';
   private openedMs = 0;
-  private sealedMs = Number.NEGATIVE_INFINITY;
+  /** The end of the turn after the last batch, whose writes may have taken longer than `batchMs`. */
+  private writtenMs = Number.NEGATIVE_INFINITY;
   private idleTurns = 0;
   private turnBytes = 0;
   private readonly bufferBytes: number;
@@ -122,12 +123,15 @@ export class OwnStream {
 
   /** Ends the current batch, unless the next turn may bring more messages for it. */
   endTurn(): void {
-    if (this.writer.count === 0) return;
     const { runtime, limits, settings } = this.host.context;
-    const isLoaded = this.openedMs - this.sealedMs < limits.batchMs;
+    if (this.writer.count === 0) {
+      if (this.writtenMs === Number.POSITIVE_INFINITY) this.writtenMs = runtime.monotonicMs();
+      return;
+    }
+    const isLoaded = this.openedMs - this.writtenMs < limits.batchMs;
     const mayWait = isLoaded && !settings.yieldsAfterEachMessage && this.idleTurns < idleTurnsMax;
-    if (!mayWait || runtime.monotonicMs() - this.openedMs >= limits.batchMs) return this.seal();
-    this.idleTurns += 1;
+    if (mayWait && runtime.monotonicMs() - this.openedMs < limits.batchMs) this.idleTurns += 1;
+    else this.seal();
     runtime.requestBatchEnd();
   }
 
@@ -145,7 +149,7 @@ export class OwnStream {
 
   private store(last: number, header: string, topics: Stored['topics'], parts: Uint8Array[]) {
     const publishedMs = this.host.context.runtime.monotonicMs();
-    this.sealedMs = publishedMs;
+    this.writtenMs = Number.POSITIVE_INFINITY;
     const batch = { last, header, topics, publishedMs, refused: undefined };
     return this.host.store(this.stream, batch, parts);
   }

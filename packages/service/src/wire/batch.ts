@@ -98,7 +98,7 @@ export class BatchWriter {
     if (isLast) this.tail = isString ? Buffer.from(content) : content;
     else if (!isString) body.set(content, at);
     // Only a text in ASCII has as many bytes as characters, and Latin-1 writes that faster.
-    else body.write(content, at, bytes, bytes === content.length ? 'latin1' : 'utf8');
+    else body.write(content, at, bytes === content.length ? 'latin1' : 'utf8');
     this.bytes = at + (isLast ? 0 : bytes);
     this.count += 1;
   }

@@ -69,7 +69,7 @@ export class OwnRecord {
     const recordOf = (one: Profile) =>
       this.context.signed(`${selfId}:${incarnation}:${encodeProfile({ ...one, run: this.run })}`);
     let record = recordOf(profile);
-    // The longest address and the longest tags leave no room. Others then take it for an old node's.
+    // The longest address and tags leave no room, so the record then looks like an old node's.
     if (Buffer.byteLength(`Member:suspect:${record}`) > limits.messageBytesMax)
       record = recordOf({ ...profile, topicsVersion: undefined });
     this.knownIncarnation = incarnation;

@@ -1,4 +1,4 @@
-/** The frame `topics`, and the pages of a member's topic log that follow it. Nothing here throws. */
+/** The frame `topics`, and the pages of a topic log that follow it. Decoding never throws. */
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { isObject, parseObject } from '@hearsay/common/json';

@@ -94,6 +94,7 @@ function handle(
     case 'detour':
       return void parts.detours.receive(channel.neighbor, message, body);
     case 'topics':
+      sender.topicsChanged();
       return parts.subscriptions.receive(channel, message, body);
     case 'hello':
       streams.greeted(sender, message);

@@ -97,7 +97,6 @@ export class StreamHandover {
   ask(heirs: Heirs): void {
     const { stream, last } = this;
     const [key, first, , , ...passed] = stream.noteOf(false);
-    this.askForCopies(heirs);
     for (const sender of heirs.staying) {
       if (this.asked.has(sender)) continue;
       if (sender.selection?.untoldFrom !== undefined) sender.hurry(stream);
@@ -108,6 +107,7 @@ export class StreamHandover {
       ];
       if (sender.channel.send({ type: 'notes', notes })) this.asked.add(sender);
     }
+    this.askForCopies(heirs);
   }
 
   /** The neighbors that have come to the end can fetch a copy without delaying their messages. */

@@ -15,15 +15,19 @@ export interface KeepersHost {
   readonly context: HostContext;
   readonly staying: readonly Sender[];
   readonly absent: AbsentMembers;
+  senderTo(address: NodeId): Sender | undefined;
 }
 
 /** A member should have the messages up to `last` soon after `sinceMs`, and needs them `from`. */
-type Debt = { readonly from: number; readonly last: number; readonly sinceMs: number };
+interface Debt {
+  readonly from: number;
+  readonly last: number;
+  readonly sinceMs: number;
+  readonly isLate: boolean;
+}
 
 /** A member is behind if it has not acknowledged a message after so many checks. */
 const patientChecks = 2;
-/** A keeper gets whole batches for so many checks after the last one that has needed it. */
-const lingeringChecks = 5;
 
 /** Whether a neighbor lacks messages from this one on, because the author has left them out. */
 export function hasPassed({ held }: Sender, stream: Stream, from: number): boolean {
@@ -57,7 +61,7 @@ export class Keepers {
     this.timer = host.context.timers.create((nowMs) => this.check(nowMs));
   }
 
-  /** This follows each new batch. */
+  /** This follows each new batch, and the loss of a neighbor, which may have been a keeper. */
   watch(): void {
     if (!this.timer.isSet) this.timer.after(this.host.context.limits.keepCheckMs);
   }
@@ -65,25 +69,58 @@ export class Keepers {
   private check(nowMs: number): void {
     const { stream, host, checked } = this;
     const { log } = stream;
-    const { keepCheckMs } = host.context.limits;
     const debts = this.debtsAt(nowMs);
-    const late = [...debts].filter(([, one]) => nowMs - one.sinceMs >= patientChecks * keepCheckMs);
-    const isKept = late.length === 0 || this.keep(new Map(late), nowMs);
+    const late = new Map([...debts].filter(([, { isLate }]) => isLate));
+    this.choose(late);
+    const isKept = late.size === 0 || this.keep(late);
     const isUntold = host.staying.some((one) => (one.positionIn(stream) ?? log.next) < log.next);
     this.debts = debts;
     this.checked = { next: log.next, offset: log.offset };
-    const isSettled = late.length === debts.size && isKept && !isUntold;
+    const isSettled = late.size === debts.size && isKept && !isUntold;
     if (!log.isEmpty && (!isSettled || checked.next < log.next)) this.watch();
+  }
+
+  /** Copies would add to the load of a member that is reading. An old node acknowledges late. */
+  private patienceMsFor(id: NodeId, nowMs: number): number {
+    const { keepCheckMs, stallMs } = this.host.context.limits;
+    const usualMs = patientChecks * keepCheckMs;
+    const channel = this.host.senderTo(id)?.channel;
+    if (channel === undefined) return usualMs;
+    return nowMs - channel.acknowledgedMs < usualMs || !channel.understands('pass')
+      ? stallMs
+      : usualMs;
+  }
+
+  private choose(late: ReadonlyMap<NodeId, Debt>): void {
+    const { stream, host } = this;
+    const { keepersMax } = host.context.limits;
+    const able =
+      late.size === 0 ? [] : host.staying.filter((one) => !late.has(one.channel.neighbor.id));
+    const former = this.chosen.filter((one) => able.includes(one));
+    for (const { selection } of this.chosen) if (selection) selection.isKeeper = false;
+    this.chosen = [...new Set([...former, ...chooseKeepers(able, stream, keepersMax)])].slice(
+      0,
+      keepersMax,
+    );
+    for (const { selection } of this.chosen) if (selection) selection.isKeeper = true;
   }
 
   private debtsAt(nowMs: number): Map<NodeId, Debt> {
     const { stream, host } = this;
     const { log } = stream;
+    const { keepCheckMs } = host.context.limits;
     const debts = new Map<NodeId, Debt>();
     const add = (id: NodeId, had: number, last: number) => {
       const known = this.debts.get(id);
-      if (known !== undefined && had < known.last) debts.set(id, { ...known, from: had + 1 });
-      else if (had < last) debts.set(id, { from: had + 1, last, sinceMs: nowMs });
+      const waitedMs = nowMs - (known?.sinceMs ?? nowMs);
+      if (known !== undefined && had < known.last) {
+        const isLate = known.isLate || waitedMs >= this.patienceMsFor(id, nowMs);
+        debts.set(id, { ...known, from: had + 1, isLate });
+      } else if (had < last) {
+        // A member that was late stays so until it has been on time once.
+        const isLate = known?.isLate === true && waitedMs > (patientChecks + 1) * keepCheckMs;
+        debts.set(id, { from: had + 1, last, sinceMs: nowMs, isLate });
+      }
     };
     // A member that has acknowledged nothing is owed the messages since it has appeared.
     const guessFor = (id: NodeId) => (this.debts.get(id)?.from ?? this.checked.next) - 1;
@@ -98,21 +135,17 @@ export class Keepers {
   }
 
   /** @returns whether the keepers have all that the members may need. */
-  private keep(late: ReadonlyMap<NodeId, Debt>, nowMs: number): boolean {
+  private keep(late: ReadonlyMap<NodeId, Debt>): boolean {
     const { stream, host } = this;
     const { key, log } = stream;
     const { limits, settings } = host.context;
     const from = Math.max(log.first, Math.min(...[...late.values()].map((one) => one.from)));
-    const prompt = host.staying.filter(({ channel }) => !late.has(channel.neighbor.id));
-    const others = chooseKeepers(prompt, stream, limits.keepersMax);
-    const former = this.chosen.filter((one) => prompt.includes(one));
-    this.chosen = [...new Set([...former, ...others])].slice(0, limits.keepersMax);
     // A keeper gets nothing new while it fetches, and eviction could overtake it under heavy load.
     const isCalm = log.offset - this.checked.offset < settings.retentionBytes / 64;
     const mayFetch = isCalm || log.bytesFrom(from) < settings.retentionBytes / 8;
     const behind = [...late.keys()].slice(0, limits.absentHoldersMax);
     for (const keeper of this.chosen) {
-      keeper.sendWhole(nowMs + lingeringChecks * limits.keepCheckMs);
+      keeper.hurry(stream);
       keeper.channel.send({ type: 'keep', stream: key, from: mayFetch ? from : log.next, behind });
     }
     const isComplete = (one: Sender) =>

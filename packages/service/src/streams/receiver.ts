@@ -9,7 +9,14 @@ import type { Channel } from '../link/channel.js';
 import type { Inflow } from '../link/inflow.js';
 import type { Subscriptions } from '../topics/subscriptions.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
-import { type Base, type Data, type End, type Pass, streamKeyOf } from '../wire/stream-message.js';
+import {
+  type Base,
+  type Data,
+  type End,
+  type Pass,
+  type StreamKey,
+  streamKeyOf,
+} from '../wire/stream-message.js';
 import { emptyPast } from './past.js';
 import type { Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
@@ -67,12 +74,8 @@ export class Receiver {
     const stream = older ?? live;
     // The batch was on its way when this peer changed its source.
     if (data.last < (stream?.nextToReceive ?? 0)) return undefined;
-    if (!stream || !source || stream.nextToReceive === 0) {
-      // An author begins to send unasked. It must stop if this peer was not ready.
-      if (source?.current?.channel === channel) source.dropped(channel, data.last);
-      else channel.send({ type: 'notes', notes: [[data.stream, 0, 0, true]] });
-      return undefined;
-    }
+    if (!stream || !source || stream.nextToReceive === 0)
+      return void this.refuseUnasked(channel, data.stream, data.last);
     const { neighbor } = channel;
     const bytes = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
     const isTrusted = this.isClosed && neighbor.id === stream.author && !isResumed;
@@ -92,6 +95,13 @@ export class Receiver {
     const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
     this.add(channel, data.ageMs, { stream, batch, bytes, refusals, isCopy: stream === older });
     return undefined;
+  }
+
+  /** An author begins to send unasked. It must stop if this peer was not ready. */
+  private refuseUnasked(channel: Channel, key: StreamKey, last: number): void {
+    const source = this.streams.table.find(key)?.source;
+    if (source?.current?.channel === channel) source.dropped(channel, last);
+    else channel.send({ type: 'notes', notes: [[key, 0, 0, true]] });
   }
 
   private add(
@@ -129,8 +139,9 @@ export class Receiver {
     const { neighbor } = channel;
     const { from, next, ageMs } = pass;
     const { stream, source } = this.streams.table.find(pass.stream) ?? {};
-    if (!stream || source?.current?.channel !== channel || source.olderFrom(channel))
-      return undefined;
+    if (!stream || stream.nextToReceive === 0)
+      return void this.refuseUnasked(channel, pass.stream, next - 1);
+    if (source?.current?.channel !== channel || source.olderFrom(channel)) return undefined;
     if (neighbor.id !== stream.author || from > next) return 'pass without authority';
     if (next < stream.nextToReceive) return undefined;
     if (from > stream.nextToReceive) return void source.dropped(channel, next - 1);

@@ -30,7 +30,8 @@ interface Untold {
 }
 
 export class Selection {
-  /** Until this time the neighbor gets whole batches, because it keeps or relays them. */
+  /** The neighbor gets whole batches while it is a keeper, and until a time if it has asked. */
+  isKeeper = false;
   wholeUntilMs = Number.NEGATIVE_INFINITY;
   /** When the neighbor was last sent a message that it has subscribed to. */
   servedMs = Number.NEGATIVE_INFINITY;
@@ -82,7 +83,7 @@ export class Selection {
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
     for (const topic of all) if (this.isWanted(topic)) wantedCount += 1;
     if (wantedCount > 0) this.servedMs = publishedMs;
-    if (wantedCount === all.length) return 'all';
+    if (wantedCount === all.length || this.isKeeper) return 'all';
     if (this.wholeUntilMs === Number.NEGATIVE_INFINITY) return wantedCount > 0 ? 'some' : 'none';
     if (this.nowMs < this.wholeUntilMs) return 'all';
     // A relay that still needs all batches learns of their end only from a frame.
@@ -112,7 +113,7 @@ export class Selection {
     if (untold === undefined) return isTick && this.isOpen;
     const isLong =
       untold.last.offset - untold.offset > this.host.context.settings.retentionBytes / 16;
-    return isTick || this.isUrgent || isLong || untold.version !== this.version;
+    return isTick || this.isUrgent || isLong;
   }
 
   /**

@@ -98,6 +98,11 @@ export class Sender {
     if (this.cursors.has(stream)) this.changed(stream);
   }
 
+  /** The neighbor may now want some of the messages that were just left out. */
+  topicsChanged(): void {
+    if (this.selection?.untoldFrom !== undefined) this.hurry(this.selection.stream);
+  }
+
   sendWhole(untilMs: number): void {
     const { selection } = this;
     if (selection === undefined) return;

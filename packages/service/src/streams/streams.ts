@@ -333,6 +333,7 @@ export class Streams {
     this.channelRevision += 1;
     for (const { source } of this.table.values()) source.removed(sender.channel);
     sender.endTransfer();
+    this.keepers?.watch();
     this.schedule.due.delete(sender);
     this.schedule.forgetEager();
     if (!this.service.closing.has(neighbor)) this.absent.add(sender);

@@ -103,6 +103,12 @@ describe('a topic counts from the call of subscribe', () => {
     expect(cluster.streamAt(2)).toEqual(['b0', 'a2', 'b2', 'a3']);
   });
 
+  test('and such a message does not wait for a later one', () => {
+    const cluster = new Mesh(['']).send('a0').wait(1_500);
+    cluster.agent(2).subscribe('a');
+    expect(cluster.send('a1').wait(20).streamAt(2)).toEqual(['a1']);
+  });
+
   test('also if the member is cut off from the author', () => {
     const cluster = new Mesh(['', '', '']).send('a0').wait(1_500).cut([1], [2]);
     cluster.agent(2).subscribe('a');
@@ -135,7 +141,11 @@ describe('keepers', () => {
   test('bring the messages around a cut link, and get no more when it works again', () => {
     const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500).cut([1], [2]);
     expect(cluster.send('a1', 'b1').wait(1_500).streamAt(2)).toEqual(['a0', 'a1']);
-    cluster.heal().wait(LIMITS.sourcePatienceMsMax).send('a2').wait(1_000 + LIMITS.wholeBatchesMs);
+    cluster
+      .heal()
+      .wait(LIMITS.sourcePatienceMsMax)
+      .send('a2')
+      .wait(1_000 + LIMITS.wholeBatchesMs);
     const bytesAt = cluster.countBytes();
     cluster.send(...on('a', 100, 900)).wait(1_500);
     expect(cluster.messagesAt(2)).toHaveLength(103);
@@ -155,6 +165,13 @@ describe('keepers', () => {
       expect(cluster.wait(5_000).streamAt(5)).toEqual(on('b', 5));
     },
   );
+
+  test('get each message once while a member is away, however rare the messages are', () => {
+    const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500).cut([2], [1, 3, 4, 5]);
+    const frames = cluster.wait(10_000).send('a1').wait(5_000).tapFrames();
+    for (const text of on('b', 10)) cluster.send(text).wait(5_000);
+    expect(frames.filter(({ type }) => type === 'data')).toHaveLength(10 * LIMITS.keepersMax);
+  });
 
   test('hand their copies on when they close', () => {
     const cluster = new Mesh(['', '', '', '']).send(...mixed(5)).wait(2_000);

@@ -46,6 +46,7 @@ export class Sender {
   /** This is undefined until the neighbor has sent its `hello`. */
   start: Start | undefined;
   readonly held = new WeakMap<Stream, Held>();
+  wantsHistory = false;
   /** The streams that the neighbor has yet to hear of. The last ones are named first. */
   unannounced: Stream[] = [];
   /** This is undefined until this peer publishes in a mesh. */
@@ -183,6 +184,10 @@ export class Sender {
     this.selectionOf(stream)?.reset();
     this.host.schedule.forgetEager();
     if (this.current?.stream === stream && this.isRecent) this.endTransfer();
+  }
+
+  retire(stream: Stream): void {
+    for (const table of [this.held, this.supplied, this.lastNotes]) table.delete(stream);
   }
 
   endTransfer(): void {

@@ -93,6 +93,10 @@ export class Source {
     return this.state.kind === 'seeking' ? undefined : this.state.from;
   }
 
+  get isBackfilling(): boolean {
+    return this.state.kind === 'backfilling';
+  }
+
   /** The channel to the author, if that is the source and may leave messages out. */
   get selectingAuthor(): Channel | undefined {
     const channel = this.current?.channel;
@@ -233,6 +237,13 @@ export class Source {
     if (this.current !== undefined) this.seek(this.current.channel);
   }
 
+  /** All neighbors have the whole stream, and will say so if it goes on after all. */
+  retire(): void {
+    this.release();
+    this.state = { kind: 'seeking' };
+    this.suppliers.clear();
+  }
+
   private stop(): void {
     this.timer.clear();
     if (this.state.kind === 'backfilling') this.state.older.stop();
@@ -288,7 +299,7 @@ export class Source {
   private watch(): void {
     if (this.timer.isSet) return;
     const last = this.knownLast;
-    const isBackfilling = this.state.kind === 'backfilling';
+    const { isBackfilling } = this;
     if (!isBackfilling && (last === 0 || last < this.stream.nextToReceive)) {
       this.slow = undefined;
       return this.patience.reset();

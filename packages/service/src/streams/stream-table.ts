@@ -51,12 +51,16 @@ export interface TableHost extends StreamHost, Omit<SourceHost, 'changed'> {
 /** The history waits, so that a program can still subscribe when its peer has joined. */
 const historyDelayMs = 1_000;
 const samplesMax = 256;
+/** No known member lacks a retired stream, so a few samples of them are enough. */
+const retiredSamplesMax = 4;
 /** The new streams of this many milliseconds cause one pass over the table. */
 const condenseDelayMs = 10_000;
 
 export class StreamTable {
   /** The stream that changed longest ago comes first. */
   private readonly known: BoundedMap<StreamKey, KnownStream>;
+  /** The known streams that are not retired (`Retirement`). */
+  private readonly unretired = new Set<KnownStream>();
   private readonly forgotten: BoundedMap<StreamKey, Forgotten>;
   /** Another neighbor gets some time to bring these streams. */
   private readonly missed = new BoundedMap<StreamKey, Forgotten & { isOwed: boolean }>(
@@ -88,6 +92,16 @@ export class StreamTable {
     return [...this.known.values()];
   }
 
+  active(): KnownStream[] {
+    return [...this.unretired];
+  }
+
+  retire(known: KnownStream): void {
+    this.unretired.delete(known);
+    known.source.retire();
+    if (this.newest === known.stream) this.newest = undefined;
+  }
+
   find(key: StreamKey): KnownStream | undefined {
     return this.known.get(key);
   }
@@ -114,6 +128,7 @@ export class StreamTable {
     this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
     const known = { stream, source: new Source(this.host, stream, this.readsFromMs) };
     this.known.set(key, known);
+    this.unretired.add(known);
     if (this.known.size > limits.detailedStreamsMax && !this.condenseTimer.isSet)
       this.condenseTimer.after(condenseDelayMs);
     if (position === undefined) return known;
@@ -125,8 +140,10 @@ export class StreamTable {
 
   changed(stream: Stream): void {
     const known = stream === this.newest ? undefined : this.known.get(stream.key);
-    if (known !== undefined) this.known.setNewest(stream.key, known);
     this.newest = stream;
+    if (known === undefined) return;
+    this.known.setNewest(stream.key, known);
+    this.unretired.add(known);
   }
 
   /** The runs of the earlier processes at an address. */
@@ -141,20 +158,26 @@ export class StreamTable {
 
   /** A new neighbor hears of the newest streams at once, and later of all since its start. */
   announce(sender: Sender): void {
-    const all = this.oldestFirst();
+    const isOwed = ({ activeMs }: Stream) => activeMs >= (sender.start as Start).earliestMs;
+    const isNamed = (one: KnownStream) =>
+      this.unretired.has(one) ||
+      isOwed(one.stream) ||
+      (sender.wantsHistory && !one.stream.log.isEmpty);
+    const all = oldestFirst(this.values().filter(isNamed));
+    const retired = this.values().filter((one) => !isNamed(one));
     for (const stream of all.splice(-this.host.context.limits.announcedStreamsMax))
       sender.noteSoon(stream);
-    const isOwed = ({ activeMs }: Stream) => activeMs >= (sender.start as Start).earliestMs;
     sender.unannounced = all.filter(isOwed);
     // A neighbor that is too young for the other streams may meet a peer that is not.
     const omitted = all.filter((stream) => !isOwed(stream)).slice(-samplesMax);
+    omitted.push(...oldestFirst(retired).slice(-retiredSamplesMax));
     this.tell(sender, [...this.forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
   }
 
   /** The newest streams without messages in which none of these neighbors has a position yet. */
   unknownTo(senders: readonly Sender[]): Stream[] {
-    return this.oldestFirst()
+    return oldestFirst(this.active())
       .slice(-this.host.context.limits.announcedStreamsMax)
       .filter(({ log }) => log.isEmpty && log.next > 1)
       .filter((stream) => !senders.some(({ held }) => held.has(stream)));
@@ -164,12 +187,6 @@ export class StreamTable {
   leave(staying: readonly Sender[]): void {
     const samples = this.unknownTo(staying).map(sampleOf);
     for (const sender of staying) this.tell(sender, samples);
-  }
-
-  private oldestFirst(): Stream[] {
-    return this.values()
-      .map(({ stream }) => stream)
-      .sort((a, b) => a.activeMs - b.activeMs);
   }
 
   private tell({ channel, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
@@ -192,12 +209,14 @@ export class StreamTable {
   // Forgetting
 
   private condense(): void {
-    const silent = this.oldestFirst().filter(({ log }) => log.isEmpty);
+    const silent = oldestFirst(this.values()).filter(({ log }) => log.isEmpty);
     for (const { log } of silent.slice(0, -this.host.context.limits.detailedStreamsMax))
       log.condense();
   }
 
-  private forget({ stream, source }: KnownStream): void {
+  private forget(known: KnownStream): void {
+    const { stream, source } = known;
+    this.unretired.delete(known);
     const { key, log, activeMs, sentAt, isVague } = stream;
     const { next } = log;
     const last = Math.max(source.knownLast, stream.nextToReceive - 1);
@@ -265,6 +284,10 @@ export class StreamTable {
   private get nowMs(): number {
     return this.host.context.runtime.monotonicMs();
   }
+}
+
+function oldestFirst(all: readonly KnownStream[]): Stream[] {
+  return all.map(({ stream }) => stream).sort((a, b) => a.activeMs - b.activeMs);
 }
 
 function sampleOf({ key, log, activeMs }: Stream): [StreamKey, Forgotten] {

@@ -78,6 +78,7 @@ import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
 import { Receiver } from './receiver.js';
 import { Retention } from './retention.js';
+import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
 import { Sender } from './sender.js';
 import { StartTime } from './start-time.js';
@@ -123,6 +124,7 @@ export class Streams {
   /** When this peer offered the extension to each neighbor. */
   readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
+  private readonly retirement: Retirement;
   private readonly uplink: Uplink;
   private readonly startTime: StartTime;
   /** Neighbors have named these runs of the earlier processes at this address. */
@@ -151,6 +153,7 @@ export class Streams {
     this.table = new StreamTable(this);
     this.transfers = new Transfers(signer === undefined || closedBy(settings) !== undefined);
     this.schedule = new Schedule(this);
+    this.retirement = new Retirement(service, this);
   }
 
   /** Offers the extension to all neighbors. @param others further names for the same line. */
@@ -308,7 +311,8 @@ export class Streams {
     this.service.closing.delete(neighbor);
     this.channelRevision += 1;
     const runs = this.table.runsAt(neighbor.id);
-    channel.greet({ ...this.startTime.greeting, ...(runs.length > 0 && { runs }) });
+    const noHistory = !this.context.settings.wantsHistory || undefined;
+    channel.greet({ ...this.startTime.greeting, noHistory, ...(runs.length > 0 && { runs }) });
     this.schedule.forgetEager();
     if (this.own !== undefined) this.introduce(this.own.stream, sender);
     sender.flush();
@@ -318,6 +322,7 @@ export class Streams {
   greeted(sender: Sender, hello: Hello): void {
     if (sender.start !== undefined) return;
     sender.channel.greeted(hello);
+    sender.wantsHistory = hello.noHistory !== true;
     sender.start = this.startTime.read(hello, sender.channel.offeredMs);
     if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);
     this.table.announce(sender);
@@ -334,6 +339,7 @@ export class Streams {
     for (const { source } of this.table.values()) source.removed(sender.channel);
     sender.endTransfer();
     this.keepers?.watch();
+    this.retirement.checkSoon();
     this.schedule.due.delete(sender);
     this.schedule.forgetEager();
     if (!this.service.closing.has(neighbor)) this.absent.add(sender);

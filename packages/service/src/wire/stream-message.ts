@@ -43,6 +43,8 @@ export interface Hello {
   readonly startedAt?: number | undefined;
   /** The runs of earlier processes at the receiver's address, which it must not use again. */
   readonly runs?: readonly number[];
+  /** The sender asks for no messages from before its start. */
+  readonly noHistory?: true | undefined;
   /** The names of the frames that the sender understands. */
   readonly frames?: readonly string[];
 }

@@ -221,6 +221,26 @@ describe('gaps', () => {
   });
 });
 
+test('a newcomer pays nothing for the members that have left', () => {
+  const cluster = new Mesh(['a', '']);
+  const notesOfJob = (port: number) => {
+    const frames = cluster.tapFrames();
+    cluster
+      .add(port, '')
+      .wait(500)
+      .burst(port, ['a'], { topic: 'a' })
+      .wait(100)
+      .agent(port)
+      .leave();
+    cluster.wait(3_000);
+    return frames.flatMap((one) => (one.type === 'notes' ? one.notes : [])).length;
+  };
+  const costs = Array.from({ length: 20 }, (_, n) => notesOfJob(4 + n));
+  expect(costs.at(-1)).toBeLessThanOrEqual(costs[1] as number);
+  expect(cluster.textsAt(2)).toHaveLength(20);
+  expect(cluster.add(24, 'a', { wantsHistory: true }).wait(5_000).textsAt(24)).toHaveLength(20);
+});
+
 test('sendBufferBytes: the only subscriber slows the publisher, however many other members idle', () => {
   const cluster = new Mesh(['a', '', ''], { retentionBytes: 4_000_000 }).send('a0').wait(3_000);
   cluster.agent(2).setBusy(true);

@@ -21,7 +21,8 @@ export class Fifo<T> {
     const item = this.items[this.taken];
     this.items[this.taken] = undefined;
     this.taken += 1;
-    if (2 * this.taken >= this.items.length) {
+    // A queue that is mostly empty would otherwise need a new array for each item.
+    if (this.taken >= 32 && 2 * this.taken >= this.items.length) {
       this.items = this.items.slice(this.taken);
       this.taken = 0;
     }

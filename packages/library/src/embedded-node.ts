@@ -21,7 +21,7 @@ import { StartError } from '@hearsay/runtime/start-error';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
-import { Inbox } from './inbox.js';
+import { Inbox, type Task } from './inbox.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import type { NodeEvents, PeerOptions, WarningCode, WarningDetails } from './types.js';
 import { codeOfEvent, warningOf } from './warnings.js';
@@ -61,7 +61,7 @@ export abstract class EmbeddedNode<
   #httpServer: HttpServer | undefined;
   readonly #files: string[] = [];
   /** The events of the start wait here until the caller has the node and can listen. */
-  #heldEvents: (() => void)[] | undefined = [];
+  #heldEvents: Task[] | undefined = [];
   /** The warnings of the start wait for the first listener, however late it is added. */
   readonly #unheard: (() => void)[] = [];
   #closing: Promise<void> | undefined;
@@ -152,7 +152,7 @@ export abstract class EmbeddedNode<
   }
 
   /** Schedules code of the program, unless the node is closing. */
-  protected notify(event: () => void): void {
+  protected notify(event: Task): void {
     if (this.closed) return;
     if (this.#heldEvents === undefined) this.inbox.add(event);
     else this.#heldEvents.push(event);

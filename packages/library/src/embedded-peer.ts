@@ -3,12 +3,14 @@
  * and events, and runs the code of the program outside of the peer's own calls.
  */
 
+import type { EventEmitter } from 'node:events';
 import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
+import { behaviorOf } from '@hearsay/peer/settings/behavior';
 import { joinMs, PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Machine } from '@hearsay/runtime/machine';
@@ -16,11 +18,10 @@ import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
 import { isLive } from '@hearsay/service/members/member-entry';
-import type { AgentError, AgentEvent, Done } from '@hearsay/service/types';
+import type { AgentEvent } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
   errorOf,
-  lateFailure,
   orThrow,
   readAskOptions,
   readHandlerOptions,
@@ -30,22 +31,23 @@ import {
   readReadyOptions,
   readRequest,
 } from './call-options.js';
+import { type CallKind, Calls } from './calls.js';
 import { ClusterWorker } from './cluster-worker.js';
+import { Dispatcher } from './dispatcher.js';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, TimeoutError } from './errors.js';
-import { MessageQueue } from './message-queue.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
 import {
-  answerOf,
+  answer,
   checkFunction,
   type FailureListener,
   shown,
   verdictOf,
 } from './program-functions.js';
 import { type MapCall, SharedMap } from './shared-map.js';
-import { TopicHandlers } from './topic-handlers.js';
+import type { TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
@@ -55,33 +57,24 @@ const dialBackMs = 250;
 const acknowledgeMs = 2_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
-/** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
-const backlogBytesMax = 8_000_000;
 
+const overtaking: CallKind = { mayOvertake: true };
 const aloneWarning =
   'published without a neighbor, so the message may be lost: see ready({ members })';
 
 export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> implements api.Peer {
   readonly #values: EmbeddedPeerValues;
-  readonly #queue: MessageQueue;
+  readonly #dispatcher: Dispatcher;
+  readonly #handlers: TopicHandlers;
+  readonly #calls: Calls;
   readonly #monitor = new PeerMonitor();
-  readonly #pendingCalls = new Set<Done<never>>();
-  readonly #isIdle = () => this.#pendingCalls.size === 0;
-  readonly #validators = new Map<string, api.Validator | undefined>();
-  readonly #handlers = new TopicHandlers(
-    () => this.#newQueue(),
-    (topic, error) => this.#failed('HANDLER_FAILED', `a handler of ${topic} has failed`, error),
-  );
   /** These subscriptions outlast their handlers. */
   readonly #lastingTopics: Set<string>;
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
   #maps: Maps | undefined;
   #closeTimeoutMs: number | undefined;
   #loss: api.Loss | undefined;
-  readonly #backlogBytes = { messages: 0, maps: 0 };
-  readonly #isBusy = { messages: false, maps: false };
   #responder: { readonly call: api.Responder; remove(): void } | undefined;
-  #droppedMessages = 0;
   #worker: ClusterWorker | undefined;
   #controlSocket: { close(): void } | undefined;
 
@@ -97,50 +90,70 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   private constructor(environment: Environment, options: api.PeerOptions) {
     super(environment, options, 'peer');
     this.#values = readPeerOptions(options, environment);
-    this.#queue = this.#newQueue();
+    this.#dispatcher = new Dispatcher(environment, this.inbox, {
+      peer: this as EventEmitter & this,
+      queueSize: this.#values.queueSize,
+      yieldsAfterEachMessage: behaviorOf(this.#values).yieldsAfterEachMessage,
+      failed: this.#failed,
+      waitingBytes: () => this.node.agent.waitingBytes,
+      notify: (task) => this.notify(task),
+      setBusy: (isBusy, lane) => this.node.agent.setBusy(isBusy, lane),
+      gap: (gap) => {
+        this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
+        this.#emitGap(gap);
+      },
+    });
+    this.#handlers = this.#dispatcher.handlers;
+    this.#calls = new Calls(environment, this.inbox, this.#dispatcher);
     this.#lastingTopics = new Set(this.#values.topics.map(([topic]) => topic));
   }
 
   // Calls
 
-  async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
-    const options = readPublishOptions(given, this.inbox.add);
-    if (this.closed) throw errorOf(closedError('publish()'));
-    // Most messages are accepted at once, and then need no further promise.
-    let early: Result<api.PublishResult, AgentError> | undefined;
-    let finish: Done<api.PublishResult> = (result) => {
-      early = result;
-    };
-    this.node.agent.publish(content, options, (result) => finish(result));
-    const mayOvertake = options.onProgress === undefined;
-    const result =
-      early?.ok && mayOvertake && this.inbox.size === 0
-        ? early.value
-        : await this.#call<api.PublishResult>((done) => {
-            finish = done;
-            if (early !== undefined) done(early);
-          }, mayOvertake);
-    if (options.topic !== undefined && this.node.context.settings.yieldsAfterEachMessage)
-      await new Promise<void>((done) => this.environment.defer(done));
-    if (result.sentTo === 0 && this.mayWarn('alone')) this.warn(aloneWarning, 'PUBLISHED_ALONE');
+  publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
+    const yields = this.node.context.settings.yieldsAfterEachMessage && given?.topic !== undefined;
+    const mayOvertake = given?.onProgress === undefined;
+    const onValue = yields ? undefined : this.#warnIfAlone;
+    const published = this.#calls.start<api.PublishResult>(
+      (done) => {
+        const options = readPublishOptions(given, this.inbox.add);
+        if (this.closed) throw errorOf(closedError('publish()'));
+        this.node.agent.publish(content, options, done);
+      },
+      mayOvertake && !yields ? this.#usualPublish : { mayOvertake, isPaced: mayOvertake, onValue },
+    );
+    return yields ? this.#afterTurn(published) : published;
+  }
+
+  async #afterTurn(published: Promise<api.PublishResult>): Promise<api.PublishResult> {
+    const result = await published;
+    await new Promise<void>((done) => this.environment.defer(done));
+    this.#warnIfAlone(result);
     return result;
   }
 
-  async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
-    const options = readAskOptions(given, this.inbox.add);
-    return this.#call((done) => this.#openAgent.ask(text, options, done));
+  readonly #warnIfAlone = ({ sentTo }: api.PublishResult): void => {
+    if (sentTo === 0 && this.mayWarn('alone')) this.warn(aloneWarning, 'PUBLISHED_ALONE');
+  };
+
+  readonly #usualPublish = { mayOvertake: true, isPaced: true, onValue: this.#warnIfAlone };
+
+  ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
+    return this.#calls.start((done) => {
+      const options = readAskOptions(given, this.inbox.add);
+      this.#openAgent.ask(text, options, done);
+    });
   }
 
-  async request(member: string | api.Member, content: string | Uint8Array, given = {}) {
-    const { member: name, ...options } = readRequest(member, given);
-    return this.#call<api.Answer>(
-      (done) => this.#openAgent.request(name, content, options, done),
-      true,
-    );
+  request(member: string | api.Member, content: string | Uint8Array, given = {}) {
+    return this.#calls.start<api.Answer>((done) => {
+      const request = readRequest(member, given);
+      this.#openAgent.request(request.member, content, request, done);
+    }, overtaking);
   }
 
   fetchMembers(): Promise<api.MemberInfo[]> {
-    return this.#call((done) => this.#openAgent.refreshMembers((all) => done(success(all))));
+    return this.#calls.start((done) => this.#openAgent.refreshMembers((all) => done(success(all))));
   }
 
   async setTags(changes: api.TagChanges): Promise<api.Tags> {
@@ -222,33 +235,6 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     return this.node.agent;
   }
 
-  /**
-   * The promise settles after the callbacks that the call has deferred.
-   * @param mayOvertake whether it skips a backlog that is long, or that a loop has no room for.
-   */
-  #call<T>(start: (done: Done<T>) => void, mayOvertake = false, isOfMaps = false): Promise<T> {
-    return new Promise((resolve, reject) => {
-      let state: 'starting' | 'pending' | 'done' = 'starting';
-      const done: Done<T> = (result) => {
-        // During the call, the stack still leads to the caller, even if it awaits nothing.
-        const error = !result.ok && state === 'starting' && errorOf(result.error);
-        const settle = () =>
-          error ? reject(error) : resolve(result.ok ? result.value : lateFailure(result.error));
-        const isFull = this.inbox.size >= this.#readersRoom;
-        const isBusy = this.#isBusy.maps || (this.#isBusy.messages && !isOfMaps);
-        if (mayOvertake && (isFull || isBusy)) this.environment.defer(settle);
-        else this.inbox.addResult(settle, isOfMaps);
-        state = 'done';
-        this.#pendingCalls.delete(done);
-      };
-      start(done);
-      if (state !== 'starting') return;
-      state = 'pending';
-      this.#pendingCalls.add(done);
-      this.environment.passTimeUntil?.(this.#isIdle);
-    });
-  }
-
   // Shared state
 
   map<T>(name: string): api.SharedMap<T> {
@@ -259,7 +245,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       if (this.#maps === undefined) maps.watch(isWatched, (changes) => this.#emitChanges(changes));
       this.#maps = maps;
       const call: MapCall = (start) =>
-        this.#call((done) => start(this.#openAgent, done), true, true);
+        this.#calls.start<undefined>((done) => start(this.#openAgent, done), {
+          ...overtaking,
+          isOfMaps: true,
+        });
       this.#sharedMaps.set(name, new SharedMap(name, maps, call));
     }
     return this.#sharedMaps.get(name) as api.SharedMap<T>;
@@ -270,9 +259,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     for (const change of changes) {
       const { value = '' } = change;
       const bytes = 1_000 + (typeof value === 'string' ? value.length : bytesIn(value));
-      this.#addBacklog(bytes, 'maps');
+      this.#dispatcher.addBacklog(bytes, 'maps');
       this.inbox.add(() => {
-        this.#addBacklog(-bytes, 'maps');
+        this.#dispatcher.addBacklog(-bytes, 'maps');
         this.#sharedMaps.get(change.map)?.emit('change', change);
       }, true);
     }
@@ -316,10 +305,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       this.warn(`${risk}: close the network with a \`secret\``, 'OPEN_RESPONDER');
     }
     const remove = this.node.agent.respond((query, reply) => {
-      this.notify(async () => {
-        const answer = await answerOf(responder, query, this.#failed);
-        if (!this.closed) reply(answer);
-      });
+      this.notify(() =>
+        answer(responder, query, this.#failed, (given) => this.closed || reply(given)),
+      );
       return true;
     });
     this.#responder = { call: responder, remove };
@@ -333,9 +321,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
         () => this.closed || this.#check(validator as api.Validator, message, decide),
       );
     orThrow(this.#openAgent.validate(topic, validator && check));
-    const before = this.#validators.get(topic);
+    const { validators } = this.#dispatcher;
+    const before = validators.get(topic);
     this.#warnIfReplaced(`validate('${topic}')`, 'VALIDATOR_REPLACED', before, validator);
-    this.#validators.set(topic, validator);
+    if (validator === undefined) validators.delete(topic);
+    else validators.set(topic, validator);
   }
 
   async #check(
@@ -350,30 +340,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   // Events
 
   [Symbol.asyncIterator](): AsyncIterator<api.Message> {
-    return this.#queue.read();
+    return this.#dispatcher.queue.read();
   }
 
   get droppedMessages(): number {
-    return this.#droppedMessages;
-  }
-
-  #newQueue(): MessageQueue {
-    return new MessageQueue(this.#values.queueSize, this.inbox, this.environment, {
-      dropped: () => {
-        this.#droppedMessages += 1;
-      },
-      gap: (gap) => {
-        this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
-        this.#emitGap(gap);
-      },
-    });
-  }
-
-  /** The room in the fullest queue that a loop or a handler reads. Infinite if there is none. */
-  get #readersRoom(): number {
-    let room = this.#queue.hasReaders ? this.#queue.room : Infinity;
-    for (const queue of this.#handlers.queues) room = Math.min(room, queue.room);
-    return room;
+    return this.#dispatcher.droppedCount;
   }
 
   protected override listenerAdded(event: string): void {
@@ -382,44 +353,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   #handleEvent(event: AgentEvent): void {
-    if ('member' in event) this.notify(() => this.emit(`member-${event.event}`, event.member));
-    if (event.event === 'gap') this.notify(() => this.#emitGap(event.gap));
-    // Repair can also bring what this address has published before a restart.
-    if (event.event !== 'message' || event.message.author === this.address) return;
-    const { message } = event;
-    const { topic = '' } = message;
-    const wasValidated = this.#validators.get(topic) !== undefined;
-    const bytes = 1_000 + (message.data ?? message.text).length;
-    if (!this.closed) this.#addBacklog(bytes, 'messages');
-    this.notify(() => {
-      this.#addBacklog(-bytes, 'messages');
-      const validator = this.#validators.get(topic);
-      if (wasValidated || validator === undefined) return this.#deliver(message);
-      // The message has arrived during the start, before the program could call `validate`.
-      void this.#check(validator, message as api.TopicMessage, (verdict) => {
-        if (verdict === 'accept') this.notify(() => this.#deliver(message));
-      });
-    });
-  }
-
-  #addBacklog(bytes: number, lane: 'messages' | 'maps'): void {
-    const wasBusy = this.#isBusy[lane];
-    this.#backlogBytes[lane] += bytes;
-    this.#isBusy[lane] = this.#backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1);
-    if (this.#isBusy[lane] !== wasBusy) this.node.agent.setBusy(!wasBusy, lane);
-  }
-
-  #deliver(message: api.Message): void {
-    // A program that only listens for events needs no queue.
-    const listenerCount = this.listenerCount('message');
-    const isTaken = this.#handlers.has(message.topic ?? '') || listenerCount > 0;
-    if (this.#queue.hasReaders || !isTaken) this.#queue.push(message);
-    this.#handlers.deliver(message);
-    this.emit('message', message);
-    // A loop needs its turn, and so does a program that waits with `once`.
-    const hasLoop = this.#queue.hasReaders || this.#handlers.queues.size > 0;
-    const isAwaited = hasLoop || this.listenerCount('message') !== listenerCount;
-    this.inbox.goesOn = !isAwaited && !this.node.context.settings.yieldsAfterEachMessage;
+    if (event.event === 'message') {
+      // Repair can also bring what this address has published before a restart.
+      if (event.message.author !== this.address) this.#dispatcher.receive(event.message);
+    } else if (event.event === 'gap') this.notify(() => this.#emitGap(event.gap));
+    else if ('member' in event) this.notify(() => this.emit(`member-${event.event}`, event.member));
   }
 
   #emitGap(gap: api.Gap): void {
@@ -488,7 +426,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   async flush(given: api.HandoverOptions = {}): Promise<void> {
     const timeoutMs = readHandoverTimeout(given);
-    await this.#call<undefined>((done) => this.#openAgent.flush(done, timeoutMs), true);
+    await this.#calls.start<undefined>(
+      (done) => this.#openAgent.flush(done, timeoutMs),
+      overtaking,
+    );
   }
 
   override close(options: api.HandoverOptions): Promise<api.Loss | undefined>;
@@ -536,9 +477,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected override onClosed(): void {
-    for (const queue of [this.#queue, ...this.#handlers.queues]) queue.end();
-    // A peer that a test has crashed calls nothing back.
-    for (const done of this.#pendingCalls) done(failure({ ...closedError(), unconfirmed: true }));
+    for (const queue of [this.#dispatcher.queue, ...this.#handlers.queues]) queue.end();
+    this.#calls.failAll({ ...closedError(), unconfirmed: true });
   }
 }
 

@@ -3,16 +3,29 @@ import type { Gap, Message } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { Fifo } from '@hearsay/common/fifo';
 import { LIMITS } from '@hearsay/common/limits';
+import { inOwnContext } from './async-context.js';
 import type { Environment } from './environment.js';
+import type { HeldBytes } from './held-bytes.js';
 import type { Inbox } from './inbox.js';
 
 /** If the queue is full, the readers get the time to read a batch before anything is dropped. */
 const batchMax = 512;
 const msPerMessage = 0.5;
 
+/** What the queues of one peer share. */
+export interface QueueHost {
+  readonly inbox: Inbox;
+  readonly environment: Environment;
+  readonly held: HeldBytes<MessageQueue>;
+  readonly heldBytesMax: number;
+  queuedCount: number;
+  droppedCount: number;
+  /** Takes the next message out of the inbox, if it is due and only this queue would get it. */
+  takeFor(queue: MessageQueue): Message | undefined;
+  gap(gap: Gap): void;
+}
+
 export class MessageQueue {
-  /** Only large messages count here. */
-  private bytes = 0;
   private readonly items = new Fifo<Message>();
   private readonly waitingReaders: (() => void)[] = [];
   private readonly readers = new Set<object>();
@@ -24,9 +37,7 @@ export class MessageQueue {
 
   constructor(
     private readonly sizeMax: number,
-    private readonly inbox: Inbox,
-    private readonly environment: Environment,
-    private readonly events: { dropped(): void; gap(gap: Gap): void },
+    private readonly host: QueueHost,
   ) {}
 
   get hasReaders(): boolean {
@@ -41,25 +52,45 @@ export class MessageQueue {
     return this.sizeMax - this.items.length;
   }
 
-  /** Call this in a callback of the inbox. */
-  push(item: Message): void {
+  /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
+  push(item: Message): boolean {
+    const { host } = this;
+    const { held, inbox } = host;
     this.isSlow &&= this.items.length > 0;
-    this.bytes += item.data?.length ?? 0;
-    while (this.room === 0 || this.bytes > LIMITS.heldContentBytesMax) {
-      const { receivedFrom, author = receivedFrom, topic = '' } = this.takeOldest();
-      if (this.losses.size === 0) this.inbox.add(() => this.reportLosses());
-      const topics = this.losses.getOrCreate(author, () => new Map());
-      topics.set(topic, (topics.get(topic) ?? 0) + 1);
-      this.events.dropped();
-    }
+    if (this.room === 0) this.dropOldest();
     this.items.push(item);
-    if (this.waitingReaders.length > 0) return this.waitingReaders.shift()?.();
-    if (this.room > 0 || !this.hasReaders || this.isSlow) return;
+    host.queuedCount += 1;
+    if (item.data !== undefined) {
+      held.add(item.data, this);
+      while (held.bytes > host.heldBytesMax) held.oldestHolder?.dropOldest();
+    }
+    const wake = this.waitingReaders.shift();
+    wake?.();
+    if (wake || this.room > 0 || !this.hasReaders || this.isSlow) return wake !== undefined;
     const batch = Math.min(this.sizeMax, batchMax);
-    const waited = this.environment.waitUntil(() => this.room >= batch, batch * msPerMessage);
+    const waited = host.environment.waitUntil(() => this.room >= batch, batch * msPerMessage);
     const judged = waited.then((hasRoom) => (this.isSlow = !hasRoom));
     // The same message may have filled another queue.
-    this.inbox.pause = Promise.all([this.inbox.pause, judged]);
+    inbox.pause = Promise.all([inbox.pause, judged]);
+    return false;
+  }
+
+  private dropOldest(): void {
+    const { receivedFrom, author = receivedFrom, topic = '' } = this.takeOldest();
+    if (this.losses.size === 0) this.host.inbox.add(() => this.reportLosses());
+    const topics = this.losses.getOrCreate(author, () => new Map());
+    topics.set(topic, (topics.get(topic) ?? 0) + 1);
+    this.host.droppedCount += 1;
+  }
+
+  /** Returns the next message, if there is one, after the gaps that precede it. */
+  take(): Message | undefined {
+    this.reportLosses();
+    return this.items.length > 0 ? this.takeOldest() : this.host.takeFor(this);
+  }
+
+  clear(): void {
+    while (this.items.length > 0) this.takeOldest();
   }
 
   /** A program that never iterates misses nothing, so the losses wait for a reader. */
@@ -69,7 +100,7 @@ export class MessageQueue {
       this.losses.delete(author);
       const missed = [...counts.values()].reduce((sum, count) => sum + count);
       const topics = Object.fromEntries(counts);
-      this.events.gap({ author, missed, exact: true, topics, reason: 'unread' });
+      inOwnContext(() => this.host.gap({ author, missed, exact: true, topics, reason: 'unread' }));
     }
   }
 
@@ -86,8 +117,8 @@ export class MessageQueue {
     const reader: AsyncIterator<Message, undefined> = {
       next: async () => {
         while (this.readers.has(reader)) {
-          this.reportLosses();
-          if (this.items.length > 0) return { done: false, value: this.takeOldest() };
+          const value = this.take();
+          if (value !== undefined) return { done: false, value };
           if (this.hasEnded) break;
           await new Promise<void>((wake) => this.waitingReaders.push(wake));
         }
@@ -109,7 +140,8 @@ export class MessageQueue {
 
   private takeOldest(): Message {
     const item = this.items.shift() as Message;
-    this.bytes -= item.data?.length ?? 0;
+    this.host.queuedCount -= 1;
+    if (item.data !== undefined) this.host.held.remove(item.data, this);
     return item;
   }
 }

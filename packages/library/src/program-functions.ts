@@ -14,20 +14,30 @@ export function checkFunction(name: string, value: unknown): void {
   throw invalidOption(name, value, 'Use a function, or undefined to remove it.');
 }
 
-export async function answerOf(
+/** A responder that returns a text is answered for at once, without a promise. */
+export function answer(
   responder: api.Responder,
   query: api.Query,
   failed: FailureListener,
-): Promise<Reply> {
-  try {
-    const text: unknown = await responder(query);
-    if (text === undefined) return { text: '', error: 'no handler' };
-    if (typeof text === 'string') return { text };
-    throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
-  } catch (error) {
+  reply: (answer: Reply) => void,
+): void {
+  const fail = (error: unknown) => {
     failed('RESPONDER_FAILED', 'the responder has failed', error);
-    return { text: '', error: shown(error) };
+    reply({ text: '', error: shown(error) });
+  };
+  const finish = (text: unknown) => {
+    if (typeof text === 'string') return reply({ text });
+    if (text === undefined) return reply({ text: '', error: 'no handler' });
+    fail(new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`));
+  };
+  let result: unknown;
+  try {
+    result = responder(query);
+  } catch (error) {
+    return fail(error);
   }
+  if (typeof result === 'string') finish(result);
+  else Promise.resolve(result).then(finish, fail);
 }
 
 export async function verdictOf(

@@ -12,9 +12,18 @@ import type { Message, TopicHandler, TopicMessage } from './types.js';
 const stuckMs = 3_000;
 
 interface Entry {
-  deliver(message: Message): unknown;
+  readonly queue?: MessageQueue;
+  /**
+   * Call this in a callback of the inbox.
+   * @returns whether the handler has just become busy, and so needs its promises to run.
+   */
+  deliver(message: Message): boolean;
   stop?(): void;
 }
+
+type Failed = (error: unknown) => void;
+
+const noEntries: readonly Entry[] = [];
 
 export class TopicHandlers {
   readonly queues = new Set<MessageQueue>();
@@ -34,14 +43,13 @@ export class TopicHandlers {
 
   /** The returned function removes the handler, and says whether it was the topic's last one. */
   add(topic: string, handler: TopicHandler, concurrency: number | undefined): () => boolean {
-    const call = async (message: Message) => {
-      try {
-        await handler(message as TopicMessage);
-      } catch (error) {
-        this.onFailed(topic, error);
-      }
+    const failed = (error: unknown) => this.onFailed(topic, error);
+    const deliver = (message: Message) => {
+      promiseOf(handler, message, failed)?.then(undefined, failed);
+      return false;
     };
-    const entry = concurrency === undefined ? { deliver: call } : this.queued(call, concurrency);
+    const entry =
+      concurrency === undefined ? { deliver } : this.queued(handler, failed, concurrency);
     this.entries.set(topic, [...(this.entries.get(topic) ?? []), entry]);
     return () => this.remove(topic, entry);
   }
@@ -50,9 +58,8 @@ export class TopicHandlers {
     for (const entry of this.entries.get(topic) ?? []) this.remove(topic, entry);
   }
 
-  /** Call this in a callback of the inbox. */
-  deliver(message: Message): void {
-    for (const entry of this.entries.get(message.topic ?? '') ?? []) entry.deliver(message);
+  of({ topic = '' }: Message): readonly Entry[] {
+    return this.entries.get(topic) ?? noEntries;
   }
 
   /**
@@ -84,42 +91,56 @@ export class TopicHandlers {
     return false;
   }
 
-  private queued(call: (message: Message) => Promise<void>, concurrency: number): Entry {
+  private queued(handler: TopicHandler, failed: Failed, concurrency: number): Entry {
     const queue = this.newQueue();
     const reader = queue.read();
     this.queues.add(queue);
-    const counted = async (message: Message) => {
-      this.started += 1;
-      await inOwnContext(() => call(message));
+    let running = 0;
+    const settled = () => {
+      running -= 1;
       this.finished += 1;
+      // Messages wait in the queue only while all places are taken.
+      while (running < concurrency) {
+        const message = queue.take();
+        if (message === undefined) return;
+        start(message);
+      }
     };
-    withoutContext(() => callForEach(reader, counted, concurrency));
+    const rejected = (error: unknown) => {
+      failed(error);
+      settled();
+    };
+    const start = (message: Message) => {
+      this.started += 1;
+      const promise = inOwnContext(() => promiseOf(handler, message, failed));
+      if (promise === undefined) this.finished += 1;
+      else running += 1;
+      promise?.then(settled, rejected);
+    };
     return {
-      deliver: (message) => queue.push(message),
+      queue,
+      deliver: (message) => {
+        // An earlier handler of the same message may have removed this one.
+        if (!queue.hasReaders) return false;
+        if (running >= concurrency || queue.length > 0) return queue.push(message);
+        withoutContext(() => start(message));
+        return running >= concurrency;
+      },
       stop: () => {
         this.queues.delete(queue);
         void reader.return?.();
+        queue.clear();
       },
     };
   }
 }
 
-async function callForEach(
-  reader: AsyncIterator<Message>,
-  call: (message: Message) => Promise<void>,
-  concurrency: number,
-): Promise<void> {
-  let running = 0;
-  let wake: (() => void) | undefined;
-  for await (const message of { [Symbol.asyncIterator]: () => reader }) {
-    running += 1;
-    void call(message).then(() => {
-      running -= 1;
-      wake?.();
-    });
-    if (running < concurrency) continue;
-    await new Promise<void>((resolve) => {
-      wake = resolve;
-    });
+/** Calls a handler, and returns its promise if it has one. */
+function promiseOf(handler: TopicHandler, message: Message, failed: Failed) {
+  try {
+    const result = handler(message as TopicMessage) as Partial<Promise<unknown>> | undefined;
+    return typeof result?.then === 'function' ? Promise.resolve(result) : undefined;
+  } catch (error) {
+    return void failed(error);
   }
 }

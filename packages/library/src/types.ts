@@ -118,7 +118,8 @@ interface PeerSettings extends NodeSettings {
   logLiveness: 'on' | 'off';
   /**
    * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Default:
-   * 1,024. Beyond this number or 64 MiB, the oldest is dropped, with a `gap` event.
+   * 1,024. Beyond this number, the oldest is dropped, with a `gap` event. The same happens if all
+   * unread messages and the published ones that wait take more than 64 MiB together.
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */

@@ -1,6 +1,7 @@
 /** The order and the time slices in which the code of the program runs. */
 import { expect, test } from 'vitest';
 import { Inbox } from '../src/inbox.js';
+import type { Message } from '../src/index.js';
 import { realEnvironment } from '../src/real-environment.js';
 
 /** An inbox whose clock only the test moves. `deferred` counts its turns of the event loop. */
@@ -53,3 +54,22 @@ test('a loop that awaits two inboxes in turn does not starve the event loop', as
   for (; !hasTurned && rounds < 1_000; rounds += 1) await first.drained().then(second.drained);
   expect(rounds).toBeLessThan(1_000);
 });
+
+test.each(['follows', 'may-be-taken'] as const)(
+  'messages that suddenly become slow end the slice soon, if the next one %s',
+  async (next) => {
+    let [nowMs, count] = [0, 0];
+    const inbox = new Inbox({ ...realEnvironment, monotonicMs: () => nowMs });
+    const handle = () => (nowMs += ++count > 20 ? 10 : 0);
+    inbox.onMessage = async () => {
+      handle();
+      inbox.next = next;
+      await null;
+      for (; inbox.offered !== undefined; handle()) inbox.takeOffered();
+    };
+    for (let index = 0; index < 100; index += 1) inbox.add({} as Message);
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(count).toBeGreaterThan(20);
+    expect(count).toBeLessThanOrEqual(26);
+  },
+);

@@ -11,7 +11,6 @@
 import { formatAddress, parseAddress } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
 import { isObject } from '@hearsay/common/json';
-import { LIMITS } from '@hearsay/common/limits';
 import {
   mapNameProblem,
   profileProblem,
@@ -19,7 +18,6 @@ import {
   topicCountProblem,
   topicProblem,
 } from '@hearsay/common/options/profile';
-import { decode } from '@hearsay/common/protocol/codec';
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
@@ -32,20 +30,21 @@ import type { Lane } from './link/windows.js';
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MessagingService } from './service.js';
+import { PublishChecks } from './topics/publish-checks.js';
 import type { RateOptions } from './topics/publish-rate.js';
 import type * as types from './types.js';
-import { fitsLine } from './wire/compat/topic-lines.js';
 
 const { ended } = checks;
 
 export class Agent {
   private readonly context: ServiceContext;
   private readonly owners: Owners;
-  private headerBytes: number | undefined;
+  private readonly publishChecks: PublishChecks;
 
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
     this.owners = new Owners(service.context, service.members);
+    this.publishChecks = new PublishChecks(service.context);
   }
 
   // Members
@@ -157,19 +156,24 @@ export class Agent {
   /**
    * Events about members need `watchMembers`. From the first call on, repair also brings the
    * messages that the peer misses while it is alone.
-   * @param wantsEmpty whether the listener also gets automatic messages, which have no text.
+   * @param isEmbedded whether the listener is the program that runs this peer. It also gets
+   * automatic messages, which have no text, but not the messages that this peer adds to its stream.
    * @returns a function that removes the listener.
    */
-  listen(listener: (event: types.AgentEvent) => void, wantsEmpty = false): () => void {
+  listen(listener: (event: types.AgentEvent) => void, isEmbedded = false): () => void {
     const onGossip = (message: api.Message) => {
-      if (wantsEmpty || message.text !== '') listener({ event: 'message', message });
+      if (isEmbedded || message.text !== '') listener({ event: 'message', message });
     };
     this.service.gossipListeners.add(onGossip);
     this.context.listeners.add(listener);
+    this.context.messageListeners.add(listener);
+    if (!isEmbedded) this.context.ownMessageListeners.add(listener);
     this.run(() => this.context.flood.join());
     return () => {
       this.service.gossipListeners.delete(onGossip);
       this.context.listeners.delete(listener);
+      this.context.messageListeners.delete(listener);
+      this.context.ownMessageListeners.delete(listener);
     };
   }
 
@@ -236,37 +240,20 @@ export class Agent {
     options: types.PublishOptions,
     done: types.Done<api.PublishResult>,
   ): void {
-    const { limits, settings } = this.context.peer;
-    const invalid = checks.publishRefusal(given, options, limits);
-    if (invalid !== undefined) return done(invalid);
-    const { topic, receipts = settings.awaitsLargeReceipts && 'large' } = options;
-    const bytes = Buffer.byteLength(given);
-    const isText = typeof given === 'string';
-    const isShort =
-      isText &&
-      (topic === undefined
-        ? bytes <= this.textBytesMax
-        : fitsLine(topic, given, this.textBytesMax));
-    const hasNoTopic = isText && topic === undefined;
-    const refusal =
-      isShort && hasNoTopic
-        ? checks.lineRefusal(given, () => decode(this.longestMessage(given)).ok)
-        : this.diffusionRefusal(hasNoTopic && options.waitsForTurn ? bytes : undefined);
-    const problem = refusal ?? (receipts === true ? this.diffusionRefusal() : undefined);
-    if (problem !== undefined) return done(problem);
-    if (this.context.isClosing) return done(failure(ended));
-    // The caller may change its bytes afterwards.
-    const content = isShort ? given : Buffer.from(given);
-    const wantsReceipt = receipts === 'large' ? !isShort : receipts;
-    this.service.queue.add({ topic, content, wantsReceipt, bytes, options, done });
+    const message = this.publishChecks.check(given, options, done);
+    if (message === undefined) return;
+    this.service.queue.add(message);
     this.service.host.timersChanged();
   }
 
   /** What the longest header and the signature leave of a plain message. */
   get textBytesMax(): number {
-    // The header is measured only once, since with TLS that takes a signature.
-    this.headerBytes ??= Buffer.byteLength(this.longestMessage(''));
-    return this.context.peer.limits.messageBytesMax - this.headerBytes;
+    return this.publishChecks.textBytesMax;
+  }
+
+  /** The memory of the published messages that wait to be sent. */
+  get waitingBytes(): number {
+    return this.service.queue.bytes;
   }
 
   /** Sets the rate limit for publishing. The setup of a peer calls this. */
@@ -290,25 +277,8 @@ export class Agent {
     this.run(() => members.whenSettled(start));
   }
 
-  /** @param textBytes given for a long text of the library, which has an error of its own. */
-  private diffusionRefusal(textBytes?: number) {
-    if (this.context.peer.settings.diffusionMs === undefined) return undefined;
-    if (textBytes === undefined) {
-      const cause = 'topics, queries and large messages name their author, which --diffusion hides';
-      return checks.invalidOption(`${cause}: use a peer without it`);
-    }
-    return checks.refusal(
-      'TEXT_TOO_LONG',
-      `the text has ${textBytes} bytes, but only ${this.textBytesMax} fit into a message of ` +
-        `${LIMITS.messageBytesMax} bytes, and a large one would name its author: shorten it, ` +
-        'or use a peer without `diffusion`',
-    );
-  }
-
-  private longestMessage(text: string): string {
-    const { self, runtime, limits } = this.context.peer;
-    const head = { self, number: limits.messageNumberMax, wallMs: runtime.wallMs() };
-    return this.context.flood.writeGossip(text, head).line;
+  private diffusionRefusal() {
+    return this.publishChecks.diffusionRefusal();
   }
 
   // Joining and leaving

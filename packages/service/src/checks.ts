@@ -4,6 +4,7 @@
  */
 
 import type { TagChanges, Tags } from '@hearsay/common/api';
+import { quote } from '@hearsay/common/control-characters';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
 import { isIntegerUpTo } from '@hearsay/common/protocol/member-profile';
@@ -41,13 +42,23 @@ export function queryRefusal(text: unknown, { tags = {}, timeoutMs }: QueryOptio
 
 const invalid = (message: string) => refusal('INVALID_TEXT', message);
 
-export function publishRefusal(content: unknown, options: PublishOptions, limits: Limits = LIMITS) {
+/** The size of a text or of bytes, and 0 for anything else. */
+export function bytesOf(content: unknown): number {
+  if (typeof content === 'string') return Buffer.byteLength(content);
+  return content instanceof Uint8Array ? content.length : 0;
+}
+
+export function publishRefusal(
+  content: unknown,
+  options: PublishOptions,
+  limits: Limits = LIMITS,
+  bytes = bytesOf(content),
+) {
   if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
     const cause = `publish() takes a string or bytes, not ${typeof content}`;
     return invalid(`${cause}: convert it with JSON.stringify`);
   }
   if (content.length === 0) return invalid('the text is empty: give at least one character');
-  const bytes = Buffer.byteLength(content);
   if (bytes > limits.contentBytesMax) {
     const limit = exactBytesText(limits.contentBytesMax);
     const remedy = 'compress or split it, or offer it as a file with --share';
@@ -55,7 +66,7 @@ export function publishRefusal(content: unknown, options: PublishOptions, limits
     return refusal('TEXT_TOO_LONG', message);
   }
   const isBeyondAscii = typeof content === 'string' && bytes > content.length;
-  const index = isBeyondAscii ? content.search(/\p{Surrogate}/u) : -1;
+  const index = isBeyondAscii && !isWellFormed(content) ? content.search(/\p{Surrogate}/u) : -1;
   if (index >= 0) {
     const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
     return invalid(`${cause}: encode the text with JSON.stringify`);
@@ -66,8 +77,13 @@ export function publishRefusal(content: unknown, options: PublishOptions, limits
   return message === undefined ? undefined : invalidOption(message);
 }
 
+/** The types of this project's target lack the method, which Node 20 has. */
+function isWellFormed(text: string): boolean {
+  return (text as string & { isWellFormed(): boolean }).isWellFormed();
+}
+
 /** Checks a plain message, which a line break would end. */
-export function lineRefusal(text: string, isDecodable: () => boolean) {
+export function lineRefusal(text: string, bytes: number, isDecodable: () => boolean) {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
   const index = text.search(/[\0-\x1f\x7f]/);
   const remedy = 'publish it on a topic, or as bytes (a file)';
@@ -76,8 +92,8 @@ export function lineRefusal(text: string, isDecodable: () => boolean) {
     const cause = `${rule}, and cannot have ${characterAt(text, index)}`;
     return refusal('INVALID_TEXT', `${cause}: ${remedy}`);
   }
-  // Printable ASCII is always accepted, and the check would cost a second signature.
-  if (Buffer.byteLength(text) === text.length || isDecodable()) return undefined;
+  // Only a text that more than doubles in the log can be refused, and the check costs a signature.
+  if (bytes === text.length || quote(text).length <= 2 * bytes || isDecodable()) return undefined;
   return refusal('INVALID_TEXT', `the text has too many invisible characters: ${remedy}`);
 }
 

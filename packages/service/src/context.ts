@@ -34,7 +34,10 @@ export class ServiceContext {
   readonly partners = new Set<Neighbor>();
   /** The partners with streams that have not yet sent this peer's record back. */
   readonly unconfirmed = new Set<Neighbor>();
+  /** These get all events but messages. */
   readonly listeners = new Set<(event: AgentEvent) => void>();
+  readonly messageListeners = new Set<(event: AgentEvent) => void>();
+  readonly ownMessageListeners = new Set<(event: AgentEvent) => void>();
   readonly signer: Signer | undefined;
   readonly readSigned: typeof readSigned;
   /** These count the messages that are not gossip. */
@@ -53,7 +56,8 @@ export class ServiceContext {
   }
 
   emit(event: AgentEvent): void {
-    for (const listener of this.listeners) listener(event);
+    const listeners = event.event === 'message' ? this.messageListeners : this.listeners;
+    for (const listener of listeners) listener(event);
   }
 
   /** Whether a member is a neighbor that answers the peer's liveness requests. */

@@ -12,21 +12,23 @@ import { refusal } from '../checks.js';
 import type { AgentError } from '../types.js';
 import type { Allowance } from './publish-rate.js';
 import { Publisher, type PublisherParts } from './publisher.js';
-import type { Outgoing } from './route.js';
+import { type Checked, outgoingOf } from './route.js';
 
 /** For this long after the start, messages wait for a neighbor, so that new peers can meet. */
 const meetingMs = 2_000;
 const meetingPollMs = 2;
 /** A waiting message takes about this much memory besides its content. */
-const overheadBytes = 256;
+const overheadBytes = 384;
+/** No program publishes this many messages a second, so the clock need not be read for each. */
+const unreachablePerSecond = 10_000_000;
 
 export class PublishQueue {
   /** The memory that the waiting messages take. */
-  private bytes = 0;
+  bytes = 0;
   /** Gives the rate limit that holds at the moment, if there is one. */
   allowance: () => Allowance | undefined = () => undefined;
   private readonly publisher: Publisher;
-  private readonly waiting = new Fifo<Outgoing>();
+  private readonly waiting = new Fifo<Checked>();
   private readonly timer: Timer;
   private meetingEndMs: number;
   private addedCount = 0;
@@ -41,10 +43,12 @@ export class PublishQueue {
 
   /** Counts a message against the allowance, unless it comes too early. */
   takeTurn(): boolean {
-    return this.allowance()?.bucket.take(this.nowMs) ?? true;
+    const allowance = this.allowance();
+    if (allowance === undefined || allowance.perSecond >= unreachablePerSecond) return true;
+    return allowance.bucket.take(this.nowMs);
   }
 
-  add(message: Outgoing): void {
+  add(message: Checked): void {
     const { settings } = this.parts.context.peer;
     const bytes = this.bytes + message.bytes + overheadBytes;
     if (bytes > Math.max(settings.retentionBytes, LIMITS.heldContentBytesMax)) {
@@ -58,10 +62,21 @@ export class PublishQueue {
       const text = `${cause}, or its neighbors would refuse them: ${remedy}`;
       return message.done(refusal('TOO_MANY_MESSAGES', text));
     }
-    this.bytes = bytes;
-    this.waiting.push(message);
     this.addedCount += 1;
-    if (this.waiting.length === 1) this.sendWaiting();
+    const isFirst = this.waiting.length === 0 && !this.isSending;
+    if (isFirst && this.mayGo(message)) return this.sendAtOnce(message);
+    // A text cannot change, so it is copied only to keep a long queue off the heap.
+    const isKept = typeof message.content === 'string' && bytes <= LIMITS.sendBufferBytes;
+    this.bytes = bytes;
+    this.waiting.push(isKept ? message : outgoingOf(message));
+    if (isFirst && this.closing !== undefined) this.sendWaiting();
+  }
+
+  private sendAtOnce(message: Checked): void {
+    this.isSending = true;
+    this.publisher.send(message);
+    this.isSending = false;
+    if (this.waiting.length > 0) this.sendWaiting();
   }
 
   /** @returns a function that says how many of the messages that wait now are still waiting. */
@@ -94,7 +109,7 @@ export class PublishQueue {
   };
 
   /** If the message must wait, this arranges to go on when it is due. */
-  private mayGo(message: Outgoing): boolean {
+  private mayGo(message: Checked): boolean {
     const { members, streams } = this.parts;
     const { waitsForTurn } = message.options;
     if (waitsForTurn && this.isMeeting()) this.timer.after(meetingPollMs);

@@ -11,13 +11,13 @@ import type { ServiceContext } from '../context.js';
 import type { Members } from '../members/members.js';
 import type { Answers } from '../queries/answers.js';
 import type { SentListener } from '../streams/own-stream.js';
+import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
-import { isPlain } from '../wire/batch.js';
-import { copyOf, type Delivery, messageOf } from './delivery.js';
+import { type Delivery, messageOf } from './delivery.js';
 import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
 import { Receipts } from './receipts.js';
-import type { FallbackRoute, Outgoing, Route, Sent } from './route.js';
+import { type Checked, type FallbackRoute, outgoingOf, type Route, type Sent } from './route.js';
 import type { Subscriptions } from './subscriptions.js';
 
 export interface PublisherParts {
@@ -33,27 +33,29 @@ export interface PublisherParts {
 
 export class Publisher {
   private readonly receipts: Receipts;
-  private readonly batches: Route = { send: (message, onSent) => this.addToBatch(message, onSent) };
 
   constructor(private readonly parts: PublisherParts) {
     this.receipts = new Receipts(parts.context, parts.members, parts.subscriptions, parts.answers);
   }
 
   /** Whether a message travels as gossip even without old nodes, which needs no member list. */
-  isGossip(message: Outgoing): boolean {
+  isGossip(message: Checked): boolean {
     return fitsGossip(message) && this.parts.lines.prefersGossip;
   }
 
-  send(message: Outgoing): void {
+  /** The content of the message is not used after this call. */
+  send(checked: Checked): void {
+    const route = this.routeOf(checked);
+    const message = route === undefined ? checked : outgoingOf(checked);
     const { topic, done } = message;
-    const route = this.routeOf(message);
-    const full = route.whyFull?.(message);
+    const full = route?.whyFull?.(outgoingOf(message));
     const problem = full === undefined ? this.takeTopicLimit(message) : tooMany(full);
     if (problem !== undefined) return done(problem);
     const receipts = message.wantsReceipt
       ? this.receipts.expect(message, route === this.parts.bridge)
       : undefined;
-    const sent = route.send(message, receipts?.onSent);
+    const onSent = receipts?.onSent;
+    const sent = route ? route.send(outgoingOf(message), onSent) : this.addToBatch(message, onSent);
     if (typeof sent === 'string') return done(tooMany(sent));
     // Gossip has its own counter and its own record.
     if (route !== this.parts.lines) this.record(message, sent);
@@ -65,44 +67,62 @@ export class Publisher {
     else done(success({ sentTo, recipients: this.receipts.recipientsOf(topic).length }));
   }
 
-  private routeOf(message: Outgoing): Route {
+  /** @returns undefined for the usual way, which is a batch. */
+  private routeOf(message: Checked): Route | undefined {
     const { lines, bridge } = this.parts;
     if (this.isGossip(message)) return lines;
-    if (!bridge.isNeeded) return this.batches;
+    if (!bridge.isNeeded) return undefined;
     return fitsGossip(message) ? lines : bridge;
   }
 
-  private takeTopicLimit({ topic, bytes }: Outgoing) {
+  private takeTopicLimit({ topic, bytes }: Checked) {
     const { context, delivery } = this.parts;
     if (topic === undefined) return undefined;
     const isLimited = hasUsualRate(context.peer.limits) || delivery.limiter.isLimited(topic);
     return isLimited ? delivery.limiter.takeOwn(topic, bytes) : undefined;
   }
 
-  private addToBatch(message: Outgoing, onSent: SentListener | undefined): Sent {
+  private addToBatch(message: Checked, onSent: SentListener | undefined): Sent {
     const { streams } = this.parts;
     const own = streams.openOwn();
-    const { head } = own;
+    const { first, sentAt } = own.head;
     own.add(message, message.bytes, onSent);
-    return { id: own.stream.idAt(head.first), sentAt: head.sentAt, sentTo: streams.senders.size };
+    return new Batched(own.stream, first, sentAt, streams.senders.size);
   }
 
-  private record({ topic, content, bytes }: Outgoing, sent: Sent): void {
+  private record({ topic, content, isLarge, bytes }: Checked, sent: Sent): void {
     const { counts, logsMessages, peer } = this.parts.context;
     counts.published += 1;
     if (!logsMessages) return;
-    const [text, id] = [typeof content === 'string' ? content : undefined, messageIdOf(sent.id)];
+    const [text, id] = [isLarge ? undefined : (content as string), messageIdOf(sent.id)];
     peer.runtime.record({ event: 'published', topic, text, bytes, id, neighbors: sent.sentTo });
   }
 
-  private deliverToSelf({ topic, content }: Outgoing, { id, sentAt }: Sent): void {
+  private deliverToSelf({ topic, content, isLarge }: Checked, sent: Sent): void {
     const { context, delivery } = this.parts;
-    if (!delivery.subscribes(topic)) return;
+    if (context.ownMessageListeners.size === 0 || !delivery.subscribes(topic)) return;
     const author = context.peer.selfId;
+    const { id, sentAt } = sent;
     const own = { author, receivedFrom: author, sentAt, id, signer: context.signer?.fingerprint };
-    context.emit({ event: 'message', message: messageOf(own, topic, copyOf(content)) });
+    const message = messageOf(own, topic, isLarge ? Buffer.from(content) : (content as string));
+    for (const listener of context.ownMessageListeners) listener({ event: 'message', message });
   }
 }
 
-const fitsGossip = (message: Outgoing) => isPlain(message) && !message.wantsReceipt;
+/** A message in a batch. Its ID is rarely read, so it is made only then. */
+class Batched implements Sent {
+  constructor(
+    private readonly stream: Pick<Stream, 'idAt'>,
+    private readonly number: number,
+    readonly sentAt: number,
+    readonly sentTo: number,
+  ) {}
+
+  get id(): string {
+    return this.stream.idAt(this.number);
+  }
+}
+
+const isPlain = ({ topic, isLarge }: Checked) => topic === undefined && !isLarge;
+const fitsGossip = (message: Checked) => isPlain(message) && !message.wantsReceipt;
 const tooMany = (problem: string) => refusal('TOO_MANY_MESSAGES', problem);

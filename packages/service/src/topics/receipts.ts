@@ -8,7 +8,7 @@ import type { ServiceContext } from '../context.js';
 import { isLive, nameOf } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Answers } from '../queries/answers.js';
-import type { Outgoing, Sent } from './route.js';
+import type { Checked, Sent } from './route.js';
 import type { Subscriptions } from './subscriptions.js';
 
 export class Receipts {
@@ -26,7 +26,7 @@ export class Receipts {
   }
 
   /** Call `collect` when the message is sent. The call of its user ends with the last receipt. */
-  expect({ topic, bytes, options, done }: Outgoing, hasOldNodes: boolean) {
+  expect({ topic, bytes, options, done }: Checked, hasOldNodes: boolean) {
     const { context, members, answers } = this;
     const { onProgress, timeoutMs = context.peer.limits.deliveryMs } = options;
     // A peer without a record may only be slow, unless old nodes are known to be present.

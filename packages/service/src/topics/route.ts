@@ -2,13 +2,31 @@
 import type { PublishResult } from '@hearsay/common/api';
 import type { SentListener } from '../streams/own-stream.js';
 import type { Done, PublishOptions } from '../types.js';
-import type { Entry } from '../wire/batch.js';
 
 /** A checked message that has not been sent yet. */
-export interface Outgoing extends Entry {
+export interface Checked {
+  readonly topic: string | undefined;
+  readonly content: string | Uint8Array;
+  /** Whether the content is bytes or a long text, for which subscribers get the field `data`. */
+  readonly isLarge: boolean;
+  /** Whether the content is this peer's own buffer. The caller may change any other bytes later. */
+  readonly isCopy: boolean;
+  readonly wantsReceipt: boolean;
   readonly bytes: number;
   readonly options: PublishOptions;
   readonly done: Done<PublishResult>;
+}
+
+/** A checked message that can be kept. Its content is a buffer exactly if it is large. */
+export interface Outgoing extends Checked {
+  readonly content: string | Buffer;
+}
+
+export function outgoingOf(message: Checked): Outgoing {
+  if (message.isCopy || !message.isLarge) return message as Outgoing;
+  const { topic, wantsReceipt, bytes, options, done } = message;
+  const content = Buffer.from(message.content);
+  return { topic, content, isLarge: true, isCopy: true, wantsReceipt, bytes, options, done };
 }
 
 export interface Sent {

@@ -54,8 +54,25 @@ export function fitsLine(topic: string, text: string, textBytesMax: number): boo
   // In JSON a character takes up to six bytes. The field names and the run take less than 70.
   if (6 * text.length + topic.length + 70 <= textBytesMax) return true;
   if (text.length > textBytesMax) return false;
-  const fields = { ...namesOf(topic), text };
-  return Buffer.byteLength(JSON.stringify(fields)) + 7 <= textBytesMax;
+  const bytes = jsonBytesOf(text);
+  if (bytes + topic.length + 70 <= textBytesMax) return true;
+  return bytes + JSON.stringify({ ...namesOf(topic), text: '' }).length + 7 <= textBytesMax;
+}
+
+/** The bytes that JSON writes for each byte of UTF-8. */
+const jsonWidths = Uint8Array.from({ length: 256 }, (_, byte) =>
+  byte < 128 ? JSON.stringify(String.fromCharCode(byte)).length - 2 : 1,
+);
+let scratch = Buffer.alloc(0);
+
+/** The size of a well-formed text in JSON. Counting is several times faster than writing it. */
+function jsonBytesOf(text: string): number {
+  if (scratch.length < 3 * text.length) scratch = Buffer.allocUnsafeSlow(6 * text.length);
+  const [utf8, length] = [scratch, scratch.write(text)];
+  let bytes = 0;
+  for (let index = 0; index < length; index += 1)
+    bytes += jsonWidths[utf8[index] as number] as number;
+  return bytes;
 }
 
 export function isTopicBody(type: string | undefined, fields: Fields): boolean {

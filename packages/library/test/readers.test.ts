@@ -1,0 +1,82 @@
+/** Readers take a burst quickly and in order, and unread messages take a bounded memory. */
+import { once } from 'node:events';
+import { expect, test } from 'vitest';
+import { HeldBytes } from '../src/held-bytes.js';
+import type { Message, PeerOptions } from '../src/index.js';
+import { createNetwork } from '../src/testing/index.js';
+import { numbers, pair } from './nodes.js';
+
+async function setUp(options: PeerOptions = {}) {
+  const network = createNetwork();
+  const lan = { profile: 'lan', overlay: 'mesh', topics: ['a', 'b'], ...options } as const;
+  const { sender, receiver } = await pair(network, lan);
+  await network.run('1s');
+  const send = async (topics: string, contentOf = (text: string): string | Buffer => text) => {
+    const calls = [...topics].map((topic, at) => sender.publish(contentOf(`${at}`), { topic }));
+    await Promise.all(calls);
+    await network.run('2s');
+  };
+  return { sender, receiver, send };
+}
+
+test('a program that leaves its loop in a burst gets the next message with once', async () => {
+  const { receiver, send } = await setUp();
+  const next = (async () => {
+    for await (const { text } of receiver) if (text === '30') break;
+    return (await once(receiver, 'message'))[0].text;
+  })();
+  await send('a'.repeat(50));
+  expect(await next).toBe('31');
+});
+
+test.each([1, 2])('handlers with a concurrency of %i keep the order across topics', async (n) => {
+  const { receiver, send } = await setUp();
+  const texts: string[] = [];
+  for (const topic of 'ab')
+    receiver.subscribe(topic, async ({ text }) => texts.push(text), { concurrency: n });
+  await send('aaaabbab'.repeat(5));
+  expect(texts).toEqual(numbers(40));
+});
+
+test.each(['handler', 'listener'])('a loop takes no message away from a %s', async (kind) => {
+  const { receiver, send } = await setUp();
+  const [looped, others] = [[] as string[], [] as string[]];
+  const note = ({ text }: Message) => others.push(text);
+  if (kind === 'handler') receiver.subscribe('a', note);
+  else receiver.on('message', note);
+  void (async () => {
+    for await (const { text } of receiver) looped.push(text);
+  })();
+  await send('a'.repeat(20));
+  expect([looped, others]).toEqual([numbers(20), numbers(20)]);
+});
+
+test('the caller may change its bytes at once, whether or not the message waits', async () => {
+  const { receiver, send } = await setUp();
+  const texts: string[] = [];
+  receiver.subscribe('a', ({ text }) => texts.push(text.trimEnd()));
+  const bytes = Buffer.alloc(20_000, ' ');
+  await send('a'.repeat(60), (text) => bytes.fill(text, 0, text.length));
+  expect(texts).toEqual(numbers(60));
+});
+
+test('stuck handlers share 64 MiB, in which a message for two of them counts once', async () => {
+  const { receiver, send } = await setUp();
+  for (const topic of 'aab')
+    receiver.subscribe(topic, () => new Promise(() => {}), { concurrency: 1 });
+  const large = Buffer.alloc(15_000_000);
+  await send('ab');
+  await send('baab', () => large);
+  expect(receiver.droppedMessages).toBe(0);
+  await send('a', () => large);
+  expect(receiver.droppedMessages).toBe(1);
+});
+
+test('a small message counts with the whole buffer that it keeps in memory', () => {
+  const held = new HeldBytes<string>();
+  const chunk = Buffer.alloc(65_536);
+  const views = [chunk.subarray(0, 1), chunk.subarray(1, 2)];
+  for (const view of views) held.add(view, 'queue');
+  const sizes = views.map((view) => [held.bytes, held.remove(view, 'queue')][0]);
+  expect([...sizes, held.bytes]).toEqual([65_536, 65_536, 0]);
+});

@@ -4,9 +4,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { namesIn } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { evaluateGoal } from '@hearsay/bench/goals';
-import { pubsub } from '@hearsay/bench/questions/pubsub';
+import { type ShapeName, shapes } from '@hearsay/bench/measuring/shapes';
+import { pubsub, rankedShapes, speedText } from '@hearsay/bench/questions/pubsub';
 import { boundOf, measuredText, verdictOf } from '@hearsay/bench/report';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -45,23 +47,27 @@ function withRows(page: string, heading: string, rows: readonly (readonly string
   return page.replace(table, (_, head: string) => head + lines.join(''));
 }
 
+/** The title of a shape, the figures of NATS and Hearsay, and the speeds of some systems. */
+function cellsOf(shape: ShapeName, ...others: string[]): string[] {
+  const figures = ['nats', 'hearsay'].map((system) => {
+    const point = { setup: 'shapes', shape, system };
+    if (shape === 'delay') return `${numberAt(pubsubRows, 'delayMs', point, 2)} ms`;
+    return `${roughlyAt(pubsubRows, 'perS', point)}/s`;
+  });
+  const systems = ['hearsay', 'hearsay with secret', ...others];
+  const speeds = systems.map((system) => speedText(pubsubRows, shape, system));
+  return [shapes[shape].title, ...figures, ...speeds];
+}
+
 test('README.md has the figures of the benchmark pubsub: npm run figures', async () => {
   const readme = join(root, 'README.md');
-  const fanout = Object.entries({
-    Hearsay: 'hearsay',
-    'Hearsay with a secret (TLS)': 'hearsay with secret',
-    Redis: 'redis',
-    NATS: 'nats',
-  }).map(([name, system]) => {
-    const point = { setup: 'fanout', system, content: 'text' };
-    const delayMs = numberAt(pubsubRows, 'delayMs', point, 2);
-    const rates = ['text', 'bytes'].map((content) =>
-      roughlyAt(pubsubRows, 'perS', { ...point, content }).replace('?', 'not measured'),
-    );
-    return [name, ...rates, `${delayMs} ms`, `${numberAt(pubsubRows, 'burstMs', point)} ms`];
+  const ranked = rankedShapes(pubsubRows);
+  expect(ranked, 'measure pubsub again').toHaveLength(namesIn(shapes).length);
+  const ends = Object.entries({ best: ranked[0], worst: ranked.at(-1) }).map(([end, shape]) => {
+    const [title, ...cells] = cellsOf(shape as ShapeName);
+    return [`${end}: ${title}`, ...cells];
   });
-
-  const page = withRows(readFileSync(readme, 'utf8'), 'system', fanout);
+  const page = withRows(readFileSync(readme, 'utf8'), 'shape', ends);
   await expect(page).toMatchFileSnapshot(readme);
 });
 
@@ -82,7 +88,14 @@ test('performance.md has the headline and the origin of each benchmark: npm run 
       origin: [pluralize(saved.rounds, 'round'), saved.date, ...own, ...leftOut].join(', '),
     });
   }
-  const goals = pubsub.goals.map((goal) => {
+  const shapeRows = namesIn(shapes).map((name) => [
+    ...cellsOf(name, 'sockets'),
+    `${shapes[name].goal}×`,
+  ]);
+  page = withRows(page, 'shape', shapeRows);
+  // The table of shapes has shown their goals.
+  const others = pubsub.goals.filter(({ name }) => !name.endsWith('against NATS'));
+  const goals = others.map((goal) => {
     const result = evaluateGoal(goal, pubsubRows);
     return [goal.name, boundOf(goal), measuredText(result), verdictOf(result).toLowerCase()];
   });

@@ -4,6 +4,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { missingRequirementOf } from '@hearsay/bench/installed';
+import { shapes } from '@hearsay/bench/measuring/shapes';
 import type { BenchmarkResults } from '@hearsay/bench/run-benchmark';
 import { rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
@@ -74,9 +75,11 @@ describe('a quick run of all benchmarks', () => {
   test('finds that all messages of pubsub arrive in order, also at the frozen subscriber', () => {
     const rows = results.find(({ name }) => name === 'pubsub')?.rows ?? [];
     const own = rows.filter(({ system }) => String(system).startsWith('hearsay'));
-    expect(own).toHaveLength(5);
+    expect(own).toHaveLength(2 * Object.keys(shapes).length + 2);
     for (const row of own) expect(row).toMatchObject({ lost: 0, inGaps: 0, disordered: 0 });
-    expect(rowsWith(own, { setup: 'fanout' }).map((row) => row.burstFaults)).toEqual([0, 0, 0]);
+    // The other systems get the same messages, so that the comparison is fair.
+    for (const row of rowsWith(rows, { setup: 'shapes' }))
+      expect(row).toMatchObject({ lost: 0, disordered: 0 });
   });
 
   test.for(all)('has plausible figures for every trial of %s', ([name, benchmark], context) => {

@@ -2,22 +2,33 @@
 import { connect } from 'nats';
 import { startServer } from './server.js';
 
-const subject = 'bench';
-
-/** Resolves with the address of the server. */
-export async function startBroker() {
-  const flags = ['--addr', '127.0.0.1', '--port', '-1'];
+/** Resolves with the address of the server. With a certificate and its key, it requires TLS. */
+export async function startBroker(pemFile) {
+  const tls = pemFile === undefined ? [] : ['--tls', '--tlscert', pemFile, '--tlskey', pemFile];
+  const flags = ['--addr', '127.0.0.1', '--port', '-1', ...tls];
   const listening = /Listening for client connections on (\S+:\d+)\s/;
   return (await startServer('nats-server', flags, listening))[1];
 }
 
-export async function startClient({ others, isSubscriber, isText }, onMessage) {
-  const client = await connect({ servers: others });
-  const callback = (error, message) => {
-    if (error) throw error;
-    onMessage(isText ? message.string() : message.data);
+export async function startClient({ node, others, certificate }, onMessage) {
+  const tls = certificate && { tls: { ca: certificate, servername: 'localhost' } };
+  // As in Hearsay, a publisher does not get its own messages.
+  const client = await connect({ servers: others, noEcho: true, ...tls });
+  const subscribe = (subjects, handle) => {
+    const callback = (error, message) => {
+      if (error) throw error;
+      handle(message);
+    };
+    for (const subject of subjects) client.subscribe(subject, { callback });
+    return client.flush();
   };
-  if (isSubscriber) client.subscribe(subject, { callback });
-  await client.flush();
-  return { publish: (content) => client.publish(subject, content), flush: () => client.flush() };
+  await subscribe([`node-${node}`], (message) => message.respond(message.string()));
+  return {
+    subscribe: (topics, isText) =>
+      subscribe(topics, (message) => onMessage(isText ? message.string() : message.data)),
+    publish: (content, topic) => client.publish(topic, content),
+    flush: () => client.flush(),
+    request: (to, text) =>
+      client.request(`node-${to}`, text, { timeout: 5_000 }).then((answer) => answer.string()),
+  };
 }

@@ -4,8 +4,6 @@ import { createServer } from 'node:net';
 import { Redis } from 'ioredis';
 import { startServer } from './server.js';
 
-const channel = 'bench';
-
 /** Resolves with the address of the server. */
 export async function startBroker() {
   // Redis cannot choose a free port itself.
@@ -20,10 +18,15 @@ export async function startBroker() {
   return `127.0.0.1:${port}`;
 }
 
-export async function startClient({ others, isSubscriber, isText }, onMessage) {
+export async function startClient({ others }, onMessage) {
   const client = new Redis(`redis://${others[0]}`, { enableAutoPipelining: true });
   await once(client, 'ready');
-  client.on(isText ? 'message' : 'messageBuffer', (_, content) => onMessage(content));
-  if (isSubscriber) await client.subscribe(channel);
-  return { publish: (content) => client.publish(channel, content) };
+  return {
+    subscribe: (topics, isText) => {
+      client.removeAllListeners('message').removeAllListeners('messageBuffer');
+      client.on(isText ? 'message' : 'messageBuffer', (_, content) => onMessage(content));
+      return client.subscribe(...topics);
+    },
+    publish: (content, topic) => client.publish(topic, content),
+  };
 }

@@ -17,8 +17,6 @@ export interface Benchmark<Point extends Row = Row>
   readonly derived?: readonly string[];
   /** Whether its trials mostly wait, so that a quick run can start them all at once. */
   readonly mostlyWaits?: boolean;
-  /** The number of rounds without `--rounds`, if three would take too long. */
-  readonly rounds?: number;
   /** Whether a trial takes so long that it runs only in the first round. */
   runsOnce?(point: Point): boolean;
   points(size: Size): readonly Point[];

@@ -20,7 +20,7 @@ const program = {
   examples: {
     'npm run bench': 'runs all benchmarks',
     'npm run bench -- parts': 'runs one benchmark',
-    'npm run bench -- pubsub --only fanout': 'runs some trials of one benchmark',
+    'npm run bench -- pubsub --only shapes': 'runs some trials of one benchmark',
     'npm run bench -- --goals': 'checks that Hearsay is as fast as required',
     'npm run bench -- --quick': 'runs all of them briefly, to see that they work',
   },
@@ -31,10 +31,10 @@ const program = {
     }),
     quick: flag('--quick', { help: 'use tiny sizes, and run each trial once' }),
     rounds: count('--rounds N', unset('3'), [1, 100, 3], {
-      help: 'number of runs of each trial; pubsub makes 2 unless this is given',
+      help: 'number of runs of each trial',
     }),
     only: list('--only VALUES', 'all trials', (text) => success(text.split(',')), {
-      help: 'run only the trials with these values, like fanout,hearsay,nats; write no files',
+      help: 'run only the trials with these values, like shapes,hearsay,nats; write no files',
       isNeverGuessed: true,
     }),
     out: file('--out DIR', 'benchmarks', { help: 'folder for the results and the figures' }),
@@ -62,7 +62,7 @@ const bench = command(program, async (values, cli) => {
     const whole = benchmarks[name] as (typeof benchmarks)[string];
     const points = pointsWith(whole.points(size), values.only);
     const benchmark = { ...whole, points: () => points };
-    const rounds = values.quick ? 1 : (values.rounds ?? benchmark.rounds ?? 3);
+    const rounds = values.quick ? 1 : (values.rounds ?? 3);
     cli.print([style.colors.bold(benchmark.question)]);
     const options = { name, size, rounds, isOnlyForGoals: values.goals, signal } as const;
     const results = await runBenchmark(benchmark, options);

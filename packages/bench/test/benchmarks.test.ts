@@ -2,6 +2,7 @@
 import type { Benchmark } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { evaluateGoal } from '@hearsay/bench/goals';
+import { shapes } from '@hearsay/bench/measuring/shapes';
 import { expect, test } from 'vitest';
 
 const all = Object.entries(benchmarks);
@@ -10,6 +11,7 @@ const all = Object.entries(benchmarks);
 const within = [1, 16, 64].flatMap((inFlight) =>
   [10, 2_000].map((rate) => ({ inFlight, rate, when: 'later' })),
 );
+const inShapes = Object.keys(shapes).map((shape) => ({ shape }));
 
 /** Rows as from the trials, with the same number for every figure. */
 function rowsOf({ points, isNeededForGoals, varied, columns }: Benchmark, figure: number | null) {
@@ -17,7 +19,14 @@ function rowsOf({ points, isNeededForGoals, varied, columns }: Benchmark, figure
   const figures = Object.fromEntries(measured.map((name) => [name, figure]));
   return points('full')
     .filter(isNeededForGoals)
-    .flatMap((point) => within.map((more) => ({ ...more, ...figures, ...point, round: 1 })));
+    .flatMap((point) =>
+      (point.setup === 'shapes' ? inShapes : within).map((more) => ({
+        ...more,
+        ...figures,
+        ...point,
+        round: 1,
+      })),
+    );
 }
 
 test.each(all)('--goals runs all trials that the goals of %s need', (_, benchmark) => {

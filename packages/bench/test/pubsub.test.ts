@@ -1,6 +1,7 @@
 /** What the benchmark `pubsub` counts as a fault, and when it calls a goal met. */
 import { evaluateGoal } from '@hearsay/bench/goals';
 import { faultsOf, numberedMessage, Tally } from '@hearsay/bench/measuring/numbered-messages';
+import { shapes, shareOf } from '@hearsay/bench/measuring/shapes';
 import { pubsub } from '@hearsay/bench/questions/pubsub';
 import { rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
@@ -39,29 +40,48 @@ describe.each([
   });
 });
 
+test('each member expects exactly the messages on its own topics', () => {
+  const shares = (shape: keyof typeof shapes, published: number) =>
+    [0, 1, 2, 11].map((node) => shareOf(shapes[shape], node, published));
+  expect(shares('selective', 7)).toEqual([0, 7, 0, 0]);
+  expect(shares('topics', 1)).toEqual([0, 1, 0, 0]);
+  expect(shares('topics', 2_212)).toEqual([0, 202, 201, 201]);
+});
+
 /** Rows in which Hearsay just meets every goal, except for a change. */
 function rowsAfter(where: Row, change: Row): Row[] {
-  const common = { perS: 100, delayMs: 1, largeMs: 500, perCpuS: 20, copies: 1.3, round: 1 };
-  const slower = { perS: 94, delayMs: 1.06, largeMs: 530, perCpuS: 1 };
-  const memory = { publishedMb: 50, retentionMb: 16, liveMb: 16, residentMb: 16 };
-  const faults = { burstFaults: 0, lost: 0, inGaps: 0, disordered: 0 };
-  return pubsub.points('full').map((point) => {
-    const rival = !point.system.startsWith('hearsay') && slower;
-    const isChanged = rowsWith([point], where).length > 0;
-    return { ...point, ...common, ...memory, ...faults, ...rival, ...(isChanged && change) };
-  });
+  const own = { perS: 200, delayMs: 1, largeMs: 500, perCpuS: 20, copies: 1.3, round: 1 };
+  const slower = { perS: 100, delayMs: 1.06, largeMs: 530, perCpuS: 1, peakMb: 999 };
+  const memory = { publishedMb: 50, retentionMb: 16, liveMb: 16, residentMb: 16, peakMb: 256 };
+  const faults = { lost: 0, inGaps: 0, disordered: 0 };
+  return pubsub
+    .points('full')
+    .flatMap((point) =>
+      Object.entries(shapes)
+        .filter(([, { members }], n) => (point.setup === 'shapes' ? members === point.members : !n))
+        .map(([shape]) => ({ ...point, shape })),
+    )
+    .map((point) => {
+      const rival = !point.system.startsWith('hearsay') && slower;
+      const isChanged = rowsWith([point], where).length > 0;
+      return { ...point, ...own, ...memory, ...faults, ...rival, ...(isChanged && change) };
+    });
 }
 
 const network = { setup: 'network', system: 'hearsay' };
 
 test.each<[Row, Row, string[]]>([
   [{}, {}, []],
-  [{ system: 'nats', content: 'bytes' }, { perS: 101 }, ['bytes']],
-  [{ system: 'redis', content: 'text' }, { perS: 101 }, ['text', 'secret']],
-  [{ system: 'redis' }, { perS: null }, ['text', 'bytes', 'secret']],
-  [{ system: 'redis' }, { delayMs: 0.9 }, ['delay']],
-  [{ system: 'hearsay', content: 'text' }, { inGaps: 1 }, ['text', 'delay']],
-  [{ system: 'hearsay with secret' }, { burstFaults: 1 }, ['burst']],
+  [{ system: 'nats', shape: 'bytes' }, { perS: 101 }, ['buffers at a time: speed against']],
+  [{ system: 'nats with TLS', shape: 'text' }, { perS: 101 }, ['texts at a time: speed with']],
+  [{ system: 'nats', shape: 'spread' }, { perS: 133 }, []],
+  [{ system: 'nats', shape: 'spread' }, { perS: 134 }, ['64 requests, 12 members']],
+  [{ system: 'nats', shape: 'large' }, { perS: 199 }, ['16 kB']],
+  [{ system: 'nats', shape: 'large' }, { perS: null }, ['16 kB']],
+  [{ system: 'nats' }, { delayMs: 0.9 }, ['delay']],
+  [{ system: 'hearsay', shape: 'topics' }, { inGaps: 1 }, ['topics', 'missing']],
+  [{ system: 'hearsay with secret', shape: 'burst' }, { disordered: 1 }, ['burst', 'missing']],
+  [{ system: 'hearsay with secret', shape: 'large' }, { peakMb: 257 }, ['peak']],
   [network, { disordered: 1 }, ['copies', 'CPU second', '1 MB']],
   [network, { copies: 1.31, perCpuS: 19, largeMs: 600 }, ['copies', 'CPU second', '1 MB']],
   [network, { largeMs: 528 }, ['1 MB']],
@@ -81,6 +101,15 @@ test('the answer says so if Hearsay has lost messages', () => {
   const answerWith = (lost: number) => pubsub.conclude(rowsAfter(network, { lost })).answer;
   expect(answerWith(1)).toContain('Hearsay lost or reordered messages');
   expect(answerWith(0)).not.toContain('lost');
+});
+
+test('the answer names the worst shape beside the best, also if only the secret is slow', () => {
+  const rows = rowsAfter({ shape: 'large', system: 'hearsay with secret' }, { perS: 30 }).map(
+    (row) => (row.shape === 'turns' && row.perS === 200 ? { ...row, perS: 450 } : row),
+  );
+  expect(pubsub.conclude(rows).answer).toContain(
+    'from 2.00× (16 kB messages; with a secret 0.30×) to 4.50× (one message in each turn;',
+  );
 });
 
 test('the goals of the 50 processes need no second round', () => {

@@ -5,13 +5,12 @@
 
 export type Content = string | Uint8Array;
 
-/** Authors are numbered from 0 to 9, and the messages of each author from 0. */
+/** Authors are numbered from 0 to 9, and their messages from 0. A buffer is changed in place. */
 export function numberedMessage(author: number, number: number, filler: string | Buffer): Content {
   if (typeof filler === 'string') return `${author}${number} `.padEnd(filler.length, filler);
-  const bytes = Buffer.from(filler);
-  bytes[0] = author;
-  bytes.writeUInt32BE(number, 1);
-  return bytes;
+  filler[0] = author;
+  filler.writeUInt32BE(number, 1);
+  return filler;
 }
 
 /** What one subscriber has received since its start. */

@@ -1,15 +1,19 @@
-/** The adapters of `node.ts`: Hearsay's public API, and bare sockets. The others are in rivals/. */
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+/** What `node.ts` needs from a system, and the adapter for Hearsay. Rivals have theirs in rivals/. */
 import type { PeerOptions, SharedMap } from '../../../library/src/index.js';
 import { importLibrary } from '../installed.js';
 import type { Content } from '../measuring/numbered-messages.js';
+import type { Shape } from '../measuring/shapes.js';
 
 export interface ClientOptions {
+  /** The number of this node, from 0. */
+  readonly node: number;
   /** The address of the broker, or those of the nodes to dial. */
   readonly others: readonly string[];
   /** The node is ready when it has this many neighbors. */
   readonly neighborsMin: number;
+  /** The certificate of a broker that uses TLS. */
+  readonly certificate?: string | undefined;
+  /** Whether the node reads the default topic from its start. */
   readonly isSubscriber: boolean;
   /** Whether messages are strings, at the publisher and at the subscribers. */
   readonly isText: boolean;
@@ -22,7 +26,12 @@ export interface Client {
   /** Without this method, the client is ready at once. */
   isReady?(): boolean;
   neighbors?(): number;
-  publish(content: Content): Promise<unknown> | undefined;
+  subscribe?(topics: readonly string[], isText: boolean): unknown;
+  /** Tells a system without subscriptions where the next messages go. */
+  route?(shape: Shape, topics: readonly string[]): void;
+  publish(content: Content, topic: string): Promise<unknown> | undefined;
+  /** Resolves with the answer of another node, which echoes the text. */
+  request?(node: number, text: string): Promise<string>;
   /** Waits for the broker, if `publish` returns nothing to wait for. */
   flush?(): Promise<unknown>;
   /** Resolves with the number of answers. */
@@ -36,57 +45,34 @@ export type StartClient = (
   onGap: (missed: number) => void,
 ) => Promise<Client>;
 
-const topic = 'bench';
+export const defaultTopic = 'bench';
 
 export const hearsay: StartClient = async (options, onMessage, onGap) => {
-  const { others, neighborsMin, isSubscriber, isText } = options;
+  const { others, neighborsMin, isSubscriber } = options;
   const peer = await (await importLibrary()).createPeer({
     ...(options.peer.seeds === undefined && others.length > 0 && { connect: others }),
-    ...(isSubscriber && { topics: [topic] }),
+    ...(isSubscriber && { topics: [defaultTopic] }),
     ...options.peer,
   });
-  peer.on('message', (message) => onMessage(isText ? message.text : (message.data ?? '')));
+  const subscribe = (topics: readonly string[], isText: boolean): void => {
+    for (const topic of topics)
+      peer.subscribe(topic, (message) => onMessage(isText ? message.text : (message.data ?? '')));
+  };
+  if (isSubscriber) subscribe([defaultTopic], options.isText);
   peer.on('gap', ({ missed }) => onGap(missed));
-  peer.respond(() => 'ok');
+  peer.respond(({ text }) => text);
+  const knowsNames = () => !options.peer.name || peer.members().length > neighborsMin;
   return {
     address: peer.address,
-    isReady: () => peer.neighbors().length >= neighborsMin,
+    isReady: () => peer.neighbors().length >= neighborsMin && knowsNames(),
     neighbors: () => peer.neighbors().length,
-    publish: (content) => peer.publish(content, { topic }),
-    map: () => peer.map(topic),
+    subscribe,
+    publish: (content, topic) => peer.publish(content, { topic }),
+    request: (node, text) => peer.request(`node-${node}`, text).then((one) => one.text),
+    map: () => peer.map(defaultTopic),
     ask: async (timeout) => {
       const { answers } = await peer.ask('ready?', { timeout });
-      return answers.filter(({ text }) => text === 'ok').length;
+      return answers.filter(({ text }) => text === 'ready?').length;
     },
-  };
-};
-
-/** Texts travel as lines over TCP, and all lines of a tick share one write. */
-export const sockets: StartClient = async ({ others: [port], neighborsMin }, onMessage) => {
-  const subscribers: Socket[] = [];
-  const server = createServer({ noDelay: true }, (socket) => subscribers.push(socket));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  let rest = '';
-  const read = (chunk: string): void => {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() as string;
-    for (const line of lines) onMessage(line);
-  };
-  if (port !== undefined) connect(Number(port), '127.0.0.1').setEncoding('utf8').on('data', read);
-  let batch = '';
-  let written: Promise<unknown> = Promise.resolve();
-  const write = () => {
-    const bytes = Buffer.from(batch);
-    batch = '';
-    return Promise.all(subscribers.map((one) => new Promise((done) => one.write(bytes, done))));
-  };
-  return {
-    address: String((server.address() as AddressInfo).port),
-    isReady: () => port !== undefined || subscribers.length >= neighborsMin,
-    publish: (content) => {
-      if (batch === '') written = Promise.resolve().then(write);
-      batch += `${content}\n`;
-    },
-    flush: () => written,
   };
 };

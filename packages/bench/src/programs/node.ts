@@ -3,28 +3,39 @@
  * its parent asks. Only the adapter differs, so all systems do the same work for each message.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { setTimeout as elapsed } from 'node:timers/promises';
+import { setTimeout as elapsed, setImmediate as nextTurn } from 'node:timers/promises';
 import type { SharedMap } from '../../../library/src/index.js';
 import { importLibrary, rivalModule } from '../installed.js';
 import { type Content, numberedMessage, Tally } from '../measuring/numbered-messages.js';
-import { type Client, type ClientOptions, hearsay, type StartClient, sockets } from './clients.js';
+import { reads, type Shape } from '../measuring/shapes.js';
+import {
+  type Client,
+  type ClientOptions,
+  defaultTopic,
+  hearsay,
+  type StartClient,
+} from './clients.js';
+import { sockets } from './sockets.js';
 
 /** What the parent can call, one at a time. */
 export type Calls = typeof calls;
 
-const [system = '', author = ''] = process.argv.slice(2);
+const [system, node] = [process.argv[2] as string, Number(process.argv[3])];
 /** All programs load their code at once, and then start one after the other. */
 const startClient: StartClient =
   { hearsay, sockets }[system] ?? (await import(rivalModule(system))).startClient;
 /** The monotonic clock is the same in all processes of a machine. */
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
-const tally = new Tally();
+let tally = new Tally();
 let client: Client;
 let isText: boolean;
 /** While this is set, each message travels as the value of a new key. */
 let carrier: SharedMap<Content> | undefined;
 let filler: string | Buffer;
+/** Large buffers are used again after their messages were awaited, since allocating is slow. */
+let reused: Buffer[] = [];
+let topics = [defaultTopic];
 let [published, refused] = [0, 0];
 /** The last message that this node has sent or received. */
 let last: Content = '';
@@ -48,17 +59,30 @@ function checkAwaited(): void {
   if (awaited !== undefined && tally.delivered + tally.inGaps >= awaited.count) awaited.reached();
 }
 
+function publishNext(): Promise<unknown> | undefined {
+  const own = isText ? filler : (reused[published % reused.length] ?? Buffer.from(filler));
+  last = numberedMessage(node, published, own);
+  timesMs?.push(nowMs());
+  const topic = topics[published % topics.length] as string;
+  const result = carrier?.set(`${published}`, last) ?? client.publish(last, topic);
+  published += 1;
+  return result;
+}
+
+function countRefusal(): void {
+  refused += 1;
+}
+
 /** Publishes messages without awaiting any of them, and then waits for all. */
 async function publishAtOnce(count: number): Promise<void> {
   const results: Promise<unknown>[] = [];
-  for (const end = published + count; published < end; published += 1) {
-    last = numberedMessage(Number(author), published, filler);
-    timesMs?.push(nowMs());
-    const result = carrier?.set(`${published}`, last) ?? client.publish(last);
+  for (let n = 0; n < count; n += 1) {
+    const result = publishNext();
     if (result !== undefined) results.push(result);
   }
-  const outcomes = await Promise.allSettled(results);
-  refused += outcomes.filter(({ status }) => status === 'rejected').length;
+  await Promise.all(results).catch(() =>
+    Promise.all(results.map((one) => one.catch(countRefusal))),
+  );
   if (count > 1) await client.flush?.();
 }
 
@@ -81,12 +105,53 @@ const calls = {
     filler = isText ? 'x'.repeat(bytes) : randomBytes(bytes);
     timesMs = isTimed ? [] : undefined;
   },
+  /** Subscribes to this node's topics of a shape, and begins to count from 0. */
+  async useShape(name: string, shape: Shape) {
+    [tally, published, refused, isText] = [new Tally(), 0, 0, shape.isText];
+    calls.prepare(shape.bytes, false);
+    const isLarge = !isText && shape.bytes > Buffer.poolSize / 2;
+    reused = Array.from({ length: isLarge ? shape.atOnce : 0 }, () => Buffer.from(filler));
+    topics = Array.from({ length: shape.topics }, (_, n) => `${name}.${n}`);
+    client.route?.(shape, topics);
+    const own = topics.filter((_, n) => reads(shape, node, n));
+    if (shape.pace !== 'requests' && own.length > 0) await client.subscribe?.(own, isText);
+  },
   /** Publishes `atOnce` messages, and repeats that until `forMs` have passed. */
   async publish(atOnce: number, forMs: number) {
     const beganMs = nowMs();
     do await publishAtOnce(atOnce);
     while (nowMs() - beganMs < forMs);
     return { beganMs, published, refused };
+  },
+  /** Publishes one message in each turn of the event loop, as a web server does. */
+  async publishInTurns(forMs: number) {
+    const beganMs = nowMs();
+    let result: Promise<unknown> | undefined;
+    do {
+      result = publishNext()?.catch(countRefusal);
+      await nextTurn();
+    } while (nowMs() - beganMs < forMs);
+    await result;
+    return { beganMs, published, refused };
+  },
+  /** Keeps `atOnce` requests in flight, to the other members in turn, and checks each answer. */
+  async request({ atOnce, members }: Shape, forMs: number) {
+    const counts = { answered: 0, lost: 0, disordered: 0 };
+    const endMs = performance.now() + forMs;
+    const requestInSeries = async () => {
+      do {
+        published += 1;
+        const text = numberedMessage(node, published, filler) as string;
+        try {
+          const answer = await client.request?.(1 + (published % (members - 1)), text);
+          counts[answer === text ? 'answered' : 'disordered'] += 1;
+        } catch {
+          counts.lost += 1;
+        }
+      } while (performance.now() < endMs);
+    };
+    await Promise.all(Array.from({ length: atOnce }, requestInSeries));
+    return { ...counts, tookS: (performance.now() - endMs + forMs) / 1_000 };
   },
   async publishSingly(count: number, pauseMs: number) {
     const beganMs = nowMs();
@@ -107,8 +172,9 @@ const calls = {
   },
   timed: () => ({ timesMs, lastDigest: createHash('sha256').update(last).digest('hex') }),
   usage() {
-    const { user, system } = process.cpuUsage();
-    return { cpuS: (user + system) / 1e6, neighbors: client.neighbors?.() ?? 0 };
+    const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+    const neighbors = client.neighbors?.() ?? 0;
+    return { cpuS: (userCPUTime + systemCPUTime) / 1e6, peakMb: maxRSS / 1_024, neighbors };
   },
   /** Bytes after a garbage collection. The second one waits until buffers have been freed. */
   memory() {

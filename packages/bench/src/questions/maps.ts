@@ -133,7 +133,7 @@ async function catchUp({ keys, idleMs }: Amounts): Promise<Row> {
   const idleBytes = await idleRate();
   await newcomer.call('load');
   const [unjoined, beganMs] = [readBytesOf(newcomer.pid), performance.now()];
-  await newcomer.call('start', { ...options, others, neighborsMin: 1 });
+  await newcomer.call('start', { ...options, node: 2, others, neighborsMin: 1 });
   if ((await newcomer.call('mapSize')) !== keys) throw new Error('the newcomer lacks keys');
   const joinMs = performance.now() - beganMs;
   await readBytesWhenQuiet(pids);

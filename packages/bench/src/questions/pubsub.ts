@@ -1,42 +1,46 @@
 /**
- * Publish and subscribe as users get it: only public APIs, and a process for each node.
+ * Messages and requests as users get them: only public APIs, and a process for each node.
  * docs/reference/performance.md states the method, and systems/pubsub-trials.ts carries it out.
  */
 import { randomBytes } from 'node:crypto';
-import { medianAt, numberAt, roughlyAt, rowsWith } from '@hearsay/studies/rows';
+import { formatNumber } from '@hearsay/common/number-format';
+import { groupsOf, medianAt, roughlyAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
-import type { Benchmark } from '../benchmark.js';
-import type { Goal } from '../goals.js';
-import { regularGraph, starGraph } from '../graph.js';
+import { type Benchmark, namesIn, type Size } from '../benchmark.js';
+import { type Goal, roundColumn } from '../goals.js';
+import { completeGraph, regularGraph, starGraph } from '../graph.js';
+import { type ShapeName, shapes } from '../measuring/shapes.js';
 import { startNodePrograms, startSeeds } from '../systems/node-programs.js';
-import { amounts, fanout, frozen, network, retentionMb } from '../systems/pubsub-trials.js';
+import { amounts, frozen, inShapes, network, retentionMb } from '../systems/pubsub-trials.js';
 
-const setups = { fanout, network, frozen };
-type Point = { setup: keyof typeof setups; system: string; content: 'text' | 'bytes' };
+type Point = { setup: 'shapes' | 'network' | 'frozen'; members: number; system: string };
 
-const withSecret = 'hearsay with secret';
-const text = (system: string): Point => ({ setup: 'fanout', system, content: 'text' });
-const bytes = (system: string): Point => ({ setup: 'fanout', system, content: 'bytes' });
-const among = (system: string): Point => ({ setup: 'network', system, content: 'bytes' });
-const oneFrozen: Point = { setup: 'frozen', system: 'hearsay', content: 'bytes' };
-const variants = { text: text('hearsay'), bytes: bytes('hearsay'), secret: text(withSecret) };
+const [withSecret, withTls] = ['hearsay with secret', 'nats with TLS'];
+const ownSystems = ['hearsay', withSecret];
+/** Redis runs only the shapes with one publisher and four subscribers. */
+const redisMembers = 5;
+const peakMbMax = 256;
+const lan = { profile: 'lan', host: '127.0.0.1' } as const;
+const among = (system: string) => ({ setup: 'network', system });
+const oneFrozen = { setup: 'frozen', system: 'hearsay' };
 
 export const pubsub: Benchmark<Point> = {
   question: 'Publish and subscribe',
   setting:
-    'Public APIs, a process for each node, messages of 100 bytes on loopback. Only Hearsay with ' +
-    'a secret encrypts. The 50 processes run only once.',
-  varied: ['setup', 'system', 'content'],
-  rounds: 2,
+    'Public APIs and a process for each node, on loopback. Unless a shape says otherwise, one ' +
+    'publisher sends 100 bytes to four subscribers. The 50 processes run only once.',
+  varied: ['setup', 'members', 'shape', 'system'],
+  derived: ['speed'],
   runsOnce: ({ setup }) => setup === 'network',
   columns: {
     setup: { title: 'setup' },
+    members: { title: 'members' },
+    shape: { title: 'shape of the traffic' },
     system: { title: 'system' },
-    content: { title: 'type of the messages' },
-    perS: { title: 'messages per second that all running subscribers received' },
+    perS: { title: 'deliveries or answers per second' },
     delayMs: { title: 'ms until the last subscriber has a single message, median' },
-    burstMs: { title: 'ms until the last subscriber has a burst' },
-    burstFaults: { title: 'deliveries of the burst that were missing or out of order' },
+    speed: { title: 'times as fast as NATS, or with a secret as NATS with TLS' },
+    peakMb: { title: 'highest resident MB of any member since its start' },
     neighbors: { title: 'neighbors per node, mean' },
     copies: { title: 'bytes read per byte delivered' },
     perCpuS: { title: 'deliveries per CPU second' },
@@ -47,77 +51,83 @@ export const pubsub: Benchmark<Point> = {
     residentMb: { title: "MB by which the publisher's resident memory grew" },
     inGaps: { title: 'deliveries that gap events reported as missed' },
     lost: { title: 'deliveries that were neither made nor reported as missed within 30 s' },
-    disordered: { title: 'deliveries that were repeated or out of order' },
+    disordered: { title: 'deliveries that were repeated or out of order, and wrong answers' },
   },
-  points: () => [
-    ...['sockets', 'redis', 'hearsay', 'nats', withSecret].map(text),
-    ...['redis', 'hearsay', 'nats'].map(bytes),
-    oneFrozen,
-    ...['hearsay', 'gossipsub'].map(among),
-  ],
-  measure: async ({ setup, system, content }, size) => {
+  points: (size) => {
+    const { nodes, subscribers } = amounts[size];
+    const sizes = size === 'quick' ? [nodes] : Object.values(shapes).map(({ members }) => members);
+    const systems = ['sockets', 'redis', 'hearsay', 'nats', withSecret, withTls];
+    return [
+      ...[...new Set(sizes)]
+        .flatMap((members) =>
+          systems.map((system): Point => ({ setup: 'shapes', members, system })),
+        )
+        .filter((point) => shapesAt(point, size).length > 0),
+      { setup: 'frozen', members: subscribers + 1, system: 'hearsay' },
+      { setup: 'network', members: nodes, system: 'hearsay' },
+      { setup: 'network', members: nodes, system: 'gossipsub' },
+    ];
+  },
+  measure: async (point, size) => {
+    const { setup, members, system } = point;
+    if (setup === 'shapes')
+      return inShapes(await startMesh(point), shapesAt(point, size), amounts[size]);
     const isNetwork = setup === 'network';
     const peer = {
-      profile: 'lan',
-      host: '127.0.0.1',
+      ...lan,
       ...(isNetwork && system === 'hearsay' && { seeds: await startSeeds() }),
-      ...(system === withSecret && { secret: randomBytes(32).toString('base64url') }),
-      ...(setup === 'frozen' && { retentionSize: `${retentionMb}MB` as const }),
-    } as const;
-    const { nodes, subscribers } = amounts[size];
+      ...(!isNetwork && { retentionSize: `${retentionMb}MB` as const }),
+    };
     const programs = await startNodePrograms(
-      system === withSecret ? 'hearsay' : system,
-      isNetwork ? regularGraph(nodes) : starGraph(subscribers),
-      (node) => ({ isSubscriber: isNetwork || node > 0, isText: content === 'text', peer }),
+      system,
+      isNetwork ? regularGraph(members) : starGraph(members - 1),
+      (node) => ({ isSubscriber: isNetwork || node > 0, isText: false, peer }),
     );
-    return [await setups[setup](programs, amounts[size])];
+    return [{ shape: 'bytes', ...(await { network, frozen }[setup](programs, amounts[size])) }];
   },
   conclude: (rows) => {
-    const compare = (column: string, pointOf: typeof text, names: string[], decimals?: number) => {
-      const [own, ...others] = ['Hearsay', ...names].map((name) => {
-        const point = pointOf(name.toLowerCase());
-        if (decimals === undefined) return roughlyAt(rows, column, point);
-        return numberAt(rows, column, point, decimals);
-      });
-      const unit = column.endsWith('Ms') ? ' ms' : '';
-      return `${own}${unit} (${names.map((name, n) => `${name}: ${others[n]}${unit}`).join(', ')})`;
+    const table = withSpeeds(rows);
+    const ranked = rankedShapes(rows);
+    const describe = (shape: ShapeName | undefined) => {
+      const [plain, secret] = ownSystems.map((system) => speedText(rows, shape, system));
+      return `${plain} (${shape ? shapes[shape].title : '?'}; with a secret ${secret})`;
     };
-    const brokers = ['Redis', 'NATS'];
-    const isSound = [...Object.values(variants), among('hearsay')].every((point) =>
-      isFaultless(rows, point),
+    const perCpuS = (system: string) => roughlyAt(rows, 'perCpuS', among(system));
+    const isSound = ownSystems.every((system) =>
+      ['shapes', 'network'].every((setup) => isFaultless(rows, { setup, system })),
     );
-    const named = rowsWith(rows, { setup: 'fanout' })
-      .map((row) => ({ ...row, name: `${row.system}, ${row.content}` }))
-      .toSorted((one, other) => one.name.localeCompare(other.name, 'en'));
+    const dots = [...ownSystems, 'sockets'].flatMap((system) =>
+      namesIn(shapes).flatMap((shape) =>
+        rowsWith(table, at(shape, system)).map((row) => ({ ...row, name: shapes[shape].title })),
+      ),
+    );
     return {
       answer:
-        'The number of texts per second that reach four subscribers is ' +
-        `${compare('perS', text, brokers)}. For bytes it is ${compare('perS', bytes, brokers)}. ` +
-        `A single text takes ${compare('delayMs', text, brokers, 2)}, and an unawaited burst ` +
-        `takes ${compare('burstMs', text, brokers, 0)}. Among 50 processes, the number of ` +
-        `deliveries per CPU second is ${compare('perCpuS', among, ['gossipsub'])}.` +
+        `Against NATS, Hearsay's speed ranges from ${describe(ranked.at(-1))} to ` +
+        `${describe(ranked[0])}. No member took more than ${formatNumber(peakMbOf(rows))} MB. ` +
+        `Among 50 processes, the number of deliveries per CPU second is ${perCpuS('hearsay')} ` +
+        `(gossipsub: ${perCpuS('gossipsub')}).` +
         (isSound ? '' : ' Hearsay lost or reordered messages in these trials.'),
-      panels: [
-        { title: 'Four subscribers under load', rows: named, x: 'name', y: 'perS' },
-        { title: 'Four subscribers, one message at a time', rows: named, x: 'name', y: 'delayMs' },
-      ],
+      panels: [{ rows: dots, x: 'name', y: 'speed', series: 'system', isLogY: true }],
+      table: groupsOf(table, ['setup', 'shape']).flat(),
     };
   },
-  isNeededForGoals: ({ system }) => system !== 'sockets',
+  isNeededForGoals: ({ system }) => system !== 'sockets' && system !== 'redis',
   goals: [
-    ...Object.entries(variants).map(([name, point]) => {
-      const brokers = ['redis', 'nats'].map((system) => ({ ...point, system }));
-      const title = `messages per second, ${name}: against the faster broker`;
-      return goalOf(title, { atLeast: 1 }, 'perS', point, brokers);
-    }),
-    goalOf('median delay: against Redis', { atMost: 1 }, 'delayMs', variants.text, [text('redis')]),
+    ...namesIn(shapes).flatMap((shape) => ownSystems.map((system) => shapeGoal(shape, system))),
     {
-      name: 'burst of 50,000: missing or out of order',
+      name: 'all shapes: peak resident memory of a member',
+      unit: ' MB',
+      must: { atMost: peakMbMax },
+      isForEachRound: true,
+      of: peakMbOf,
+    },
+    {
+      name: 'all shapes: missing or out of order',
       unit: '',
       must: { atMost: 0 },
       isForEachRound: true,
-      of: (rows) =>
-        Math.max(...Object.values(variants).map((point) => medianAt(rows, 'burstFaults', point))),
+      of: (rows) => highestOf(rows, ['lost', 'inGaps', 'disordered']),
     },
     goalOf('50 processes: copies per delivery', { atMost: 1.3 }, 'copies', among('hearsay')),
     ...[
@@ -125,7 +135,7 @@ export const pubsub: Benchmark<Point> = {
       ['time for 1 MB', { atMost: 1 }, 'largeMs'] as const,
     ].map(([name, must, column]) => {
       const title = `50 processes, ${name}: against gossipsub`;
-      return goalOf(title, must, column, among('hearsay'), [among('gossipsub')]);
+      return goalOf(title, must, column, among('hearsay'), among('gossipsub'));
     }),
     memoryGoal('heap and buffers', 'liveMb'),
     memoryGoal('resident memory', 'residentMb'),
@@ -139,6 +149,80 @@ export const pubsub: Benchmark<Point> = {
   ],
 };
 
+/** A quick run measures all shapes in one small cluster. */
+function shapesAt({ members, system }: Point, size: Size) {
+  return Object.entries(shapes)
+    .filter(([, shape]) => size === 'quick' || shape.members === members)
+    .filter(([, shape]) => system !== 'redis' || shape.members === redisMembers);
+}
+
+function startMesh({ members, system }: Point) {
+  const secret = system === withSecret && { secret: randomBytes(32).toString('base64url') };
+  const optionsOf = (node: number) => {
+    const peer = { ...lan, ...secret, name: `node-${node}` };
+    return { isSubscriber: false, isText: true, peer };
+  };
+  const [program = ''] = system.split(' ');
+  return startNodePrograms(program, completeGraph(members), optionsOf, system === withTls);
+}
+
+function at(shape: string, system: string): Row {
+  return { setup: 'shapes', shape, system };
+}
+
+/** How many times as fast as its rival a system was in one round. */
+function speedIn(round: readonly Row[], shape: string, system: string): number {
+  const [own, rival] = [at(shape, system), at(shape, system === withSecret ? withTls : 'nats')];
+  if (shape === 'delay') return medianAt(round, 'delayMs', rival) / medianAt(round, 'delayMs', own);
+  return medianAt(round, 'perS', own) / medianAt(round, 'perS', rival);
+}
+
+function withSpeeds(rows: readonly Row[]): Row[] {
+  return groupsOf(rows, [roundColumn]).flatMap((round) =>
+    round.map((row) => {
+      const speed = row.setup === 'shapes' && speedIn(round, `${row.shape}`, `${row.system}`);
+      return { ...row, speed: Number.isFinite(speed) ? Number(speed) : null };
+    }),
+  );
+}
+
+/** The median of a system's speed against NATS, such as `1.52×`. */
+export function speedText(rows: readonly Row[], shape: string | undefined, system: string): string {
+  return `${formatNumber(medianAt(withSpeeds(rows), 'speed', at(shape ?? '', system)), 2)}×`;
+}
+
+/** The measured shapes from Hearsay's best to its worst, by the slower of its two variants. */
+export function rankedShapes(rows: readonly Row[]): ShapeName[] {
+  const table = withSpeeds(rows);
+  const speedOf = (shape: ShapeName) =>
+    Math.min(...ownSystems.map((system) => medianAt(table, 'speed', at(shape, system))));
+  return namesIn(shapes)
+    .filter((shape) => !Number.isNaN(speedOf(shape)))
+    .toSorted((one, other) => speedOf(other) - speedOf(one));
+}
+
+/** The highest of some figures of Hearsay in any shape; NaN if one is missing. */
+function highestOf(rows: readonly Row[], columns: readonly string[]): number {
+  const own = ownSystems.flatMap((system) => rowsWith(rows, { setup: 'shapes', system }));
+  const figures = own.flatMap((row) => columns.map((column) => Number(row[column] ?? Number.NaN)));
+  return figures.length === 0 ? Number.NaN : Math.max(...figures);
+}
+
+function peakMbOf(rows: readonly Row[]): number {
+  return highestOf(rows, ['peakMb']);
+}
+
+function shapeGoal(shape: ShapeName, system: string): Goal {
+  const { title, goal } = shapes[shape];
+  return {
+    name: `${title}: speed ${system === withSecret ? 'with a secret ' : ''}against NATS`,
+    unit: '×',
+    must: { atLeast: goal },
+    canTie: goal === 1,
+    of: (rows) => (isFaultless(rows, at(shape, system)) ? speedIn(rows, shape, system) : 0),
+  };
+}
+
 function memoryGoal(kind: string, column: string): Goal {
   return {
     name: `one frozen subscriber: growth of the publisher's ${kind}`,
@@ -146,29 +230,22 @@ function memoryGoal(kind: string, column: string): Goal {
     must: { atMost: retentionMb },
     // A load that does not fill the retention says nothing about the bound.
     of: (rows) => {
-      const at = (name: string) => medianAt(rows, name, oneFrozen);
-      return at('publishedMb') < at('retentionMb') ? Number.NaN : at(column);
+      const of = (name: string) => medianAt(rows, name, oneFrozen);
+      return of('publishedMb') < of('retentionMb') ? Number.NaN : of(column);
     },
   };
 }
 
-function isFaultless(rows: readonly Row[], point: Point): boolean {
+function isFaultless(rows: readonly Row[], point: Row): boolean {
   return rowsWith(rows, point).every((row) => !row.lost && !row.inGaps && !row.disordered);
 }
 
-/** Hearsay's figure, or its ratio to the highest of some others. It counts only without faults. */
-function goalOf(name: string, must: Goal['must'], column: string, own: Point, others?: Point[]) {
+/** Hearsay's figure among 50 processes, or its ratio to a rival's. It counts only without faults. */
+function goalOf(name: string, must: Goal['must'], column: string, own: Row, rival?: Row): Goal {
   const of = (rows: readonly Row[]) => {
     if (!isFaultless(rows, own)) return 'atLeast' in must ? 0 : Infinity;
-    const theirs = others?.map((point) => medianAt(rows, column, point)) ?? [1];
-    return medianAt(rows, column, own) / Math.max(...theirs);
+    return medianAt(rows, column, own) / (rival ? medianAt(rows, column, rival) : 1);
   };
-  return {
-    name,
-    must,
-    unit: others === undefined ? '' : '×',
-    canTie: others !== undefined && Object.values(must).includes(1),
-    isMeasuredOnce: own.setup === 'network',
-    of,
-  };
+  const canTie = rival !== undefined && Object.values(must).includes(1);
+  return { name, must, unit: rival ? '×' : '', canTie, isMeasuredOnce: true, of };
 }

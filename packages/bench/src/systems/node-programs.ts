@@ -1,8 +1,13 @@
 /** Starts the nodes of a system as small programs (programs/node.ts), each in its own process. */
 import { fork } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
+import { issueCertificate } from '@hearsay/runtime/keys/x509';
 import { type BenchGraph, neighborsIn, usualDegree } from '../graph.js';
 import { importLibrary, rivalModule } from '../installed.js';
+import { trialFolder } from '../measuring/trial-folder.js';
 import type { ClientOptions } from '../programs/clients.js';
 import type { Calls } from '../programs/node.js';
 import { type System, timeoutMs } from '../system.js';
@@ -17,11 +22,13 @@ const trialMsMax = 150_000;
 /**
  * Resolves when all nodes are ready. They end with this process.
  * @param graph each node dials its earlier neighbors, unless the system has a broker or seeds.
+ * @param hasTls whether the broker uses TLS.
  */
 export async function startNodePrograms(
   system: string,
   graph: BenchGraph,
-  optionsOf: (node: number) => Omit<ClientOptions, 'others' | 'neighborsMin'>,
+  optionsOf: (node: number) => Omit<ClientOptions, 'node' | 'others' | 'neighborsMin'>,
+  hasTls = false,
 ): Promise<NodeProgram[]> {
   setTimeout(() => {
     throw new Error(`the nodes were not done within ${trialMsMax / 1_000} s`);
@@ -29,17 +36,34 @@ export async function startNodePrograms(
   process.setMaxListeners(2 * graph.nodes + 10);
   const programs = Array.from({ length: graph.nodes }, (_, node) => startProgram(system, node));
   const hasBroker = system === 'redis' || system === 'nats';
-  const broker = hasBroker ? [await (await import(rivalModule(system))).startBroker()] : undefined;
-  const neighborsMin = Math.min(usualDegree / 2, graph.nodes - 1);
+  const tls = hasBroker && hasTls ? writeCertificate() : undefined;
+  const broker = hasBroker && [await (await import(rivalModule(system))).startBroker(tls?.file)];
+  const isComplete = 2 * graph.edges.length === graph.nodes * (graph.nodes - 1);
+  const neighborsMin = Math.min(isComplete ? Infinity : usualDegree / 2, graph.nodes - 1);
   const addresses: (string | undefined)[] = [];
   for (const [node, neighbors] of neighborsIn(graph).entries()) {
-    const others = broker ?? neighbors.flatMap((other) => addresses[other] ?? []);
-    const options = { ...optionsOf(node), others, neighborsMin };
+    const others = broker || neighbors.flatMap((other) => addresses[other] ?? []);
+    const options = {
+      ...optionsOf(node),
+      node,
+      others,
+      neighborsMin,
+      certificate: tls?.certificate,
+    };
     addresses.push(await programs[node]?.call('start', options));
   }
   do await elapsed(checkMs);
   while ((await Promise.all(programs.map(({ call }) => call('isReady')))).includes(false));
   return programs;
+}
+
+/** A self-signed certificate for `localhost`, and a file that holds it with its key. */
+function writeCertificate() {
+  const own = { name: 'localhost', privateKey: generateKeyPairSync('ed25519').privateKey };
+  const certificate = issueCertificate(own, own, { isAuthority: true }).toString();
+  const file = join(trialFolder(), 'broker.pem');
+  writeFileSync(file, certificate + own.privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  return { certificate, file };
 }
 
 /** Three seeds in this process, which carry no messages. Returns their addresses. */

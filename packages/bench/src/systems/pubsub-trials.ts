@@ -2,12 +2,13 @@
 import { meanOf, medianOf } from '@hearsay/common/averages';
 import type { Row } from '@hearsay/studies/study';
 import { faultsOf } from '../measuring/numbered-messages.js';
+import { type Shape, shareOf } from '../measuring/shapes.js';
 import { readBytesWhenQuiet } from '../measuring/usage.js';
 import type { NodeProgram } from './node-programs.js';
 
 export const amounts = {
-  full: { nodes: 50, subscribers: 4, atOnce: 200, forMs: 4_000, singles: 300, burst: 50_000 },
-  quick: { nodes: 3, subscribers: 2, atOnce: 20, forMs: 40, singles: 3, burst: 100 },
+  full: { nodes: 50, subscribers: 4, atOnce: 200, forMs: 4_000, singles: 300, atOnceMax: Infinity },
+  quick: { nodes: 3, subscribers: 2, atOnce: 20, forMs: 40, singles: 3, atOnceMax: 20 },
 };
 type Amounts = typeof amounts.full;
 
@@ -28,10 +29,21 @@ export class Group {
   /** The faults of all receivers, as of the last call of `deliver`. */
   faults = faultsOf([], []);
 
-  constructor(readonly programs: readonly NodeProgram[]) {}
+  /** @param shape says who gets which messages. Without it, all programs get all. */
+  constructor(
+    readonly programs: readonly NodeProgram[],
+    private readonly shape?: Shape,
+  ) {}
 
   each<Result>(call: (program: NodeProgram) => Promise<Result>): Promise<Result[]> {
     return Promise.all(this.programs.map(call));
+  }
+
+  /** Like `deliver`, for the first programs, which have published at the same time. */
+  deliverAll(all: readonly Sent[]) {
+    for (const [n, sent] of all.entries()) this.sent.set(this.programs[n] as NodeProgram, sent);
+    const beganMs = Math.min(...all.map((sent) => sent.beganMs));
+    return this.deliver(this.programs[0] as NodeProgram, { ...(all[0] as Sent), beganMs });
   }
 
   /**
@@ -40,8 +52,11 @@ export class Group {
    */
   async deliver(author: NodeProgram, sent: Sent, receivers = this.programs) {
     this.sent.set(author, sent);
-    const sumFor = (receiver: NodeProgram, field: 'published' | 'refused') =>
-      sum([...this.sent].map(([from, counts]) => (from === receiver ? 0 : counts[field])));
+    const sumFor = (receiver: NodeProgram, field: 'published' | 'refused') => {
+      const node = this.programs.indexOf(receiver);
+      const counts = [...this.sent].map(([from, own]) => (from === receiver ? 0 : own[field]));
+      return sum(counts.map((count) => (this.shape ? shareOf(this.shape, node, count) : count)));
+    };
     const tallies = await Promise.all(
       receivers.map((one) =>
         one.call('receive', sumFor(one, 'published') - sumFor(one, 'refused'), timeoutMs),
@@ -71,26 +86,47 @@ export class Group {
 
 type Sent = { readonly beganMs: number; readonly published: number; readonly refused: number };
 
-/** The first program publishes to all others: under load, singly, and in one burst. */
-export async function fanout(programs: readonly NodeProgram[], plan: Amounts): Promise<Row> {
-  const [group, author] = [new Group(programs), programs[0] as NodeProgram];
-  const send = async (atOnce: number, forMs: number) => {
-    await group.each(({ call }) => call('prepare', messageBytes, false));
-    return group.deliver(author, await author.call('publish', atOnce, forMs));
+/** Measures some shapes in the same programs, one after the other, each after its own warm-up. */
+export async function inShapes(
+  programs: readonly NodeProgram[],
+  shapes: readonly (readonly [name: string, shape: Shape])[],
+  plan: Amounts,
+): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const [name, given] of shapes) {
+    const atOnce = Math.min(given.atOnce, plan.atOnceMax);
+    const shape = { ...given, atOnce, members: programs.length };
+    const group = new Group(programs, shape);
+    await group.each(({ call }) => call('useShape', name, shape));
+    const figures = await measureShape(group, shape, plan);
+    const peakMb = Math.max(
+      ...(await group.each(({ call }) => call('usage'))).map((one) => one.peakMb),
+    );
+    rows.push({ shape: name, ...group.faults, ...figures, peakMb });
+  }
+  return rows;
+}
+
+async function measureShape(group: Group, shape: Shape, plan: Amounts): Promise<Row> {
+  const { pace, atOnce, bytes } = shape;
+  const first = group.programs[0] as NodeProgram;
+  const [warmMs, loadMs] = pace === 'burst' ? [0, 0] : [plan.forMs / 4, plan.forMs / 2];
+  if (pace === 'singly') return { delayMs: await group.delayMs(first, bytes, plan.singles) };
+  if (pace === 'requests') {
+    const warm = await first.call('request', shape, warmMs);
+    const load = await first.call('request', shape, loadMs);
+    const faults = { lost: warm.lost + load.lost, disordered: warm.disordered + load.disordered };
+    return { perS: load.answered / load.tookS, ...faults };
+  }
+  const publish = async (forMs: number) => {
+    const sent = (shape.isMutual ? group.programs : [first]).map(({ call }) =>
+      pace === 'turns' ? call('publishInTurns', forMs) : call('publish', atOnce, forMs),
+    );
+    return group.deliverAll(await Promise.all(sent));
   };
-  const warm = await send(plan.atOnce, plan.forMs / 4);
-  const load = await send(plan.atOnce, plan.forMs);
-  const delayMs = await group.delayMs(author, messageBytes, plan.singles);
-  // The faults of the burst are counted apart from those up to here.
-  const { faults } = group;
-  const burst = await send(plan.burst, 0);
-  return {
-    perS: Math.max(0, load.complete - warm.complete) / load.tookS,
-    delayMs,
-    burstMs: burst.tookS * 1_000,
-    burstFaults: Math.abs(sum(Object.values(group.faults)) - sum(Object.values(faults))),
-    ...faults,
-  };
+  const warm = await publish(warmMs);
+  const load = await publish(loadMs);
+  return { perS: (load.deliveries - warm.deliveries) / load.tookS };
 }
 
 /** Several authors take turns. A turn begins when all have the last one, so no queue can grow. */
@@ -160,7 +196,7 @@ export async function frozen(programs: readonly NodeProgram[], plan: Amounts): P
   const growthMb = (kind: keyof typeof before) =>
     Math.max(0, ...samples.map((sample) => sample[kind] - before[kind])) / megabyte;
   return {
-    perS: Math.max(0, others.complete - warm.complete) / others.tookS,
+    perS: ((programs.length - 2) * Math.max(0, others.complete - warm.complete)) / others.tookS,
     publishedMb: ((sent.published - sent.refused) * messageBytes) / megabyte,
     retentionMb,
     liveMb: growthMb('live'),

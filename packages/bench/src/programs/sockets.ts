@@ -1,9 +1,11 @@
 /**
  * The upper limit in every shape: a TCP connection between any two nodes, and one write for all
- * that a tick has produced. Both ends know the shape, so a message needs no header.
+ * that a tick has produced, or a millisecond if each turn has one message. Both ends know the
+ * shape, so a message needs no header.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Content } from '../measuring/numbered-messages.js';
 import { reads, type Shape } from '../measuring/shapes.js';
 import type { StartClient } from './clients.js';
@@ -33,7 +35,7 @@ export const sockets: StartClient = async ({ node, others, neighborsMin }, onMes
     const outbox = outboxes.get(to) as Outbox;
     if (outbox.contents.push(content) > 1 || due.push(outbox) > 1) return;
     // A tick comes after all promise callbacks, which may send more.
-    const tick = new Promise((resolve) => process.nextTick(resolve));
+    const tick = shape.pace === 'turns' ? elapsed(1) : new Promise((go) => process.nextTick(go));
     written = tick.then(() => Promise.all(due.splice(0).flatMap(write)));
   };
   const add = (other: number, socket: Socket): void => {

@@ -110,7 +110,7 @@ export async function inShapes(
 async function measureShape(group: Group, shape: Shape, plan: Amounts): Promise<Row> {
   const { pace, atOnce, bytes } = shape;
   const first = group.programs[0] as NodeProgram;
-  const [warmMs, loadMs] = pace === 'burst' ? [0, 0] : [plan.forMs / 4, plan.forMs / 2];
+  const [warmMs, loadMs] = pace === 'burst' ? [0, 0] : [plan.forMs / 4, 0.4 * plan.forMs];
   if (pace === 'singly') return { delayMs: await group.delayMs(first, bytes, plan.singles) };
   if (pace === 'requests') {
     const warm = await first.call('request', shape, warmMs);

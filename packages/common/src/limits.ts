@@ -712,8 +712,16 @@ export const LIMITS = {
   answerLinksMax: 256,
   /** Milliseconds until a request or an answer also takes a detour: TCP has resent it by then. */
   detourMs: 250,
-  /** Requests that are remembered, so that no copy runs. A copy that comes later is refused. */
+  /** Remembered groups of 30 request numbers, so that no copy runs. Older ones are refused. */
   seenRequestsMax: 32_768,
+  /** Unconfirmed bytes of requests and answers on a connection, beside the streams' window. */
+  directWindowBytes: 262_144,
+  /** Bytes that wait for those windows. From half of this on, new requests are refused. */
+  directQueueBytesMax: 41_943_040,
+  /** Requests of a peer that wait for their answers. Each takes about a kilobyte. */
+  openRequestsMax: 65_536,
+  /** Bytes of the requests that responders have yet to answer. Further ones get an error. */
+  unansweredBytesMax: 33_554_432,
   /** Consecutive messages that one receipt confirms. The author looks up each of them. */
   receiptMessagesMax: 1_024,
 

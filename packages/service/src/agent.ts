@@ -223,12 +223,15 @@ export class Agent {
     { timeoutMs = this.context.peer.limits.queryMs }: Pick<types.QueryOptions, 'timeoutMs'>,
     done: types.Done<api.Answer>,
   ): void {
-    const base64 = given instanceof Uint8Array;
-    const text = base64 ? Buffer.from(given).toString('base64') : given;
+    // The caller may change its bytes after this call.
+    const content = given instanceof Uint8Array ? Buffer.from(given) : given;
+    // For bytes, the check only needs to know whether there are any.
+    const text = content instanceof Uint8Array ? content.toString('hex', 0, 1) : content;
     const refusal = checks.queryRefusal(text, { timeoutMs }) ?? this.diffusionRefusal();
     if (refusal !== undefined) return done(refusal);
-    const body = { text, ms: timeoutMs, ...(base64 && { base64 }) };
-    this.broadcast(done, (finish) => this.service.queries.request(member, body, finish));
+    this.broadcast(done, (finish) =>
+      this.service.requests.send(member, content, timeoutMs, finish),
+    );
   }
 
   /**

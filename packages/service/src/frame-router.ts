@@ -6,6 +6,7 @@ import type { CatchUp } from './maps/catch-up.js';
 import type { Maps } from './maps/maps.js';
 import type { Members } from './members/members.js';
 import type { Detours } from './queries/detours.js';
+import type { Queries } from './queries/queries.js';
 import type { Sender } from './streams/sender.js';
 import type { Streams } from './streams/streams.js';
 import type { Subscriptions } from './topics/subscriptions.js';
@@ -17,6 +18,7 @@ export interface FrameHandlers {
   readonly streams: Streams;
   readonly subscriptions: Subscriptions;
   readonly detours: Detours;
+  readonly queries: Queries;
   readonly handover: Handover;
   readonly catchUp: CatchUp;
   useMaps(): Maps;
@@ -96,6 +98,8 @@ function handle(
     case 'topics':
       sender.topicsChanged();
       return parts.subscriptions.receive(channel, message, body);
+    case 'direct':
+      return parts.queries.receiveFrame(channel.neighbor, message, body);
     case 'hello':
       streams.greeted(sender, message);
       parts.subscriptions.greeted(channel);

@@ -33,6 +33,7 @@ import { Members } from './members/members.js';
 import { Answers } from './queries/answers.js';
 import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
+import { Requests } from './queries/requests.js';
 import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
@@ -67,6 +68,7 @@ export class MessagingService implements Service {
   readonly broadcasts: Broadcasts;
   readonly answers: Answers;
   readonly queries: Queries;
+  readonly requests: Requests;
   readonly streams: Streams;
   readonly delivery: Delivery;
   readonly lines: NumberedLines;
@@ -112,6 +114,7 @@ export class MessagingService implements Service {
     this.delivery = new Delivery(context, list, this.subscriptions, this.answers, (one) =>
       this.lines.addToGossip(one),
     );
+    this.requests = new Requests(context, this.members, this.queries, this.answers);
     this.streams = new carriers.Streams(context, {
       reader: this.delivery,
       members: this.members,
@@ -169,6 +172,7 @@ export class MessagingService implements Service {
   /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
   private flush(): void {
     this.subscriptions.flush();
+    this.answers.links.flush();
     this.broadcasts.forwardPending();
     this.maps?.flush();
     this.catchUp.flush();
@@ -180,6 +184,8 @@ export class MessagingService implements Service {
   /** Says goodbye, and ends all calls that wait. */
   private stop(isLeaving: boolean): void {
     if (this.context.isStopped) return;
+    // A neighbor would not wait for answers that come after the goodbye.
+    this.answers.links.flush(true);
     this.maps?.flush();
     this.streams.leave();
     if (isLeaving) this.members.list.leave();

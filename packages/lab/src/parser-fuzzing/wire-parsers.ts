@@ -23,6 +23,7 @@ import { isWholeRecord, serverNameOf } from '@hearsay/runtime/sockets/client-hel
 import { mapFileHeader, parseMapFile } from '@hearsay/service/maps/map-file';
 import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
 import { decodeBatch } from '@hearsay/service/wire/batch';
+import { decodeDirectFrame } from '@hearsay/service/wire/direct-frame';
 import { valueIn } from '@hearsay/service/wire/map-delta';
 import {
   decodeStreamMessage,
@@ -155,6 +156,8 @@ export const wireParsers: readonly Parser[] = [
       frame.binaryBytesMax = 4_096;
       const [event] = halvesOf(text).flatMap((half) => frame.push(bytesOf(half)));
       const decoded = event?.kind === 'binary' ? decodeStreamMessage(event.payload) : undefined;
+      if (decoded?.message.type === 'direct')
+        return decodeDirectFrame(decoded.message, decoded.part, '127.0.0.1:6001') !== undefined;
       if (decoded?.message.type !== 'data') return decoded !== undefined;
       return (
         (parseStreamKey(decoded.message.stream) && decodeBatch(decoded.part, false)) !== undefined
@@ -164,6 +167,17 @@ export const wireParsers: readonly Parser[] = [
       encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 2, true]] }),
       encodeStreamMessage({ type: 'base', stream, next: 3, totals: [['a:b', 2]], proof: 'x' }),
       encodeStreamMessage({ type: 'topics', needs: ['[::1]:1'], notes: [['[::1]:1', 7, 2, 1]] }),
+      encodeStreamMessage(
+        {
+          type: 'direct',
+          runs: [1, 2],
+          items: [
+            ['request', '0123456789abcdef', 2, 7, 3_000],
+            ['answer', '0123456789abcdef', -1, 1, 'no handler'],
+          ],
+        },
+        bytesOf('abc'),
+      ),
       ...batches.map((batch) =>
         encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5 }, bytesOf(batch)),
       ),

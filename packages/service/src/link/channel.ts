@@ -96,6 +96,11 @@ export class Channel {
     return this.write(frameOf(message, part), false);
   }
 
+  /** Sends a frame in the same way. */
+  sendFrame(frame: Frame): boolean {
+    return this.write(frame, false);
+  }
+
   /** Sends a frame behind this peer's own lines, and outside of the windows. */
   forward(frame: Frame): boolean {
     return this.write(frame, true);

@@ -1,7 +1,7 @@
 /**
  * Answers, receipts and other direct messages. A peer sends them to their receiver over the
  * connection to a neighbor, and otherwise over a new one, which they share until it has opened.
- * `Detours` takes over where neither works.
+ * `Detours` takes over where neither works. Only a recent neighbor gets frames instead of lines.
  */
 
 import { addressOf, type NodeId } from '@hearsay/common/address';
@@ -12,12 +12,12 @@ import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
-import { nameOf } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Reply } from '../types.js';
-import { type DirectMessage, encodeAgentMessage } from '../wire/agent-message.js';
+import { type DirectMessage, encodeAgentMessage, withBase64 } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
 import type { Detours } from './detours.js';
+import { DirectLinks } from './direct-links.js';
 
 /** A dial that times out is repeated, since it may only have lost a packet. */
 const attemptsMax = 3;
@@ -46,6 +46,7 @@ type Parcel = { text: string; messages: DirectMessage[]; isLate: boolean };
 const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
 
 export class Answers {
+  readonly links: DirectLinks;
   private readonly collections = new Map<MessageId, Collection>();
   private readonly parcels = new Map<NodeId, Parcel>();
   private readonly beginnings = new WeakMap<Connection, string>();
@@ -56,6 +57,7 @@ export class Answers {
     private readonly members: MemberList,
     private readonly detours: Detours,
   ) {
+    this.links = new DirectLinks(context, detours, (to, message) => this.sendMessage(to, message));
     context.listeners.add((change) => {
       // A member that is dead or has left will not answer.
       if (change.event !== 'dead' && change.event !== 'left') return;
@@ -82,10 +84,8 @@ export class Answers {
       if (awaited.delete(address) && awaited.size === 0) end();
     };
     const receive: Collection['receive'] = (address, reply) => {
-      const member = this.members.entries.get(address);
-      if (member === undefined || answers.has(address)) return;
-      const ms = Math.round(10 * (runtime.monotonicMs() - startMs)) / 10;
-      const answer = Object.assign(nameOf(member), reply, { ms });
+      const answer = answers.has(address) ? undefined : this.answerOf(address, reply, startMs);
+      if (answer === undefined) return;
       answers.set(address, answer);
       onAnswer(answer);
       stopWaitingFor(address);
@@ -94,6 +94,32 @@ export class Answers {
     timer.after(timeoutMs);
     this.collections.set(id, { receive, stopWaitingFor, end });
     if (awaited.size === 0) end();
+  }
+
+  /** Waits for one member's answer. `onEnd` gets undefined if that cannot come any more. */
+  expect(id: MessageId, from: NodeId, timeoutMs: number, onEnd: (answer?: Answer) => void): void {
+    const { runtime, timers } = this.context.peer;
+    const startMs = runtime.monotonicMs();
+    const end = (answer?: Answer) => {
+      if (!this.collections.delete(id)) return;
+      timer.clear();
+      onEnd(answer);
+    };
+    const timer = timers.create(() => end());
+    timer.set(startMs + timeoutMs);
+    this.collections.set(id, {
+      receive: (address, reply) => address === from && end(this.answerOf(from, reply, startMs)),
+      stopWaitingFor: (address) => address === from && end(),
+      end,
+    });
+  }
+
+  private answerOf(address: NodeId, { text, error }: Reply, startMs: number): Answer | undefined {
+    const member = this.members.entries.get(address);
+    if (member === undefined) return undefined;
+    const { name = address } = member.claim.profile;
+    const ms = Math.round(10 * (this.context.peer.runtime.monotonicMs() - startMs)) / 10;
+    return error === undefined ? { address, name, text, ms } : { address, name, text, error, ms };
   }
 
   /** Parts follow each other on their connection. @returns the message after its last part. */
@@ -113,7 +139,7 @@ export class Answers {
   receive({ id, from, body }: Pick<DirectMessage, 'id' | 'from' | 'body'>): void {
     const reply = this.bounded(body);
     for (let index = 0; index < (body.count ?? 1); index += 1)
-      this.collections.get(idAfter(id, index))?.receive(from, reply);
+      this.collections.get(index === 0 ? id : idAfter(id, index))?.receive(from, reply);
   }
 
   endAll(): void {
@@ -125,24 +151,32 @@ export class Answers {
   /** @param count makes this the receipt of that many consecutive messages of a stream. */
   send({ id: hash, author: peer }: Pick<Envelope, 'id' | 'author'>, reply: Reply, count = 1): void {
     const { selfId: from, limits } = this.context.peer;
+    const { text, error } = this.bounded(reply);
     for (let done = 0; done < count; done += limits.receiptMessagesMax) {
-      const id = idAfter(messageIdOf(hash), done);
-      const rest = count > 1 && { count: Math.min(count - done, limits.receiptMessagesMax) };
-      const body = { ...this.bounded(reply), ...rest };
-      if (peer === from) this.receive({ id, from, body });
-      else this.sendTo(peer, { type: 'Answer', id, body });
+      const id = done === 0 ? messageIdOf(hash) : idAfter(messageIdOf(hash), done);
+      const part = count > 1 ? Math.min(count - done, limits.receiptMessagesMax) : undefined;
+      const body = { text, error, count: part };
+      const answer = { kind: 'direct', type: 'Answer', id, from, body, data: undefined } as const;
+      if (peer === from) this.receive(answer);
+      else this.sendMessage(peer, answer);
     }
   }
 
   sendTo(peer: NodeId, outgoing: Outgoing): void {
-    const { limits, selfId, settings } = this.context.peer;
-    const message = { kind: 'direct', from: selfId, ...outgoing } as const;
-    const text = this.linesOf(message).join('\n');
+    this.sendMessage(peer, { kind: 'direct', from: this.context.peer.selfId, ...outgoing });
+  }
+
+  sendMessage(peer: NodeId, message: DirectMessage): void {
+    const { limits, settings } = this.context.peer;
     const neighbor = this.context.neighbors.get(peer);
-    if (neighbor && this.context.partners.has(neighbor) && neighbor.send(text)) {
-      if (mayDetour(message)) this.detours.watch(neighbor, message);
-      return;
+    const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
+    if (partner && mayDetour(message)) {
+      if (this.links.waitingBytes >= limits.directQueueBytesMax)
+        return this.logFailure(message.id, peer, 'too many answers at once');
+      if (this.links.send(this.detours.host.channelTo(partner), message)) return;
     }
+    const text = this.linesOf(withBase64(message)).join('\n');
+    if (partner?.send(text)) return;
     let parcel = this.parcels.get(peer);
     if (parcel === undefined && this.parcels.size < limits.answerLinksMax) {
       // In a mesh, the link to a member that is not connected has failed already.
@@ -165,12 +199,16 @@ export class Answers {
     this.context.peer.log.write({ event: 'answer-failed', id, reason, peer });
   }
 
-  private bounded({ text, error }: Reply): Reply {
+  private bounded({ text, error }: DirectMessage['body']): Reply {
     const { answerBytesMax } = this.context.peer.limits;
-    const bytes = Buffer.from(text);
-    const isCut = bytes.length > answerBytesMax;
+    // A character takes up to three bytes.
+    const isCut = 3 * text.length > answerBytesMax && Buffer.byteLength(text) > answerBytesMax;
     const problem = error ?? (isCut ? `cut off after ${answerBytesMax} bytes` : undefined);
-    const kept = isCut ? bytes.toString('utf8', 0, answerBytesMax).replace(/\ufffd$/, '') : text;
+    const kept = isCut
+      ? Buffer.from(text)
+          .toString('utf8', 0, answerBytesMax)
+          .replace(/\ufffd$/, '')
+      : text;
     if (problem === undefined) return { text: kept };
     const line = problem.slice(0, errorCharactersMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ');
     return { text: kept, error: line };

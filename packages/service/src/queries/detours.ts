@@ -1,8 +1,6 @@
 /**
- * Carries requests, answers and receipts through other members when the direct link fails. A link
- * that was just cut gives no error, so the peer asks the neighbor to confirm what it was sent, and
- * takes the detour if that confirmation is late. Both copies may arrive: a second answer is
- * ignored, and `SeenRequests` recognizes a second request.
+ * Carries requests, answers and receipts through other members when the direct link fails. Both
+ * copies may arrive: a second answer is ignored, and `SeenRequests` recognizes a second request.
  *
  * A relay that is connected to the receiver delivers the frame, and any other passes it on. With
  * TLS, the author signs the lines and both addresses with the key of its member record.
@@ -20,6 +18,7 @@ import {
   type DirectMessage,
   decodeAgentMessage,
   encodeAgentMessage,
+  withBase64,
 } from '../wire/agent-message.js';
 import { type Detour, frameOf } from '../wire/stream-message.js';
 
@@ -34,8 +33,6 @@ const relaysMax = 2;
 const hopsMax = 3;
 
 export class Detours {
-  /** These were sent directly, and will share one confirmation. */
-  private readonly unconfirmed = new Map<Channel, DirectMessage[]>();
   /** The lines of this turn share frames and signatures. */
   private readonly unsent = new Map<NodeId, string>();
   /** When a message to or from a member has last needed a detour. */
@@ -45,53 +42,32 @@ export class Detours {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
-    private readonly host: DetourHost,
+    readonly host: DetourHost,
   ) {
     const { neighborMessagesPerSecondMax: rate, countedNeighborsMax } = context.peer.limits;
     this.failedMs = new BoundedMap(countedNeighborsMax);
     this.rates = new RateLimiter(2 * rate, rate, countedNeighborsMax);
   }
 
-  /** The message was sent to this neighbor, and takes a detour unless it arrives soon. */
-  watch(neighbor: Neighbor, message: DirectMessage): void {
-    const { timers, limits } = this.context.peer;
-    const channel = this.host.channelTo(neighbor);
-    if (channel?.pacer === undefined) return;
-    if (!this.unconfirmed.has(channel)) {
-      this.unconfirmed.set(channel, []);
-      timers.create(() => this.confirm(channel)).after(limits.detourMs / 2);
-    }
-    const hasFailed = (this.failedMs.get(neighbor.id) ?? -Infinity) > channel.readMs;
-    if (!hasFailed || !this.send(neighbor.id, [message]))
-      this.unconfirmed.get(channel)?.push(message);
+  /** Whether a message has needed a detour since the neighbor last confirmed anything. */
+  hasFailed({ neighbor, readMs }: Channel): boolean {
+    return (this.failedMs.get(neighbor.id) ?? -Infinity) > readMs;
   }
 
-  private confirm(channel: Channel): void {
-    const { timers, limits, runtime } = this.context.peer;
-    const { pacer, neighbor } = channel;
-    const messages = this.unconfirmed.get(channel) ?? [];
-    this.unconfirmed.delete(channel);
-    if (!pacer?.sendPiece()) return void this.send(neighbor.id, messages);
-    const { sentPieces } = pacer;
-    const timer = timers.create((nowMs) => {
-      if (pacer.readPieces >= sentPieces) return;
-      // Copies would only add to the load of a link that is slow.
-      const patienceMs = channel.readMs > askedMs ? limits.stallMs / 2 : 0;
-      if (nowMs < channel.readMs + patienceMs) return timer.set(channel.readMs + patienceMs);
-      this.failedMs.setNewest(neighbor.id, nowMs);
-      this.send(neighbor.id, messages);
-    });
-    const askedMs = runtime.monotonicMs();
-    timer.after(limits.detourMs + Math.min(2 * pacer.roundTripMs, limits.stallMs / 2));
+  markFailed(member: NodeId): void {
+    this.failedMs.setNewest(member, this.context.peer.runtime.monotonicMs());
+  }
+
+  canReach(to: NodeId): boolean {
+    return isLive(this.members.entries.get(to)?.status ?? 'dead') && this.relaysBut(to).length > 0;
   }
 
   /** @returns false if there is no other way. */
   send(to: NodeId, messages: readonly DirectMessage[]): boolean {
     const { runtime, limits } = this.context.peer;
-    const status = this.members.entries.get(to)?.status ?? 'dead';
-    if (!isLive(status) || this.relaysBut(to).length === 0) return false;
+    if (!this.canReach(to)) return false;
     for (const message of messages) {
-      const lines = `${this.unsent.get(to) ?? ''}${encodeAgentMessage(message)}\n`;
+      const lines = `${this.unsent.get(to) ?? ''}${encodeAgentMessage(withBase64(message))}\n`;
       this.unsent.set(to, lines);
       // A character takes up to three bytes.
       if (3 * lines.length >= limits.framePartBytesMax) this.flush();
@@ -134,7 +110,7 @@ export class Detours {
     const proof = signer && readSigned(titleOf(head) + text);
     if (signer && !(proof?.signer === readSigned(record)?.signer && proof?.isGenuine()))
       return 'signature missing or wrong';
-    this.failedMs.setNewest(head.from, peer.runtime.monotonicMs());
+    this.markFailed(head.from);
     let problem: string | undefined;
     for (const line of text.split('\n').slice(0, -1)) {
       const message = decodeAgentMessage(line);

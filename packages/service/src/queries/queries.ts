@@ -3,37 +3,39 @@
  * to one member, whose responders see it as a query without tags.
  */
 
-import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
-import type { Answer, AskResult } from '@hearsay/common/api';
-import { quote } from '@hearsay/common/control-characters';
+import type { AskResult, Query } from '@hearsay/common/api';
 import type { Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { failure, success } from '@hearsay/common/result';
+import { success } from '@hearsay/common/result';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import { refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Broadcasts, Envelope } from '../link/broadcasts.js';
-import { hasTags, isLive } from '../members/member-entry.js';
+import { hasTags } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Done, QueryOptions, Reply, Responder } from '../types.js';
 import type { Broadcast, BroadcastBody, DirectMessage } from '../wire/agent-message.js';
-import { knowsDirectLines } from '../wire/compat/member-record.js';
+import { type Direct, decodeDirectFrame } from '../wire/direct-frame.js';
 import type { Answers } from './answers.js';
 import { SeenRequests } from './seen-requests.js';
+import { Unanswered } from './unanswered.js';
 
-type Request = Pick<DirectMessage, 'id' | 'from' | 'body'>;
+type Draft = { -readonly [Field in keyof Query]: Query[Field] };
 type QueryBody = Omit<BroadcastBody & { readonly type: 'Query' }, 'type'>;
 
-const unavailable = (message: string) => refusal('MEMBER_UNAVAILABLE', message);
+/** A responder's promises and closures take about this much for each request. */
+const overheadBytes = 512;
 
 export class Queries {
   readonly responders = new Set<Responder>();
   private readonly rates: RateLimiter;
   private readonly seen: SeenRequests;
-  private requestCount = 0;
+  private readonly unanswered: Unanswered;
+  /** A closed network does not limit the rate of requests. */
+  private readonly requestRates: RateLimiter | undefined;
 
   constructor(
     private readonly context: ServiceContext,
@@ -44,6 +46,11 @@ export class Queries {
     const { queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax } = context.peer.limits;
     this.seen = new SeenRequests(context.peer.limits);
     this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax);
+    this.unanswered = new Unanswered(context.peer.limits);
+    const { settings } = context.peer;
+    const rate = settings.messageRate;
+    if (closedBy(settings) === undefined)
+      this.requestRates = new RateLimiter(2 * rate, rate, countedMakersMax);
   }
 
   ask(
@@ -100,100 +107,66 @@ export class Queries {
     return isAllowed ? undefined : 'too many queries';
   }
 
-  request(member: string, body: DirectMessage['body'] & { ms: number }, done: Done<Answer>): void {
-    const { selfId: from, settings, limits } = this.context.peer;
-    const bytes = Buffer.byteLength(body.text, body.base64 ? 'base64' : 'utf8');
-    if (bytes > limits.answerBytesMax) {
-      const cause = `the request has ${bytes} bytes, but the limit is ${limits.answerBytesMax}`;
-      return done(refusal('TEXT_TOO_LONG', `${cause}: shorten it, or publish it as a message`));
+  /** @returns why the frame was dropped, if the neighbor is to blame. */
+  receiveFrame({ id, fingerprint }: Neighbor, head: Direct, part: Buffer): string | undefined {
+    const messages = decodeDirectFrame(head, part, id);
+    if (messages === undefined) return 'malformed direct frame';
+    if (!this.members.list.isActive) return undefined;
+    for (const message of messages) {
+      const isAnswer = message.type === 'Answer';
+      const problem = isAnswer
+        ? this.answers.receive(message)
+        : this.receiveRequest(message, id, fingerprint);
+      if (problem) this.context.peer.log.recordDropped(problem, `Request:${message.id}:${id}`, id);
     }
-    const found = this.find(member);
-    if (!found.ok) return done(found);
-    if (!this.takeRequest(from, 1)) {
-      const cause = `more than ${settings.messageRate} requests a second`;
-      return done(refusal('TOO_MANY_MESSAGES', `${cause}: raise --message-rate on all peers`));
-    }
-    const { address } = found.value;
-    const { own, entries } = this.members.list;
-    this.requestCount += 1;
-    const id = messageIdOf(hash('sha256', `${from} ${own.run} ${this.requestCount}`));
-    const onEnd = ({ answers }: Pick<AskResult, 'answers'>) => {
-      const answer = answers.find((one) => one.address === address);
-      if (answer !== undefined) return done(success(answer));
-      const { error } = isLive(entries.get(address)?.status ?? 'dead')
-        ? refusal('TIMEOUT', `${member} has not answered within ${body.ms} ms`)
-        : unavailable(`${member} has died or left before it answered`);
-      done(failure({ ...error, unconfirmed: true }));
-    };
-    const expected = [found.value];
-    this.answers.collect({ id }, { expected, timeoutMs: body.ms, onAnswer: () => {}, onEnd });
-    const once = [
-      own.run,
-      this.requestCount,
-      entries.get(address)?.claim.profile.run ?? 0,
-    ] as const;
-    if (address !== from)
-      this.answers.sendTo(address, { type: 'Request', id, body: { ...body, once } });
-    else this.receiveRequest({ id, from, body }, from, this.context.signer?.fingerprint);
-  }
-
-  private find(member: string) {
-    const all = this.members.all().filter(({ name, address }) => [name, address].includes(member));
-    const [found, ...others] = all.filter(({ status }) => isLive(status));
-    if (all.length === 0 || others.length > 0) {
-      const cause = `${all.length === 0 ? 'no' : 'more than one'} member is named ${quote(member)}`;
-      return refusal('UNKNOWN_MEMBER', `${cause}: use an address from the member list`);
-    }
-    if (found === undefined) return unavailable(`${member} is dead or has left`);
-    const profile = this.members.list.entries.get(found.address)?.claim.profile;
-    if (knowsDirectLines(profile) || found.address === this.context.peer.selfId)
-      return success(found);
-    return unavailable(`${member} runs a version without requests: upgrade it, or send a query`);
+    return undefined;
   }
 
   /** @returns why the request was dropped, if it was. */
-  receiveRequest({ id, from: author, body }: Request, source: string, signer?: string) {
+  receiveRequest(request: DirectMessage, source: string, signer?: string): string | undefined {
+    const { id, from: author, body } = request;
+    const { runtime, limits } = this.context.peer;
     if (body.once !== undefined) {
       const [run, number, receiverRun] = body.once;
       // The former process at this address may have run another copy.
       if (receiverRun !== this.members.list.own.run) return 'request for another process';
-      const state = this.seen.add(`${author} ${run}`, number);
+      const state = this.seen.add(author, run, number);
       if (state !== 'new') return state === 'seen' ? undefined : 'request too late';
     }
-    if (!this.takeRequest(`from ${source}`, 2)) return 'too many requests';
-    const { text, ms = this.context.peer.limits.queryMs } = body;
-    const data = body.base64 === true ? Buffer.from(text, 'base64') : undefined;
-    this.answer({ id, author, signer }, { text: data?.toString() ?? text, tags: {}, ms }, data);
+    if (this.requestRates?.take(source, runtime.monotonicMs()) === false)
+      return 'too many requests';
+    const { text, ms = limits.queryMs } = body;
+    const data = body.base64 === true ? Buffer.from(text, 'base64') : request.data;
+    this.respond(
+      { id, text: data?.toString() ?? text, author, tags: {}, timeoutMs: ms },
+      signer,
+      data,
+    );
     return undefined;
   }
 
-  private takeRequest(source: string, burstSeconds: number): boolean {
-    const { runtime, settings } = this.context.peer;
-    if (closedBy(settings) !== undefined) return true;
-    const rate = settings.messageRate;
-    const bucket = this.rates.bucketOf(`request ${source}`, burstSeconds * rate, rate);
-    return bucket.take(runtime.monotonicMs());
+  private answer({ id, author, signer }: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {
+    if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
+    this.respond({ id: messageIdOf(id), text, author, tags, timeoutMs }, signer);
   }
 
-  private answer(
-    envelope: Pick<Envelope, 'id' | 'author' | 'signer'>,
-    body: QueryBody,
-    data?: Buffer,
-  ) {
-    const { text, tags, ms: timeoutMs } = body;
+  private respond(query: Draft, signer: string | undefined, data?: Buffer): void {
     const { runtime, log } = this.context.peer;
-    if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
-    const { author, signer } = envelope;
-    const id = messageIdOf(envelope.id);
-    const optional = { ...(signer !== undefined && { signer }), ...(data && { data }) };
-    const query = { id, text, author, ...optional, tags, timeoutMs };
+    const { id, text, author, timeoutMs } = query;
+    if (signer !== undefined) query.signer = signer;
+    if (data !== undefined) query.data = data;
     log.writeRequired({ event: 'query-received', text, id, author });
     this.context.emit({ event: 'query', query });
-    let endMs = runtime.monotonicMs() + timeoutMs;
+    const nowMs = runtime.monotonicMs();
+    const bytes = overheadBytes + text.length + (data?.length ?? 0);
+    let cohort = this.unanswered.add(bytes, nowMs, nowMs + timeoutMs);
+    if (cohort === undefined)
+      return this.answers.send({ id, author }, { text: '', error: 'too many requests at once' });
     const reply = (answer: Reply) => {
-      if (runtime.monotonicMs() > endMs) return;
-      endMs = Number.NEGATIVE_INFINITY;
-      this.answers.send(envelope, answer);
+      if (cohort === undefined) return;
+      this.unanswered.remove(cohort, bytes);
+      cohort = undefined;
+      if (runtime.monotonicMs() <= nowMs + timeoutMs) this.answers.send({ id, author }, answer);
     };
     for (const responder of this.responders) if (responder(query, reply)) return;
     reply({ text: '', error: 'no handler' });

@@ -1,34 +1,57 @@
 /**
  * Lets a request run at most once, although it may arrive in several ways. Each process numbers its
- * requests. When the table forgets a number, it refuses all up to that number from the process.
+ * requests, and one entry of the table has a bit for each of 30 consecutive numbers. When the table
+ * forgets an entry, it refuses all numbers up to that entry's from the process.
  */
 
+import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 
-type Author = { forgotten: number; readonly numbers: Set<number> };
+/** So many bits fit into an integer that needs no memory of its own. */
+const groupSize = 30;
+
+interface Author {
+  readonly address: NodeId;
+  readonly run: number;
+  /** The highest group that was forgotten. */
+  forgotten: number;
+  readonly groups: Map<number, number>;
+}
 
 export class SeenRequests {
   private readonly authors: BoundedMap<string, Author>;
   private readonly order = new Fifo<readonly [Author, number]>();
+  /** Requests come in runs from one author. */
+  private last: Author | undefined;
 
   constructor(private readonly limits: Limits) {
     this.authors = new BoundedMap(limits.memberPeersMax);
   }
 
-  add(process: string, number: number): 'new' | 'seen' | 'forgotten' {
-    const author = this.authors.get(process) ?? { forgotten: 0, numbers: new Set() };
-    if (author.numbers.has(number)) return 'seen';
-    if (number <= author.forgotten) return 'forgotten';
-    this.authors.setNewest(process, author);
-    author.numbers.add(number);
-    this.order.push([author, number]);
+  add(address: NodeId, run: number, number: number): 'new' | 'seen' | 'forgotten' {
+    const author = this.authorOf(address, run);
+    const group = Math.floor(number / groupSize);
+    const bit = 1 << (number - group * groupSize);
+    const bits = author.groups.get(group) ?? 0;
+    if ((bits & bit) !== 0) return 'seen';
+    if (group <= author.forgotten) return 'forgotten';
+    author.groups.set(group, bits | bit);
+    if (bits === 0) this.order.push([author, group]);
     if (this.order.length > this.limits.seenRequestsMax) {
       const [owner, oldest] = this.order.shift() as [Author, number];
-      owner.numbers.delete(oldest);
+      owner.groups.delete(oldest);
       owner.forgotten = Math.max(owner.forgotten, oldest);
     }
     return 'new';
+  }
+
+  private authorOf(address: NodeId, run: number): Author {
+    if (this.last?.address === address && this.last.run === run) return this.last;
+    const key = `${address} ${run}`;
+    this.last = this.authors.get(key) ?? { address, run, forgotten: -1, groups: new Map() };
+    this.authors.setNewest(key, this.last);
+    return this.last;
   }
 }

@@ -66,17 +66,25 @@ export interface DirectMessage {
   readonly from: NodeId;
   readonly body: {
     readonly text: string;
-    readonly error?: string;
+    readonly error?: string | undefined;
     /** The text goes on in the next part. */
     readonly more?: boolean;
     /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
-    readonly count?: number;
+    readonly count?: number | undefined;
     /** The timeout of a request, and whether its text is the Base64 of bytes. */
     readonly ms?: number;
     readonly base64?: boolean;
     /** This identifies a request, and the only process that may run it. */
-    readonly once?: readonly [run: number, number: number, receiverRun: number];
+    readonly once?: readonly [run: number, number: number, receiverRun: number] | undefined;
   };
+  /** The bytes of a request, whose text is then empty. A line has them in Base64 instead. */
+  readonly data?: Buffer | undefined;
+}
+
+/** The message in the form that a line can hold. */
+export function withBase64({ data, ...message }: DirectMessage): DirectMessage {
+  if (data === undefined) return message;
+  return { ...message, body: { ...message.body, text: data.toString('base64'), base64: true } };
 }
 
 export const probeTitle = 'Member Probe:';

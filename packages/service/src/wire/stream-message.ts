@@ -8,6 +8,7 @@ import { type Fields, parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopic } from '@hearsay/common/protocol/member-profile';
+import type { Direct } from './direct-frame.js';
 import { type TopicsFrame, topicsFrameChecks } from './topics-frame.js';
 
 export const streamsExtension = 'streams';
@@ -216,6 +217,7 @@ export type StreamMessage =
   | Retell
   | Detour
   | TopicsFrame
+  | Direct
   | Piece
   | Read
   | Ack;
@@ -299,6 +301,10 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   retell: { stream: isKey, from: optional(isCount) },
   ack: { bytes: isCount, mapBytes: optional(isCount) },
   detour: { from: isAddress, to: isAddress, hops: isCount },
+  direct: {
+    runs: optional(tupleOf(Number.isSafeInteger, Number.isSafeInteger)),
+    items: Array.isArray,
+  },
   piece: {},
   read: { pieces: isCount, blockedMs: isCount },
   level: { level: isCount },

@@ -81,7 +81,8 @@ test.each([
 
 test('seenRequestsMax: a request that was forgotten does not run again', () => {
   const seen = new SeenRequests({ ...LIMITS, seenRequestsMax: 2 });
-  const states = [2, 1, 2, 4, 2, 3].map((number) => seen.add('a', number));
-  expect(states).toEqual(['new', 'new', 'seen', 'new', 'forgotten', 'new']);
-  expect(seen.add('b', 1)).toBe('new');
+  // The numbers 60, 30 and 120 each begin a group of 30.
+  const states = [60, 30, 60, 89, 120, 60, 61, 90, 120].map((number) => seen.add('a', 1, number));
+  expect(states.join(' ')).toBe('new new seen new new forgotten forgotten new seen');
+  expect([seen.add('b', 1, 120), seen.add('a', 2, 120)]).toEqual(['new', 'new']);
 });

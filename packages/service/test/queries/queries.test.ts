@@ -58,7 +58,7 @@ describe('an answer', () => {
     });
     const lines = answering(cluster, [2]).tapLines();
     expect(cluster.ask(1, 'load', { tags }).answers).toMatchObject([{ text: 'first' }]);
-    expect(lines.filter((line) => line.startsWith('Answer:'))).toHaveLength(1);
+    expect(lines.join().match(/\["answer",/g)).toHaveLength(1);
   });
 
   test.each([2, 3])('answerBytesMax: of peer %d is whole up to the limit, then cut off', (port) => {

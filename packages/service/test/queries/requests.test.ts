@@ -84,7 +84,7 @@ describe('a request', () => {
       { code: 'MEMBER_UNAVAILABLE', message: 'gone is dead or has left' },
       { code: 'MEMBER_UNAVAILABLE', message: expect.stringMatching(/version without requests/) },
     ]);
-    expect(lines.filter((line) => line.startsWith('Request:'))).toEqual([]);
+    expect(lines.filter((line) => /^Request:|\["request",/.test(line))).toEqual([]);
   });
 
   test('ends unconfirmed after its timeout, or as soon as the member is dead', () => {

@@ -185,7 +185,7 @@ describe('receipts', () => {
     }
     cluster.wait(100);
     expect(counts).toEqual(Array(200).fill(2));
-    expect(lines.filter((line) => line.startsWith('Answer:'))).toHaveLength(2);
+    expect(lines.join().match(/Answer:|\["answer",/g)).toHaveLength(2);
     expect(cluster.publish(1, 'plain', { receipts: true }).deliveredTo).toBe(2);
     expect(cluster.publish(1, patternBytes(5), { receipts: false })).toEqual({
       sentTo: 1,

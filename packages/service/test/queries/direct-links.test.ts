@@ -1,0 +1,177 @@
+/** Requests and answers between neighbors: their frames, and their bounds under load. */
+import type { Answer } from '@hearsay/common/api';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
+import type { Result } from '@hearsay/common/result';
+import type { AgentError, Reply } from '@hearsay/service/types';
+import { frameOf } from '@hearsay/service/wire/stream-message';
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test, vi } from 'vitest';
+import { errorOf } from '../helpers/agent-cluster.js';
+import { LanCluster } from '../helpers/lan-cluster.js';
+import { numbered } from '../helpers/stream-cluster.js';
+
+type Outcome = Result<Answer, AgentError>;
+
+/** The member m1 sends requests to m2, which echoes them unless `held` collects its replies. */
+function mesh(count: number, limits: Partial<Limits> = {}, held?: ((reply: Reply) => void)[]) {
+  const cluster = new LanCluster({ limits }).form(count);
+  const asked: string[] = [];
+  cluster.agent(2).respond(({ text }, reply) => {
+    asked.push(text);
+    if (held === undefined) reply({ text });
+    else held.push(reply);
+    return true;
+  });
+  const send = (contents: readonly (string | Uint8Array)[], timeoutMs = 3_000) => {
+    const outcomes: Outcome[] = [];
+    for (const [n, content] of contents.entries()) {
+      cluster.agent(1).request('m2', content, { timeoutMs }, (outcome) => {
+        outcomes[n] = outcome;
+      });
+    }
+    return outcomes;
+  };
+  /** The text or the error of each answer, or the code of each failure. */
+  const finish = (outcomes: Outcome[], length: number) => {
+    cluster.until(() => Object.keys(outcomes).length === length);
+    return outcomes.map((one) => (one.ok ? (one.value.error ?? one.value.text) : one.error.code));
+  };
+  const exchange = (contents: readonly (string | Uint8Array)[], timeoutMs?: number) =>
+    finish(send(contents, timeoutMs), contents.length);
+  return { cluster, asked, send, finish, exchange };
+}
+
+describe('the requests of one turn', () => {
+  test('share a frame, as their answers do, and each has an ID of its own', () => {
+    const { cluster, exchange } = mesh(2);
+    const lines = cluster.tapLines();
+    expect(exchange(numbered(1, 600))).toEqual(numbered(1, 600));
+    expect(lines.filter((line) => line.includes('"type":"direct"'))).toHaveLength(2);
+    const ids = recordsOf(cluster.peerAt(2), 'query-received').map(({ id }) => id);
+    expect(new Set(ids.filter((id) => /^[0-9a-f]{16}$/.test(id))).size).toBe(600);
+  });
+
+  test.each([
+    ['directly', false],
+    ['on a detour', true],
+  ])('keep any text and the bytes at the time of the call, %s', (_, isCut) => {
+    const { cluster, send, finish } = mesh(3);
+    if (isCut) cluster.cut([1], [2]);
+    const texts = [
+      '"\n\0',
+      'ü🙂'.repeat(900),
+      '\ud83d',
+      '\ud83d'.padEnd(2_000),
+      '\0'.repeat(1_000),
+    ];
+    const bytes = Buffer.from('bytes');
+    const outcomes = send([bytes, ...texts, bytes]);
+    bytes.fill(0);
+    expect(finish(outcomes, 7)).toEqual(['bytes', ...texts, 'bytes']);
+  });
+
+  test('do not make the peer list its members', () => {
+    const { cluster, exchange } = mesh(3);
+    exchange(['first']);
+    const { entries } = cluster.memberListAt(1);
+    const walks = [vi.spyOn(entries, 'values'), vi.spyOn(entries, Symbol.iterator as never)];
+    for (const member of ['m2', idAt(3), 'unknown'])
+      cluster.agent(1).request(member, 'q', {}, () => {});
+    for (const walk of walks) expect(walk).not.toHaveBeenCalled();
+  });
+});
+
+test('a request reaches a member that has restarted at another address', () => {
+  const { cluster, exchange } = mesh(2);
+  exchange(['first']);
+  cluster.peerAt(2).type('/leave');
+  expect(cluster.wait(100) && exchange(['q'])).toEqual(['MEMBER_UNAVAILABLE']);
+  cluster.join(3, 'm2', [1]).wait(1_000);
+  expect(exchange(['q'])).toEqual(['no handler']);
+});
+
+test('an answer arrives although its sender leaves in the same turn', () => {
+  const held: ((reply: Reply) => void)[] = [];
+  const { cluster, send, finish } = mesh(2, {}, held);
+  const outcomes = send(['q']);
+  cluster.wait(50);
+  held[0]?.({ text: 'last words' });
+  cluster.serviceAt(2).peerChanged('leaving');
+  expect(finish(outcomes, 1)).toEqual(['last words']);
+});
+
+describe('a burst of long requests', () => {
+  const texts = numbered(1, 200, 16_000);
+
+  test.each([
+    ['on a link that works', false],
+    ['around a cut link', true],
+  ])('is answered completely %s, and each request runs once', (_, isCut) => {
+    const { cluster, asked, exchange } = mesh(3);
+    if (isCut) cluster.cut([1], [2]);
+    expect(exchange(texts, 20_000).filter((text, n) => text !== texts[n])).toEqual([]);
+    cluster.simulator.heal();
+    expect(cluster.wait(3_000) && asked.length).toBe(texts.length);
+    expect(cluster.serviceAt(1).answers.links.waitingBytes).toBe(0);
+  });
+
+  test('directWindowBytes: waits for a frozen member, but not beyond its timeout', () => {
+    const { cluster, asked, exchange } = mesh(2);
+    cluster.peerAt(2).suspend();
+    expect(new Set(exchange(texts, 500))).toEqual(new Set(['TIMEOUT']));
+    cluster.wait(100).peerAt(2).resume();
+    expect(exchange(['next'])).toEqual(['next']);
+    expect(asked.length * 16_000).toBeLessThan(LIMITS.directWindowBytes + LIMITS.frameBytesMax);
+  });
+
+  test('directQueueBytesMax: is refused where it exceeds the queue', () => {
+    const { cluster, send, exchange } = mesh(2, { directQueueBytesMax: 2_000_000 });
+    const outcomes = send(texts);
+    expect(errorOf(outcomes.at(-1) as Outcome)?.message).toMatch(/await some of them/);
+    cluster.wait(1_000);
+    const answered = outcomes.filter(({ ok }) => ok).length;
+    expect(answered * 16_000).toBeGreaterThan(1_000_000);
+    expect(outcomes.slice(answered).map((one) => errorOf(one)?.code)).not.toContain('TIMEOUT');
+    expect(exchange(['next'])).toEqual(['next']);
+  });
+});
+
+test('openRequestsMax: further requests are refused until others have ended', () => {
+  const { exchange } = mesh(2, { openRequestsMax: 2 });
+  for (const _ of [1, 2])
+    expect(exchange(['a', 'b', 'c'])).toEqual(['a', 'b', 'TOO_MANY_MESSAGES']);
+});
+
+test('unansweredBytesMax: a full responder refuses, until it answers or the time is over', () => {
+  const held: ((reply: Reply) => void)[] = [];
+  const { cluster, send, exchange } = mesh(2, { unansweredBytesMax: 25_000 }, held);
+  const text = 'x'.repeat(10_000);
+  send([text, text]);
+  expect(exchange([text])).toEqual(['too many requests at once']);
+  held[0]?.({ text: 'done' });
+  expect(exchange([text, text], 100)).toEqual(['TIMEOUT', 'too many requests at once']);
+  cluster.wait(4_000);
+  for (const reply of held) reply({ text: 'late' });
+  expect(exchange([text, text, text])).toEqual(['TIMEOUT', 'TIMEOUT', 'too many requests at once']);
+});
+
+const id = '0'.repeat(16);
+
+test.each<[unknown, string?]>([
+  [null],
+  [['request', 'no ID', 'q', 1, 3_000]],
+  [['request', id, 'q', 1, LIMITS.queryMsMax + 1]],
+  [['request', id, 'q'.repeat(LIMITS.answerBytesMax + 1), 1, 3_000]],
+  [['request', id, 5, 1, 3_000], 'four'],
+  [['answer', id, '', LIMITS.receiptMessagesMax + 1]],
+  [['answer', id, '', 1, 'two\nlines']],
+  [['answer', id, 4], 'four'],
+])('a frame with a malformed item is dropped as a whole (%#)', (item, part = '') => {
+  const { cluster, asked } = mesh(2);
+  const runs = [1, cluster.memberListAt(2).own.run];
+  const items = [['request', id, 'sound', 1, 3_000], item];
+  const frame = frameOf({ type: 'direct', runs, items } as never, Buffer.from(part));
+  for (const { channel } of cluster.serviceAt(1).streams.senders.values()) channel.forward(frame);
+  const dropped = recordsOf(cluster.wait(50).peerAt(2), 'dropped');
+  expect([dropped.map(({ reason }) => reason), asked]).toEqual([['malformed direct frame'], []]);
+});

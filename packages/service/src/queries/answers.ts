@@ -18,6 +18,7 @@ import { type DirectMessage, encodeAgentMessage, withBase64 } from '../wire/agen
 import { idAfter } from '../wire/batch.js';
 import type { Detours } from './detours.js';
 import { DirectLinks } from './direct-links.js';
+import { IdTable } from './id-table.js';
 
 /** A dial that times out is repeated, since it may only have lost a packet. */
 const attemptsMax = 3;
@@ -47,7 +48,7 @@ const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
 
 export class Answers {
   readonly links: DirectLinks;
-  private readonly collections = new Map<MessageId, Collection>();
+  private readonly collections = new IdTable<Collection>();
   private readonly parcels = new Map<NodeId, Parcel>();
   private readonly beginnings = new WeakMap<Connection, string>();
   private readonly listBeginnings = new BoundedMap<Connection, string>(64);
@@ -61,7 +62,7 @@ export class Answers {
     context.listeners.add((change) => {
       // A member that is dead or has left will not answer.
       if (change.event !== 'dead' && change.event !== 'left') return;
-      for (const one of [...this.collections.values()]) one.stopWaitingFor(change.member.address);
+      for (const one of this.collections.values()) one.stopWaitingFor(change.member.address);
     });
   }
 
@@ -138,12 +139,11 @@ export class Answers {
   /** Late answers, second answers and those of unknown peers are ignored. */
   receive({ id, from, body }: Pick<DirectMessage, 'id' | 'from' | 'body'>): void {
     const reply = this.bounded(body);
-    for (let index = 0; index < (body.count ?? 1); index += 1)
-      this.collections.get(index === 0 ? id : idAfter(id, index))?.receive(from, reply);
+    this.collections.visit(id, body.count ?? 1, (one) => one.receive(from, reply));
   }
 
   endAll(): void {
-    for (const collection of [...this.collections.values()]) collection.end();
+    for (const collection of this.collections.values()) collection.end();
   }
 
   // Sending

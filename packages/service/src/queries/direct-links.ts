@@ -15,7 +15,7 @@ import type { Channel } from '../link/channel.js';
 import type { Pacer } from '../link/pacer.js';
 import type { DirectMessage } from '../wire/agent-message.js';
 import { type Direct, DirectWriter, decodeDirectFrame } from '../wire/direct-frame.js';
-import { decodeStreamMessage, type Frame, frameOf } from '../wire/stream-message.js';
+import { decodeStreamMessage, type Frame } from '../wire/stream-message.js';
 import type { Detours } from './detours.js';
 
 /** Frames that share one confirmation, which has come when the neighbor has read `pieces`. */
@@ -104,7 +104,7 @@ class DirectLink {
     const { all, writer, channel } = this;
     if (writer === undefined) return;
     this.writer = undefined;
-    const frame = frameOf(writer.head, writer.part);
+    const frame = { name: 'direct', bytes: writer.finish() } as const;
     if (all.detours.hasFailed(channel) && this.divert([frame])) {
       // The link may have healed, which the next confirmation would show.
       channel.sendFrame(frame);

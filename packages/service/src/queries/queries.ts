@@ -137,11 +137,8 @@ export class Queries {
       return 'too many requests';
     const { text, ms = limits.queryMs } = body;
     const data = body.base64 === true ? Buffer.from(text, 'base64') : request.data;
-    this.respond(
-      { id, text: data?.toString() ?? text, author, tags: {}, timeoutMs: ms },
-      signer,
-      data,
-    );
+    const query = { id, text: data ? '' : text, author, tags: {}, timeoutMs: ms };
+    this.respond(query, signer, data);
     return undefined;
   }
 
@@ -154,8 +151,15 @@ export class Queries {
     const { runtime, log } = this.context.peer;
     const { id, text, author, timeoutMs } = query;
     if (signer !== undefined) query.signer = signer;
-    if (data !== undefined) query.data = data;
-    log.writeRequired({ event: 'query-received', text, id, author });
+    const record = { event: 'query-received', text, id, author } as const;
+    if (data !== undefined) {
+      query.data = data;
+      // Decoding bytes is slow and often needless, so it waits until `text` is read.
+      let decoded: string | undefined;
+      const lazyText = { get: () => (decoded ??= data.toString()) };
+      for (const one of [query, record]) Object.defineProperty(one, 'text', lazyText);
+    }
+    log.writeRequired(record);
     this.context.emit({ event: 'query', query });
     const nowMs = runtime.monotonicMs();
     const bytes = overheadBytes + text.length + (data?.length ?? 0);

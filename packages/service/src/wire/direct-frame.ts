@@ -5,6 +5,7 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
+import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isIntegerUpTo, isPrintable } from '@hearsay/common/protocol/member-profile';
 import type { DirectMessage } from './agent-message.js';
 
@@ -30,7 +31,8 @@ const halfPairPattern = /\p{Cs}/u;
 
 export class DirectWriter {
   readonly head: Direct = { type: 'direct', runs: undefined, items: [] };
-  private readonly parts: Buffer[] = [];
+  private readonly parts: (string | Buffer)[] = [];
+  private partBytes = 0;
   /** The items take at most this. In JSON a character takes up to six bytes. */
   bytesMax = 0;
 
@@ -42,10 +44,12 @@ export class DirectWriter {
   add({ id, body: { text, once, ms = LIMITS.queryMs, count, error }, data }: DirectMessage): void {
     const { head } = this;
     const isLong = text.length >= longTextLength && !halfPairPattern.test(text);
-    const part = isLong ? Buffer.from(text) : data;
-    const content = part === undefined ? text : isLong ? -part.length : part.length;
+    const part = isLong ? text : data;
+    const bytes = part === undefined ? 0 : Buffer.byteLength(part);
+    const content = part === undefined ? text : isLong ? -bytes : bytes;
     if (part !== undefined) this.parts.push(part);
-    this.bytesMax += 64 + 6 * (error?.length ?? 0) + (part?.length ?? 6 * text.length);
+    this.partBytes += bytes;
+    this.bytesMax += 64 + 6 * (error?.length ?? 0) + (bytes || 6 * text.length);
     if (once !== undefined) {
       head.runs ??= [once[0], once[2]];
       head.items.push(['request', id, content, once[1], ms]);
@@ -53,9 +57,16 @@ export class DirectWriter {
     else head.items.push(count ? ['answer', id, content, count] : ['answer', id, content]);
   }
 
-  /** The bytes that follow the JSON. */
-  get part(): Buffer | undefined {
-    return this.parts.length < 2 ? this.parts[0] : Buffer.concat(this.parts);
+  /** @returns the whole frame, into which each part is copied only once. */
+  finish(): Buffer {
+    const start = encodeBinaryFrame(`${JSON.stringify(this.head)}\n`);
+    if (this.parts.length === 0) return start;
+    const frame = Buffer.allocUnsafe(start.length + this.partBytes);
+    let end = start.copy(frame);
+    for (const part of this.parts)
+      end += typeof part === 'string' ? frame.write(part, end) : part.copy(frame, end);
+    frame.writeUInt32BE(end - binaryHeadBytes, 1);
+    return frame;
   }
 }
 

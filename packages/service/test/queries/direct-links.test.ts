@@ -68,6 +68,7 @@ describe('the requests of one turn', () => {
     const outcomes = send([bytes, ...texts, bytes]);
     bytes.fill(0);
     expect(finish(outcomes, 7)).toEqual(['bytes', ...texts, 'bytes']);
+    expect(recordsOf(cluster.peerAt(2), 'query-received')[0]?.text).toBe('bytes');
   });
 
   test('do not make the peer list its members', () => {
@@ -85,7 +86,8 @@ test('a request reaches a member that has restarted at another address', () => {
   const { cluster, exchange } = mesh(2);
   exchange(['first']);
   cluster.peerAt(2).type('/leave');
-  expect(cluster.wait(100) && exchange(['q'])).toEqual(['MEMBER_UNAVAILABLE']);
+  cluster.wait(100);
+  expect(exchange(['q'])).toEqual(['MEMBER_UNAVAILABLE']);
   cluster.join(3, 'm2', [1]).wait(1_000);
   expect(exchange(['q'])).toEqual(['no handler']);
 });
@@ -111,7 +113,8 @@ describe('a burst of long requests', () => {
     if (isCut) cluster.cut([1], [2]);
     expect(exchange(texts, 20_000).filter((text, n) => text !== texts[n])).toEqual([]);
     cluster.simulator.heal();
-    expect(cluster.wait(3_000) && asked.length).toBe(texts.length);
+    cluster.wait(3_000);
+    expect(asked).toHaveLength(texts.length);
     expect(cluster.serviceAt(1).answers.links.waitingBytes).toBe(0);
   });
 

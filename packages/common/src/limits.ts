@@ -718,7 +718,7 @@ export const LIMITS = {
   directWindowBytes: 262_144,
   /** Bytes that wait for those windows. From half of this on, new requests are refused. */
   directQueueBytesMax: 41_943_040,
-  /** Requests of a peer that wait for their answers. Each takes about a kilobyte. */
+  /** Requests of a peer that wait for their answers. Each takes about 2 kB, with its promise. */
   openRequestsMax: 65_536,
   /** Bytes of the requests that responders have yet to answer. Further ones get an error. */
   unansweredBytesMax: 33_554_432,

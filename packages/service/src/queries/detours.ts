@@ -58,8 +58,12 @@ export class Detours {
     this.failedMs.setNewest(member, this.context.peer.runtime.monotonicMs());
   }
 
+  isLive(member: NodeId): boolean {
+    return isLive(this.members.entries.get(member)?.status ?? 'dead');
+  }
+
   canReach(to: NodeId): boolean {
-    return isLive(this.members.entries.get(to)?.status ?? 'dead') && this.relaysBut(to).length > 0;
+    return this.isLive(to) && this.relaysBut(to).length > 0;
   }
 
   /** @returns false if there is no other way. */

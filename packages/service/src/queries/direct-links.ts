@@ -30,7 +30,7 @@ export class DirectLinks {
   /** These have messages of this turn, or frames that wait. */
   readonly active = new Set<DirectLink>();
 
-  /** @param resend takes the messages that were never sent, because their connection has closed. */
+  /** @param resend takes the messages of a connection that has closed. */
   constructor(
     readonly context: ServiceContext,
     readonly detours: Detours,
@@ -134,8 +134,7 @@ class DirectLink {
   /** A frame that goes another way counts against the window too, or it would flood the relays. */
   private write(frame: Frame): boolean {
     const { all, channel } = this;
-    if (channel.isClosed)
-      for (const message of this.messagesIn(frame)) all.resend(channel.neighbor.id, message);
+    if (channel.isClosed) this.resend(frame);
     else if (channel.sendFrame(frame)) this.unasked.frames.push(frame);
     else if (!this.divert([frame])) return false;
     this.unasked.bytes += frame.bytes.length;
@@ -181,7 +180,7 @@ class DirectLink {
       const isLate = nowMs >= lateMs;
       if (isLate) all.detours.markFailed(channel.neighbor.id);
       // Without another way, the window stays closed until the neighbor reads again.
-      if (!isLate || !(this.divert(first.frames) || channel.isClosed)) {
+      if (!isLate || !(this.divert(first.frames) || this.handOver(first, nowMs))) {
         this.lateTimer.set(isLate ? nowMs + detourMs : lateMs);
         break;
       }
@@ -194,13 +193,25 @@ class DirectLink {
   private divert(frames: readonly Frame[]): boolean {
     const { detours } = this.all;
     const { id } = this.channel.neighbor;
-    return (
-      detours.canReach(id) &&
-      detours.send(
-        id,
-        frames.flatMap((one) => this.messagesIn(one)),
-      )
-    );
+    if (!detours.canReach(id)) return false;
+    for (const frame of frames) detours.send(id, this.messagesIn(frame));
+    return true;
+  }
+
+  /** @returns false while the flight has to wait for its own connection, or for the next one. */
+  private handOver({ frames, askedMs }: Flight, nowMs: number): boolean {
+    const { context, detours } = this.all;
+    const { isClosed, neighbor } = this.channel;
+    if (!isClosed) return false;
+    if (!context.isAnswering(neighbor.id))
+      return !detours.isLive(neighbor.id) || nowMs > askedMs + context.peer.limits.queryMsMax;
+    for (const frame of frames) this.resend(frame);
+    return true;
+  }
+
+  private resend(frame: Frame): void {
+    for (const message of this.messagesIn(frame))
+      this.all.resend(this.channel.neighbor.id, message);
   }
 
   /** The link keeps frames instead of messages, which would keep the garbage collector busy. */

@@ -118,6 +118,14 @@ describe('a burst of long requests', () => {
     expect(cluster.serviceAt(1).answers.links.waitingBytes).toBe(0);
   });
 
+  test('is answered completely if its connection breaks and there is no detour', () => {
+    const { cluster, asked, send, finish } = mesh(2);
+    const outcomes = send(texts, 20_000);
+    for (const { channel } of cluster.serviceAt(2).streams.senders.values()) channel.close();
+    expect(finish(outcomes, texts.length).filter((text, n) => text !== texts[n])).toEqual([]);
+    expect(asked).toHaveLength(texts.length);
+  });
+
   test('directWindowBytes: waits for a frozen member, but not beyond its timeout', () => {
     const { cluster, asked, exchange } = mesh(2);
     cluster.peerAt(2).suspend();

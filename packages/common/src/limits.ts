@@ -714,6 +714,8 @@ export const LIMITS = {
   detourMs: 250,
   /** Remembered groups of 30 request numbers, so that no copy runs. Older ones are refused. */
   seenRequestsMax: 32_768,
+  /** Milliseconds after a write of requests for which further ones may wait, to share the next. */
+  requestHoldMs: 1,
   /** Unconfirmed bytes of requests and answers on a connection, beside the streams' window. */
   directWindowBytes: 262_144,
   /** Bytes that wait for those windows. From half of this on, new requests are refused. */

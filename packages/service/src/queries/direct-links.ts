@@ -65,6 +65,11 @@ class DirectLink {
   private unasked = newFlight();
   private readonly flights = new Fifo<Flight>();
   private bytesInFlight = 0;
+  private hasAnswers = false;
+  /** When the last requests left, and how many bytes the neighbor had sent by then. */
+  private requestedMs = Number.NEGATIVE_INFINITY;
+  private heardBytes = 0;
+  private readonly holdTimer: Timer;
   private readonly askTimer: Timer;
   private readonly lateTimer: Timer;
 
@@ -74,6 +79,7 @@ class DirectLink {
     private readonly pacer: Pacer,
   ) {
     const { timers } = all.context.peer;
+    this.holdTimer = timers.create(() => all.context.peer.runtime.requestBatchEnd());
     this.askTimer = timers.create(() => {
       this.ask();
       this.sendWaiting();
@@ -87,17 +93,33 @@ class DirectLink {
     if (this.writer === undefined) {
       this.writer = new DirectWriter();
       this.lifeMs = 0;
+      this.hasAnswers = false;
       this.all.active.add(this);
       runtime.requestBatchEnd();
     }
     this.writer.add(message);
+    this.hasAnswers ||= message.type === 'Answer';
     this.lifeMs = Math.max(this.lifeMs, message.body.ms ?? limits.queryMsMax);
-    if (this.writer.bytesMax >= limits.framePartBytesMax) this.flush(false);
+    if (this.writer.bytesMax >= limits.framePartBytesMax) {
+      this.seal();
+      this.sendWaiting();
+    }
   }
 
   flush(isLast: boolean): void {
-    this.seal();
+    if (isLast || !this.holds()) this.seal();
     this.sendWaiting(isLast);
+  }
+
+  /** Requests that closely follow others wait for the neighbor's reply, and then share a write. */
+  private holds(): boolean {
+    if (!this.writer || this.hasAnswers || this.channel.heardBytes !== this.heardBytes)
+      return false;
+    const { runtime, limits } = this.all.context.peer;
+    const untilMs = this.requestedMs + limits.requestHoldMs;
+    if (runtime.monotonicMs() >= untilMs) return false;
+    if (!this.holdTimer.isSet) this.holdTimer.set(untilMs);
+    return true;
   }
 
   private seal(): void {
@@ -105,12 +127,15 @@ class DirectLink {
     if (writer === undefined) return;
     this.writer = undefined;
     const frame = { name: 'direct', bytes: writer.finish() } as const;
+    const nowMs = all.context.peer.runtime.monotonicMs();
+    if (writer.head.runs !== undefined)
+      [this.requestedMs, this.heardBytes] = [nowMs, channel.heardBytes];
     if (all.detours.hasFailed(channel) && this.divert([frame])) {
       // The link may have healed, which the next confirmation would show.
       channel.sendFrame(frame);
       return this.askSoon();
     }
-    this.waiting.push({ frame, endMs: all.context.peer.runtime.monotonicMs() + this.lifeMs });
+    this.waiting.push({ frame, endMs: nowMs + this.lifeMs });
     all.waitingBytes += frame.bytes.length;
   }
 

@@ -82,6 +82,26 @@ describe('the requests of one turn', () => {
   });
 });
 
+test('requestHoldMs: a single request leaves at once, and close followers share a frame', () => {
+  const { cluster, asked, send } = mesh(2, { requestHoldMs: 20 }, []);
+  const lines = cluster.tapLines();
+  const frameCount = () => lines.filter((line) => line.includes('"type":"direct"')).length;
+  for (const text of numbered(1, 5)) {
+    send([text]);
+    cluster.wait(1);
+    expect(frameCount()).toBe(1);
+  }
+  cluster.wait(20);
+  expect([frameCount(), asked]).toEqual([2, numbered(1, 5)]);
+});
+
+test('a request that follows an answer does not wait', () => {
+  const { cluster, exchange } = mesh(2, { requestHoldMs: 500 });
+  const startMs = cluster.simulator.nowMs;
+  for (const text of numbered(1, 5)) exchange([text]);
+  expect(cluster.simulator.nowMs - startMs).toBeLessThan(500);
+});
+
 test('a request reaches a member that has restarted at another address', () => {
   const { cluster, exchange } = mesh(2);
   exchange(['first']);

@@ -1,4 +1,4 @@
-/** What `node.ts` needs from a system, and the adapter for Hearsay. Rivals have theirs in rivals/. */
+/** What `node.ts` needs from a system, and Hearsay's adapter. The others' are in rivals/. */
 import type { PeerOptions, SharedMap } from '../../../library/src/index.js';
 import { importLibrary } from '../installed.js';
 import type { Content } from '../measuring/numbered-messages.js';

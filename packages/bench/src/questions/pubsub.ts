@@ -240,7 +240,7 @@ function isFaultless(rows: readonly Row[], point: Row): boolean {
   return rowsWith(rows, point).every((row) => !row.lost && !row.inGaps && !row.disordered);
 }
 
-/** Hearsay's figure among 50 processes, or its ratio to a rival's. It counts only without faults. */
+/** A figure among 50 processes, or its ratio to a rival's. It counts only without faults. */
 function goalOf(name: string, must: Goal['must'], column: string, own: Row, rival?: Row): Goal {
   const of = (rows: readonly Row[]) => {
     if (!isFaultless(rows, own)) return 'atLeast' in must ? 0 : Infinity;

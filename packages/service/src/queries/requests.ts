@@ -101,7 +101,8 @@ export class Requests {
     const isAddress = named.length === 0 && parseNodeId(member) !== undefined;
     const bare = isAddress ? this.members.all().find((one) => one.address === member) : undefined;
     if ((named.length === 0 && bare === undefined) || live.length > 1) {
-      const cause = `${named.length === 0 ? 'no' : 'more than one'} member is named ${quote(member)}`;
+      const count = named.length === 0 ? 'no' : 'more than one';
+      const cause = `${count} member is named ${quote(member)}`;
       return refusal('UNKNOWN_MEMBER', `${cause}: use an address from the member list`);
     }
     if (found === undefined && bare?.status !== 'alive')

@@ -108,7 +108,8 @@ test('the answer names the worst shape beside the best, also if only the secret 
     (row) => (row.shape === 'turns' && row.perS === 200 ? { ...row, perS: 450 } : row),
   );
   expect(pubsub.conclude(rows).answer).toContain(
-    'from 2.00× (16 kB messages; with a secret 0.30×) to 4.50× (one message in each turn;',
+    'best shape (one message in each turn) it is 4.50×, and with a secret 4.50×. ' +
+      'In the worst (16 kB messages) it is 2.00×, and with a secret 0.30×.',
   );
 });
 

@@ -90,7 +90,7 @@ export const pubsub: Benchmark<Point> = {
     const ranked = rankedShapes(rows);
     const describe = (shape: ShapeName | undefined) => {
       const [plain, secret] = ownSystems.map((system) => speedText(rows, shape, system));
-      return `${plain} (${shape ? shapes[shape].title : '?'}; with a secret ${secret})`;
+      return `(${shape ? shapes[shape].title : '?'}) it is ${plain}, and with a secret ${secret}`;
     };
     const perCpuS = (system: string) => roughlyAt(rows, 'perCpuS', among(system));
     const isSound = ownSystems.every((system) =>
@@ -103,8 +103,9 @@ export const pubsub: Benchmark<Point> = {
     );
     return {
       answer:
-        `Against NATS, Hearsay's speed ranges from ${describe(ranked.at(-1))} to ` +
-        `${describe(ranked[0])}. No member took more than ${formatNumber(peakMbOf(rows))} MB. ` +
+        `Hearsay's speed is given as a multiple of NATS's. ` +
+        `In the best shape ${describe(ranked[0])}. In the worst ${describe(ranked.at(-1))}. ` +
+        `No member took more than ${formatNumber(peakMbOf(rows))} MB. ` +
         `Among 50 processes, the number of deliveries per CPU second is ${perCpuS('hearsay')} ` +
         `(gossipsub: ${perCpuS('gossipsub')}).` +
         (isSound ? '' : ' Hearsay lost or reordered messages in these trials.'),

@@ -182,6 +182,7 @@ test('unansweredBytesMax: a full responder refuses, until it answers or the time
   held[0]?.({ text: 'done' });
   expect(exchange([text, text], 100)).toEqual(['TIMEOUT', 'too many requests at once']);
   cluster.wait(4_000);
+  expect(exchange(['short'], 100)).toEqual(['TIMEOUT']);
   for (const reply of held) reply({ text: 'late' });
   expect(exchange([text, text, text])).toEqual(['TIMEOUT', 'TIMEOUT', 'too many requests at once']);
 });

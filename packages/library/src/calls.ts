@@ -14,6 +14,8 @@ export interface CallKind<T = unknown> {
    * the event loop turn during a series of such calls, and ends those that wait when it stops.
    */
   readonly isPaced?: boolean;
+  /** Whether the peer ends the call when it stops. A set of many short calls is slow. */
+  readonly isEndedByPeer?: boolean;
   /** This is called just before the promise resolves. */
   readonly onValue?: ((value: T) => void) | undefined;
 }
@@ -56,7 +58,7 @@ export class Calls {
     });
     // During the call, the stack still leads to the caller, even if it awaits nothing.
     if (early) this.end(resolve as Resolve<T>, early, kind, early.ok || errorOf(early.error));
-    else if (!kind.isPaced || this.environment.passTimeUntil) {
+    else if (!(kind.isPaced || kind.isEndedByPeer) || this.environment.passTimeUntil) {
       this.pending.add(done);
       this.environment.passTimeUntil?.(this.isIdle);
     }

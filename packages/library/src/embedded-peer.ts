@@ -59,6 +59,7 @@ const acknowledgeMs = 2_000;
 const readyPollMs = 20;
 
 const overtaking: CallKind = { mayOvertake: true };
+const requesting: CallKind = { mayOvertake: true, isEndedByPeer: true };
 const aloneWarning =
   'published without a neighbor, so the message may be lost: see ready({ members })';
 
@@ -149,7 +150,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     return this.#calls.start<api.Answer>((done) => {
       const request = readRequest(member, given);
       this.#openAgent.request(request.member, content, request, done);
-    }, overtaking);
+    }, requesting);
   }
 
   fetchMembers(): Promise<api.MemberInfo[]> {
@@ -305,9 +306,12 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       this.warn(`${risk}: close the network with a \`secret\``, 'OPEN_RESPONDER');
     }
     const remove = this.node.agent.respond((query, reply) => {
-      this.notify(() =>
-        answer(responder, query, this.#failed, (given) => this.closed || reply(given)),
-      );
+      const endMs = this.environment.monotonicMs() + query.timeoutMs;
+      this.notify(() => {
+        // Otherwise the backlog of a responder that cannot keep up would grow without end.
+        if (this.environment.monotonicMs() > endMs) return;
+        answer(responder, query, this.#failed, (given) => this.closed || reply(given));
+      });
       return true;
     });
     this.#responder = { call: responder, remove };

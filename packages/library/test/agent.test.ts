@@ -187,6 +187,32 @@ test('a responder that throws, returns no string or hangs gives an error or sile
   expect(warnings).toEqual([expect.stringContaining('the responder has failed: disk')]);
 });
 
+test('a request whose time is over before the responder is free does not run', async () => {
+  const [asker, peer] = await mesh(real, { name: 'a' }, { name: 'b' });
+  await asker.ready({ members: 2 });
+  const asked: string[] = [];
+  peer.respond(({ text }) => {
+    asked.push(text);
+    const busyUntilMs = performance.now() + 30;
+    while (performance.now() < busyUntilMs);
+    return text;
+  });
+  const timeouts = { first: 60_000, late: 10, last: 60_000 };
+  await Promise.allSettled(
+    Object.entries(timeouts).map(([text, timeout]) => asker.request('b', text, { timeout })),
+  );
+  expect(asked).toEqual(['first', 'last']);
+});
+
+test('close ends a request that waits for its answer', async () => {
+  const [asker, peer] = await mesh(real, { name: 'a' }, { name: 'b' });
+  await asker.ready({ members: 2 });
+  peer.respond(() => new Promise(() => void asker.close()));
+  await expect(asker.request('b', 'q', { timeout: '1m' })).rejects.toMatchObject({
+    code: 'CLOSED',
+  });
+});
+
 test('a validator decides what is delivered; a throw or another value ignores and warns', async () => {
   const network = createNetwork();
   const [sender, receiver] = await mesh(network, {}, { topics: ['t'] });

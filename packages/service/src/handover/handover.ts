@@ -61,7 +61,7 @@ export class Handover {
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
-  /** The messages of this peer up to this one were flushed, so a further flush need not copy them. */
+  /** This peer's messages up to this one were flushed, so a further flush need not copy them. */
   private flushed = 0;
   private hasLoggedWait = false;
   private hasGivenNotice = false;
@@ -75,6 +75,7 @@ export class Handover {
 
   flush(timeoutMs: number, done: HandoverDone): void {
     this.begin(false, timeoutMs, done);
+    this.parts.streams.absent.flushedMs = this.nowMs;
     this.parts.context.peer.runtime.requestBatchEnd();
   }
 
@@ -131,7 +132,8 @@ export class Handover {
     if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
     let messages = wait.queued();
     const isHeld = ({ log }: Stream) => wait.isClose && !log.isEmpty;
-    if (messages === 0) wait.streams ??= this.streamsOf(isHeld, wait.isClose ? 0 : this.flushed);
+    if (messages === 0)
+      wait.streams ??= this.streamsOf(isHeld, wait.isClose ? undefined : this.flushed);
     wait.isCopying = false;
     // A node without streams acknowledges nothing, so it only gets the messages as lines.
     const hasOnlyOld = heirs.staying.length === 0 && oldNodes.isAnyAnswering;
@@ -151,7 +153,7 @@ export class Handover {
   }
 
   /** This peer's own stream, and the wanted ones of others. */
-  private streamsOf(isWanted: (stream: Stream) => boolean, flushed = 0): StreamHandover[] {
+  private streamsOf(isWanted: (stream: Stream) => boolean, flushed?: number): StreamHandover[] {
     const { context, streams } = this.parts;
     const { own, table } = streams;
     own?.seal();

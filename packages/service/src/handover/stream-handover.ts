@@ -30,11 +30,11 @@ export class StreamHandover {
   /** These neighbors were asked to fetch what was left out for them. */
   private readonly copiers = new Set<Sender>();
 
-  /** @param flushed the messages up to this one need no further copy. */
+  /** @param flushed is given for a flush. The messages up to this one need no further copy. */
   constructor(
     private readonly context: HostContext,
     private readonly stream: Stream,
-    private readonly flushed = 0,
+    private readonly flushed?: number,
   ) {
     this.first = stream.log.first;
     this.last = stream.log.next - 1;
@@ -70,7 +70,12 @@ export class StreamHandover {
     if (staying.some((one) => one.channel.neighbor.id === author && this.lastAt(one) >= this.last))
       return false;
     const mayFetch = (one: Sender) => this.hasPassed(one) && one.channel.neighbor.isAnswering;
-    return staying.some(mayFetch) && this.holders(staying).length < this.context.limits.keepersMax;
+    return staying.some(mayFetch) && this.holders(staying).length < this.copiesMin;
+  }
+
+  /** After a flush, the author still has the messages too. */
+  private get copiesMin(): number {
+    return this.flushed === undefined ? this.context.limits.keepersMax : 1;
   }
 
   private holders(staying: readonly Sender[]): Sender[] {
@@ -111,22 +116,22 @@ export class StreamHandover {
   }
 
   /** The neighbors that have come to the end can fetch a copy without delaying their messages. */
-  private askForCopies({ staying, isAnyAbsent }: Heirs): void {
+  private askForCopies({ staying }: Heirs): void {
     const { stream, copiers, context } = this;
-    const { runtime, settings, limits } = context;
-    const holders = this.holders(staying).slice(0, limits.keepersMax);
+    const { runtime, limits } = context;
+    const holders = this.holders(staying).slice(0, this.copiesMin);
     const able = staying.filter((one) => this.lastAt(one) >= this.last && this.hasPassed(one));
     const asked = able.filter((one) => copiers.has(one));
-    const count = Math.max(0, limits.keepersMax - holders.length - asked.length);
+    const count = Math.max(0, this.copiesMin - holders.length - asked.length);
     const fresh = chooseKeepers(
       able.filter((one) => !copiers.has(one)),
       stream,
       count,
     );
-    // A further pass would drop a copy, on which an absent member may depend.
-    const forMs = isAnyAbsent ? settings.retentionMs : limits.noteIntervalMs;
+    // A further pass would drop a copy before `Keepers` has noticed a member that depends on it.
+    const untilMs = runtime.monotonicMs() + limits.wholeBatchesMs;
     for (const sender of [...holders, ...asked, ...fresh])
-      if (sender.selection?.stream === stream) sender.sendWhole(runtime.monotonicMs() + forMs);
+      if (sender.selection?.stream === stream) sender.sendWhole(untilMs);
     for (const sender of fresh) {
       copiers.add(sender);
       sender.channel.send({ type: 'keep', stream: stream.key, from: this.firstToCopy });
@@ -144,7 +149,7 @@ export class StreamHandover {
   }
 
   private get firstToCopy(): number {
-    return Math.max(this.first, this.stream.log.first, this.flushed + 1);
+    return Math.max(this.first, this.stream.log.first, (this.flushed ?? 0) + 1);
   }
 
   private hasPassed(sender: Sender): boolean {

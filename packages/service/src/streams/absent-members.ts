@@ -8,6 +8,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
 import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
+import type { Hello } from '../wire/stream-message.js';
 import type { Sender } from './sender.js';
 import type { Stream } from './stream.js';
 
@@ -23,6 +24,8 @@ interface Channels {
 }
 
 export class AbsentMembers {
+  /** When the program last asked that its messages be safe. */
+  flushedMs = Number.NEGATIVE_INFINITY;
   private readonly lost: BoundedMap<NodeId, Lost>;
   /** The live members without a channel, as of a revision of the member list and the channels. */
   private unconnected = { revision: -1, addresses: [] as NodeId[] };
@@ -40,10 +43,35 @@ export class AbsentMembers {
     this.lost.setNewest(neighbor.id, { held, run: this.members.runAt(neighbor.id), sinceMs });
   }
 
-  /**
-   * The members without a channel, and the last message that each has acknowledged. A dead member
-   * is awaited until the messages that it has missed begin to expire.
-   */
+  /** A newcomer never hears of dead members, so its neighbors name them with their time away. */
+  get awaited(): [address: NodeId, forMs: number][] {
+    const nowMs = this.context.runtime.monotonicMs();
+    return this.stillLost().map(([id, { sinceMs }]) => [id, Math.floor(nowMs - sinceMs)]);
+  }
+
+  named(awaited: Hello['awaited'] = []): void {
+    const { runtime, selfId, limits } = this.context;
+    for (const [id, forMs] of awaited) {
+      const isNews = id !== selfId && !this.lost.has(id) && !this.channels.senderTo(id);
+      if (!isNews || this.lost.size >= limits.absentHoldersMax) continue;
+      const sinceMs = runtime.monotonicMs() - forMs;
+      this.lost.set(id, { held: new WeakMap(), run: this.members.runAt(id), sinceMs });
+    }
+  }
+
+  /** A dead member counts until the messages that it has missed begin to expire. */
+  private stillLost(): [NodeId, Lost][] {
+    const { members, channels, context, flushedMs } = this;
+    const oldestMs = context.runtime.monotonicMs() - context.settings.retentionMs;
+    return [...this.lost].filter(
+      ([id, { run, sinceMs }]) =>
+        Math.max(sinceMs, flushedMs) > oldestMs &&
+        !channels.senderTo(id) &&
+        members.mayStillRun(id, run),
+    );
+  }
+
+  /** The members without a channel, and the last message that each has acknowledged. */
   awaitedIn(stream: Stream): Map<NodeId, number | undefined> {
     const { members, channels, context } = this;
     const revision = members.list.revision + channels.channelRevision;
@@ -55,12 +83,7 @@ export class AbsentMembers {
     }
     const awaited = new Map<NodeId, number | undefined>();
     for (const id of this.unconnected.addresses) awaited.set(id, undefined);
-    const oldestMs = context.runtime.monotonicMs() - context.settings.retentionMs;
-    for (const [id, { held, run, sinceMs }] of this.lost) {
-      const isAwaited =
-        sinceMs > oldestMs && !channels.senderTo(id) && members.mayStillRun(id, run);
-      if (isAwaited) awaited.set(id, held.get(stream)?.last);
-    }
+    for (const [id, { held }] of this.stillLost()) awaited.set(id, held.get(stream)?.last);
     return awaited;
   }
 

@@ -1,4 +1,4 @@
-/** Makes the frames that carry batches. Several neighbors usually get the same at about one time. */
+/** Makes the frames that carry batches. Several neighbors usually get the same in one turn. */
 
 import type { HostContext } from '@hearsay/common/node/service';
 import { Excerpts } from '../wire/batch.js';

@@ -49,6 +49,8 @@ export function chooseKeepers(senders: readonly Sender[], stream: Stream, count:
 
 export class Keepers {
   private debts = new Map<NodeId, Debt>();
+  /** These have fallen behind as keepers, so their links may be too narrow for that. */
+  private readonly slow = new WeakSet<Sender>();
   private chosen: readonly Sender[] = [];
   /** The log's end at the last check. */
   private checked = { next: 1, offset: 0 };
@@ -91,17 +93,27 @@ export class Keepers {
       : usualMs;
   }
 
+  private get isCalm(): boolean {
+    const { retentionBytes } = this.host.context.settings;
+    return this.stream.log.offset - this.checked.offset < retentionBytes / 64;
+  }
+
   private choose(late: ReadonlyMap<NodeId, Debt>): void {
     const { stream, host } = this;
-    const { keepersMax } = host.context.limits;
+    const { limits, settings } = host.context;
+    const { keepersMax } = limits;
+    for (const one of this.chosen) {
+      const bytes = this.isCalm ? 0 : stream.log.bytesFrom(one.unsentIn(stream) ?? stream.log.next);
+      if (late.has(one.channel.neighbor.id) || bytes > settings.retentionBytes / 4)
+        this.slow.add(one);
+    }
     const able =
       late.size === 0 ? [] : host.staying.filter((one) => !late.has(one.channel.neighbor.id));
-    const former = this.chosen.filter((one) => able.includes(one));
+    const fast = able.filter((one) => !this.slow.has(one));
+    const former = this.chosen.filter((one) => fast.includes(one));
+    const others = chooseKeepers(fast.length > 0 || !this.isCalm ? fast : able, stream, keepersMax);
     for (const { selection } of this.chosen) if (selection) selection.isKeeper = false;
-    this.chosen = [...new Set([...former, ...chooseKeepers(able, stream, keepersMax)])].slice(
-      0,
-      keepersMax,
-    );
+    this.chosen = [...new Set([...former, ...others])].slice(0, keepersMax);
     for (const { selection } of this.chosen) if (selection) selection.isKeeper = true;
   }
 
@@ -141,8 +153,7 @@ export class Keepers {
     const { limits, settings } = host.context;
     const from = Math.max(log.first, Math.min(...[...late.values()].map((one) => one.from)));
     // A keeper gets nothing new while it fetches, and eviction could overtake it under heavy load.
-    const isCalm = log.offset - this.checked.offset < settings.retentionBytes / 64;
-    const mayFetch = isCalm || log.bytesFrom(from) < settings.retentionBytes / 8;
+    const mayFetch = this.isCalm || log.bytesFrom(from) < settings.retentionBytes / 8;
     const behind = [...late.keys()].slice(0, limits.absentHoldersMax);
     for (const keeper of this.chosen) {
       keeper.hurry(stream);

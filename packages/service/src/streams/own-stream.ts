@@ -58,7 +58,7 @@ export class OwnStream {
   private readonly writer = new BatchWriter();
   private topics: Stored['topics'] = '';
   private openedMs = 0;
-  /** The end of the turn after the last batch, whose writes may have taken longer than `batchMs`. */
+  /** The end of the turn after the last batch, whose writes may take longer than `batchMs`. */
   private writtenMs = Number.NEGATIVE_INFINITY;
   private idleTurns = 0;
   private turnBytes = 0;
@@ -68,6 +68,8 @@ export class OwnStream {
   private readonly lags = new WeakMap<Sender, Lag>();
   private checkedMs = 0;
   private checkedNext = 1;
+  /** Since when some neighbor has had more than the send buffer to read at each check. */
+  private behindSinceMs = Number.POSITIVE_INFINITY;
   private readonly timer: Timer;
 
   constructor(
@@ -175,6 +177,8 @@ export class OwnStream {
     const farBehind: Lag[] = [];
     let isAnyReading = false;
     let isAnyReady = false;
+    let isAnyBehind = false;
+    const isWaitLong = nowMs - this.behindSinceMs > limits.holdMs;
     for (const sender of this.host.senders.values()) {
       const bytes = this.unreadBytesOf(sender, nowMs);
       const lag = this.lags.get(sender) as Lag;
@@ -185,13 +189,17 @@ export class OwnStream {
       if (bytes <= bufferBytes) lag.state = 'keeping-up';
       else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
       if (lag.state === 'keeping-up' && bytes > settings.retentionBytes / 4) farBehind.push(lag);
-      // A neighbor that gets none of the messages does not suffer from waiting for the others.
-      const isIdle = nowMs - (sender.selection?.servedMs ?? nowMs) > limits.stallMs;
+      // A neighbor that gets none of the messages does not suffer from the wait. If that is long,
+      // one of the messages that are held up may be its first.
+      const interest = sender.selection?.interest ?? 'shown';
+      const isIdle = interest === 'none' || (interest === 'possible' && !isWaitLong);
       if (bytes <= bufferBytes && isIdle) continue;
+      isAnyBehind ||= bytes > bufferBytes;
       isAnyReady ||= bytes <= bufferBytes;
       isAnyReading = true;
     }
     this.checkedMs = nowMs;
+    this.behindSinceMs = isAnyBehind ? Math.min(this.behindSinceMs, nowMs) : Infinity;
     // If all neighbors are slow, none of them is to blame.
     if (isAnyReady) for (const lag of farBehind) lag.state = 'waited-for';
     const wasFull = this.isFull;

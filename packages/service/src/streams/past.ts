@@ -11,6 +11,8 @@ export interface Past {
   /** When the last of them was published, and the header of its batch. */
   readonly lastMs: number;
   readonly proof: string | undefined;
+  /** The author has left them out for a neighbor, and may still have them. */
+  readonly isPassed?: boolean;
   readonly marks?: readonly Mark[] | undefined;
 }
 

@@ -7,7 +7,6 @@ import { messageIdOf } from '@hearsay/common/protocol/message';
 import { readSigned } from '@hearsay/common/signatures';
 import type { Channel } from '../link/channel.js';
 import type { Inflow } from '../link/inflow.js';
-import type { Subscriptions } from '../topics/subscriptions.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
 import {
   type Base,
@@ -17,6 +16,7 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
+import type { Interests } from './interests.js';
 import { emptyPast } from './past.js';
 import type { Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
@@ -31,7 +31,7 @@ type Position = Pick<Base, 'next' | 'proof'>;
 
 export interface ReceiverHost extends StreamHost {
   readonly inflow: Inflow;
-  readonly subscriptions: Subscriptions;
+  readonly subscriptions: Interests;
   readonly table: StreamTable;
   readonly transfers: Transfers;
   runAt(address: NodeId): number | undefined;
@@ -227,7 +227,8 @@ export class Receiver {
       nextMs: nowMs - nextAgeMs,
       totals: new Map(totals),
     }));
-    stream.jump(next, { ...past, marks }, isFirst && !isDoubtful);
+    stream.authorRun ??= this.streams.runAt(stream.author);
+    stream.jump(next, { ...past, marks, isPassed: base.passed === true }, isFirst && !isDoubtful);
     if (channel.neighbor.id === stream.author) stream.isUnsettled = false;
     return undefined;
   }

@@ -5,6 +5,7 @@
  * neighbor has of it, and names it only to those that are old enough or want the history.
  */
 
+import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { Sender } from './sender.js';
@@ -13,6 +14,7 @@ import type { KnownStream, StreamTable } from './stream-table.js';
 export interface RetirementHost {
   readonly senders: ReadonlyMap<unknown, Sender>;
   readonly table: StreamTable;
+  senderTo(address: NodeId): Sender | undefined;
 }
 
 export class Retirement {
@@ -34,7 +36,10 @@ export class Retirement {
   private check(): void {
     const { neighbors, isClosing } = this.context;
     const senders = [...this.host.senders.values()];
-    const ended = this.host.table.active().filter(({ stream }) => !neighbors.get(stream.author));
+    // Another process may have taken the author's address.
+    const hasEnded = ({ stream: { author, activeMs } }: KnownStream) =>
+      activeMs < (this.host.senderTo(author)?.start?.earliestMs ?? Infinity);
+    const ended = this.host.table.active().filter(hasEnded);
     if (ended.length === 0 || isClosing || senders.length !== [...neighbors.ids()].length) return;
     if (neighbors.expectsOthers(new Set())) return;
     for (const known of ended) {

@@ -9,15 +9,15 @@
 
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
-import type { Subscriptions } from '../topics/subscriptions.js';
 import { frameOf, type Pass } from '../wire/stream-message.js';
+import type { Interests } from './interests.js';
 import type { Stream } from './stream.js';
 import { countsOf, type Stored } from './stream-log.js';
 import { add, type Totals } from './totals.js';
 
 export interface SelectionHost {
   readonly context: HostContext;
-  readonly subscriptions: Subscriptions;
+  readonly subscriptions: Interests;
 }
 
 /** The messages that were left out since the last frame. */
@@ -33,8 +33,7 @@ export class Selection {
   /** The neighbor gets whole batches while it is a keeper, and until a time if it has asked. */
   isKeeper = false;
   wholeUntilMs = Number.NEGATIVE_INFINITY;
-  /** When the neighbor was last sent a message that it has subscribed to. */
-  servedMs = Number.NEGATIVE_INFINITY;
+  private hasWantedAny = false;
   private untold: Untold | undefined;
   /** The messages that the neighbor has yet to count. Without these it needs the totals. */
   private counts: { readonly since: number; readonly topics: Totals } | undefined;
@@ -73,16 +72,13 @@ export class Selection {
   readonly isWanted = (topic: string): boolean =>
     topic === '' || this.host.subscriptions.subscribes(this.channel.neighbor.id, topic);
 
-  shareOf({ topics, header, publishedMs }: Stored): 'all' | 'some' | 'none' {
+  shareOf({ topics, header }: Stored): 'all' | 'some' | 'none' {
     // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
-    if (this.version === undefined || !header.startsWith('Batch')) {
-      this.servedMs = publishedMs;
-      return 'all';
-    }
+    if (this.version === undefined || !header.startsWith('Batch')) return 'all';
     let wantedCount = 0;
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
     for (const topic of all) if (this.isWanted(topic)) wantedCount += 1;
-    if (wantedCount > 0) this.servedMs = publishedMs;
+    this.hasWantedAny ||= wantedCount > 0;
     if (wantedCount === all.length || this.isKeeper) return 'all';
     if (this.wholeUntilMs === Number.NEGATIVE_INFINITY) return wantedCount > 0 ? 'some' : 'none';
     if (this.nowMs < this.wholeUntilMs) return 'all';
@@ -90,6 +86,12 @@ export class Selection {
     this.wholeUntilMs = Number.NEGATIVE_INFINITY;
     this.hurry();
     return wantedCount > 0 ? 'some' : 'none';
+  }
+
+  /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
+  get interest(): 'shown' | 'possible' | 'none' {
+    if (this.hasWantedAny || this.version === undefined) return 'shown';
+    return this.host.subscriptions.hasTopics(this.channel.neighbor.id) ? 'possible' : 'none';
   }
 
   sentWhole(stored: Stored): void {

@@ -7,7 +7,6 @@
 import type { Channel } from '../link/channel.js';
 import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
 import type { DataFrames } from './data-frames.js';
-import type { Schedule } from './schedule.js';
 import { Selection, type SelectionHost } from './selection.js';
 import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
 import type { Stream } from './stream.js';
@@ -32,7 +31,7 @@ export interface Held {
 
 export interface SenderHost extends SelectionHost {
   readonly frames: DataFrames;
-  readonly schedule: Pick<Schedule, 'due' | 'forgetEager'>;
+  readonly schedule: { readonly due: Set<Sender>; forgetEager(): void };
   noteOf(stream: Stream, channel: Channel): Note;
   /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
   backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean;
@@ -291,16 +290,26 @@ export class Sender {
     if (isMissing) {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
       if (this.host.backfill(stream, (other) => other !== this.channel, from)) return 'idle';
-      if (since === undefined && this.host.awaitsAuthorOf(stream)) return 'idle';
+      const isAwaited = since === undefined && this.host.awaitsAuthorOf(stream);
+      if (isAwaited && this.mayWantAny(log.topicsLackedFrom(from))) return 'idle';
     }
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
         : this.baseAt(stream, copied?.first ?? log.first);
-    if (!this.channel.sendCounted(frameOf(base))) return 'blocked';
+    const passed = this.host.awaitsAuthorOf(stream) && { passed: true as const };
+    if (!this.channel.sendCounted(frameOf({ ...base, ...passed }))) return 'blocked';
     cursor.next = base.next;
     this.selectionOf(stream)?.reset();
     return 'more';
+  }
+
+  private mayWantAny(topics: readonly string[] | undefined): boolean {
+    const { subscriptions } = this.host;
+    if (topics === undefined || subscriptions.versionOf(this.channel) === undefined) return true;
+    return topics.some(
+      (one) => one === '' || subscriptions.subscribes(this.channel.neighbor.id, one),
+    );
   }
 
   private sendBatch(stream: Stream, cursor: Cursor, stored: Stored): 'more' | 'blocked' {

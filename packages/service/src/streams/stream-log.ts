@@ -17,7 +17,7 @@ import {
   spanFor,
   unknownPast,
 } from './past.js';
-import { add, type Counts, difference, subtract, type Totals } from './totals.js';
+import { add, type Counts, difference, subtract, sumOf, type Totals } from './totals.js';
 
 export interface NewBatch {
   readonly last: number;
@@ -78,7 +78,7 @@ export class StreamLog {
   }
 
   /** Drops all batches, and goes on at another number. */
-  restart(next: number, { marks = [], ...past }: Past, beganMs = -Infinity): void {
+  restart(next: number, { marks = [], isPassed, ...past }: Past, beganMs = -Infinity): void {
     this.evictUpTo(this.next);
     let sinceMs = beganMs;
     for (const { next: border, totals, lastMs, nextMs } of marks) {
@@ -87,7 +87,8 @@ export class StreamLog {
       sinceMs = nextMs;
     }
     this.skipTo(next, past, sinceMs);
-    if (this.before === 'passed') this.before = 'unread';
+    if (isPassed) this.before = 'passed';
+    else if (this.before === 'passed') this.before = 'unread';
   }
 
   /** Drops all batches, and goes on after messages that were not sent or not all sent. */
@@ -233,6 +234,15 @@ export class StreamLog {
   /** When the newest message that is not retained was published. */
   get evictedMs(): number {
     return this.spans.at(-1)?.lastMs ?? -Infinity;
+  }
+
+  /** The topics of the messages from this one up to the log, and maybe more. Undefined if unknown. */
+  topicsLackedFrom(number: number): string[] | undefined {
+    const at = this.spans.findLastIndex(({ first }) => first <= number);
+    const spans = this.spans.slice(Math.max(0, at));
+    const counts = spans.flatMap(({ totals = [] }) => [...totals]).filter(([, count]) => count > 0);
+    const isComplete = sumOf(counts) === this.first - (spans[0]?.first ?? 0);
+    return isComplete ? counts.map(([topic]) => topic) : undefined;
   }
 
   /** The oldest span with a message that was published at this time or later. */

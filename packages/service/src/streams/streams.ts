@@ -41,7 +41,7 @@
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
  *    (`Selection`). The neighbor has them sent again if it has subscribed meanwhile (`Receiver`).
  *    While a member is behind or away, a few neighbors get all messages (`Keepers`). A peer that
- *    lacks messages only because of a pass lets no neighbor give them up while the author may return.
+ *    has passed messages lets no neighbor give them up while their author may return.
  *
  * Limits: A peer reports only the loss of messages that some member has heard of. So the last
  * messages of an author that crashes can vanish without a gap.
@@ -60,7 +60,6 @@ import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
 import { Uplink } from '../link/uplink.js';
 import type { Members } from '../members/members.js';
-import type { Subscriptions } from '../topics/subscriptions.js';
 import {
   type Hello,
   type Keep,
@@ -73,6 +72,7 @@ import {
 } from '../wire/stream-message.js';
 import { AbsentMembers } from './absent-members.js';
 import { DataFrames } from './data-frames.js';
+import type { Interests } from './interests.js';
 import { Keepers } from './keepers.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
@@ -90,7 +90,7 @@ import { Transfers } from './transfers.js';
 export interface StreamsOptions {
   readonly reader: StreamReader;
   readonly members: Members;
-  readonly subscriptions: Subscriptions;
+  readonly subscriptions: Interests;
   /** Other parts use the same channels, so this gets every frame first. */
   receive(sender: Sender, payload: Buffer): void;
 }
@@ -105,7 +105,7 @@ export class Streams {
   readonly frames: DataFrames;
   readonly schedule: Schedule;
   readonly absent: AbsentMembers;
-  readonly subscriptions: Subscriptions;
+  readonly subscriptions: Interests;
   readonly table: StreamTable;
   readonly transfers: Transfers;
   readonly retention: Retention;
@@ -311,8 +311,14 @@ export class Streams {
     this.service.closing.delete(neighbor);
     this.channelRevision += 1;
     const runs = this.table.runsAt(neighbor.id);
-    const noHistory = !this.context.settings.wantsHistory || undefined;
-    channel.greet({ ...this.startTime.greeting, noHistory, ...(runs.length > 0 && { runs }) });
+    const { wantsHistory, overlay } = this.context.settings;
+    const awaited = overlay === 'mesh' ? this.absent.awaited : [];
+    channel.greet({
+      ...this.startTime.greeting,
+      noHistory: !wantsHistory || undefined,
+      ...(runs.length > 0 && { runs }),
+      ...(awaited.length > 0 && { awaited }),
+    });
     this.schedule.forgetEager();
     if (this.own !== undefined) this.introduce(this.own.stream, sender);
     sender.flush();
@@ -322,6 +328,7 @@ export class Streams {
   greeted(sender: Sender, hello: Hello): void {
     if (sender.start !== undefined) return;
     sender.channel.greeted(hello);
+    this.absent.named(hello.awaited);
     sender.wantsHistory = hello.noHistory !== true;
     sender.start = this.startTime.read(hello, sender.channel.offeredMs);
     if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);

@@ -18,11 +18,15 @@ import type { Subscriptions } from './subscriptions.js';
 import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
 
+/** A program that wants the history makes its subscriptions within this time after its start. */
+const historySubscriptionMs = 5_000;
+
 export class Delivery implements StreamReader {
   readonly validation: Validation;
   readonly limiter: TopicLimiter;
   /** The IDs that earlier processes have stored. A batch has that of its first message. */
   private readonly formerIds: ReadonlySet<string>;
+  private readonly startMs: number;
 
   /** @param onGossip is called for gossip that has come in a stream, before it is delivered. */
   constructor(
@@ -32,6 +36,7 @@ export class Delivery implements StreamReader {
     private readonly answers: Answers,
     private readonly onGossip: (arrived: Arrived) => void,
   ) {
+    this.startMs = context.peer.runtime.monotonicMs();
     this.validation = new Validation(context);
     this.limiter = new TopicLimiter(context.peer, members, subscriptions);
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
@@ -135,7 +140,9 @@ export class Delivery implements StreamReader {
   private precedesSubscription({ batch, publishedMs }: Arrived, topic = ''): boolean {
     const { runtime, settings } = this.context.peer;
     const since = this.subscriptions.own.sinceOf(topic);
-    if (since === undefined || settings.wantsHistory) return false;
+    if (since === undefined) return false;
+    if (settings.wantsHistory && since.monotonicMs < this.startMs + historySubscriptionMs)
+      return false;
     const publishedAt = runtime.wallMs() - (runtime.monotonicMs() - publishedMs);
     return publishedMs < since.monotonicMs && Math.max(publishedAt, batch.sentAt) < since.wallMs;
   }

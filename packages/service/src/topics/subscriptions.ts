@@ -137,6 +137,10 @@ export class Subscriptions {
     return this.index.subscribersOf(topic);
   }
 
+  hasTopics(member: NodeId): boolean {
+    return this.others.lists.get(member)?.size !== 0;
+  }
+
   subscribes(member: NodeId, topic: string): boolean {
     return this.index.subscribersOf(topic).includes(member);
   }

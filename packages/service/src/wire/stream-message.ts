@@ -44,6 +44,8 @@ export interface Hello {
   readonly startedAt?: number | undefined;
   /** The runs of earlier processes at the receiver's address, which it must not use again. */
   readonly runs?: readonly number[];
+  /** The members of a mesh that the sender has lost, and how long ago. They may return. */
+  readonly awaited?: readonly (readonly [NodeId, number])[] | undefined;
   /** The sender asks for no messages from before its start. */
   readonly noHistory?: true | undefined;
   /** The names of the frames that the sender understands. */
@@ -82,6 +84,8 @@ export interface Base {
   readonly vague?: true;
   /** The messages before `next` are older than the receiver. */
   readonly start?: true;
+  /** The sender lacks them only because the author has left them out, and may still have them. */
+  readonly passed?: true;
   /** Earlier positions, with the ages of the messages before and at each, and their totals. */
   readonly marks?: readonly (readonly [number, number, number, TopicTotals])[] | undefined;
 }
@@ -258,6 +262,7 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     wallMs: optional(Number.isSafeInteger),
     startedAt: optional(Number.isSafeInteger),
     runs: optional(listOf(isCount)),
+    awaited: optional(listOf(tupleOf(isAddress, isCount))),
     frames: optional(listOf(isKey)),
   },
   notes: { notes: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },

@@ -1,54 +1,9 @@
 /** In a mesh, messages travel only to their subscribers, and the promises of the streams stay. */
 import { LIMITS } from '@hearsay/common/limits';
-import type { PeerValues } from '@hearsay/peer/settings/options';
-import { idAt } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { numbered, StreamCluster } from '../helpers/stream-cluster.js';
+import { Mesh, mixed, on } from '../helpers/mesh-cluster.js';
+import { numbered } from '../helpers/stream-cluster.js';
 
-/** Peer 1 is the author. Each further peer has the topics of its letters, such as `ab`. */
-class Mesh extends StreamCluster {
-  constructor(
-    topics: readonly string[],
-    private readonly settings: Partial<PeerValues> = {},
-  ) {
-    super({ transport: settings.transport ?? 'tcp' });
-    for (const [at, letters] of ['', ...topics].entries()) this.add(at + 1, letters);
-    this.wait(3_000);
-  }
-
-  add(port: number, letters: string, more: Partial<PeerValues> = {}): this {
-    const topics = Object.fromEntries([...letters].map((letter) => [letter, {}]));
-    const others = Array.from({ length: port - 1 }, (_, at) => at + 1);
-    const lan = {
-      overlay: 'mesh',
-      livenessIntervalMs: 1_000,
-      strikesMax: 6,
-      detect: 'fast',
-    } as const;
-    const settings = { ...lan, messageRate: 10_000_000, ...this.settings, ...more };
-    return this.start(port, others, { name: `m${port}`, topics, settings });
-  }
-
-  /** Publishes each text in one turn, on the topic of its first letter. */
-  send(...texts: string[]): this {
-    for (const text of texts) this.burst(1, [text], { topic: text[0] as string });
-    return this;
-  }
-
-  /** From now on, counts the bytes that reach each peer. */
-  countBytes(): (port: number) => number {
-    const bytes = new Map<string | undefined, number>();
-    this.simulator.tapStreams(({ counterpart }, { length }) => {
-      const to = counterpart?.owner.id;
-      bytes.set(to, (bytes.get(to) ?? 0) + length);
-    });
-    return (port) => bytes.get(idAt(port)) ?? 0;
-  }
-}
-
-const on = (topic: string, count: number, length = 0) =>
-  numbered(1, count, length).map((text) => topic + text);
-const mixed = (count: number) => numbered(1, count).flatMap((n) => [`a${n}`, `b${n}`, `c${n}`]);
 const only = (letters: string, texts: string[]) =>
   texts.filter((text) => letters.includes(text[0] as string));
 
@@ -247,4 +202,75 @@ test('sendBufferBytes: the only subscriber slows the publisher, however many oth
   expect(cluster.send(...on('a', 8_000, 900)).wait(1_500).acceptedCount).toBeLessThan(2_000);
   cluster.agent(2).setBusy(false);
   expect(cluster.wait(1_000).messagesAt(2)).toHaveLength(8_001);
+});
+
+test('a slow subscriber does not hold up a rare topic of another member', () => {
+  const cluster = new Mesh(['a', 'b', ''], { retentionBytes: 4_000_000 }).send('a0', 'b0');
+  cluster.wait(3_000).simulator.narrow(cluster.peerAt(2), 100_000);
+  cluster.send(...on('a', 300, 10_000), 'b1');
+  const startMs = cluster.simulator.nowMs;
+  cluster.until(() => cluster.textsAt(3).includes('b1'));
+  expect(cluster.simulator.nowMs - startMs).toBeLessThan(3_000);
+});
+
+test('with history, a later subscribe brings no earlier messages', () => {
+  const cluster = new Mesh([''], { wantsHistory: true }).send('a0').wait(5_000);
+  cluster.send('a1').wait(500).agent(2).subscribe('a');
+  expect(cluster.wait(100).send('a2').wait(2_000).streamAt(2)).toEqual(['a2']);
+});
+
+test('restarts at one address leave no active streams behind', () => {
+  const cluster = new Mesh(['a', '']).add(4, '').wait(500);
+  for (let n = 0; n < 6; n += 1) {
+    cluster.burst(4, ['a'], { topic: 'a' }).wait(100).agent(4).leave();
+    cluster.wait(500).add(4, '').wait(5_000);
+  }
+  expect(cluster.serviceAt(2).streams.table.active().length).toBeLessThanOrEqual(1);
+});
+
+test('members that lack nothing fall silent after the host of an author has hung', () => {
+  const cluster = new Mesh(['a', 'b', '']).send('a0', 'b0').wait(1_500);
+  cluster.send('a1', 'b1').wait(50).send('a2', 'c2').wait(50).cut([1], [2, 3, 4]);
+  const frames = cluster.wait(60_000).tapFrames();
+  cluster.wait(60_000);
+  expect(frames.map(({ type }) => type).filter((type) => type !== 'read')).toEqual([]);
+});
+
+test('an author that joined during a partition gives out copies', () => {
+  const cluster = new Mesh(['a', '', '']).send('a0').wait(1_500);
+  cluster.cut([2], [1, 3, 4, 5]).wait(20_000).add(5, '').wait(5_000);
+  cluster.burst(5, ['a1'], { topic: 'a' }).wait(10_000).peerAt(5).kill();
+  expect(cluster.wait(5_000).heal().wait(40_000).streamAt(2)).toEqual(['a0', 'a1']);
+});
+
+test('a peer that is no member of the mesh gets its messages through a member that does not want them', () => {
+  const cluster = new Mesh(['', 'a', '']).send('a0').wait(1_500);
+  cluster.start(5, [2], { topics: { a: {} }, settings: { messageRate: 10_000_000 } }).wait(5_000);
+  for (const text of mixed(10)) cluster.send(text).wait(700);
+  expect(cluster.wait(5_000).streamAt(5)).toEqual(on('a', 10));
+  const frames = cluster.wait(10_000).tapFrames();
+  cluster.wait(10_000);
+  expect(frames.map(({ type }) => type).filter((type) => type !== 'read')).toEqual([]);
+});
+
+test.each([3, 4, 5])(
+  'member %i on a narrow link gets no gap on its rare topic while another member is away',
+  (port) => {
+    const cluster = new Mesh(['a', 'b', 'b', 'b', ''], { retentionBytes: 4_000_000 });
+    cluster.send('a0', 'b0').wait(3_000).simulator.narrow(cluster.peerAt(port), 50_000);
+    cluster.cut([6], [1, 2, 3, 4, 5]);
+    for (let n = 1; n <= 100; n += 1) cluster.send(...on('a', 20, 10_000), `b${n}`).wait(100);
+    expect(cluster.wait(60_000).gapsAt(port)).toEqual([]);
+  },
+);
+
+test('a flush during a partition makes no member pay after the partition', () => {
+  const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500);
+  cluster.cut([5], [1, 2, 3, 4]).wait(15_000);
+  cluster.send('a1').finish((done) => cluster.agent(1).flush(done));
+  cluster.heal().wait(30_000);
+  for (const text of on('a', 10)) cluster.send(text).wait(1_000);
+  const bytesAt = cluster.countBytes();
+  cluster.send(...on('a', 100, 900)).wait(1_500);
+  expect(Math.max(...[3, 4, 5].map(bytesAt))).toBeLessThan(5_000);
 });

@@ -1,0 +1,15 @@
+/** What the streams must know about who subscribes to which topic. `Subscriptions` provides it. */
+
+import type { NodeId } from '@hearsay/common/address';
+import type { Channel } from '../link/channel.js';
+
+export interface Interests {
+  /** The version of this peer's topics at which it has last added one. */
+  readonly own: { readonly addedVersion: number };
+  /** The version of a neighbor's topics, unless they are unknown. */
+  versionOf(channel: Channel): number | undefined;
+  hasTopics(member: NodeId): boolean;
+  subscribes(member: NodeId, topic: string): boolean;
+  /** Sends the changes of this peer's topics. */
+  flush(): void;
+}

@@ -557,6 +557,17 @@ export const LIMITS = {
    * only find a firewall, and measure the round-trip time.
    */
   neighborProbeIntervals: 1,
+  /** Liveness intervals between two requests that check the next idle link of a resting mesh. */
+  idleLinkIntervals: 2,
+  /**
+   * Burst of new neighbors that a member of a resting mesh asks for their lists. They all know the
+   * same members, so one more request follows in place of the others.
+   */
+  meshListsMax: 3,
+  /** Former members that a peer names when the lists differ: those that have ended last. */
+  toldFormerMembersMax: 64,
+  /** Liveness intervals between two dials of a `lan` mesh to any of its members that have ended. */
+  endedMemberIntervals: 10,
   /** Strikes after which a peer tells the other members that its neighbor is a suspect. */
   suspectStrikes: 1,
   /** Milliseconds for a member to refute a claim of its death, before users see it as dead. */

@@ -17,7 +17,6 @@ import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
-import { isLive } from '@hearsay/service/members/member-entry';
 import type { AgentEvent } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
@@ -189,7 +188,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   members(): api.MemberInfo[] {
-    return this.closed ? [] : this.node.agent.members().filter(({ status }) => isLive(status));
+    return this.closed ? [] : this.node.agent.liveMembers();
   }
 
   neighbors(): api.Neighbor[] {

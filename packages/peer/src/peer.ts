@@ -38,6 +38,7 @@ import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
 import { livenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
+import { WatchRing } from './liveness/watch-ring.js';
 import { recordRefusedBy } from './neighbors/candidate-pool.js';
 import type { Discovery, DiscoveryEvents } from './neighbors/discovery.js';
 import { Entrance } from './neighbors/entrance.js';
@@ -45,7 +46,7 @@ import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
 import type { PeerOptions } from './peer-options.js';
-import { completeSettings, isMesh, type PeerSettings } from './settings/options.js';
+import { completeSettings, isMesh, type PeerSettings, usesRing } from './settings/options.js';
 import { limitsFor } from './settings/presets.js';
 import type { ReceivedDatagram } from './variants/udp/udp-gossip.js';
 import { discoveryWithoutSeeds, Variants } from './variants/variants.js';
@@ -63,6 +64,7 @@ export class Peer extends BaseNode {
   protected service: Service | undefined;
   /** Counts the liveness requests of nodes that are not neighbors. */
   protected probesAnswered = 0;
+  private readonly ring: WatchRing | undefined;
   private readonly verifier: AddressVerifier;
   private readonly selfCheck: SelfCheck;
   private readonly neighborLists: NeighborLists;
@@ -111,7 +113,8 @@ export class Peer extends BaseNode {
     this.console = new PeerConsole(this, options.logFile);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
     const { udp, files } = this.variants;
-    const extensions = [udp, indirectProbes, this.repair, discovery.extension, files];
+    this.ring = usesRing(settings) ? new WatchRing(context, liveness) : undefined;
+    const extensions = [udp, indirectProbes, this.ring, this.repair, discovery.extension, files];
     this.extensions = extensions.filter((one) => one !== undefined);
   }
 
@@ -119,10 +122,12 @@ export class Peer extends BaseNode {
 
   /** `discovery.start` sends the registrations. */
   protected onStart(): void {
+    const everyMs = this.context.settings.livenessIntervalMs;
+    if (this.ring) this.timers.beat = { firstMs: this.runtime.monotonicMs(), everyMs };
     this.discovery.start();
     this.variants.files?.start();
     this.service?.peerChanged('started');
-    this.intervalTimer.after(this.context.settings.livenessIntervalMs);
+    this.intervalTimer.aboutAfter(everyMs);
     this.writeStatus();
   }
 
@@ -134,6 +139,7 @@ export class Peer extends BaseNode {
       neighborIds: () => this.neighbors.ids(),
       verifyAddress: (id) => this.verifier.verify(id),
       foundAfterPartition: (peers) => this.neighbors.foundAfterPartition(peers),
+      ended: (id) => this.neighbors.retryRarely(id),
       namedByNeighbor: (peers) => this.neighbors.namedByNeighbor(peers),
       majorityOffered: () => this.liveness.suspicions?.turnOn(this.neighbors.list()),
     };
@@ -155,6 +161,7 @@ export class Peer extends BaseNode {
         this.liveness.disconnected(neighbor);
       },
       stalled: (id, hasClosed) => this.service?.dialStalled(id, hasClosed),
+      doubted: (neighbor) => this.liveness.ask(neighbor),
       reconnected: (neighbor) => this.liveness.reconnected(neighbor),
       extensionsFor: (neighbor) => [
         ...this.extensions.flatMap((one) => one.extensionNameFor(neighbor) ?? []),
@@ -252,11 +259,13 @@ export class Peer extends BaseNode {
     this.selfCheck.livenessRequested(request, source);
     if (source.neighbor === undefined) this.probesAnswered += 1;
     this.connections.send(source.connection, encodeLivenessReply(request, self, settings.format));
+    if (source.neighbor !== undefined) this.ring?.requested(source.neighbor);
   }
 
   private probeAnswered(neighbor: Neighbor, claimedAddress: NodeId): void {
     this.context.knownKeys.recordClaim(claimedAddress, neighbor.fingerprint);
     this.liveness.answered(neighbor);
+    this.ring?.answered(neighbor);
     this.service?.neighborChanged(neighbor, 'answered');
   }
 
@@ -268,7 +277,8 @@ export class Peer extends BaseNode {
   }
 
   private runIntervalTasks(nowMs: number): void {
-    this.intervalTimer.after(this.context.settings.livenessIntervalMs);
+    this.intervalTimer.aboutAfter(this.context.settings.livenessIntervalMs);
+    this.ring?.runRound(nowMs);
     this.variants.udp?.checkSilentPeers();
     this.neighbors.retryLost();
     this.selfCheck.runChecks(nowMs);
@@ -358,6 +368,7 @@ export class Peer extends BaseNode {
     } else if (message.kind === 'connect-refused') {
       if (message.reason === 'leaving') this.service?.neighborChanged(neighbor, 'left');
       this.neighbors.remove(neighbor, `refused: ${message.reason}`);
+      if (message.reason === 'leaving') this.discovery.peerLeft?.(neighbor.id);
     } else if (message.kind === 'extensions') {
       for (const one of [...this.extensions, this.service]) {
         // An extension can remove the neighbor.
@@ -406,7 +417,7 @@ export class Peer extends BaseNode {
   // Status
 
   private writeStatus(): void {
-    this.statusTimer.after(this.context.settings.statusIntervalMs);
+    this.statusTimer.aboutAfter(this.context.settings.statusIntervalMs);
     this.recordStatus(this.status());
   }
 

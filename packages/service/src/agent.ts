@@ -54,6 +54,10 @@ export class Agent {
     return this.service.members.all();
   }
 
+  liveMembers(): api.MemberInfo[] {
+    return this.service.members.live();
+  }
+
   get self(): api.NamedMember {
     const { selfId: address } = this.context.peer;
     return { address, name: this.profile.name ?? address };

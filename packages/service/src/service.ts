@@ -44,7 +44,6 @@ import {
   agentExtension,
   type DirectMessage,
   decodeAgentMessage,
-  encodeAgentMessage,
   hasAgentTitle,
   probeTitle,
 } from './wire/agent-message.js';
@@ -254,9 +253,8 @@ export class MessagingService implements Service {
     if (this.context.partners.has(neighbor)) return;
     this.members.list.activate();
     this.context.partners.add(neighbor);
-    neighbor.forwardByConnection(encodeAgentMessage(this.members.list.own.claim));
     if (this.streams.senders.has(neighbor)) this.context.unconfirmed.add(neighbor);
-    this.members.list.sendSum(neighbor);
+    this.members.list.exchange.greet(neighbor);
     this.bridge.contents.partnerAdded(neighbor);
   }
 
@@ -336,7 +334,7 @@ export class MessagingService implements Service {
         }),
       );
     }
-    if (message.kind === 'members') members.list.receiveSum(neighbor, message.sum);
+    if (message.kind === 'members') members.list.exchange.receiveSum(neighbor, message.sum);
     else if (message.kind === 'unreached')
       members.unreached.receive(neighbor, message.address, message.incarnation);
     else if (message.kind === 'content' || message.kind === 'block')

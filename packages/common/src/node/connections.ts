@@ -61,6 +61,8 @@ export class Connection {
   isClosed = false;
   hasReceived = false;
   receivedBytes = 0;
+  /** The frames that were sent since the last bytes arrived. */
+  framesSinceHeard = 0;
   /** The part of the next TLS record that had arrived at the last `poll`. */
   withheldBytes = 0;
   /** A service sets this whenever a transfer advances, which shows that the other side is alive. */
@@ -201,6 +203,7 @@ export class Connections {
   /** Sends one whole frame, as `send` or as `forward` does. */
   sendBytes(connection: Connection, bytes: FrameBytes, isForwarded: boolean): boolean {
     if (connection.isClosed) return false;
+    connection.framesSinceHeard += 1;
     if (!connection.isFull) {
       this.write(connection, bytes);
       return true;
@@ -281,6 +284,7 @@ export class Connections {
     if (connection === undefined) return;
     if (!connection.hasReceived && isTls(chunk)) return this.refuseTls(connection, chunk);
     connection.hasReceived = true;
+    connection.framesSinceHeard = 0;
     connection.withheldBytes = 0;
     connection.receivedBytes += chunk.length;
     const nowMs = this.runtime.monotonicMs();

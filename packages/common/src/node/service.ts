@@ -82,7 +82,15 @@ export interface Neighbor {
   readonly connection: Connection | undefined;
   readonly fingerprint: Fingerprint | undefined;
   readonly isUnlisted: boolean;
+  /** A link that rests counts as answering until a request over it is overdue. */
   readonly isAnswering: boolean;
+  /** Whether both ends belong to a mesh in which only a few members watch each member. */
+  readonly isInRing: boolean;
+  /** Whether one end watches the other in that ring. Such links pass on news of members. */
+  readonly isAdjacent: boolean;
+  /** Whether it has answered the last request, and gets the next one only for a reason. */
+  readonly isResting: boolean;
+  readonly rttMs: number | undefined;
   readonly hasAnswered: boolean;
   readonly answeredMs: number;
   offer(extensions: readonly string[]): void;
@@ -115,6 +123,12 @@ export interface Neighborhood {
   /** Names the peers on the lists of the seeds. */
   listed(): readonly NodeId[];
   refreshLists(): void;
+  /** These members are alive but no neighbors, so a mesh dials them. */
+  introduce(ids: readonly NodeId[]): void;
+  /** Sends a liveness request if the link rests. */
+  check(neighbor: Neighbor): void;
+  /** The members have found it dead. A neighbor in the ring is removed if it has a strike here. */
+  confirmDead(neighbor: Neighbor): void;
   /** Sends a liveness request over a new connection. */
   probe(to: Address, timeoutMs: number, done: (outcome: OneShotRequestOutcome) => void): void;
 }

@@ -35,12 +35,22 @@ export class Timer {
     this.set(this.timers.clock.monotonicMs() + delayMs);
   }
 
+  /** As `after`, but on the nearest beat if the node has one, so that timers share a wake. */
+  aboutAfter(delayMs: number): void {
+    const { beat, clock } = this.timers;
+    if (beat === undefined || delayMs < 0.75 * beat.everyMs) return this.after(delayMs);
+    const beats = Math.round((clock.monotonicMs() + delayMs - beat.firstMs) / beat.everyMs);
+    this.set(beat.firstMs + beats * beat.everyMs);
+  }
+
   clear(): void {
     this.timers.remove(this);
   }
 }
 
 export class Timers {
+  /** Waking up is most of what an idle process costs, so periodic work keeps to these times. */
+  beat: { readonly firstMs: number; readonly everyMs: number } | undefined;
   private readonly heap: Timer[] = [];
   /**
    * The times in heap order. Comparing numbers in their own array is faster than reading timers.

@@ -18,7 +18,7 @@ export function watchAddress(context: NodeContext, ip: string, machine: Interfac
   let hasIp = true;
   let lastRemedy: string | undefined;
   const timer = timers.create(() => {
-    timer.after(limits.refreshFewMs);
+    timer.aboutAfter(limits.refreshFewMs);
     // The result is logged at the next check, since the peer may have ended before it arrives.
     void canBind(ip).then((result) => {
       hasIp = result;

@@ -103,13 +103,13 @@ export class Repair implements ProtocolExtension {
    */
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
     if (!names.includes(extensionName)) return;
-    const { runtime, random, limits } = this.context;
+    const { random, limits } = this.context;
     const partner = this.partners.get(neighbor) ?? this.createPartner(neighbor);
     this.partners.set(neighbor, partner);
     // Wait until messages in flight have arrived.
     const settleMs = (neighbor.isDialedByUs ? 2 : 3) * limits.repairSettleMs;
     // A new peer dials all its neighbors at once, but the proxy tells comparisons apart by range.
-    partner.compareTimer.set(runtime.monotonicMs() + settleMs + random.below(spreadMs));
+    partner.compareTimer.aboutAfter(settleMs + random.below(spreadMs));
     // Answers may have been lost with the old connection.
     for (const [id, { askedNeighbor }] of this.requested)
       if (askedNeighbor === neighbor) this.requested.delete(id);
@@ -145,7 +145,7 @@ export class Repair implements ProtocolExtension {
   }
 
   private compareNext(): void {
-    this.compareTimer.after(this.context.random.jitter(this.context.limits.repairIntervalMs));
+    this.compareTimer.aboutAfter(this.context.random.jitter(this.context.limits.repairIntervalMs));
     const [first] = this.partners;
     if (first === undefined) return;
     this.partners.delete(first[0]);
@@ -154,9 +154,11 @@ export class Repair implements ProtocolExtension {
   }
 
   private compare(neighbor: Neighbor): void {
-    const { runtime, limits } = this.context;
+    const { runtime, limits, settings } = this.context;
     const nowMs = runtime.wallMs();
     this.history.evictOld(nowMs);
+    // A mesh has many links and rarely any gossip. The end that has messages starts to compare.
+    if (neighbor.isInRing && this.messages.size === 0 && !settings.wantsHistory) return;
     // The range starts a little later, since old messages are evicted during the comparison.
     const keptMs = this.history.completeSinceMs(nowMs) + limits.repairSettleMs;
     const fromMs = Math.max(keptMs, this.historyStartMs());

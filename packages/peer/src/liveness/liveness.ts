@@ -17,6 +17,8 @@
  * With {@link Suspicions}, the last strike only makes the neighbor a suspect. It is dead when
  * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
  *
+ * In a mesh with `--profile lan`, a link rests after each answer, until watch-ring.ts asks again.
+ *
  * Deadlines use the monotonic clock. A process that was paused counts no strikes for that time.
  */
 import type { NodeId } from '@hearsay/common/address';
@@ -106,18 +108,36 @@ export class Liveness {
     if (isHearsay) neighbor.send(livenessRequest(this.context));
   }
 
+  /**
+   * Sends a request over a link that rests.
+   * @param earlierMs shortens the time for the first answer.
+   */
+  ask(neighbor: Neighbor, earlierMs = 0): void {
+    const watch = this.watches.get(neighbor.id);
+    if (watch?.neighbor !== neighbor || !neighbor.isResting) return;
+    neighbor.endRest();
+    this.tick(watch, this.context.runtime.monotonicMs() - earlierMs);
+  }
+
+  /** The members that watch a neighbor have begun to count its strikes before this peer. */
+  confirmDead(neighbor: Neighbor): void {
+    if (neighbor.isInRing && this.strikesOf(neighbor) > 0) this.events.dead(neighbor);
+  }
+
   /** Starts a fast probe with `--detect fast`. Otherwise the next request notices the loss. */
   disconnected(neighbor: Neighbor): void {
     const { runtime, settings } = this.context;
     const watch = this.watches.get(neighbor.id);
+    if (neighbor.isResting) watch?.intervalTimer.aboutAfter(settings.livenessIntervalMs);
+    neighbor.endRest();
     if (watch === undefined || settings.detect !== 'fast') return;
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;
     // One attempt is added, because a process that is ending may still accept the first connection.
-    this.probeFast(watch, 0, settings.strikesMax + 1);
+    this.probeFast(watch, 0, settings.strikesMax + 1, neighbor.isAdjacent);
   }
 
   /** @param refusals the strikes of this fast probe, which do not add to those of the intervals. */
-  private probeFast(watch: Watch, refusals: number, attemptsLeft: number): void {
+  private probeFast(watch: Watch, refusals: number, attemptsLeft: number, wasAdjacent: boolean) {
     const { runtime, timers, settings, limits } = this.context;
     const { neighbor } = watch;
     const startMs = runtime.monotonicMs();
@@ -144,7 +164,11 @@ export class Liveness {
       } else if (attemptsLeft > 1) {
         const isHangUp = reason !== 'refused' && counted > 0;
         const pauseMs = isHangUp ? limits.hangUpPauseMs : limits.quickLookPauseMs;
-        continueAfter(pauseMs, () => this.probeFast(watch, strikes, attemptsLeft - 1));
+        // If all members found a death at the same time, each would tell all the others.
+        const lagMs = neighbor.isInRing && !wasAdjacent ? limits.quickLookPauseMs / 2 : 0;
+        continueAfter(pauseMs + lagMs, () =>
+          this.probeFast(watch, strikes, attemptsLeft - 1, wasAdjacent),
+        );
       }
     };
     const connectTimeoutMs = Math.max(settings.livenessIntervalMs, limits.dialMs);
@@ -171,7 +195,10 @@ export class Liveness {
     if (watch === undefined) return;
     watch.cancelFastProbe?.();
     this.suspicions?.cancel(neighbor);
-    watch.requestedAtMs = this.context.runtime.monotonicMs();
+    const { runtime, settings } = this.context;
+    if (neighbor.isResting) watch.intervalTimer.after(settings.livenessIntervalMs);
+    neighbor.endRest();
+    watch.requestedAtMs = runtime.monotonicMs();
     neighbor.send(livenessRequest(this.context));
   }
 
@@ -186,15 +213,19 @@ export class Liveness {
   answered(neighbor: Neighbor): void {
     const watch = this.watches.get(neighbor.id);
     if (watch === undefined) return;
-    const { runtime, settings } = this.context;
-    if (settings.logsPings && watch.requestedAtMs !== undefined) {
+    const { runtime, settings, knownKeys } = this.context;
+    if (watch.requestedAtMs !== undefined) {
       const ms = Math.round(10 * (runtime.monotonicMs() - watch.requestedAtMs)) / 10;
-      runtime.record({ event: 'ping', neighbor: neighbor.id, ms });
+      if (settings.logsPings) runtime.record({ event: 'ping', neighbor: neighbor.id, ms });
+      if (watch.strikes === 0) neighbor.rttMs = ms;
       watch.requestedAtMs = undefined;
     }
     this.acquit(watch);
     this.neighbors.answered(neighbor);
     this.addressVerifier.verify(neighbor.id);
+    // Each answer is another attempt to verify the address.
+    neighbor.isResting = neighbor.isInRing && knownKeys.isVerified(neighbor.id);
+    if (neighbor.isResting) watch.intervalTimer.clear();
   }
 
   private acquit(watch: Watch): void {
@@ -227,7 +258,9 @@ export class Liveness {
       if (!watch.isConfirmedByOthers) {
         watch.strikes += 1;
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: watch.strikes });
-        if (watch.strikes >= limits.suspectStrikes) this.events.struck(neighbor);
+        // Members whose links rest need an interval to check a suspect before it is called dead.
+        const isNearlyDead = neighbor.isInRing && watch.strikes >= settings.strikesMax - 1;
+        if (watch.strikes >= limits.suspectStrikes || isNearlyDead) this.events.struck(neighbor);
       }
     }
     if (watch.strikes >= settings.strikesMax) {

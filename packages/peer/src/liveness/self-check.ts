@@ -17,6 +17,8 @@ export class SelfCheck {
   /** How far this clock is ahead of each sender's. */
   private readonly clockAheadMs = new Map<NodeId, number>();
   private isClockWrong = false;
+  /** Whether a request since the last comparison had a time that is far off. */
+  private hasSeenSkew = false;
   /** Undefined once a seed has connected, or the check was made. */
   private addressCheckAtMs: number | undefined;
 
@@ -45,7 +47,9 @@ export class SelfCheck {
     const isKnown = this.seeds.includes(requester) || this.neighbors.has(requester);
     const theirMs = timestampMs(request.timestamp);
     if (!isKnown || Number.isNaN(theirMs)) return;
-    this.clockAheadMs.set(requester, this.context.runtime.wallMs() - theirMs);
+    const aheadMs = this.context.runtime.wallMs() - theirMs;
+    this.clockAheadMs.set(requester, aheadMs);
+    this.hasSeenSkew ||= Math.abs(aheadMs) > this.context.limits.clockSkewMs;
   }
 
   /** Requests that arrived during the pause have old timestamps. */
@@ -61,6 +65,9 @@ export class SelfCheck {
   private compareClocks(): void {
     const { runtime, limits } = this.context;
     const seeds = this.seeds;
+    const hasFormer = this.clockAheadMs.size > seeds.length + this.neighbors.size;
+    if (!this.hasSeenSkew && !this.isClockWrong && !hasFormer) return;
+    this.hasSeenSkew = false;
     for (const id of this.clockAheadMs.keys()) {
       if (!seeds.includes(id) && !this.neighbors.has(id)) this.clockAheadMs.delete(id);
     }

@@ -40,6 +40,13 @@ export class Neighbor {
   hasAnswered = false;
   /** When it last did so. */
   answeredMs = Number.NEGATIVE_INFINITY;
+  /** The round-trip time of the last request that was answered at the first attempt. */
+  rttMs: number | undefined;
+  /** `WatchRing` sets these two. */
+  isInRing = false;
+  isAdjacent = false;
+  /** Whether it has answered the last request, and gets the next one only for a reason. */
+  isResting = false;
   /** Whether it answered over a connection that was open for an interval. */
   isProven = false;
   /** Whether it connected to this peer and no seed has ever listed it. */
@@ -124,6 +131,7 @@ export class Neighbor {
   disconnected(): boolean {
     this.connection = undefined;
     const hasHeld = this.isOlderThanInterval(this.connectedAtMs);
+    this.isProven ||= hasHeld && this.isResting;
     this.shortConnections = hasHeld ? 0 : this.shortConnections + 1;
     return hasHeld;
   }
@@ -153,6 +161,20 @@ export class Neighbor {
     if (this.isOlderThanInterval(this.connectedAtMs)) this.isProven = true;
   }
 
+  /** A request follows. The neighbor counts as answering for one more interval. */
+  endRest(): void {
+    if (!this.isResting) return;
+    const { runtime, settings } = this.context;
+    this.isResting = false;
+    const beforeMs = runtime.monotonicMs() - settings.livenessIntervalMs;
+    this.lastSeenMs = Math.max(this.lastSeenMs, beforeMs);
+  }
+
+  /** When its last bytes arrived. */
+  get heardMs(): number {
+    return this.connection?.lastActiveMs ?? Number.NEGATIVE_INFINITY;
+  }
+
   /** Whether it is connected, or answered within the last interval. */
   get isAlive(): boolean {
     return this.connection !== undefined || !this.isOlderThanInterval(this.lastSeenMs);
@@ -162,8 +184,9 @@ export class Neighbor {
     return this.connection?.progressMs ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Whether it is connected, and has given a sign of life in the last two intervals. */
+  /** Whether it is connected, and rests or has given a sign of life in the last two intervals. */
   get isAnswering(): boolean {
+    if (this.isResting) return this.connection !== undefined;
     const { livenessIntervalMs } = this.context.settings;
     const seenMs = Math.max(this.lastSeenMs, this.progressMs);
     const isRecent = !this.isOlderThanInterval(seenMs + livenessIntervalMs);

@@ -45,6 +45,8 @@ export interface NeighborEvents {
   /** The connection closed, but the node is still a neighbor. */
   disconnected(neighbor: Neighbor): void;
   reconnected(neighbor: Neighbor): void;
+  /** Another connection claims to be this neighbor's, so the present one may be broken. */
+  doubted(neighbor: Neighbor): void;
   /** A dial has reached a listener, which gave no answer. */
   stalled(id: NodeId, hasClosed: boolean): void;
   /** The names of the extensions to offer over a new connection. */
@@ -71,6 +73,7 @@ export class Neighbors {
    */
   private owed = 0;
   private hasPicked = false;
+  private retryCount = 0;
   /** Whether this peer is leaving the network. */
   hasLeft = false;
 
@@ -143,12 +146,13 @@ export class Neighbors {
   connectMore(): void {
     if (this.hasLeft) return;
     const { overlay, neighborsMin } = this.context.settings;
-    const { knownPeers } = this.discovery;
-    if (!this.hasPicked && knownPeers.length > 0) {
+    const knownPeers = this.hasPicked ? [] : this.discovery.knownPeers;
+    if (knownPeers.length > 0) {
       this.hasPicked = true;
       this.owed = Math.min(neighborsMin, knownPeers.length);
     }
     const missing = this.missingCount();
+    if (overlay === 'mesh' && missing === 0) return this.discovery.setNeedsPeers?.(false);
     const wanted = Math.min(
       overlay === 'mesh' ? missing : Math.max(missing, this.owed),
       this.ownCapacity(),
@@ -183,13 +187,21 @@ export class Neighbors {
     return [...this.all.values()].filter(({ isUnlisted }) => isUnlisted);
   }
 
+  /** A mesh no longer needs this peer. It may start again, and know no address to join through. */
+  retryRarely(id: NodeId): void {
+    this.candidates.lost.setNewest(id, this.context.runtime.monotonicMs());
+  }
+
   /**
    * Dials the next peer of the reconnect queue: a dead neighbor, or a peer found after a partition.
    * Called once a liveness interval.
    */
   retryLost(): void {
+    const { runtime, settings, limits } = this.context;
+    this.retryCount += 1;
+    if (settings.overlay === 'mesh' && this.retryCount % limits.endedMemberIntervals !== 0) return;
     if (this.hasLeft || this.ownCapacity() <= this.pendingCount()) return;
-    const nowMs = this.context.runtime.monotonicMs();
+    const nowMs = runtime.monotonicMs();
     const id = this.candidates.lost.next(nowMs, (lost) => !this.isNeighborOrPending(lost));
     if (id !== undefined) this.startAttempt(id);
   }
@@ -379,7 +391,9 @@ export class Neighbors {
     if (reason === 'full') return this.discovery.refreshSoon(id);
     // It announced the address of a neighbor: find out which node answers there.
     if (kind !== 'hearsay' || this.attempts.has(id)) return;
-    if (this.all.get(id)?.takeIdentityCheck() === true) this.startAttempt(id);
+    const neighbor = this.all.get(id);
+    if (neighbor?.takeIdentityCheck() === true) this.startAttempt(id);
+    if (neighbor !== undefined) this.events.doubted(neighbor);
   }
 
   // Connect requests of this peer

@@ -13,6 +13,8 @@ export interface Behavior extends ServiceBehavior {
   readonly dialsFromBothEnds: boolean;
   /** A mesh also forgets former neighbors, since its members are replaced all the time. */
   readonly forgetsFormerNeighbors: boolean;
+  /** In a mesh, only a few members watch each member, unless the user wants to see pings. */
+  readonly sharesWatching: boolean;
   /** Without `--host`, the peer listens where other machines reach it, and follows a new IP. */
   readonly choosesIp: boolean;
 }
@@ -26,6 +28,7 @@ const behaviors = {
     leavesOnStop: false,
     dialsFromBothEnds: false,
     forgetsFormerNeighbors: false,
+    sharesWatching: false,
     choosesIp: false,
     yieldsAfterEachMessage: true,
   },
@@ -37,6 +40,7 @@ const behaviors = {
     leavesOnStop: true,
     dialsFromBothEnds: true,
     forgetsFormerNeighbors: true,
+    sharesWatching: true,
     choosesIp: true,
     yieldsAfterEachMessage: false,
   },

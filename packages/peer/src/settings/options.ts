@@ -192,6 +192,8 @@ export function completeSettings(given: Partial<PeerValues> | Partial<PeerSettin
 
 export const isUdp = ({ transport }: PeerValues) => transport === 'udp';
 export const isMesh = ({ overlay }: PeerValues) => overlay === 'mesh';
+export const usesRing = (settings: PeerSettings) =>
+  settings.sharesWatching && isMesh(settings) && !settings.logsPings;
 
 export function usesSeeds(values: PeerValues): boolean {
   const hasPeers = values.neighbors.length + values.connect.length > 0;

@@ -35,7 +35,7 @@ const lanLimits = {
   // A single late answer is common under load, and each suspicion adds two floods to that load.
   suspectStrikes: 3,
   // Otherwise an idle member of a closed mesh would spend most of its time on TLS handshakes.
-  neighborProbeIntervals: 10,
+  neighborProbeIntervals: 120,
 } satisfies Partial<Limits>;
 
 const presets = {

@@ -3,7 +3,6 @@
 import type { PeerStats } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { Monitor } from '@hearsay/common/node/monitor';
-import { isLive } from '@hearsay/service/members/member-entry';
 import { whyNotFirst } from './expected-peers.js';
 import type { ServicePeer } from './service-peer.js';
 
@@ -63,9 +62,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
     const problem = (isAlone && whyNotFirst(this.node)) || this.node.agent.whyNotCaughtUp();
     if (problem !== undefined || members <= 1) return problem;
     // Until a member's own record arrives, its topics are unknown, and it may be long dead.
-    const live = this.node.agent
-      .members()
-      .filter(({ status, version }) => isLive(status) && version !== undefined).length;
+    const live = this.node.agent.liveMembers().filter((one) => one.version !== undefined).length;
     return live < members ? `this peer knows ${live} of ${members} live members` : undefined;
   }
 

@@ -40,7 +40,7 @@ export class ServicePeer extends Peer {
   }
 
   private createHost(): ServiceHost {
-    const { context, discovery, neighbors, gossip } = this;
+    const { context, discovery, neighbors, gossip, liveness } = this;
     return {
       context,
       neighbors: {
@@ -56,6 +56,9 @@ export class ServicePeer extends Peer {
         registeredSeeds: () => discovery.registeredSeeds,
         listed: () => (discovery.usesSeeds === true ? discovery.knownPeers : []),
         refreshLists: () => discovery.refreshSoon(),
+        introduce: (ids) => discovery.introduce?.(ids),
+        check: (neighbor: Neighbor) => liveness.ask(neighbor),
+        confirmDead: (neighbor: Neighbor) => liveness.confirmDead(neighbor),
         probe: (to, answerTimeoutMs, done) => probeAddress(context, to, done, { answerTimeoutMs }),
       },
       flood: new PeerFlood(this),

@@ -9,6 +9,10 @@
 
 /** `setTimeout` fires at once for longer delays. */
 const timeoutMsMax = 2 ** 31 - 1;
+/** An idle node postpones its wake a few times between two wakes, and a busy one all the time. */
+const postponementsMax = 4;
+/** A timeout of this length is set a millisecond later, so that it never fires too early. */
+const longMs = 100;
 
 export class WakeTimer {
   private deadlineMs: number | undefined;
@@ -18,6 +22,7 @@ export class WakeTimer {
   private immediate: NodeJS.Immediate | undefined;
   /** Changes whenever the timer is set or cleared, to ignore outdated callbacks. */
   private armCount = 0;
+  private postponements = 0;
 
   /** @param deliverPending handles the input of the next poll, then calls back. */
   constructor(
@@ -29,9 +34,13 @@ export class WakeTimer {
   set(deadlineMs: number | undefined): void {
     this.deadlineMs = deadlineMs;
     if (deadlineMs === undefined) this.disarm();
-    // An earlier timeout stays active and is extended when it fires. Nodes change the time with
-    // every message, so this must be cheap.
     else if (this.armedMs === undefined || deadlineMs < this.armedMs) this.arm(deadlineMs);
+    // Nodes change the time with every message, so this must be cheap. After a few changes, the
+    // earlier timeout stays active and is extended when it fires.
+    else if (deadlineMs > this.armedMs + longMs && this.postponements < postponementsMax) {
+      this.postponements += 1;
+      this.arm(deadlineMs);
+    }
   }
 
   private disarm(): void {
@@ -46,7 +55,8 @@ export class WakeTimer {
     this.armedMs = deadlineMs;
     const delayMs = Math.ceil(deadlineMs - performance.now());
     if (delayMs > 0) {
-      this.timeout = setTimeout(this.fireAfterPoll, Math.min(delayMs, timeoutMsMax));
+      const timeoutMs = delayMs < longMs ? delayMs : Math.min(delayMs + 1, timeoutMsMax);
+      this.timeout = setTimeout(this.fireAfterPoll, timeoutMs);
     } else {
       // The current poll may have started before this time.
       this.immediate = setImmediate(this.fireAfterPoll);
@@ -56,6 +66,7 @@ export class WakeTimer {
   private readonly fireAfterPoll = (): void => {
     const polledSinceMs = performance.now();
     const { armCount } = this;
+    this.postponements = 0;
     this.deliverPending(() => {
       if (armCount === this.armCount) this.fireIfDue(polledSinceMs);
     });

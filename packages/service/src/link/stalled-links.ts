@@ -52,7 +52,8 @@ export class StalledLinks {
     const { connection, sinceMs = 0 } = this.open.get(neighbor) ?? {};
     if (connection === undefined) return;
     this.open.delete(neighbor);
-    const workedMs = Math.max(neighbor.answeredMs, connection.progressMs) - sinceMs;
+    const restedMs = neighbor.isResting ? this.context.runtime.monotonicMs() : 0;
+    const workedMs = Math.max(neighbor.answeredMs, connection.progressMs, restedMs) - sinceMs;
     // One of the two has ended a connection on purpose if the neighbor still answers.
     if (neighbor.isAnswering) return void this.failures.delete(neighbor.id);
     const { settings, runtime } = this.context;

@@ -38,6 +38,8 @@ export class Clocks {
   /** The time of day minus the monotonic time. */
   private offsetMs = 0;
   private behindMs = 0;
+  /** If several clocks are close to this one and no other is known, one more changes nothing. */
+  private areAllClose = false;
   private readonly warningTimer: Timer;
 
   constructor(private readonly context: ServiceContext) {
@@ -60,14 +62,17 @@ export class Clocks {
   read(neighbor: Neighbor, request: string): void {
     if (neighbor.kind === 'classic') return;
     const { id } = neighbor;
-    const { runtime, limits } = this.context.peer;
+    const { neighbors, peer } = this.context;
+    const { runtime, limits } = peer;
     const decoded = decode(request);
     if (!decoded.ok || decoded.value.kind !== 'liveness-request') return;
     const aheadMs = timestampMs(decoded.value.timestamp) - runtime.wallMs();
     if (!Number.isFinite(aheadMs)) return;
     const offsetMs = runtime.wallMs() - runtime.monotonicMs();
-    if (Math.abs(offsetMs - this.offsetMs) >= limits.clockStepMs)
+    if (Math.abs(offsetMs - this.offsetMs) >= limits.clockStepMs) {
       this.stale = new Set(this.readings.keys());
+      for (const { neighbor: one } of this.readings.values()) if (one) neighbors.check(one);
+    }
     this.offsetMs = offsetMs;
     const before = this.readings.get(id);
     const agrees = Math.abs(aheadMs) <= limits.clockSkewMs;
@@ -76,7 +81,10 @@ export class Clocks {
     if (!this.stale.delete(id) && isSame) return;
     const agreedOffsetMs = agrees ? offsetMs : before?.agreedOffsetMs;
     this.readings.set(id, { aheadMs, neighbor, agreedOffsetMs });
-    this.decide();
+    // Over a link that rests, the other end reads this clock only if it is sent a request.
+    if (before !== undefined && !isSame) neighbors.check(neighbor);
+    const isUsual = before === undefined && Math.abs(aheadMs) < errorMs && this.areAllClose;
+    if (!isUsual) this.decide();
   }
 
   neighborRemoved({ id }: Neighbor): void {
@@ -93,6 +101,7 @@ export class Clocks {
       all.push(reading);
       if (Math.abs(reading.aheadMs) > limits.clockSkewMs + errorMs) this.refused.add(id);
     }
+    this.areAllClose = all.length > 3 && all.every(({ aheadMs }) => Math.abs(aheadMs) < errorMs);
     const winner = all.find((one) => !this.agree(one, own) && this.losesTo(one, all));
     const median = all.sort((a, b) => a.aheadMs - b.aheadMs)[(all.length - 1) >> 1] as Reading;
     this.behindMs = Math.max(0, (winner ?? median).aheadMs);

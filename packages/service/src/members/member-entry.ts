@@ -51,10 +51,13 @@ export function memberOf(entry: MemberEntry): MemberInfo {
 /** The other entries with the same name, except those that a later run has replaced. */
 export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): MemberEntry[] {
   const { name } = entry.claim.profile;
-  if (name === undefined) return [];
-  const isNamesake = (one: MemberEntry) =>
-    one.claim.profile.name === name && one.identity !== 'replaced';
-  return [...all].filter((one) => one !== entry && isNamesake(one));
+  const namesakes: MemberEntry[] = [];
+  if (name === undefined) return namesakes;
+  for (const one of all) {
+    if (one !== entry && one.claim.profile.name === name && one.identity !== 'replaced')
+      namesakes.push(one);
+  }
+  return namesakes;
 }
 
 /** Users are not told of old neighbors. `Subscriptions` reports the topics that have a version. */

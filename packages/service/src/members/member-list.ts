@@ -14,8 +14,8 @@
  *
  * Algorithm:
  * 1. The list sends nothing until the peer's options, its user or a neighbor's offer activates it.
- * 2. A peer floods each claim that changes its list. Neighbors also compare a checksum of the live
- *    members, when they connect and at intervals, and send all claims if it differs.
+ * 2. A peer spreads each claim that changes its list. Neighbors also compare a checksum of the live
+ *    members, and send their claims if it differs (`ListExchange`).
  * 3. A peer suspects a neighbor that misses liveness requests. It also probes all members in random
  *    order, at most one in each interval (`MemberProbes`). If a probe fails and the member is no
  *    answering neighbor, the peer asks for it through the network, and suspects it unless a new
@@ -33,10 +33,8 @@
  * wire/agent-message.ts has the lines, and the transcripts `member-*.txt` show these steps.
  */
 
-import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
@@ -47,6 +45,7 @@ import {
   type MemberStatus,
   memberStatuses,
 } from '../wire/agent-message.js';
+import { ListExchange } from './list-exchange.js';
 import {
   changeOf,
   endContest,
@@ -67,13 +66,18 @@ export interface MemberListEvents {
 export class MemberList {
   /** This peer comes first. */
   readonly entries = new Map<NodeId, MemberEntry>();
+  /** The entries that are alive or suspect, with this peer first. */
+  readonly live = new Set<MemberEntry>();
+  /** The other entries, in the order of their ends. */
+  readonly former = new Set<MemberEntry>();
   isActive = false;
+  /** The number of accepted claims that are still being prepared. */
+  pendingCount = 0;
   /** This number grows whenever an entry changes. */
   revision = 0;
   readonly own: OwnRecord;
-  private readonly compareTimer: Timer;
+  readonly exchange: ListExchange;
   private readonly changeRates: RateLimiter;
-  private readonly listRates: RateLimiter;
 
   constructor(
     private readonly context: ServiceContext,
@@ -83,10 +87,10 @@ export class MemberList {
     const { timers, limits, selfId: address } = context.peer;
     // While the clock was behind, this peer has refused the records of all others.
     const own = new OwnRecord(context, profile, () => {
-      for (const neighbor of context.partners) this.sendSum(neighbor);
+      for (const neighbor of context.partners) this.exchange.sendSum(neighbor);
     });
     this.own = own;
-    this.entries.set(address, {
+    const self: MemberEntry = {
       get claim() {
         return own.claim;
       },
@@ -96,11 +100,12 @@ export class MemberList {
       identity: 'current',
       rttMs: 0,
       timer: timers.create(() => {}),
-    });
+    };
+    this.entries.set(address, self);
+    this.live.add(self);
     const { memberClaimsMax: burst, memberClaimsPerSecondMax, countedNeighborsMax } = limits;
     this.changeRates = new RateLimiter(burst, memberClaimsPerSecondMax, countedNeighborsMax);
-    this.listRates = new RateLimiter(2, 1, countedNeighborsMax);
-    this.compareTimer = timers.create(() => this.compareNext());
+    this.exchange = new ListExchange(context, this);
   }
 
   get profile(): Profile {
@@ -125,9 +130,8 @@ export class MemberList {
   activate(): void {
     if (this.isActive) return;
     this.isActive = true;
-    const { random, limits } = this.context.peer;
     this.own.announce();
-    this.compareTimer.after(random.jitter(limits.repairIntervalMs));
+    this.exchange.start();
     this.events.activated();
   }
 
@@ -144,18 +148,10 @@ export class MemberList {
 
   /** The process was paused, so refutations may still be unread. */
   resetAfterPause(): void {
-    for (const entry of this.entries.values()) if (entry.status === 'suspect') this.setTimer(entry);
+    for (const entry of this.live) if (entry.status === 'suspect') this.setTimer(entry);
   }
 
   // Neighbors
-
-  receiveSum(neighbor: Neighbor, sum: string): void {
-    const nowMs = this.context.peer.runtime.monotonicMs();
-    if (sum === this.sum() || !this.listRates.take(neighbor.id, nowMs)) return;
-    for (const { claim } of this.entries.values()) {
-      neighbor.forwardByConnection(encodeAgentMessage(claim));
-    }
-  }
 
   /** `prepare` may delay the merge. @returns why the claim was refused, if it was. */
   receive(neighbor: Neighbor, claim: MemberClaim, prepare: (merge: () => void) => void) {
@@ -164,10 +160,15 @@ export class MemberList {
     const echo = () =>
       claim.address === neighbor.id && neighbor.forwardByConnection(encodeAgentMessage(claim));
     if (claim.record === this.own.claim.record) this.context.unconfirmed.delete(neighbor);
-    if (!this.isNews(claim)) return void echo();
+    if (!this.isNews(claim)) {
+      if (claim.address === neighbor.id) this.exchange.correct(neighbor, claim);
+      return void echo();
+    }
     if (this.own.isFromFuture(claim.incarnation)) return 'member from the future';
     if (claim.address === selfId) {
       this.own.announce(claim.incarnation);
+      // The link to the accuser may be cut, and this end would not notice that while it rests.
+      for (const one of this.context.partners) this.context.neighbors.check(one);
       return undefined;
     }
     const nowMs = runtime.monotonicMs();
@@ -178,30 +179,13 @@ export class MemberList {
       : this.context.forgeryReason(claim.record, claim.address, neighbor);
     if (forgery !== undefined) return forgery;
     if (!this.entries.has(claim.address) && !this.makeRoom()) return 'too many members';
+    this.pendingCount += 1;
     prepare(() => {
+      this.pendingCount -= 1;
       if (this.entries.has(claim.address) || this.makeRoom()) this.merge(claim, neighbor);
       echo();
     });
     return undefined;
-  }
-
-  private compareNext(): void {
-    const { random, limits } = this.context.peer;
-    this.compareTimer.after(random.jitter(limits.repairIntervalMs));
-    const [neighbor] = random.shuffle([...this.context.partners]);
-    if (neighbor !== undefined) this.sendSum(neighbor);
-  }
-
-  sendSum(neighbor: Neighbor): void {
-    neighbor.forwardByConnection(encodeAgentMessage({ kind: 'members', sum: this.sum() }));
-  }
-
-  /** The checksum covers only live members, since peers forget the others at different times. */
-  private sum(): string {
-    const lines = [...this.entries.values()]
-      .filter(({ claim }) => isLive(claim.status))
-      .map(({ claim }) => `${claim.address} ${claim.incarnation} ${claim.status}`);
-    return hash('sha256', lines.sort().join('\n'), 'hex').slice(0, 8);
   }
 
   // Changes
@@ -218,7 +202,10 @@ export class MemberList {
 
   private merge(claim: MemberClaim, from?: Neighbor): void {
     if (!this.isNews(claim)) return;
-    this.context.sendToPartners(encodeAgentMessage(claim), (neighbor) => neighbor === from);
+    this.exchange.spread(encodeAgentMessage(claim), from);
+    const neighbor = this.context.neighbors.get(claim.address);
+    const isAccused = claim.status === 'suspect' || claim.status === 'dead';
+    if (isAccused && neighbor !== undefined) this.context.neighbors.check(neighbor);
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const [before, after] = [entry.claim.profile, claim.profile];
     const isSame = isSameProfile(before, after);
@@ -244,10 +231,10 @@ export class MemberList {
 
   private add(claim: MemberClaim): MemberEntry {
     const timer = this.context.peer.timers.create(() => {
-      if (!isLive(entry.status)) this.entries.delete(claim.address);
+      if (!isLive(entry.status)) this.forget(entry);
       else if (entry.claim.status !== 'dead') this.accuse(claim.address, 'dead');
       else if (this.isStillAnswering(claim.address)) this.setTimer(entry);
-      else this.setStatus(entry, 'dead', true);
+      else this.declareDead(entry);
     });
     // The entry begins as a former member, so that its first status is a join.
     const entry: MemberEntry = {
@@ -261,15 +248,27 @@ export class MemberList {
     return entry;
   }
 
+  private declareDead(entry: MemberEntry): void {
+    this.setStatus(entry, 'dead', true);
+    const neighbor = this.context.neighbors.get(entry.claim.address);
+    if (neighbor !== undefined) this.context.neighbors.confirmDead(neighbor);
+  }
+
+  private forget(entry: MemberEntry): void {
+    entry.timer.clear();
+    this.former.delete(entry);
+    this.entries.delete(entry.claim.address);
+  }
+
   private isStillAnswering(address: NodeId): boolean {
     return this.context.peer.settings.trustsOwnConnections && this.context.isAnswering(address);
   }
 
   private makeRoom(): boolean {
     if (this.entries.size < this.context.peer.limits.memberPeersMax) return true;
-    const former = [...this.entries.values()].find(({ status }) => !isLive(status));
-    former?.timer.clear();
-    return former !== undefined && this.entries.delete(former.claim.address);
+    const [oldest] = this.former;
+    if (oldest !== undefined) this.forget(oldest);
+    return oldest !== undefined;
   }
 
   private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
@@ -278,13 +277,19 @@ export class MemberList {
       mayEnd && namesakesOf(entry, this.entries.values()).find((one) => one.status === 'alive');
     if (successor) return this.replace(entry, successor);
     const change = changeOf(entry.status, status, isSame);
-    entry.status = status;
+    this.place(entry, status);
     if (!isLive(status)) entry.rttMs = undefined;
     else if (entry.identity === 'replaced') entry.identity = 'current';
-    this.revision += 1;
-    this.setTimer(entry);
     if (change !== undefined) this.report(change, entry, from);
     if (change === 'join') this.lookForFormerRun(entry);
+  }
+
+  private place(entry: MemberEntry, status: MemberStatus): void {
+    entry.status = status;
+    (isLive(status) ? this.former : this.live).delete(entry);
+    (isLive(status) ? this.live : this.former).add(entry);
+    this.revision += 1;
+    this.setTimer(entry);
   }
 
   /** If several other members surely live under the name of a new one, it identifies none. */
@@ -313,10 +318,8 @@ export class MemberList {
 
   private replace(former: MemberEntry, successor: MemberEntry): void {
     const { address } = former.claim;
-    former.status = 'dead';
+    this.place(former, 'dead');
     former.identity = 'replaced';
-    this.revision += 1;
-    this.setTimer(former);
     // The claim must end too, or this peer would tell newcomers that the former run lives.
     this.accuse(address, 'dead');
     this.report('update', successor, 'self', address);

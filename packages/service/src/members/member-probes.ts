@@ -3,14 +3,18 @@
  * together with all their neighbors, or that a partition has cut off. When a user asks for
  * round-trip times, all members are probed. A probe names the member's run, so that another process
  * at the same address cannot answer for it.
+ *
+ * A probe of an answering neighbor can only find a firewall, so it is rare with `--profile lan`.
+ * A member of the ring that has only dialed is therefore probed once by the members next to it.
  */
 
-import { addressOf } from '@hearsay/common/address';
+import { addressOf, type NodeId } from '@hearsay/common/address';
 import {
   isTimeout,
   OneShotRequest,
   type OneShotRequestOutcome,
 } from '@hearsay/common/node/one-shot-request';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, probeAnswers } from '../wire/agent-message.js';
@@ -27,6 +31,9 @@ export class MemberProbes {
   private measuringCount = 0;
   private turns = 0;
   private waiting: (() => void)[] = [];
+  /** These live members were no neighbors in the last interval. */
+  private unconnected = new Set<NodeId>();
+  private readonly probedOnce = new WeakSet<Neighbor>();
 
   constructor(
     private readonly context: ServiceContext,
@@ -75,7 +82,8 @@ export class MemberProbes {
 
   private probeNext(): void {
     const { settings, limits, health } = this.context.peer;
-    this.intervalTimer.after(settings.livenessIntervalMs);
+    this.intervalTimer.aboutAfter(settings.livenessIntervalMs);
+    if (settings.overlay === 'mesh') this.lookAtMesh();
     // The handshake would probably time out, and cause a retry and a suspicion.
     if (health.isOverloaded) return;
     if (this.round.length === 0) this.round = this.shuffledOthers();
@@ -83,13 +91,47 @@ export class MemberProbes {
     if (entry === undefined || !isLive(entry.status)) return;
     this.turns += 1;
     const isSkipped = health.isCongested || this.turns % limits.neighborProbeIntervals !== 0;
-    if (isSkipped && this.context.isAnswering(entry.claim.address)) return;
-    this.probeNow(entry);
+    if (!this.context.isAnswering(entry.claim.address)) this.probeNow(entry);
+    else if (!isSkipped) this.probeNeighbor(entry);
+  }
+
+  /** A new member dials all others, so they give it an interval before they dial it. */
+  private lookAtMesh(): void {
+    const { neighbors, peer } = this.context;
+    const before = this.unconnected;
+    this.unconnected = new Set();
+    for (const entry of this.members.live) {
+      const { address } = entry.claim;
+      const neighbor = neighbors.get(address);
+      if (neighbor?.isAdjacent) this.probeOnce(entry, neighbor);
+      else if (!neighbor && entry.status === 'alive' && address !== peer.selfId)
+        this.unconnected.add(address);
+    }
+    const missing = [...this.unconnected].filter((address) => before.has(address));
+    if (missing.length > 0) neighbors.introduce(missing);
+  }
+
+  private probeOnce(entry: MemberEntry, neighbor: Neighbor): void {
+    const { health } = this.context.peer;
+    if (neighbor.connection?.direction !== 'in' || this.probedOnce.has(neighbor)) return;
+    if (health.isOverloaded || health.isCongested) return;
+    this.probedOnce.add(neighbor);
+    this.probeNeighbor(entry);
+  }
+
+  /** A member warns after two failures, so a rare probe that fails is repeated. */
+  private probeNeighbor(entry: MemberEntry): void {
+    const { settings, limits } = this.context.peer;
+    this.probe(entry, settings.livenessIntervalMs, 2, (isAnswered) => {
+      const isRare = limits.neighborProbeIntervals > 1;
+      if (isRare && !isAnswered && this.context.isAnswering(entry.claim.address))
+        this.probeNow(entry);
+    });
   }
 
   private shuffledOthers(): MemberEntry[] {
-    const [, ...others] = this.members.entries.values();
-    return this.context.peer.random.shuffle(others.filter(({ status }) => isLive(status)));
+    const [, ...others] = this.members.live;
+    return this.context.peer.random.shuffle(others);
   }
 
   /** Probes a member outside of its turn. */
@@ -102,7 +144,7 @@ export class MemberProbes {
     entry: MemberEntry,
     answerTimeoutMs: number,
     attempts: number,
-    done?: () => void,
+    done?: (isAnswered: boolean) => void,
   ): void {
     const { claim } = entry;
     const onOutcome = (outcome: OneShotRequestOutcome): void => {
@@ -118,7 +160,7 @@ export class MemberProbes {
       } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {
         if (isCurrent) this.onSilent(entry);
       }
-      done?.();
+      done?.(outcome.kind === 'answered');
     };
     const to = addressOf(claim.address);
     if (!knowsDirectLines(claim.profile))

@@ -17,12 +17,16 @@ import { MemberList } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 import { UnreachedMembers } from './unreached-members.js';
 
+/** With `--profile lan`, a peer looks this often whether its first list has arrived. */
+const arrivalPollMs = 10;
+
 export class Members {
   readonly list: MemberList;
   readonly clocks: Clocks;
   readonly unreached: UnreachedMembers;
   private readonly probes: MemberProbes;
   private readonly settleTimer: Timer;
+  private readonly arrivalTimer: Timer;
   private settleEndMs = 0;
   private firstList: 'awaited' | 'settled' = 'awaited';
   private readonly waiting: (() => void)[] = [];
@@ -34,7 +38,7 @@ export class Members {
     profile: Profile,
     onActivated: () => void,
   ) {
-    const { runtime, limits, timers } = context.peer;
+    const { runtime, limits, timers, settings } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
     this.clocks = new Clocks(context);
     this.list = new MemberList(context, profile, {
@@ -43,6 +47,7 @@ export class Members {
         this.probes.start();
         this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
         this.postponeSettling();
+        if (settings.announcesAtStart) this.arrivalTimer.after(arrivalPollMs);
       },
       nameShared: (entry) => this.probes.probeNow(entry),
     });
@@ -57,20 +62,41 @@ export class Members {
       if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();
       else this.postponeSettling();
     });
+    this.arrivalTimer = timers.create(() => {
+      if (this.hasListArrived()) this.settle();
+      else this.arrivalTimer.after(arrivalPollMs);
+    });
   }
 
   all(): MemberInfo[] {
+    const entries = [...this.list.entries.values()].filter((one) => one.identity !== 'replaced');
+    return [...entries.map((one) => this.infoOf(one)), ...this.withoutRecord()];
+  }
+
+  /** This takes no time for former members. */
+  live(): MemberInfo[] {
+    const all = [...[...this.list.live].map((one) => this.infoOf(one)), ...this.withoutRecord()];
+    return all.filter(({ status }) => isLive(status));
+  }
+
+  /** A neighbor in the ring is rarely probed, so its time is that of a liveness request. */
+  private infoOf(entry: MemberEntry): MemberInfo {
+    if (entry.rttMs === undefined && isLive(entry.status)) {
+      const neighbor = this.context.neighbors.get(entry.claim.address);
+      if (neighbor?.isInRing) return { ...memberOf(entry), rttMs: neighbor.rttMs };
+    }
+    return memberOf(entry);
+  }
+
+  private withoutRecord(): MemberInfo[] {
     const nowMs = this.context.peer.runtime.monotonicMs();
     const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
-    return [
-      ...[...this.list.entries.values()].filter((one) => one.identity !== 'replaced').map(memberOf),
-      ...others.map((address) => {
-        const gone = this.gone.get(address);
-        const isGone = gone !== undefined && nowMs < gone.untilMs;
-        const status = isGone && !this.context.neighbors.get(address) ? gone.status : 'alive';
-        return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
-      }),
-    ];
+    return others.map((address) => {
+      const gone = this.gone.get(address);
+      const isGone = gone !== undefined && nowMs < gone.untilMs;
+      const status = isGone && !this.context.neighbors.get(address) ? gone.status : 'alive';
+      return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
+    });
   }
 
   /** The start time by which the record of a member names its process. */
@@ -90,7 +116,7 @@ export class Members {
   select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedMember[] {
     const hasStatus = (entry: MemberEntry) =>
       status === 'live' ? isLive(entry.status) : entry.status === 'dead';
-    return [...this.list.entries.values()]
+    return [...(status === 'live' ? this.list.live : this.list.former)]
       .filter(
         (entry) =>
           hasStatus(entry) && entry.identity !== 'replaced' && isWanted(entry.claim.profile),
@@ -100,8 +126,8 @@ export class Members {
 
   /** Live peers that are known only by their address. */
   withoutAgent(): NamedMember[] {
-    return this.all()
-      .filter(({ status, version }) => status === 'alive' && version === undefined)
+    return this.withoutRecord()
+      .filter(({ status }) => status === 'alive')
       .map(({ address, name }) => ({ address, name }));
   }
 
@@ -120,6 +146,7 @@ export class Members {
     this.list.activate();
     if (this.isSettled) callback();
     else this.waiting.push(callback);
+    if (this.arrivalTimer.isSet) this.arrivalTimer.after(0);
   }
 
   neighborGone(address: NodeId, status: 'dead' | 'left'): void {
@@ -160,6 +187,14 @@ export class Members {
     return this.knownAddresses().every((address) => this.list.entries.has(address));
   }
 
+  /** A neighbor sends its list before it confirms this peer's record, so no pause is needed. */
+  private hasListArrived(): boolean {
+    const { context, list } = this;
+    return (
+      context.partners.size > 0 && context.hasJoined && !list.pendingCount && this.isComplete()
+    );
+  }
+
   private postponeSettling(): void {
     if (this.isSettled) return;
     const { runtime, limits } = this.context.peer;
@@ -169,6 +204,7 @@ export class Members {
   private settle(): void {
     this.firstList = 'settled';
     this.settleTimer.clear();
+    this.arrivalTimer.clear();
     for (const callback of this.waiting.splice(0)) callback();
   }
 }

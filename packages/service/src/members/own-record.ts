@@ -122,7 +122,7 @@ export class OwnRecord {
 
   private checkClock(): void {
     const { runtime, limits } = this.context.peer;
-    this.clockTimer.after(limits.clockCheckMs);
+    this.clockTimer.aboutAfter(limits.clockCheckMs);
     const offsetMs = runtime.wallMs() - runtime.monotonicMs();
     if (Math.abs(offsetMs - this.clockOffsetMs) < limits.clockStepMs) return;
     this.clockOffsetMs = offsetMs;

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import type { MemberInfo, OwnerOptions } from '@hearsay/common/api';
 import type { ServiceContext } from '../context.js';
 import type { AgentEvent } from '../types.js';
-import { hasTags, isLive } from './member-entry.js';
+import { hasTags } from './member-entry.js';
 import type { Members } from './members.js';
 
 export class Owners {
@@ -46,7 +46,7 @@ export class Owners {
     const { members } = this;
     const { problem, refused } = members.clocks;
     if (problem !== undefined) return undefined;
-    const live = members.all().filter((one) => isLive(one.status) && !refused.has(one.address));
+    const live = members.live().filter((one) => !refused.has(one.address));
     const described = live.filter(({ version }) => version !== undefined);
     // Until the first list has arrived, some members are known only by their addresses. That is
     // enough to choose among them, unless tags matter.

@@ -79,7 +79,7 @@ export class UnreachedMembers {
     const isOlder = ({ id }: Neighbor) =>
       !knowsDirectLines(this.list.entries.get(id)?.claim.profile);
     const text = encodeAgentMessage({ kind: 'unreached', address, incarnation });
-    this.context.sendToPartners(text, (neighbor) => neighbor === from || isOlder(neighbor));
+    this.list.exchange.spread(text, from, isOlder);
   }
 
   private countOwnFailure(): void {

@@ -51,11 +51,11 @@ test('suspectStrikes: a member that is blocked for two seconds does not become a
   expect(cluster.wait(1_600).toldAt(1)).toEqual(['suspect m3']);
 });
 
-test('neighborProbeIntervals: an idle member of a mesh opens one connection in ten seconds', () => {
+test('neighborProbeIntervals: an idle member of a mesh opens one connection in two minutes', () => {
   const cluster = new LanCluster().form(4);
   const dial = vi.spyOn(cluster.peerAt(1), 'dial');
-  cluster.wait(60_000);
-  expect(dial).toHaveBeenCalledTimes(6);
+  cluster.wait(360_000);
+  expect(dial).toHaveBeenCalledTimes(3);
 });
 
 test('a peer whose own timers are late waits longer for others, but still finds a death', () => {

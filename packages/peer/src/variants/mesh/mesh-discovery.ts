@@ -6,6 +6,9 @@
  * Former neighbors are tried again as long as they are known. Peers that were only named by others
  * are removed after a while, because anyone can name peers that do not exist. A peer is also
  * removed when it is no longer a neighbor, and its address has left the name in `--connect`.
+ *
+ * With `--profile lan`, the member list tells of new members, so a peer asks only a few neighbors,
+ * and ever more rarely. All members that have ended share one slow queue of dials.
  */
 import type { NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
@@ -15,8 +18,10 @@ import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../../context.js';
+import { failureAt } from '../../liveness/refusals.js';
 import type { Discovery, DiscoveryEvents } from '../../neighbors/discovery.js';
 import type { Neighbor, ProtocolExtension } from '../../neighbors/neighbor.js';
+import { usesRing } from '../../settings/options.js';
 import { JoinAddresses } from '../seedless/join-addresses.js';
 
 const extensionName = 'members';
@@ -44,6 +49,11 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   private readonly retryTimer: Timer;
   /** Refreshes are frequent at first, because peers that join together do not know each other. */
   private readonly backoff: Backoff;
+  /** These limit the requests to the neighbors in the ring: to new ones, and at a refresh. */
+  private readonly newNeighborRate: TokenBucket;
+  private readonly listBackoff: Backoff;
+  private listDueMs = 0;
+  private forgetDueMs = 0;
 
   /** @param members the peers to join through; none for the first peer. */
   constructor(
@@ -60,6 +70,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
       removed: (id) => this.forgetAddress(id),
     });
     this.backoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.listBackoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.newNeighborRate = new TokenBucket(context.limits.meshListsMax, 1);
     this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
     const found = context.knownKeys.ids;
     for (const id of [...this.contacts.ids, ...found]) this.addMember(id, true);
@@ -105,6 +117,17 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     this.events.knownPeersChanged();
   }
 
+  introduce(ids: readonly NodeId[]): void {
+    if (!usesRing(this.context.settings)) return;
+    for (const id of ids) this.addMember(id, false);
+    this.events.namedByNeighbor(ids);
+  }
+
+  peerLeft(id: NodeId): void {
+    if (!this.context.settings.forgetsFormerNeighbors || this.contacts.ids.includes(id)) return;
+    if (this.known.delete(id)) this.events.ended(id);
+  }
+
   forgetAddress(id: NodeId): void {
     this.known.delete(id);
   }
@@ -117,14 +140,16 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     if (this.knows(neighbor.id) && this.addMember(neighbor.id, true))
       this.events.knownPeersChanged();
     if (!names.includes(extensionName)) return;
-    const { listsAtOnceMax, listsPerSecondMax } = this.context.limits;
-    const { namedPeersMax, listedPeersPerLineMax } = this.context.limits;
+    const { runtime, limits } = this.context;
+    const { listsAtOnceMax, listsPerSecondMax, namedPeersMax, listedPeersPerLineMax } = limits;
     const linesMax = Math.ceil(namedPeersMax / listedPeersPerLineMax);
     this.listRates.set(neighbor, {
       requests: new TokenBucket(listsAtOnceMax, listsPerSecondMax),
       lines: new TokenBucket(linesMax, listsPerSecondMax),
     });
-    this.requestPeers(neighbor);
+    if (!neighbor.isInRing) this.requestPeers(neighbor);
+    else if (neighbor.isDialedByUs && this.newNeighborRate.take(runtime.monotonicMs()))
+      this.requestPeers(neighbor);
   }
 
   handleMessage(neighbor: Neighbor, message: Message): boolean {
@@ -193,17 +218,28 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     const { settings, random, limits } = this.context;
     const [neighbor] = this.events.neighborIds();
     const longestMs = neighbor === undefined ? limits.refreshFewMs : settings.livenessIntervalMs;
-    this.retryTimer.set(nowMs + random.jitter(this.backoff.next(longestMs)));
-    const [one] = random.shuffle([...this.listRates.keys()]);
-    if (one !== undefined) this.requestPeers(one);
-    this.forgetOld(nowMs);
+    this.retryTimer.aboutAfter(random.jitter(this.backoff.next(longestMs)));
+    if (nowMs >= this.listDueMs) this.requestFromAny(nowMs);
+    if (nowMs >= this.forgetDueMs) this.forgetOld(nowMs);
     this.events.knownPeersChanged();
+  }
+
+  private requestFromAny(nowMs: number): void {
+    const { random, limits } = this.context;
+    const all = random.shuffle([...this.listRates.keys()]);
+    if (all[0] === undefined) return;
+    this.requestPeers(all[0]);
+    if (!all.every(({ isInRing }) => isInRing)) return;
+    // A longer list is requested more rarely, so that the bytes per second stay the same.
+    const lines = Math.ceil(all.length / limits.listedPeersPerLineMax);
+    this.listDueMs = nowMs + lines * this.listBackoff.next(limits.repairIntervalMs);
   }
 
   private forgetOld(nowMs: number): void {
     const { settings, limits } = this.context;
     const { forgetsFormerNeighbors } = settings;
     if (forgetsFormerNeighbors) {
+      this.forgetDueMs = nowMs + limits.candidateRestMs;
       for (const id of [...this.contacts.ids, ...this.events.neighborIds()]) {
         if (this.known.has(id)) this.addMember(id, false);
       }
@@ -212,6 +248,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     for (const [id, { isPermanent, namedAtMs }] of this.known) {
       if (nowMs - namedAtMs > (isPermanent ? permanentMs : limits.namedPeerMs))
         this.forgetAddress(id);
+      else if (isPermanent && namedAtMs < nowMs && failureAt(this.context, id) === 'refused')
+        this.peerLeft(id);
     }
   }
 }

@@ -94,7 +94,7 @@ export class JoinAddresses {
     const pauseMs = random.jitter(this.backoff.next(Math.max(longestMs, limits.refreshFewMs)));
     // Other peers can cause a need again and again, which must not postpone the lookup.
     const atMs = runtime.monotonicMs() + pauseMs;
-    this.lookupTimer.set(Math.min(atMs, this.lookupTimer.atMs ?? atMs));
+    if (atMs <= (this.lookupTimer.atMs ?? atMs)) this.lookupTimer.aboutAfter(pauseMs);
   }
 
   private update(): void {

@@ -12,6 +12,8 @@ export interface Discovery {
   /** The other peers that are known, oldest first. */
   readonly knownPeers: readonly NodeId[];
   knows(id: NodeId): boolean;
+  /** A mesh counts its known peers that are no neighbors, without looking at all the others. */
+  countMissing?(isNeighbor: (id: NodeId) => boolean): number;
   /** The neighbors that the user has named. */
   readonly fixedIds?: readonly NodeId[];
   /**

@@ -170,7 +170,10 @@ export class Neighbors {
   private missingCount(): number {
     const { overlay, neighborsMin } = this.context.settings;
     if (overlay !== 'mesh') return neighborsMin - this.size;
-    return this.discovery.knownPeers.filter((id) => !this.all.has(id)).length;
+    const { discovery } = this;
+    const isNeighbor = (id: NodeId) => this.all.has(id);
+    if (discovery.countMissing !== undefined) return discovery.countMissing(isNeighbor);
+    return discovery.knownPeers.filter((id) => !isNeighbor(id)).length;
   }
 
   /** The places for neighbors that this peer picks: free ones, and those of unlisted neighbors. */

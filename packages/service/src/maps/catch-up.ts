@@ -62,6 +62,8 @@ export class CatchUp {
   private hastyMs = Number.NEGATIVE_INFINITY;
   private askedMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new Set<string>();
+  /** The level that all neighbors were told, unless some were told another. */
+  private toldLevel: number | undefined;
   private isDue = false;
   private readonly timer: Timer;
 
@@ -169,7 +171,10 @@ export class CatchUp {
     if (!this.isDue || !streams.isActive || context.isStopped) return;
     this.isDue = false;
     this.update();
-    for (const { channel } of streams.senders.values()) this.tell(channel);
+    if (this.toldLevel !== this.shownLevel) {
+      this.toldLevel = this.shownLevel;
+      for (const { channel } of streams.senders.values()) this.tell(channel);
+    }
     if (streams.senders.size > 0 && this.level < readyLevel) this.timer.after(pollMs);
     else if (this.state !== 'caught up') this.timer.after(context.peer.limits.noteIntervalMs);
     const progressMs = this.parts.maps?.replication.progressMs ?? -Infinity;
@@ -179,16 +184,22 @@ export class CatchUp {
 
   private tell(channel: Channel): void {
     const known = this.levels.get(channel);
-    const level = this.state === 'caught up' ? readyLevel : this.level;
+    const level = this.shownLevel;
     if (this.parts.maps || !known || known.own === level || !channel.understands('level')) return;
     if (channel.send({ type: 'level', level })) known.own = level;
+    if (known.own !== this.toldLevel) this.toldLevel = undefined;
+  }
+
+  private get shownLevel(): number {
+    return this.state === 'caught up' ? readyLevel : this.level;
   }
 
   // Deciding
 
   private update(): void {
     const { context, streams } = this.parts;
-    const isAlone = [...context.neighbors.ids()].length === 0;
+    const [first] = context.neighbors.ids();
+    const isAlone = first === undefined;
     if (streams.senders.size === 0) {
       this.wasAlone ||= isAlone || this.level > 0;
       this.level = 0;

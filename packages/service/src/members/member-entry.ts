@@ -48,16 +48,26 @@ export function memberOf(entry: MemberEntry): MemberInfo {
   return { ...nameOf(entry), tags: { ...tags }, status: entry.status, rttMs: entry.rttMs, version };
 }
 
-/** The other entries with the same name, except those that a later run has replaced. */
-export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): MemberEntry[] {
-  const { name } = entry.claim.profile;
-  const namesakes: MemberEntry[] = [];
-  if (name === undefined) return namesakes;
-  for (const one of all) {
-    if (one !== entry && one.claim.profile.name === name && one.identity !== 'replaced')
-      namesakes.push(one);
+/** Finds entries by the names in their present claims. */
+export class NameIndex {
+  private readonly byName = new Map<string | undefined, Set<MemberEntry>>();
+
+  add(entry: MemberEntry): void {
+    const { name } = entry.claim.profile;
+    if (name !== undefined) this.byName.set(name, (this.byName.get(name) ?? new Set()).add(entry));
   }
-  return namesakes;
+
+  delete(entry: MemberEntry): void {
+    const { name } = entry.claim.profile;
+    const named = this.byName.get(name);
+    if (named?.delete(entry) && named.size === 0) this.byName.delete(name);
+  }
+
+  /** The other entries with the same name, except those that a later run has replaced. */
+  namesakesOf(entry: MemberEntry): MemberEntry[] {
+    const named = [...(this.byName.get(entry.claim.profile.name) ?? [])];
+    return named.filter((one) => one !== entry && one.identity !== 'replaced');
+  }
 }
 
 /** Users are not told of old neighbors. `Subscriptions` reports the topics that have a version. */

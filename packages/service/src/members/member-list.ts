@@ -53,7 +53,7 @@ import {
   isSameProfile,
   type MemberEntry,
   memberOf,
-  namesakesOf,
+  NameIndex,
 } from './member-entry.js';
 import { OwnRecord } from './own-record.js';
 
@@ -77,6 +77,7 @@ export class MemberList {
   revision = 0;
   readonly own: OwnRecord;
   readonly exchange: ListExchange;
+  private readonly names = new NameIndex();
   private readonly changeRates: RateLimiter;
 
   constructor(
@@ -103,6 +104,7 @@ export class MemberList {
     };
     this.entries.set(address, self);
     this.live.add(self);
+    this.names.add(self);
     const { memberClaimsMax: burst, memberClaimsPerSecondMax, countedNeighborsMax } = limits;
     this.changeRates = new RateLimiter(burst, memberClaimsPerSecondMax, countedNeighborsMax);
     this.exchange = new ListExchange(context, this);
@@ -214,7 +216,9 @@ export class MemberList {
       this.setStatus(entry, 'dead', true, from?.id);
     if (claim.incarnation > entry.claim.incarnation && this.endsContest(entry, claim))
       endContest(entry);
+    if (before.name !== after.name) this.names.delete(entry);
     entry.claim = claim;
+    this.names.add(entry);
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
     this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);
@@ -225,7 +229,7 @@ export class MemberList {
   /** A record from before the start of a namesake may be the last one of a former run. */
   private endsContest(entry: MemberEntry, { incarnation }: MemberClaim): boolean {
     if (entry.identity !== 'contested') return false;
-    const namesakes = namesakesOf(entry, this.entries.values());
+    const namesakes = this.names.namesakesOf(entry);
     return namesakes.every(({ claim }) => (claim.profile.run ?? 0) <= incarnation);
   }
 
@@ -257,6 +261,7 @@ export class MemberList {
   private forget(entry: MemberEntry): void {
     entry.timer.clear();
     this.former.delete(entry);
+    this.names.delete(entry);
     this.entries.delete(entry.claim.address);
   }
 
@@ -273,8 +278,7 @@ export class MemberList {
 
   private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
     const mayEnd = status !== 'alive' && isLive(entry.status) && entry.identity === 'contested';
-    const successor =
-      mayEnd && namesakesOf(entry, this.entries.values()).find((one) => one.status === 'alive');
+    const successor = mayEnd && this.names.namesakesOf(entry).find((one) => one.status === 'alive');
     if (successor) return this.replace(entry, successor);
     const change = changeOf(entry.status, status, isSame);
     this.place(entry, status);
@@ -294,7 +298,7 @@ export class MemberList {
 
   /** If several other members surely live under the name of a new one, it identifies none. */
   private lookForFormerRun(joined: MemberEntry): void {
-    const others = namesakesOf(joined, this.entries.values());
+    const others = this.names.namesakesOf(joined);
     if (others.filter((one) => one.status === 'alive' && one.identity === 'current').length > 1)
       return;
     // A member that restarts again and again leaves several former runs.

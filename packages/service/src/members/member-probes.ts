@@ -33,6 +33,7 @@ export class MemberProbes {
   private waiting: (() => void)[] = [];
   /** These live members were no neighbors in the last interval. */
   private unconnected = new Set<NodeId>();
+  private revision = -1;
   private readonly probedOnce = new WeakSet<Neighbor>();
 
   constructor(
@@ -97,10 +98,13 @@ export class MemberProbes {
 
   /** A new member dials all others, so they give it an interval before they dial it. */
   private lookAtMesh(): void {
-    const { neighbors, peer } = this.context;
+    const { neighbors, partners, peer } = this.context;
+    const { live, revision } = this.members;
     const before = this.unconnected;
+    if (revision === this.revision && live.size === partners.size + 1 && before.size === 0) return;
+    this.revision = revision;
     this.unconnected = new Set();
-    for (const entry of this.members.live) {
+    for (const entry of live) {
       const { address } = entry.claim;
       const neighbor = neighbors.get(address);
       if (neighbor?.isAdjacent) this.probeOnce(entry, neighbor);

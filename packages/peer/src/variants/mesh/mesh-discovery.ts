@@ -45,6 +45,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   readonly contacts: JoinAddresses;
   /** Oldest first. */
   private readonly known = new Map<NodeId, KnownMember>();
+  /** The known peers that are no neighbors, and some that have become neighbors since. */
+  private readonly missing = new Set<NodeId>();
   private readonly listRates = new Map<Neighbor, PeerListRates>();
   private readonly retryTimer: Timer;
   /** Refreshes are frequent at first, because peers that join together do not know each other. */
@@ -89,6 +91,12 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   /** A mesh accepts every peer that can be reached at its address. */
   knows(id: NodeId): boolean {
     return this.context.knownKeys.isVerified(id);
+  }
+
+  countMissing(isNeighbor: (id: NodeId) => boolean): number {
+    for (const id of this.missing)
+      if (isNeighbor(id) || !this.known.has(id)) this.missing.delete(id);
+    return this.missing.size;
   }
 
   describe(): string[] {
@@ -161,6 +169,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
 
   neighborRemoved(neighbor: Neighbor): void {
     this.listRates.delete(neighbor);
+    this.missing.add(neighbor.id);
   }
 
   private requestPeers(neighbor: Neighbor): void {
@@ -202,6 +211,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     if (id === selfId || (this.known.size >= limits.namedPeersMax && !this.evictMember()))
       return false;
     this.known.set(id, { isPermanent, namedAtMs });
+    this.missing.add(id);
     return true;
   }
 

@@ -2,6 +2,9 @@
  * What an idle process uses, compared with a program that does nothing. For serf, the time of the
  * first message is the time until an agent knows another. A peer starts more slowly until it has
  * written its code cache, and with `NODE_EXTRA_CA_CERTS`.
+ *
+ * Clusters of three sizes show whether that cost grows. No other program may use the loopback
+ * interface meanwhile, because its bytes are counted.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -15,16 +18,18 @@ import { medianAt, numberAt } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { type Benchmark, namesIn } from '../benchmark.js';
 import { figureAt, type Goal, ratioOf } from '../goals.js';
+import { measureCluster } from '../measuring/resting-cluster.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { usageDuring } from '../measuring/usage.js';
 import { withNodes } from '../system.js';
 import { hearsayCommands } from '../systems/hearsay-processes.js';
+import { lanMembers } from '../systems/lan-members.js';
 import { serfProfiles } from '../systems/serf.js';
 
 const amounts = {
   // Node needs about twenty seconds until its memory is stable.
-  full: { settleMs: 25_000, restMs: 20_000 },
-  quick: { settleMs: 100, restMs: 100 },
+  full: { settleMs: 25_000, restMs: 10_000, sizes: [6, 60, 100] },
+  quick: { settleMs: 100, restMs: 100, sizes: [3] },
 } as const;
 
 const nodes = 4;
@@ -38,30 +43,63 @@ const programs = {
   empty: startEmptyProgram,
 };
 
-export const rest: Benchmark<{ program: keyof typeof programs }> = {
+const [mesh, serfCluster] = ['lan mesh with a secret', 'serf cluster'] as const;
+const clusters = { [mesh]: lanMembers, [serfCluster]: serfProfiles.serf };
+/** Only the largest clusters have failures. */
+const [few, many, most] = amounts.full.sizes;
+const clusterTimes = { settleMs: 5_000, restMs: 15_000 };
+
+type Point = { program: keyof typeof programs | keyof typeof clusters; members: number };
+const isCluster = (program: unknown): program is keyof typeof clusters =>
+  program === mesh || program === serfCluster;
+
+export const rest: Benchmark<Point> = {
   question: 'Idle cost',
   setting:
     'Four peers and a seed after each peer has sent one message; four serf agents; and an empty ' +
-    'program that only loads the same two libraries, commander and winston.',
-  varied: ['program'],
+    'program that only loads the same two libraries, commander and winston. Then clusters with a ' +
+    'process for each member, of which the largest lose one by SIGKILL and one by SIGSTOP.',
+  varied: ['program', 'members'],
   mostlyWaits: true,
   columns: {
     program: { title: 'program' },
+    members: { title: 'members' },
+    bytesPerS: { title: 'bytes per second and member' },
+    killedMs: { title: 'ms until all know of a killed member' },
+    frozenMs: { title: 'ms until all know of a frozen member' },
     mb: { title: 'MB of memory' },
     cpu: { title: 'share of a CPU core', isShare: true },
     firstMessageMs: { title: 'ms from start to first message' },
     versionRatio: { title: 'time of --version divided by that of node -e 0' },
   },
-  points: () => namesIn(programs).map((program) => ({ program })),
-  measure: ({ program }, size) =>
-    withNodes<'pids' | 'firstMessageMs', Row[]>(programs[program], nodes, async (network) => {
-      await elapsed(amounts[size].settleMs);
-      const used = await usageDuring(network.pids, () => elapsed(amounts[size].restMs));
-      const versionRatio =
-        program === 'peer' || program === 'seed' ? versionRatioOf(program) : null;
-      return [{ ...used, firstMessageMs: network.firstMessageMs(), versionRatio }];
-    }),
+  points: (size) => [
+    ...namesIn(programs).map((program) => ({ program, members: nodes })),
+    ...amounts[size].sizes.flatMap((members) =>
+      namesIn(clusters).map((program) => ({ program, members })),
+    ),
+  ],
+  runsOnce: (point) => !isRepeated(point),
+  measure: async ({ program, members }, size) => {
+    if (isCluster(program)) {
+      const times = size === 'full' ? clusterTimes : amounts.quick;
+      const hasFailures = members === amounts[size].sizes.at(-1);
+      return [await measureCluster(clusters[program], { ...times, members, hasFailures })];
+    }
+    return withNodes<'pids' | 'firstMessageMs', Row[]>(
+      programs[program],
+      nodes,
+      async (network) => {
+        await elapsed(amounts[size].settleMs);
+        const used = await usageDuring(network.pids, () => elapsed(amounts[size].restMs));
+        const versionRatio =
+          program === 'peer' || program === 'seed' ? versionRatioOf(program) : null;
+        return [{ ...used, firstMessageMs: network.firstMessageMs(), versionRatio }];
+      },
+    );
+  },
   conclude: (rows) => {
+    const inClusters = rows.filter(({ program }) => isCluster(program));
+    const alone = rows.filter((row) => !inClusters.includes(row));
     const at = (program: string, column: string) => numberAt(rows, column, { program });
     const cpuPercent = formatNumber(100 * medianAt(rows, 'cpu', { program: 'peer' }), 2);
     return {
@@ -69,34 +107,96 @@ export const rest: Benchmark<{ program: keyof typeof programs }> = {
         `An idle peer uses ${cpuPercent} % of a CPU core and ${at('peer', 'mb')} MB of memory ` +
         `(serf: ${at('serf', 'mb')} MB, an empty Node program: ${at('empty', 'mb')} MB). It ` +
         `sends its first message ${at('peer', 'firstMessageMs')} ms after its start (serf: ` +
-        `${at('serf', 'firstMessageMs')} ms).`,
+        `${at('serf', 'firstMessageMs')} ms).${inClusters.length > 0 ? clusterAnswer(rows) : ''}`,
       panels: [
-        { x: 'program', y: 'mb' },
-        { x: 'program', y: 'cpu' },
+        { rows: alone, x: 'program', y: 'mb' },
+        ...(inClusters.length === 0
+          ? [{ x: 'program', y: 'cpu' }]
+          : ['bytesPerS', 'cpu'].map((y) => ({
+              rows: inClusters,
+              x: 'members',
+              y,
+              series: 'program',
+            }))),
       ],
     };
   },
-  isNeededForGoals: ({ program }) => !(program in serfProfiles),
+  isNeededForGoals: (point) =>
+    point.program === serfCluster ? isRepeated(point) : !(point.program in serfProfiles),
   goals: [
     {
       name: 'memory of a peer against the empty program',
       must: { atMost: 1.2 },
+      isMeasuredOnce: true,
       ...ratioOf('mb', { program: 'peer' }, { program: 'empty' }),
     },
     {
       name: 'peer --version against node -e 0',
       must: { atMost: 1.5 },
+      isMeasuredOnce: true,
       ...figureAt('versionRatio', { program: 'peer' }, '×'),
     },
     idleGoal('peer', 0.002),
     idleGoal('seed', 0.003),
+    meshGoal(many, 'bytes per second', 'bytesPerS', 1_500),
+    {
+      name: `${many} members: processor time against serf`,
+      must: { atMost: 2 },
+      ...ratioOf('cpu', { program: mesh, members: many }, { program: serfCluster, members: many }),
+    },
+    growthGoal('bytes', 'bytesPerS'),
+    growthGoal('processor time', 'cpu'),
+    meshGoal(most, 'bytes per second', 'bytesPerS', 1_500),
+    meshGoal(most, 'ms until all know of a killed member', 'killedMs', 1_000),
+    meshGoal(most, 'ms until all know of a frozen member', 'frozenMs', 8_000),
   ],
 };
+
+/** The ratios of the clusters are measured in each round, and all else once, to save time. */
+function isRepeated({ program, members }: Point): boolean {
+  return members === many || (members === few && program === mesh);
+}
+
+function clusterAnswer(rows: readonly Row[]): string {
+  const costOf = (program: string, members: number) =>
+    `${numberAt(rows, 'bytesPerS', { program, members })} bytes per second and ` +
+    `${formatNumber(100 * medianAt(rows, 'cpu', { program, members }), 2)} % of a core`;
+  const timeOf = (column: string) => {
+    const [own, other] = [mesh, serfCluster].map((program) =>
+      formatNumber(medianAt(rows, column, { program, members: most }) / 1_000, 1),
+    );
+    return `${own} s (serf: ${other} s)`;
+  };
+  return (
+    ` With the profile \`lan\` and a secret, each of ${few} members uses ${costOf(mesh, few)}, ` +
+    `and each of ${many} uses ${costOf(mesh, many)} (serf: ${costOf(serfCluster, many)}). ` +
+    `Among ${most} members, all know of a killed one after ${timeOf('killedMs')}, and of a ` +
+    `frozen one after ${timeOf('frozenMs')}.`
+  );
+}
+
+function meshGoal(members: number, what: string, column: string, atMost: number): Goal {
+  return {
+    name: `${members} members: ${what}`,
+    must: { atMost },
+    isMeasuredOnce: members === most,
+    ...figureAt(column, { program: mesh, members }),
+  };
+}
+
+function growthGoal(what: string, column: string): Goal {
+  return {
+    name: `${what} of each of ${many} members against each of ${few}`,
+    must: { atMost: 1.5 },
+    ...ratioOf(column, { program: mesh, members: many }, { program: mesh, members: few }),
+  };
+}
 
 function idleGoal(program: NodeRole, atMost: number): Goal {
   return {
     name: `idle ${program}: share of a CPU core`,
     must: { atMost },
+    isMeasuredOnce: true,
     ...figureAt('cpu', { program }),
   };
 }

@@ -25,6 +25,10 @@ export class TokenBucket {
     return true;
   }
 
+  giveBack(): void {
+    this.tokens = Math.min(this.burst, this.tokens + 1);
+  }
+
   /** When the next token will be available, on the same clock; infinity if never. */
   readyAtMs(nowMs: number): number {
     this.fill(nowMs);

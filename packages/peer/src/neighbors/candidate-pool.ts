@@ -119,6 +119,10 @@ export class CandidatePool {
     return this.requestRate.take(this.context.runtime.monotonicMs());
   }
 
+  returnDial(): void {
+    this.requestRate.giveBack();
+  }
+
   /** These peers are known to be alive, so the first, short backoff is enough for them. */
   shortenBackoffs(ids: readonly NodeId[]): void {
     const { runtime, limits } = this.context;

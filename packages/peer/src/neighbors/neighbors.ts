@@ -26,6 +26,7 @@ import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { ConnectRefusal, NeighborLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
+import { usesRing } from '../settings/options.js';
 import { banKeyOf } from '../trust/ban-list.js';
 import { CandidatePool } from './candidate-pool.js';
 import {
@@ -161,7 +162,11 @@ export class Neighbors {
     const { health, limits } = this.context;
     const dialsLeft = health.isOverloaded ? limits.slowHandshakesMax - this.attempts.size : wanted;
     const count = Math.min(wanted - this.pendingCount(), dialsLeft);
-    for (const id of this.candidates.pick(isEligible, count)) this.startAttempt(id);
+    for (const id of this.candidates.pick(isEligible, count)) {
+      // An ended member's address that is known again gets the usual attempts.
+      if (overlay === 'mesh') this.candidates.lost.delete(id);
+      this.startAttempt(id);
+    }
     const isStuck = wanted > 0 && this.attempts.size === 0;
     this.discovery.setNeedsPeers?.(missing > 0 || isStuck);
   }
@@ -213,6 +218,7 @@ export class Neighbors {
   forgetKey(id: NodeId): boolean {
     if (!this.context.knownKeys.forget(id)) return false;
     this.candidates.clearBackoff(id);
+    if (this.context.settings.overlay === 'mesh' && this.candidates.lost.has(id)) this.invite(id);
     this.connectMore();
     return true;
   }
@@ -457,6 +463,8 @@ export class Neighbors {
         if (isClassic && this.context.settings.refusesClassic)
           return this.candidates.recordFailure(id, 'classic');
         this.recordForm(id, outcome.isTagged === false);
+        // The rate limit is for dead addresses. It would hold up a join to a large mesh for long.
+        if (known === undefined && usesRing(this.context.settings)) this.candidates.returnDial();
         return this.addOrReconnect(addressOf(id), true, outcome.connection, id);
       }
       case 'refused':
@@ -515,7 +523,7 @@ export class Neighbors {
     this.all.set(id, neighbor);
     this.context.connectFailures.delete(id);
     this.context.entrances.delete(id);
-    const wasLost = this.candidates.lost.delete(id);
+    const wasLost = this.candidates.lost.delete(id) && this.context.settings.overlay !== 'mesh';
     if (connection !== undefined) this.attach(neighbor, connection);
     if (neighbor === before) return this.events.reconnected(neighbor);
     if (isDialedByUs && !wasDialedByUs && !this.repay() && wasLost) this.trimConnections(neighbor);

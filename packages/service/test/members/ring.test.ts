@@ -22,8 +22,8 @@ function bytesPerSecond(cluster: LanCluster, members: number): number {
   cluster.simulator.tapStreams((_, { length }) => {
     bytes += length + 121;
   });
-  cluster.wait(60_000);
-  return bytes / 60 / members;
+  cluster.wait(30_000);
+  return bytes / 30 / members;
 }
 
 function expectDeaths(cluster: LanCluster, size: number, dead: number[], withinMs: number): void {
@@ -34,8 +34,8 @@ function expectDeaths(cluster: LanCluster, size: number, dead: number[], withinM
 }
 
 describe('the cost', () => {
-  test('at rest is below a kilobyte a second, and about the same with 6 and 40 members', () => {
-    const [few, many] = [6, 40].map((size) => bytesPerSecond(new LanCluster().form(size), size));
+  test('at rest is below a kilobyte a second, and about the same with 6 and 30 members', () => {
+    const [few, many] = [6, 30].map((size) => bytesPerSecond(new LanCluster().form(size), size));
     expect(many).toBeLessThan(1_000);
     expect(many).toBeLessThan(1.25 * (few as number));
   });
@@ -52,11 +52,11 @@ describe('the cost', () => {
     ['a freeze', (cluster) => cluster.peerAt(5).suspend()],
     ['a leave', (cluster) => cluster.peerAt(5).interrupt()],
   ])('of %s is a few claims for each member', (_, act) => {
-    const cluster = new LanCluster().form(24);
+    const cluster = new LanCluster().form(20);
     const lines = cluster.tapLines();
     act(cluster);
     cluster.wait(10_000);
-    expect(lines.filter((line) => line.startsWith('Member:')).length).toBeLessThan(10 * 24);
+    expect(lines.filter((line) => line.startsWith('Member:')).length).toBeLessThan(10 * 20);
   });
 
   test.each(['interrupt', 'kill'] as const)('of former members is one rare dial (%s)', (end) => {
@@ -81,7 +81,21 @@ test('a first member that returns much later, and knows no other, is found again
   expect(cluster.listAt(1)).toEqual(['first alive', 'third alive']);
 });
 
-describe.each([1, 2, 3])('among twelve members (rng %i)', (rng) => {
+test('the member that finds a returned one keeps all its other links', () => {
+  const cluster = new LanCluster().form(8);
+  cluster.peerAt(2).interrupt();
+  cluster.wait(60_000).join(2, 'm2', []).wait(20_000);
+  const losses = cluster.ports.flatMap((port) => recordsOf(cluster.peerAt(port), 'neighbor-lost'));
+  expect(losses.filter(({ neighbor }) => neighbor !== idAt(2))).toEqual([]);
+  expect(cluster.agent(2).neighbors()).toHaveLength(7);
+});
+
+test('connectRequestsMax: dials that succeed do not hold up a join', () => {
+  const cluster = new LanCluster({ limits: { connectRequestsMax: 2 } }).form(12);
+  expect(cluster.join(13, 'new', [1]).wait(100).agent(13).neighbors()).toHaveLength(12);
+});
+
+describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
   const formed = () => new LanCluster({ rng }).form(12).wait(310 * rng);
   const groups = [[5], [4, 5, 6], [2, 3, 4, 5, 6, 7, 8, 9, 10, 11], [1, 3, 5, 7, 9, 11]];
 

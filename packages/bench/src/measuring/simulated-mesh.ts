@@ -1,6 +1,7 @@
 /** The traffic at rest and the detection times of a `lan` mesh in the simulator's virtual time. */
 import { peerDefaults } from '@hearsay/peer/settings/options';
 import { withPreset } from '@hearsay/peer/settings/presets';
+import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { addressAt, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import type { Row } from '@hearsay/studies/study';
 
@@ -19,8 +20,9 @@ export function measureSimulatedMesh(members: number): Row {
   for (let port = 1; port <= members; port += 1) {
     const profile = { version: 'simulated', name: `m${port}` };
     const connect = port === 1 ? [] : [addressAt(1)];
-    const { node } = cluster.startWithoutSeeds(port, { profile, connect, settings });
-    node.agent.listen(({ event }) => {
+    const peer = cluster.startWithoutSeeds(port, { profile, connect, settings });
+    shareBatchEnds(peer);
+    peer.node.agent.listen(({ event }) => {
       if (event === 'dead') deaths += 1;
     });
     simulator.run({ forMs: joinPauseMs });
@@ -48,4 +50,17 @@ export function measureSimulatedMesh(members: number): Row {
   const killedMs = msUntilAllKnow(members - 1);
   cluster.peerAt(members - 1).suspend();
   return { bytesPerS, killedMs, frozenMs: msUntilAllKnow(members - 2) };
+}
+
+/** As on real sockets, the requests of one turn share one end. That saves much of the time. */
+function shareBatchEnds(peer: SimulatedProcess): void {
+  let isRequested = false;
+  peer.requestBatchEnd = () => {
+    if (isRequested) return;
+    isRequested = true;
+    peer.run(() => {
+      isRequested = false;
+      peer.node.batchEnded();
+    });
+  };
 }

@@ -19,6 +19,7 @@ import type { Row } from '@hearsay/studies/study';
 import { type Benchmark, namesIn } from '../benchmark.js';
 import { figureAt, type Goal, ratioOf } from '../goals.js';
 import { measureCluster } from '../measuring/resting-cluster.js';
+import { measureSimulatedMesh } from '../measuring/simulated-mesh.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { usageDuring } from '../measuring/usage.js';
 import { withNodes } from '../system.js';
@@ -28,8 +29,8 @@ import { serfProfiles } from '../systems/serf.js';
 
 const amounts = {
   // Node needs about twenty seconds until its memory is stable.
-  full: { settleMs: 25_000, restMs: 10_000, sizes: [6, 60, 100] },
-  quick: { settleMs: 100, restMs: 100, sizes: [3] },
+  full: { settleMs: 25_000, restMs: 10_000, sizes: [6, 60, 100], simulated: 500 },
+  quick: { settleMs: 100, restMs: 100, sizes: [3], simulated: 8 },
 } as const;
 
 const nodes = 4;
@@ -44,12 +45,16 @@ const programs = {
 };
 
 const [mesh, serfCluster] = ['lan mesh with a secret', 'serf cluster'] as const;
+const simulation = 'simulated lan mesh';
 const clusters = { [mesh]: lanMembers, [serfCluster]: serfProfiles.serf };
 /** Only the largest clusters have failures. */
 const [few, many, most] = amounts.full.sizes;
-const clusterTimes = { settleMs: 5_000, restMs: 15_000 };
+const clusterTimes = { settleMs: 10_000, restMs: 15_000 };
 
-type Point = { program: keyof typeof programs | keyof typeof clusters; members: number };
+type Point = {
+  program: keyof typeof programs | keyof typeof clusters | typeof simulation;
+  members: number;
+};
 const isCluster = (program: unknown): program is keyof typeof clusters =>
   program === mesh || program === serfCluster;
 
@@ -77,9 +82,11 @@ export const rest: Benchmark<Point> = {
     ...amounts[size].sizes.flatMap((members) =>
       namesIn(clusters).map((program) => ({ program, members })),
     ),
+    { program: simulation, members: amounts[size].simulated },
   ],
   runsOnce: (point) => !isRepeated(point),
   measure: async ({ program, members }, size) => {
+    if (program === simulation) return [measureSimulatedMesh(members)];
     if (isCluster(program)) {
       const times = size === 'full' ? clusterTimes : amounts.quick;
       const hasFailures = members === amounts[size].sizes.at(-1);
@@ -99,7 +106,7 @@ export const rest: Benchmark<Point> = {
   },
   conclude: (rows) => {
     const inClusters = rows.filter(({ program }) => isCluster(program));
-    const alone = rows.filter((row) => !inClusters.includes(row));
+    const alone = rows.filter(({ program }) => `${program}` in programs);
     const at = (program: string, column: string) => numberAt(rows, column, { program });
     const cpuPercent = formatNumber(100 * medianAt(rows, 'cpu', { program: 'peer' }), 2);
     return {
@@ -122,7 +129,7 @@ export const rest: Benchmark<Point> = {
     };
   },
   isNeededForGoals: (point) =>
-    point.program === serfCluster ? isRepeated(point) : !(point.program in serfProfiles),
+    isRepeated(point) || !(point.program.startsWith('serf') || point.program === simulation),
   goals: [
     {
       name: 'memory of a peer against the empty program',

@@ -126,9 +126,10 @@ export class Liveness {
 
   /** Starts a fast probe with `--detect fast`. Otherwise the next request notices the loss. */
   disconnected(neighbor: Neighbor): void {
-    const { runtime, settings } = this.context;
+    const { runtime, settings, random } = this.context;
     const watch = this.watches.get(neighbor.id);
-    if (neighbor.isResting) watch?.intervalTimer.aboutAfter(settings.livenessIntervalMs);
+    if (neighbor.isResting)
+      watch?.intervalTimer.after(random.fraction() * settings.livenessIntervalMs);
     neighbor.endRest();
     if (watch === undefined || settings.detect !== 'fast') return;
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;

@@ -133,11 +133,13 @@ export class WatchRing implements ProtocolExtension {
 
   private askNextIdle(nowMs: number): void {
     const { order } = this;
+    // Traffic has no times in it, so the other end needs a rare request to compare the clocks.
+    const isDue = ({ heardMs, answeredMs }: Neighbor) =>
+      heardMs < nowMs - this.msOf(1) || answeredMs < nowMs - this.context.limits.repairIntervalMs;
     for (let step = 0; step < order.length; step += 1) {
       this.turn = (this.turn + 1) % order.length;
       const { neighbor } = order[this.turn] as Link;
-      if (neighbor.isResting && neighbor.heardMs < nowMs - this.msOf(1))
-        return this.askInRound(neighbor);
+      if (neighbor.isResting && isDue(neighbor)) return this.askInRound(neighbor);
     }
   }
 

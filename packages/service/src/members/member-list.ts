@@ -88,7 +88,10 @@ export class MemberList {
     const { timers, limits, selfId: address } = context.peer;
     // While the clock was behind, this peer has refused the records of all others.
     const own = new OwnRecord(context, profile, () => {
-      for (const neighbor of context.partners) this.exchange.sendSum(neighbor);
+      for (const neighbor of context.partners) {
+        this.exchange.sendSum(neighbor);
+        context.neighbors.check(neighbor);
+      }
     });
     this.own = own;
     const self: MemberEntry = {

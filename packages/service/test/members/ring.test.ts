@@ -40,6 +40,13 @@ describe('the cost', () => {
     expect(many).toBeLessThan(1.25 * (few as number));
   });
 
+  test('at rest is one wake in each interval', () => {
+    const cluster = new LanCluster().form(8).wait(10_000);
+    const wake = vi.spyOn(cluster.peerAt(3).node, 'wake');
+    cluster.wait(30_000);
+    expect(wake.mock.calls.length).toBeLessThanOrEqual(31);
+  });
+
   test('at rest does not grow on a link that is always slow', () => {
     const cluster = new LanCluster({ latencyMs: 200 }).form(12).wait(20_000);
     expect(bytesPerSecond(cluster, 12)).toBeLessThan(1_000);

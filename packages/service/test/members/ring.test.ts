@@ -186,6 +186,12 @@ test('a member whose port is blocked warns soon after it has joined', () => {
   expect(recordsOf(cluster.peerAt(9), 'unreachable')).toHaveLength(1);
 });
 
+test('a member whose port is blocked later warns too, and stays alive', () => {
+  const cluster = new LanCluster().form(4).blockDialsTo(2);
+  cluster.until(() => recordsOf(cluster.peerAt(2), 'unreachable').length > 0);
+  expect(cluster.toldAt(1)).toEqual([]);
+});
+
 test.each([600_000, -600_000])('all learn at once that a clock was set by %i ms', (byMs) => {
   const cluster = new LanCluster({ limits: { idleLinkIntervals: 1e6 } }).form(8);
   const refusers = () =>

@@ -31,7 +31,8 @@ const at = { atMs: 8_000, node: 'peer 2' };
 const move = { kind: 'crash', ...at, forMs: 100, death: 'silent', moves: true } as const;
 const death = { kind: 'crash', ...at, forMs: null } as const;
 const pause = { kind: 'stop', ...at, forMs: 5_000 } as const;
-const firewall = { kind: 'firewall', ...at, forMs: 20_000 } as const;
+/** A member is probed when it joins, and after that only every two minutes. */
+const firewall = { kind: 'firewall', ...at, atMs: 0, forMs: 20_000 } as const;
 const stranger = { kind: 'stranger', atMs: 8_000, has: 'other-network' } as const;
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8])('all properties hold in the random plan %i', (rng) => {

@@ -83,6 +83,7 @@ export class DiscoveryNode extends BaseNode {
         verifyAddress: () => {},
         foundAfterPartition: (peers) => this.foundAfterPartition.push(...peers),
         namedByNeighbor: () => {},
+        ended: () => {},
         majorityOffered: () => {},
       },
       [...seeds.map(toAddress), ...unresolved],

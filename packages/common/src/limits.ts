@@ -636,6 +636,10 @@ export const LIMITS = {
   linkDelayMs: 250,
   /** Bytes that all neighbors may have to read before a publisher waits. */
   sendBufferBytes: 2_097_152,
+  /** Bytes of the latest messages that a subscriber in a mesh retains besides their author. */
+  spareBytesMax: 4_194_304,
+  /** Bytes of `--retention-size` above which it also leaves room for the messages on their way. */
+  roomyRetentionBytes: 33_554_432,
   /** Milliseconds without progress after which a publisher no longer waits for a neighbor. */
   stallMs: 2_000,
   /** Milliseconds for which one slow neighbor may hold up a publisher and its other neighbors. */

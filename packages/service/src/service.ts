@@ -127,6 +127,7 @@ export class MessagingService implements Service {
     });
     this.bridge = new carriers.Bridge(this);
     this.queue = new PublishQueue(this);
+    this.streams.retention.waitingBytes = () => this.queue.bytes;
     this.handover = new Handover(this);
   }
 

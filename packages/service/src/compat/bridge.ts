@@ -12,7 +12,7 @@ import type { ServiceContext } from '../context.js';
 import type { Broadcasts } from '../link/broadcasts.js';
 import type { Answers } from '../queries/answers.js';
 import type { SentListener } from '../streams/own-stream.js';
-import type { Stored } from '../streams/stream-log.js';
+import { bytesOf } from '../streams/retention.js';
 import type { Streams } from '../streams/streams.js';
 import { copyOf, type Delivery, messageOf } from '../topics/delivery.js';
 import type { NumberedLines } from '../topics/numbered-lines.js';
@@ -82,15 +82,13 @@ export class Bridge implements FallbackRoute {
   writeRetainedLines(): void {
     const { runtime, limits, selfId } = this.context.peer;
     this.parts.streams.own?.seal();
-    const { retention } = this.parts.streams;
-    const { batches } = retention;
     const isSigned = this.context.signer !== undefined;
     const nowMs = runtime.monotonicMs();
     const found: { entry: Entry; head: BatchHead; isFresh: boolean }[] = [];
-    for (let at = batches.length - 1; at >= 0 && found.length < limits.recentMessagesMax; at -= 1) {
-      const stored = batches.at(at) as Stored;
+    for (const stored of this.parts.streams.retention.newest(limits.recentMessagesMax)) {
+      if (found.length >= limits.recentMessagesMax) break;
       const { publishedMs, refused } = stored;
-      const batch = decodeBatch(retention.bytesOf(stored), false);
+      const batch = decodeBatch(bytesOf(stored), false);
       const ageMs = nowMs - publishedMs;
       if (batch?.form !== 'Batch' || ageMs > limits.repairWindowMs) continue;
       if (isSigned && batch.author !== selfId) continue;

@@ -12,6 +12,7 @@
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { Connection } from '@hearsay/common/node/connections';
+import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
@@ -24,6 +25,7 @@ import {
   type Hello,
   knownFrames,
   type Piece,
+  partsOf,
   type Read,
   type StreamMessage,
 } from '../wire/stream-message.js';
@@ -39,7 +41,7 @@ export class Channel {
   startMs: number | undefined;
   /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
-  private namedFrames: readonly string[] = [];
+  private understood: ReadonlySet<string> = firstFrames;
   /** When the neighbor last said that bytes reach it. */
   readMs = Number.NEGATIVE_INFINITY;
   /** An older neighbor confirms no pieces, so it has no pacer. */
@@ -75,10 +77,13 @@ export class Channel {
 
   greeted({ frames = [], uptimeMs, awakeMs = uptimeMs }: Hello): void {
     this.startMs = this.offeredMs - awakeMs;
-    this.namedFrames = frames;
+    this.understood = new Set([
+      ...firstFrames,
+      ...knownFrames.filter((one) => frames.includes(one)),
+    ]);
     if (!this.understands('piece') || !this.understands('read')) return;
     const { context, connection, uplink } = this;
-    const write = (bytes: Uint8Array) => context.connections.sendBytes(connection, bytes, true);
+    const write = (bytes: FrameBytes) => context.connections.sendBytes(connection, bytes, true);
     this.pacer = new Pacer(context, uplink, write, context.runtime.monotonicMs() - this.offeredMs);
     this.sent.isShared = false;
     this.received.isShared = false;
@@ -86,7 +91,7 @@ export class Channel {
 
   /** A feature with a newer frame must ask this, and do without the frame if necessary. */
   understands(name: FrameName): boolean {
-    return firstFrames.has(name) || this.namedFrames.includes(name);
+    return this.understood.has(name);
   }
 
   // Sending
@@ -130,27 +135,34 @@ export class Channel {
 
   /** Sends a frame that counts against a window. @param notify follows its acknowledgement. */
   sendCounted(frame: Frame, notify?: () => void): boolean {
-    if (this.pacer && this.understands(frame.name) && !this.isClosed) this.pacer.add(frame.bytes);
+    const bytes = partsOf(frame);
+    if (this.pacer && this.understands(frame.name) && !this.isClosed) this.pacer.add(bytes);
     else if (!this.writeUnpaced(frame)) return false;
     const lane = frame.name.startsWith('map/') ? 'maps' : 'messages';
-    this.sent.counted[lane] += frame.bytes.length - binaryHeadBytes;
+    this.sent.counted[lane] += lengthOf(bytes) - binaryHeadBytes;
     if (notify !== undefined) this.watchers[lane].push({ ack: this.sent.complete, notify });
     return true;
   }
 
   private writeUnpaced(frame: Frame): boolean {
     if (!this.forward(frame)) return false;
-    this.bytesSinceReply += frame.bytes.length;
+    this.bytesSinceReply += lengthOf(partsOf(frame));
     if (this.bytesSinceReply < bytesPerReply) return true;
     this.bytesSinceReply = 0;
     sendUnaskedReply(this.context, this.neighbor);
     return true;
   }
 
-  private write({ name, bytes }: Frame, isForwarded: boolean): boolean {
+  private write(frame: Frame, isForwarded: boolean): boolean {
+    const [{ name }, bytes] = [frame, partsOf(frame)];
     const { connections, log, selfId } = this.context;
     if (this.understands(name)) return connections.sendBytes(this.connection, bytes, isForwarded);
-    log.recordDropped(`${this.neighbor.id} does not know this frame`, name, selfId, bytes.length);
+    log.recordDropped(
+      `${this.neighbor.id} does not know this frame`,
+      name,
+      selfId,
+      lengthOf(bytes),
+    );
     return false;
   }
 

@@ -9,6 +9,7 @@
  */
 
 import { Fifo } from '@hearsay/common/fifo';
+import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { encodeStreamMessage, type Read } from '../wire/stream-message.js';
@@ -21,6 +22,8 @@ interface Flight {
   readonly bytesInFlight: number;
   readonly isCut: boolean;
   readonly sentMs: number;
+  /** When the previous piece was sent. */
+  readonly sinceMs: number;
   readonly blockedMs: number;
 }
 
@@ -38,12 +41,13 @@ export class Pacer {
   sentPieces = 0;
   private limitBytes = firstLimitBytes;
   private usedMs = 0;
+  private pieceMs = Number.NEGATIVE_INFINITY;
   /** The time by which the path seems to have become longer than its shortest round trip. */
   private addedMs = 0;
   private wholeBytes = 0;
   private neighborBlockedMs = 0;
   private readonly flights = new Fifo<Flight>();
-  private readonly frames = new Fifo<Buffer>();
+  private readonly frames = new Fifo<FrameBytes>();
   /** The place in the first frame at which its next piece begins. */
   private offset = binaryHeadBytes;
 
@@ -51,7 +55,7 @@ export class Pacer {
   constructor(
     private readonly context: HostContext,
     private readonly uplink: Uplink,
-    private readonly write: (bytes: Uint8Array) => boolean,
+    private readonly write: (bytes: FrameBytes) => boolean,
     public roundTripMs: number,
   ) {}
 
@@ -63,7 +67,7 @@ export class Pacer {
     return this.sentPieces - this.flights.length;
   }
 
-  add(frame: Buffer): void {
+  add(frame: FrameBytes): void {
     const unusedMs = this.context.runtime.monotonicMs() - this.usedMs;
     if (unusedMs > expiry.ms + expiry.roundTrips * this.roundTripMs)
       this.limitBytes = Math.min(this.limitBytes, firstLimitBytes);
@@ -84,14 +88,15 @@ export class Pacer {
     while (this.wholeBytes < pieceBytes || this.sendPiece()) {
       const frame = this.frames.at(0);
       if (frame === undefined || this.bytesInFlight >= limitBytes) return;
-      if (this.offset === binaryHeadBytes && frame.length <= pieceBytes) {
+      const length = lengthOf(frame);
+      if (this.offset === binaryHeadBytes && length <= pieceBytes) {
         if (!this.write(frame)) return;
-        this.wholeBytes += frame.length;
-        this.bytesInFlight += frame.length;
+        this.wholeBytes += length;
+        this.bytesInFlight += length;
       } else {
         const end = this.offset + pieceBytes;
-        const more = end < frame.length || undefined;
-        if (!this.sendPiece(frame.subarray(this.offset, end), more)) return;
+        const more = end < length || undefined;
+        if (!this.sendPiece(sliceOf(frame, this.offset, end), more)) return;
         this.offset = more ? end : binaryHeadBytes;
       }
       if (this.offset === binaryHeadBytes) this.frames.shift();
@@ -99,17 +104,20 @@ export class Pacer {
   }
 
   /** The confirmation of a piece shows that all earlier lines and frames have arrived too. */
-  sendPiece(part?: Buffer, more?: true): boolean {
+  sendPiece(part?: Uint8Array, more?: true): boolean {
     if (!this.write(encodeStreamMessage({ type: 'piece', more }, part))) return false;
     const partBytes = part?.length ?? 0;
     this.bytesInFlight += partBytes;
+    const sentMs = this.context.runtime.monotonicMs();
     this.flights.push({
       bytes: this.wholeBytes + partBytes,
       bytesInFlight: this.bytesInFlight,
       isCut: partBytes > 0,
-      sentMs: this.context.runtime.monotonicMs(),
+      sentMs,
+      sinceMs: this.pieceMs,
       blockedMs: this.uplink.blockedMs() + this.neighborBlockedMs,
     });
+    this.pieceMs = sentMs;
     this.wholeBytes = 0;
     this.sentPieces += 1;
     return true;
@@ -147,6 +155,23 @@ export class Pacer {
     } else if (flight.isCut || !this.isIdle) {
       const fittingBytes = flight.bytesInFlight * headroom + limitBytesMin / 2;
       this.limitBytes = Math.max(limitBytes, Math.min(fittingBytes, limitBytes + 2 * flight.bytes));
+    } else {
+      // The link has carried this rate without a queue. A higher limit needs fewer pieces.
+      const carriedBytes =
+        (flight.bytes * limits.linkDelayMs) / Math.max(1, nowMs - flight.sinceMs);
+      const bytesMax = Math.min(limitBytes + 2 * flight.bytes, limits.streamWindowBytes);
+      this.limitBytes = Math.max(limitBytes, Math.min(carriedBytes / 2, bytesMax));
     }
   }
+}
+
+function sliceOf(frame: FrameBytes, from: number, to: number): Uint8Array {
+  if (ArrayBuffer.isView(frame)) return frame.subarray(from, to);
+  let at = 0;
+  const parts = frame.map((part) => {
+    const start = at;
+    at += part.length;
+    return part.subarray(Math.max(0, from - start), Math.max(0, to - start));
+  });
+  return Buffer.concat(parts);
 }

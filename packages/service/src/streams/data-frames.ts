@@ -2,46 +2,41 @@
 
 import type { HostContext } from '@hearsay/common/node/service';
 import { Excerpts } from '../wire/batch.js';
-import { type Frame, frameWithRoom } from '../wire/stream-message.js';
-import type { Retention } from './retention.js';
-import type { Stream } from './stream.js';
+import { type Frame, frameOfParts } from '../wire/stream-message.js';
+import { bytesOf, viewsOf } from './retention.js';
 import type { Stored } from './stream-log.js';
 
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;
 
 export class DataFrames {
-  /** The frames of this turn, by the position of their part in the retention. */
-  private readonly frames = new Map<number, { end: number; frame: Frame }>();
+  private frames: { stored: Stored; offset: number; end: number; frame: Frame }[] = [];
   private readonly excerpts = new Map<Stored, Excerpts>();
 
-  constructor(
-    private readonly context: HostContext,
-    private readonly retention: Retention,
-  ) {}
+  constructor(private readonly context: HostContext) {}
 
   /** A frame has the age of its batch, so it is not kept beyond its turn. */
   clear(): void {
-    if (this.frames.size > 0) this.frames.clear();
+    if (this.frames.length > 0) this.frames = [];
     if (this.excerpts.size > 0) this.excerpts.clear();
   }
 
-  partOf({ key }: Stream, stored: Stored, offset: number, end: number): Frame {
-    const known = this.frames.get(stored.position + offset);
-    if (known?.end === end) return known.frame;
-    const { last, refused, publishedMs, size } = stored;
+  /** If the frame has a `body`, that is the retention's own memory. */
+  partOf(stored: Stored, offset: number, end: number): Frame {
+    for (const known of this.frames)
+      if (known.stored === stored && known.offset === offset && known.end === end)
+        return known.frame;
+    const { log, last, refused, publishedMs, size } = stored;
     const ageMs = Math.floor(this.context.runtime.monotonicMs() - publishedMs);
     const more = end < size || undefined;
-    const data = { type: 'data', stream: key, last, ageMs, refused, more, offset } as const;
-    const frame = frameWithRoom(data, end - offset);
-    this.retention.copy(stored, offset, frame.bytes, frame.bytes.length - (end - offset));
-    if (this.frames.size < sharedFramesMax)
-      this.frames.set(stored.position + offset, { end, frame });
+    const data = { type: 'data', stream: log.key, last, ageMs, refused, more, offset } as const;
+    const frame = frameOfParts(data, viewsOf(stored, offset, end), end - offset);
+    if (this.frames.length < sharedFramesMax) this.frames.push({ stored, offset, end, frame });
     return frame;
   }
 
   excerptOf(stored: Stored, isWanted: (topic: string) => boolean): Buffer {
-    const excerpts = this.excerpts.get(stored) ?? new Excerpts(this.retention.bytesOf(stored));
+    const excerpts = this.excerpts.get(stored) ?? new Excerpts(bytesOf(stored));
     if (this.excerpts.size < sharedFramesMax) this.excerpts.set(stored, excerpts);
     return excerpts.of(isWanted);
   }

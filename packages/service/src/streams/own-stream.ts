@@ -52,7 +52,7 @@ const recheckMs = 50;
 const idleTurnsMax = 3;
 
 export class OwnStream {
-  /** Whether `add` must not be called now. `onRoom` follows. */
+  /** Whether the publisher must wait. `onRoom` follows. */
   isFull = false;
   onRoom: (() => void) | undefined;
   private readonly writer = new BatchWriter();
@@ -62,6 +62,8 @@ export class OwnStream {
   private writtenMs = Number.NEGATIVE_INFINITY;
   private idleTurns = 0;
   private turnBytes = 0;
+  /** The bytes that were added since the stream has become full. */
+  private excessBytes = 0;
   private readonly bufferBytes: number;
   private sentAt = 0;
   private listeners: { bytes: number; onSent: SentListener }[] = [];
@@ -81,6 +83,11 @@ export class OwnStream {
     this.timer = host.context.timers.create(() => this.check());
   }
 
+  /** Whether `add` may be called although the stream is full, to save a waiting message a copy. */
+  takesExcess(bytes: number): boolean {
+    return this.excessBytes + bytes <= this.bufferBytes;
+  }
+
   /** The place of the next message. */
   get head(): BatchHead {
     const { author, run, log } = this.stream;
@@ -95,6 +102,7 @@ export class OwnStream {
     const { writer } = this;
     const { topic = '' } = entry;
     const isAlone = bytes >= limits.batchBytesMax;
+    if (this.isFull) this.excessBytes += bytes;
     if (isAlone) this.seal();
     if (writer.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
@@ -112,7 +120,7 @@ export class OwnStream {
       return;
     // After a few batches the turn must end, so that a loop cannot starve the sockets.
     this.turnBytes += Math.max(bytes, writer.bytes, limits.batchBytesMax);
-    this.isFull = this.turnBytes >= this.bufferBytes / 8;
+    this.isFull ||= this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
 
@@ -205,7 +213,10 @@ export class OwnStream {
     const wasFull = this.isFull;
     this.isFull = isAnyReady ? farBehind.length > 0 : isAnyReading;
     if (this.isFull) this.timer.after(recheckMs);
-    else if (wasFull) this.onRoom?.();
+    else if (wasFull) {
+      this.excessBytes = 0;
+      this.onRoom?.();
+    }
   }
 
   /** Undefined for a neighbor that has stopped reading. */

@@ -12,6 +12,7 @@ import {
   type Base,
   type Data,
   type End,
+  joinedOf,
   type Pass,
   type StreamKey,
   streamKeyOf,
@@ -77,7 +78,7 @@ export class Receiver {
     if (!stream || !source || stream.nextToReceive === 0)
       return void this.refuseUnasked(channel, data.stream, data.last);
     const { neighbor } = channel;
-    const bytes = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+    const bytes = joinedOf(parts);
     const isTrusted = this.isClosed && neighbor.id === stream.author && !isResumed;
     const batch = decodeBatch(bytes, this.verify !== undefined, isTrusted ? 'author' : 'relay');
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)

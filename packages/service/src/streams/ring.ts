@@ -6,7 +6,7 @@
 
 import { Fifo } from '@hearsay/common/fifo';
 
-const pageBytes = 65_536;
+const pageBytes = 262_144;
 
 export class Ring {
   /** The position of the next byte. Positions count all bytes that were ever added. */
@@ -14,6 +14,7 @@ export class Ring {
   private readonly pages = new Fifo<Buffer>();
   private releasedPages = 0;
   private spare: Buffer[] = [];
+  private readonly abandoned = new WeakSet<Buffer>();
 
   add(bytes: Uint8Array): void {
     for (let done = 0; done < bytes.length; ) {
@@ -27,18 +28,26 @@ export class Ring {
     }
   }
 
-  /** Fills the target from `at` to its end with the bytes from a position on. */
-  copy(position: number, target: Buffer, at: number): void {
-    for (let done = 0; at + done < target.length; ) {
-      const from = position + done;
-      done += this.pageAt(from).copy(target, at + done, from % pageBytes);
-    }
+  /** The bytes between two positions. They stay valid until they are released. */
+  views(from: number, to: number): Buffer[] {
+    const views: Buffer[] = [];
+    for (let at = from; at < to; at += pageBytes - (at % pageBytes))
+      views.push(this.pageAt(at).subarray(at % pageBytes, (at % pageBytes) + to - at));
+    return views;
+  }
+
+  /** The views of these bytes must stay valid for ever, so their pages are not used again. */
+  abandon(from: number, to: number): void {
+    for (let at = from; at < to; at += pageBytes - (at % pageBytes))
+      this.abandoned.add(this.pageAt(at));
   }
 
   /** The bytes before this position are no longer needed. */
   release(position: number): void {
-    for (; (this.releasedPages + 1) * pageBytes <= position; this.releasedPages += 1)
-      this.spare.push(this.pages.shift() as Buffer);
+    for (; (this.releasedPages + 1) * pageBytes <= position; this.releasedPages += 1) {
+      const page = this.pages.shift() as Buffer;
+      if (!this.abandoned.has(page)) this.spare.push(page);
+    }
   }
 
   /** Gives up the released pages. */

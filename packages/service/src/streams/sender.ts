@@ -378,12 +378,17 @@ export class Sender {
   }
 
   private sendPart(current: NonNullable<Sender['current']>): boolean {
-    const { stream, stored, offset } = current;
+    const { stored, offset } = current;
     const { size, onSent } = stored;
     const end = Math.min(size, offset + this.channel.partBytesMax);
-    const frame = this.host.frames.partOf(stream, stored, offset, end);
-    const notify = onSent && (() => onSent(offset / size, end / size));
-    if (!this.channel.sendCounted(frame, notify)) return false;
+    const frame = this.host.frames.partOf(stored, offset, end);
+    const pins = frame.body === undefined ? 0 : 1;
+    const notify = () => {
+      stored.unacknowledged -= pins;
+      onSent?.(offset / size, end / size);
+    };
+    if (!this.channel.sendCounted(frame, pins > 0 || onSent ? notify : undefined)) return false;
+    stored.unacknowledged += pins;
     current.offset = end;
     if (end === size) this.endTransfer();
     return true;

@@ -6,7 +6,7 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
 import type { Batch } from '../wire/batch.js';
-import type { Pass } from '../wire/stream-message.js';
+import type { Pass, StreamKey } from '../wire/stream-message.js';
 import {
   addSpan,
   emptyPast,
@@ -17,6 +17,7 @@ import {
   spanFor,
   unknownPast,
 } from './past.js';
+import type { Ring } from './ring.js';
 import { add, type Counts, difference, subtract, sumOf, type Totals } from './totals.js';
 
 export interface NewBatch {
@@ -34,7 +35,8 @@ export interface Stored extends NewBatch {
   /** The batch may begin before `first`, if the log had those messages already. */
   readonly first: number;
   /** Where the retention has its bytes, how many they are, and since when. */
-  readonly position: number;
+  ring: Ring;
+  position: number;
   readonly size: number;
   readonly storedMs: number;
   /** The bytes that the log had taken before this batch. */
@@ -42,6 +44,8 @@ export interface Stored extends NewBatch {
   /** The neighbors that have been sent only a part of it. For them, its bytes outlast eviction. */
   readers: number;
   rescued: Buffer | undefined;
+  /** The frames whose sockets may still read its bytes in the ring. */
+  unacknowledged: number;
   /** This is told the share of the batch that a neighbor has just acknowledged. */
   onSent: ((before: number, after: number) => void) | undefined;
 }
@@ -70,7 +74,10 @@ export class StreamLog {
   /** These cover all messages before `first`. */
   private spans: Span[] = [];
 
-  constructor(private readonly limits: Limits) {}
+  constructor(
+    private readonly limits: Limits,
+    readonly key: StreamKey,
+  ) {}
 
   /** The number of the oldest message that is retained, or `next`. */
   get first(): number {
@@ -152,7 +159,7 @@ export class StreamLog {
   }
 
   /** @param batch must have the message `next`. */
-  append(batch: NewBatch, position: number, size: number, storedMs: number): Stored {
+  append(batch: NewBatch, ring: Ring, size: number, storedMs: number): Stored {
     const { last, header, topics, publishedMs, refused } = batch;
     const stored: Stored = {
       log: this,
@@ -162,12 +169,14 @@ export class StreamLog {
       topics,
       publishedMs,
       refused,
-      position,
+      ring,
+      position: ring.end,
       size,
       storedMs,
       offset: this.offset,
       readers: 0,
       rescued: undefined,
+      unacknowledged: 0,
       onSent: undefined,
     };
     this.batches.push(stored);
@@ -187,8 +196,8 @@ export class StreamLog {
   }
 
   /** Does nothing if the batch was dropped by `restart` or `pass`. */
-  evict({ last }: Stored): void {
-    if (last >= this.first) this.before = 'evicted';
+  evict({ last }: Stored, cause: 'passed' | 'evicted'): void {
+    if (last >= this.first) this.before = cause;
     this.evictUpTo(last);
   }
 

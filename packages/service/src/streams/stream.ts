@@ -101,6 +101,8 @@ export class Stream {
   cleared = { last: 0, version: 0 };
   /** The start time of the author's process, if it has left messages out. */
   authorRun: number | undefined;
+  /** The batches that arrive until this time are kept for other members. */
+  keptUntilMs = Number.NEGATIVE_INFINITY;
   private lowestSeen = Number.POSITIVE_INFINITY;
   /** The batches that wait for a verdict or for earlier ones, in order. */
   private readonly waiting: Arrived[] = [];
@@ -119,7 +121,7 @@ export class Stream {
     this.key = streamKeyOf(author, run);
     this.idAt = idsOfStream(this.key);
     this.openedClockMs = clockOffsetOf(runtime);
-    this.log = new StreamLog(limits);
+    this.log = new StreamLog(limits, this.key);
     this.holeTimer = timers.create(() => this.giveUpHole());
   }
 

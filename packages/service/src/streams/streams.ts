@@ -144,8 +144,8 @@ export class Streams {
     this.startTime = new StartTime(runtime);
     this.startMs = this.startTime.ms;
     this.subscriptions = options.subscriptions;
-    this.retention = new Retention(context);
-    this.frames = new DataFrames(context, this.retention);
+    this.retention = new Retention(context, (stored) => this.isSpare(stored));
+    this.frames = new DataFrames(context);
     this.absent = new AbsentMembers(context, options.members, this);
     this.uplink = new Uplink(context, this.senders);
     this.inflow = new Inflow(context, this);
@@ -230,9 +230,23 @@ export class Streams {
     return source.backfill(mayAsk, since, () => new Stream(host, stream.author, stream.run));
   }
 
+  private isSpare({ log, storedMs }: Pick<Stored, 'log' | 'storedMs'>): boolean {
+    const { stream, source } = this.table.find(log.key) ?? {};
+    const author = source?.selectingAuthor?.neighbor;
+    if (stream?.log !== log || author === undefined || source?.isBackfilling) return false;
+    stream.authorRun ??= this.runAt(author.id);
+    return (
+      storedMs > stream.keptUntilMs && !this.service.closing.has(author) && !this.isRelayed(stream)
+    );
+  }
+
+  private isRelayed(stream: Stream): boolean {
+    return this.schedule.eagerFor(stream).some((one) => one.unsentIn(stream) !== undefined);
+  }
+
   needsWhole(stream: Stream): boolean {
     if (this.context.settings.overlay !== 'mesh' || this.reader.judgesOtherTopics?.()) return true;
-    return this.schedule.eagerFor(stream).some((one) => one.unsentIn(stream) !== undefined);
+    return this.isRelayed(stream);
   }
 
   awaitsAuthorOf({ log, author, authorRun }: Stream): boolean {
@@ -370,6 +384,7 @@ export class Streams {
   receiveKeep(sender: Sender, { stream: key, from = 1, behind = [] }: Keep): void {
     const stream = this.table.find(key)?.stream;
     if (stream === undefined) return;
+    stream.keptUntilMs = this.context.runtime.monotonicMs() + this.context.limits.wholeBatchesMs;
     if (from < stream.log.first) this.backfill(stream, (one) => one === sender.channel, from);
     for (const member of behind.slice(0, this.context.limits.absentHoldersMax))
       this.senderTo(member)?.grown(stream, false);

@@ -214,14 +214,31 @@ export class Delivery implements StreamReader {
   }
 }
 
+/** A base class that returns its argument lets a subclass add a private field to any object. */
+const Adopter = function (this: unknown, target: object) {
+  return target;
+} as unknown as new (
+  target: object,
+) => object;
+
+/** Keeps the text of a message out of sight. Changing the property `text` would be far slower. */
+class DecodedText extends Adopter {
+  #text = '';
+
+  static of(message: Message): string {
+    if (#text in message) return message.#text;
+    const text = String(message.data);
+    if (Object.isExtensible(message)) new DecodedText(message).#text = text;
+    return text;
+  }
+}
+
 /** Decoding bytes is slow and often needless, so `text` does it when it is first read. */
 const lazyText = {
   enumerable: true,
   configurable: true,
   get(this: Message): string {
-    const value = String(this.data);
-    Reflect.defineProperty(this, 'text', { value });
-    return value;
+    return DecodedText.of(this);
   },
 };
 

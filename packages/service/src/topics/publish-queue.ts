@@ -29,6 +29,8 @@ export class PublishQueue {
   allowance: () => Allowance | undefined = () => undefined;
   private readonly publisher: Publisher;
   private readonly waiting = new Fifo<Checked>();
+  /** These end the calls whose messages are in the stream already, when that has room again. */
+  private readonly heldResults: (() => void)[] = [];
   private readonly timer: Timer;
   private meetingEndMs: number;
   private addedCount = 0;
@@ -65,11 +67,25 @@ export class PublishQueue {
     this.addedCount += 1;
     const isFirst = this.waiting.length === 0 && !this.isSending;
     if (isFirst && this.mayGo(message)) return this.sendAtOnce(message);
+    if (isFirst && this.mayGoAhead(message)) return this.sendAhead(message);
     // A text cannot change, so it is copied only to keep a long queue off the heap.
     const isKept = typeof message.content === 'string' && bytes <= LIMITS.sendBufferBytes;
     this.bytes = bytes;
     this.waiting.push(isKept ? message : outgoingOf(message));
     if (isFirst && this.closing !== undefined) this.sendWaiting();
+  }
+
+  /** A long message that waits only for room would have to be copied. Its caller waits instead. */
+  private mayGoAhead({ isLarge, wantsReceipt, bytes, options }: Checked): boolean {
+    const { own } = this.parts.streams;
+    if (!isLarge || wantsReceipt || own?.isFull !== true || !own.takesExcess(bytes)) return false;
+    return this.parts.members.isSettled && (!options.waitsForTurn || this.takeTurn());
+  }
+
+  private sendAhead(message: Checked): void {
+    const done: Checked['done'] = (result) =>
+      void this.heldResults.push(() => message.done(result));
+    this.sendAtOnce({ ...message, done });
   }
 
   private sendAtOnce(message: Checked): void {
@@ -94,12 +110,14 @@ export class PublishQueue {
   /** Ends the calls whose messages still wait. */
   refuseAll(error: AgentError): void {
     this.bytes = 0;
+    this.releaseResults();
     while (this.waiting.length > 0) this.waiting.shift()?.done(failure(error));
   }
 
   private readonly sendWaiting = (): void => {
     if (this.isSending) return;
     this.isSending = true;
+    if (this.parts.streams.own?.isFull !== true) this.releaseResults();
     for (let next = this.waiting.at(0); next && this.mayGo(next); next = this.waiting.at(0)) {
       this.waiting.shift();
       this.bytes -= next.bytes + overheadBytes;
@@ -107,6 +125,10 @@ export class PublishQueue {
     }
     this.isSending = false;
   };
+
+  private releaseResults(): void {
+    for (const release of this.heldResults.splice(0)) release();
+  }
 
   /** If the message must wait, this arranges to go on when it is due. */
   private mayGo(message: Checked): boolean {

@@ -6,6 +6,7 @@
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { type Fields, parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
+import type { FrameBytes } from '@hearsay/common/node/send-queue';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopic } from '@hearsay/common/protocol/member-profile';
 import type { Direct } from './direct-frame.js';
@@ -333,6 +334,8 @@ export const knownFrames = Object.keys(fieldChecks).flatMap((type) =>
 export interface Frame {
   readonly name: FrameName;
   readonly bytes: Buffer;
+  /** The frame goes on in these buffers. */
+  readonly body?: readonly Buffer[];
 }
 
 export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
@@ -340,13 +343,24 @@ export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
   return { name, bytes: encodeStreamMessage(message, part) };
 }
 
-/** A frame whose last bytes, the part, have yet to be filled in. */
-export function frameWithRoom(message: Data, partBytes: number): Frame {
-  const line = `${JSON.stringify(message)}\n`;
-  const bytes = Buffer.allocUnsafe(binaryHeadBytes + line.length + partBytes);
-  bytes[0] = 0xff;
-  bytes.write(line, bytes.writeUInt32BE(line.length + partBytes, 1), 'latin1');
-  return { name: message.type, bytes };
+/** Copying fewer bytes than these is cheaper than writing them apart. */
+const copiedBytesMax = 8_192;
+
+/** Long parts are not copied. @param bytes their length together. */
+export function frameOfParts(message: Data, parts: readonly Buffer[], bytes: number): Frame {
+  const isCopied = bytes <= copiedBytesMax;
+  const head = encodeStreamMessage(message, isCopied ? joinedOf(parts) : undefined);
+  if (isCopied) return { name: message.type, bytes: head };
+  head.writeUInt32BE(head.length - binaryHeadBytes + bytes, 1);
+  return { name: message.type, bytes: head, body: parts };
+}
+
+export function joinedOf(parts: readonly Buffer[]): Buffer {
+  return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+}
+
+export function partsOf({ bytes, body }: Frame): FrameBytes {
+  return body === undefined ? bytes : [bytes, ...body];
 }
 
 /** @returns the whole frame. */

@@ -13,7 +13,7 @@ test.each(seeds)(
   'random subscriptions, cuts and flushes lose nothing, and leave a quiet mesh (%i)',
   (seed) => {
     const chance = new Random(seed);
-  const random = (limit: number) => chance.below(limit);
+    const random = (limit: number) => chance.below(limit);
     const transport = seed % 4 === 0 ? 'tls' : 'tcp';
     const cluster = new Mesh(['a', 'b', '', 'ab'], { transport });
     const ports = [2, 3, 4, 5];
@@ -77,7 +77,7 @@ test.each(seeds)(
   'a random deploy keeps the messages for a member that is away, and for the history (%i)',
   (seed) => {
     const chance = new Random(seed);
-  const random = (limit: number) => chance.below(limit);
+    const random = (limit: number) => chance.below(limit);
     const cluster = new Mesh(['a', '', 'b', ''], { transport: seed % 4 === 0 ? 'tls' : 'tcp' });
     const live = [1, 3, 4, 5];
     const all: string[] = [];

@@ -77,10 +77,7 @@ export class Channel {
 
   greeted({ frames = [], uptimeMs, awakeMs = uptimeMs }: Hello): void {
     this.startMs = this.offeredMs - awakeMs;
-    this.understood = new Set([
-      ...firstFrames,
-      ...knownFrames.filter((one) => frames.includes(one)),
-    ]);
+    this.understood = new Set([...firstFrames, ...frames.slice(0, 2 * knownFrames.length)]);
     if (!this.understands('piece') || !this.understands('read')) return;
     const { context, connection, uplink } = this;
     const write = (bytes: FrameBytes) => context.connections.sendBytes(connection, bytes, true);

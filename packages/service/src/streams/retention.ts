@@ -1,9 +1,9 @@
 /**
  * Holds the batches of all streams, and bounds them together by their bytes and by their age.
  *
- * An author in a mesh retains its messages itself. So its subscribers hold only the latest ones, for
- * the case that it crashes, on a small shelf of their own. A batch moves from there to the large
- * shelf if this peer is a keeper or has lost the author.
+ * An author in a mesh retains its messages itself. So its subscribers hold only the latest ones, in
+ * case that it crashes, on a small shelf of their own. A batch moves from there to the large shelf
+ * if this peer is a keeper or has lost the author.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
@@ -36,7 +36,7 @@ export class Retention {
   private largestBytes = 0;
   private readonly timer: Timer;
 
-  /** @param isSpare whether the author of a batch has it, and has not asked this peer to keep it. */
+  /** @param isSpare whether a batch's author has it, and has not asked this peer to keep it. */
   constructor(
     private readonly context: HostContext,
     private readonly isSpare: (stored: Pick<Stored, 'log' | 'storedMs'>) => boolean,

@@ -245,7 +245,7 @@ export class StreamLog {
     return this.spans.at(-1)?.lastMs ?? -Infinity;
   }
 
-  /** The topics of the messages from this one up to the log, and maybe more. Undefined if unknown. */
+  /** The topics of the messages from this one up to the log and maybe more, if they are known. */
   topicsLackedFrom(number: number): string[] | undefined {
     const at = this.spans.findLastIndex(({ first }) => first <= number);
     const spans = this.spans.slice(Math.max(0, at));

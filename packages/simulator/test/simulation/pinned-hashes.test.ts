@@ -42,7 +42,7 @@ test('files: peers share files and fetch them', () => {
 });
 
 test('agent: users subscribe, publish and ask', () => {
-  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"9e210110b59953b7"`);
+  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"d3bcf329aaf47149"`);
 });
 
 test('faults: a cut, a crash and a suspended process', () => {

@@ -177,3 +177,16 @@ describe('a neighbor that breaks the rules', () => {
     expect(cluster.textsAt(1)).toEqual(['a', 'b']);
   });
 });
+
+test('batchMs: a single message leaves alone, and the messages of the next turns share a batch', () => {
+  const settings = { ...fast, yieldsAfterEachMessage: false };
+  const cluster = new StreamCluster({ peer: fast }).line({ settings }, subscriber);
+  const frames = cluster.burst(1, ['0']).wait(500).tapFrames();
+  const publishFrom = (n: number) => {
+    cluster.burst(1, [`${n}`]);
+    if (n < 50) cluster.peerAt(1).run(() => publishFrom(n + 1));
+  };
+  publishFrom(1);
+  expect(cluster.wait(100).streamAt(2)).toEqual(numbered(0, 50));
+  expect(dataOf(frames)).toMatchObject([{ last: 2 }, { last: 51 }]);
+});

@@ -1,5 +1,6 @@
 /** Runs in which users call the agent, and defects of the agent that such runs find. */
 
+import { ListExchange } from '@hearsay/service/members/list-exchange';
 import { MemberList } from '@hearsay/service/members/member-list';
 import { Answers } from '@hearsay/service/queries/answers';
 import { Queries } from '@hearsay/service/queries/queries';
@@ -8,6 +9,7 @@ import { Source } from '@hearsay/service/streams/source';
 import type { Arrived } from '@hearsay/service/streams/stream';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
 import { Delivery } from '@hearsay/service/topics/delivery';
+import type { Reply } from '@hearsay/service/types';
 import { type Plan, type PlanInput, parsePlan, peerLies } from '@hearsay/simulator/plans/plan';
 import { randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
@@ -86,7 +88,10 @@ test.each<[Property, string, () => void]>([
   [
     'answers-true',
     'loses the first part of a long answer',
-    () => replace(Answers.prototype, 'linesOf', (real, ...args) => (real(...args) as []).slice(-2)),
+    () =>
+      replace(Answers.prototype, 'send', (real, envelope, reply, ...rest) =>
+        real(envelope, { ...(reply as Reply), text: (reply as Reply).text.slice(-440) }, ...rest),
+      ),
   ],
   [
     'answers-true',
@@ -106,7 +111,7 @@ test.each<[Property, string, () => void]>([
 });
 
 test('members-agree finds an agent that never compares its member list', () => {
-  replace(MemberList.prototype, 'receiveSum', () => {});
+  replace(ListExchange.prototype, 'receiveSum', () => {});
   // Frequent changes of tags would bring each record to the restarted peer anyway.
   const plan = planWith({ agent: { callIntervalMs: 2_000, largeBytes: 0 } });
   expect(play(plan).breaches[0]?.property).toBe('members-agree');

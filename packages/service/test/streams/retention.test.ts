@@ -27,13 +27,20 @@ test('a keeper retains more than that, also while the messages of another author
   expect([cluster.gapsAt(2), cluster.messagesAt(2).length]).toEqual([[], texts.length + 1]);
 });
 
+test('the messages of an author that has left outlast those that another author sends', () => {
+  const cluster = new Mesh(['ab', 'ab', '']).send('a0').wait(1_500);
+  cluster.agent(1).leave();
+  cluster.wait(1_000).burst(4, texts, { topic: 'b' }).wait(5_000);
+  expect(cluster.add(5, 'a', { wantsHistory: true }).wait(5_000).streamAt(5)).toEqual(['a0']);
+});
+
 test('a message that waits for a narrow link stays as it was when the retention is reused', () => {
   const cluster = new Mesh(['a', 'a'], { retentionBytes: 600_000 }).send('a0').wait(3_000);
   cluster.simulator.narrow(cluster.peerAt(2), 20_000);
   const sent = Array.from({ length: 60 }, (_, n) => patternBytes(50_000, n));
   cluster.burst(1, sent, { topic: 'a' }).wait(120_000);
   const received = cluster.messagesAt(2).flatMap(({ data }) => data ?? []);
-  expect(received.length).toBeGreaterThan(0);
+  expect(received[0]?.equals(sent[0] as Buffer)).toBe(true);
   expect(received.filter((data) => !sent.some((one) => one.equals(data))).length).toBe(0);
   expect(
     cluster.messagesAt(2).length + cluster.gapsAt(2).reduce((n, gap) => n + gap.missed, 0),

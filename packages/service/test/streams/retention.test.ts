@@ -40,7 +40,7 @@ test('a message that waits for a narrow link stays as it was when the retention 
   const sent = Array.from({ length: 60 }, (_, n) => patternBytes(50_000, n));
   cluster.burst(1, sent, { topic: 'a' }).wait(120_000);
   const received = cluster.messagesAt(2).flatMap(({ data }) => data ?? []);
-  expect(received[0]?.equals(sent[0] as Buffer)).toBe(true);
+  expect(sent[0]?.equals(received[0] ?? Buffer.alloc(0))).toBe(true);
   expect(received.filter((data) => !sent.some((one) => one.equals(data))).length).toBe(0);
   expect(
     cluster.messagesAt(2).length + cluster.gapsAt(2).reduce((n, gap) => n + gap.missed, 0),

@@ -6,7 +6,6 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
-import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Hello } from '../wire/stream-message.js';
 import type { Sender } from './sender.js';
@@ -76,9 +75,9 @@ export class AbsentMembers {
     const { members, channels, context } = this;
     const revision = members.list.revision + channels.channelRevision;
     if (revision !== this.unconnected.revision) {
-      const addresses = [...members.list.entries]
-        .filter(([id, { status }]) => isLive(status) && id !== context.selfId)
-        .flatMap(([id]) => (channels.senderTo(id) ? [] : id));
+      const addresses = [...members.list.live]
+        .map(({ claim }) => claim.address)
+        .filter((id) => id !== context.selfId && !channels.senderTo(id));
       this.unconnected = { revision, addresses };
     }
     const awaited = new Map<NodeId, number | undefined>();

@@ -4,7 +4,7 @@
  */
 import { Fifo } from '../fifo.js';
 
-/** One whole frame. Its parts stay adjacent, and nobody may change their bytes afterwards. */
+/** One whole frame. Its parts stay adjacent, and their bytes must not change afterwards. */
 export type FrameBytes = Uint8Array | readonly Uint8Array[];
 
 export function lengthOf(frame: FrameBytes): number {

@@ -14,7 +14,7 @@ export interface StatedLimits extends TopicLimits {
 /** All topics that have no other subscriber share this array. */
 export type Alone = readonly [member: NodeId];
 
-const nobody: readonly NodeId[] = [];
+const noSubscribers: readonly NodeId[] = [];
 
 /** The memory of a topic beside its name, of an array, of one element, and of stated limits. */
 const overheadBytes = { topic: 72, array: 48, subscriber: 8, limits: 200 };
@@ -30,7 +30,7 @@ export class TopicIndex {
   }
 
   subscribersOf(topic: string): readonly NodeId[] {
-    return this.subscribers.get(topic) ?? nobody;
+    return this.subscribers.get(topic) ?? noSubscribers;
   }
 
   /** This is undefined if no subscriber has set a limit. */
@@ -43,7 +43,7 @@ export class TopicIndex {
     const before = this.subscribersOf(topic);
     this.setLimits(alone[0], topic, limits);
     if (before.includes(alone[0])) return false;
-    this.replace(topic, before, before === nobody ? alone : before.concat(alone));
+    this.replace(topic, before, before === noSubscribers ? alone : before.concat(alone));
     return true;
   }
 

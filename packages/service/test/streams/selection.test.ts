@@ -108,7 +108,7 @@ describe('keepers', () => {
   });
 
   test.each(['flush', 'close'])(
-    'have the history after %s, although nobody had subscribed',
+    'have the history after %s, although no member had subscribed',
     (call) => {
       const cluster = new Mesh(['', '', '']).send(...mixed(5)).wait(2_000);
       if (call === 'close')

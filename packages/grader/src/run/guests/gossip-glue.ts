@@ -5,6 +5,7 @@
  */
 
 import type { MessageId, NodeName } from '../../history/run-event.js';
+import type { CompleteMessage } from '../../program/adapters/message-splitter.js';
 import type { EventRecorder } from '../event-recorder.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
 
@@ -20,11 +21,19 @@ export class GossipGlue {
     private readonly seenIds: ReadonlyMap<MessageId, NodeName>,
   ) {}
 
-  /** Whether a piece is one of the two messages, which it chooses as they come. */
+  /**
+   * Whether a piece has one of the two messages, which it chooses as they come. If the timers of
+   * two peers fire together, a peer's own message always shares its piece with a forwarded one.
+   */
   takes(from: NodeName, to: NodeName, text: string): boolean {
+    const messages = this.proxy.splitterFor({ from: 'peer', to: 'peer' })?.split(text) ?? [];
+    const isAllGossip = messages.every(({ parsed }) => parsed.kind === 'gossip');
+    return isAllGossip && messages.some((message) => this.takesMessage(from, to, message));
+  }
+
+  private takesMessage(from: NodeName, to: NodeName, message: CompleteMessage): boolean {
     const { proxy, ids } = this;
-    const [message, more] = proxy.splitterFor({ from: 'peer', to: 'peer' })?.split(text) ?? [];
-    if (message?.parsed.kind !== 'gossip' || more !== undefined) return false;
+    if (message.parsed.kind !== 'gossip') return false;
     const { id, author } = message.parsed;
     if (ids.includes(id)) return from === this.link?.from;
     // Some programs put a new time into a message that they forward.

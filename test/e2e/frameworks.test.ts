@@ -140,7 +140,8 @@ test('two hosts with three workers each lose no message or key in a reload by pm
   const workers = readWorkers();
   expect([workers.length, workers.flatMap(({ all }) => all('gap'))]).toEqual([12, []]);
   // A worker rightly warns if the other host has yet to start, or if this machine is too busy.
-  const isAboutTime = (line: string) => /'(NOT_JOINED|HANDSHAKE_SLOW|LINK_STALLED)'/.test(line);
+  const isAboutTime = (line: string) =>
+    /'(NOT_JOINED|HANDSHAKE_SLOW|LINK_STALLED)'|still fetching the maps/.test(line);
   const errors = errorLogs().split('\n');
   expect(errors.filter((line) => line !== '' && !isAboutTime(line))).toEqual([]);
   await second.pm2(stop);

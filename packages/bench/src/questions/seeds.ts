@@ -30,7 +30,8 @@ const amounts = {
     restarted: 1_000,
   },
   quick: {
-    lists: [10],
+    // The memory of a shorter list would be lost in the noise of the garbage collector.
+    lists: [1_000],
     forMs: 20,
     storm: { peers: 10, held: 5, settleMs: 0, restMs: 100 },
     restarted: 10,

@@ -81,7 +81,7 @@ test.each<[Row, Row, string[]]>([
   [{ system: 'nats' }, { delayMs: 0.9 }, ['delay']],
   [{ system: 'hearsay', shape: 'topics' }, { inGaps: 1 }, ['topics', 'missing']],
   [{ system: 'hearsay with secret', shape: 'burst' }, { disordered: 1 }, ['burst', 'missing']],
-  [{ system: 'hearsay with secret', shape: 'large' }, { peakMb: 257 }, ['peak']],
+  [{ setup: 'container' }, { peakMb: 257 }, ['peak']],
   [network, { disordered: 1 }, ['copies', 'CPU second', '1 MB']],
   [network, { copies: 1.31, perCpuS: 19, largeMs: 600 }, ['copies', 'CPU second', '1 MB']],
   [network, { largeMs: 528 }, ['1 MB']],

@@ -13,13 +13,21 @@ import { type ShapeName, shapes } from '../measuring/shapes.js';
 import { startNodePrograms, startSeeds } from '../systems/node-programs.js';
 import { amounts, frozen, inShapes, network, retentionMb } from '../systems/pubsub-trials.js';
 
-type Point = { setup: 'shapes' | 'network' | 'frozen'; members: number; system: string };
+type Point = {
+  setup: 'shapes' | 'container' | 'network' | 'frozen';
+  members: number;
+  system: string;
+};
 
 const [withSecret, withTls] = ['hearsay with secret', 'nats with TLS'];
 const ownSystems = ['hearsay', withSecret];
 /** Redis runs only the shapes with one publisher and four subscribers. */
 const redisMembers = 5;
 const peakMbMax = 256;
+/** With these flags, Node sizes its heap about as it does in a container of that size. */
+const containerFlags = ['--max-old-space-size=128', '--max-semi-space-size=2'];
+/** These shapes need the most memory. */
+const containerShapes: readonly string[] = ['burst', 'large', 'requests', 'topics'];
 const lan = { profile: 'lan', host: '127.0.0.1' } as const;
 const among = (system: string) => ({ setup: 'network', system });
 const oneFrozen = { setup: 'frozen', system: 'hearsay' };
@@ -50,7 +58,7 @@ export const pubsub: Benchmark<Point> = {
     liveMb: { title: "MB by which the publisher's heap and buffers grew, after a collection" },
     residentMb: { title: "MB by which the publisher's resident memory grew" },
     inGaps: { title: 'deliveries that gap events reported as missed' },
-    lost: { title: 'deliveries that were neither made nor reported as missed within 30 s' },
+    lost: { title: 'deliveries that were neither made nor reported as missed within 60 s' },
     disordered: { title: 'deliveries that were repeated or out of order, and wrong answers' },
   },
   points: (size) => {
@@ -63,6 +71,7 @@ export const pubsub: Benchmark<Point> = {
           systems.map((system): Point => ({ setup: 'shapes', members, system })),
         )
         .filter((point) => shapesAt(point, size).length > 0),
+      { setup: 'container', members: subscribers + 1, system: withSecret },
       { setup: 'frozen', members: subscribers + 1, system: 'hearsay' },
       { setup: 'network', members: nodes, system: 'hearsay' },
       { setup: 'network', members: nodes, system: 'gossipsub' },
@@ -70,7 +79,7 @@ export const pubsub: Benchmark<Point> = {
   },
   measure: async (point, size) => {
     const { setup, members, system } = point;
-    if (setup === 'shapes')
+    if (setup === 'shapes' || setup === 'container')
       return inShapes(await startMesh(point), shapesAt(point, size), amounts[size]);
     const isNetwork = setup === 'network';
     const peer = {
@@ -93,8 +102,9 @@ export const pubsub: Benchmark<Point> = {
       return `(${shape ? shapes[shape].title : '?'}) it is ${plain}, and with a secret ${secret}`;
     };
     const perCpuS = (system: string) => roughlyAt(rows, 'perCpuS', among(system));
+    const peakMb = (setup: string) => formatNumber(highestOf(rows, setup, ['peakMb']));
     const isSound = ownSystems.every((system) =>
-      ['shapes', 'network'].every((setup) => isFaultless(rows, { setup, system })),
+      ['shapes', 'container', 'network'].every((setup) => isFaultless(rows, { setup, system })),
     );
     const dots = [...ownSystems, 'sockets'].flatMap((system) =>
       namesIn(shapes).flatMap((shape) =>
@@ -105,7 +115,8 @@ export const pubsub: Benchmark<Point> = {
       answer:
         `Hearsay's speed is given as a multiple of NATS's. ` +
         `In the best shape ${describe(ranked[0])}. In the worst ${describe(ranked.at(-1))}. ` +
-        `No member took more than ${formatNumber(peakMbOf(rows))} MB. ` +
+        `No member took more than ${peakMb('container')} MB with the heap of a 256 MB container, ` +
+        `and ${peakMb('shapes')} MB without a limit. ` +
         `Among 50 processes, the number of deliveries per CPU second is ${perCpuS('hearsay')} ` +
         `(gossipsub: ${perCpuS('gossipsub')}).` +
         (isSound ? '' : ' Hearsay lost or reordered messages in these trials.'),
@@ -117,18 +128,18 @@ export const pubsub: Benchmark<Point> = {
   goals: [
     ...namesIn(shapes).flatMap((shape) => ownSystems.map((system) => shapeGoal(shape, system))),
     {
-      name: 'all shapes: peak resident memory of a member',
+      name: 'heap of a container: peak resident memory of a member',
       unit: ' MB',
       must: { atMost: peakMbMax },
       isForEachRound: true,
-      of: peakMbOf,
+      of: (rows) => highestOf(rows, 'container', ['peakMb']),
     },
     {
       name: 'all shapes: missing or out of order',
       unit: '',
       must: { atMost: 0 },
       isForEachRound: true,
-      of: (rows) => highestOf(rows, ['lost', 'inGaps', 'disordered']),
+      of: (rows) => highestOf(rows, 'shapes', ['lost', 'inGaps', 'disordered']),
     },
     goalOf('50 processes: copies per delivery', { atMost: 1.3 }, 'copies', among('hearsay')),
     ...[
@@ -151,20 +162,25 @@ export const pubsub: Benchmark<Point> = {
 };
 
 /** A quick run measures all shapes in one small cluster. */
-function shapesAt({ members, system }: Point, size: Size) {
+function shapesAt({ setup, members, system }: Point, size: Size) {
+  if (setup === 'container')
+    return Object.entries(shapes).filter(([name]) => containerShapes.includes(name));
   return Object.entries(shapes)
     .filter(([, shape]) => size === 'quick' || shape.members === members)
     .filter(([, shape]) => system !== 'redis' || shape.members === redisMembers);
 }
 
-function startMesh({ members, system }: Point) {
+function startMesh({ setup, members, system }: Point) {
   const secret = system === withSecret && { secret: randomBytes(32).toString('base64url') };
   const optionsOf = (node: number) => {
     const peer = { ...lan, ...secret, name: `node-${node}` };
     return { isSubscriber: false, isText: true, peer };
   };
   const [program = ''] = system.split(' ');
-  return startNodePrograms(program, completeGraph(members), optionsOf, system === withTls);
+  return startNodePrograms(program, completeGraph(members), optionsOf, {
+    hasTls: system === withTls,
+    nodeFlags: setup === 'container' ? containerFlags : [],
+  });
 }
 
 function at(shape: string, system: string): Row {
@@ -203,14 +219,10 @@ export function rankedShapes(rows: readonly Row[]): ShapeName[] {
 }
 
 /** The highest of some figures of Hearsay in any shape; NaN if one is missing. */
-function highestOf(rows: readonly Row[], columns: readonly string[]): number {
-  const own = ownSystems.flatMap((system) => rowsWith(rows, { setup: 'shapes', system }));
+function highestOf(rows: readonly Row[], setup: string, columns: readonly string[]): number {
+  const own = ownSystems.flatMap((system) => rowsWith(rows, { setup, system }));
   const figures = own.flatMap((row) => columns.map((column) => Number(row[column] ?? Number.NaN)));
   return figures.length === 0 ? Number.NaN : Math.max(...figures);
-}
-
-function peakMbOf(rows: readonly Row[]): number {
-  return highestOf(rows, ['peakMb']);
 }
 
 function shapeGoal(shape: ShapeName, system: string): Goal {

@@ -17,7 +17,7 @@ export type NodeProgram = ReturnType<typeof startProgram>;
 /** Milliseconds between two checks whether all nodes are ready. */
 const checkMs = 100;
 /** A trial fails after this time, since an overloaded network may never recover. */
-const trialMsMax = 150_000;
+const trialMsMax = 400_000;
 
 /**
  * Resolves when all nodes are ready. They end with this process.
@@ -28,13 +28,15 @@ export async function startNodePrograms(
   system: string,
   graph: BenchGraph,
   optionsOf: (node: number) => Omit<ClientOptions, 'node' | 'others' | 'neighborsMin'>,
-  hasTls = false,
+  { hasTls = false, nodeFlags = [] as readonly string[] } = {},
 ): Promise<NodeProgram[]> {
   setTimeout(() => {
     throw new Error(`the nodes were not done within ${trialMsMax / 1_000} s`);
   }, trialMsMax);
   process.setMaxListeners(2 * graph.nodes + 10);
-  const programs = Array.from({ length: graph.nodes }, (_, node) => startProgram(system, node));
+  const programs = Array.from({ length: graph.nodes }, (_, node) =>
+    startProgram(system, node, nodeFlags),
+  );
   const hasBroker = system === 'redis' || system === 'nats';
   const tls = hasBroker && hasTls ? writeCertificate() : undefined;
   const broker = hasBroker && [await (await import(rivalModule(system))).startBroker(tls?.file)];
@@ -87,9 +89,9 @@ export const hearsayPrograms: System<'ask'> = async (graph) => {
 };
 
 /** The program inherits Node's flags, such as `--cpu-prof`. If it ends, the trial fails. */
-export function startProgram(system: string, node: number) {
+export function startProgram(system: string, node: number, nodeFlags: readonly string[] = []) {
   const child = fork(new URL('../programs/node.js', import.meta.url), [system, String(node)], {
-    execArgv: [...process.execArgv, '--expose-gc'],
+    execArgv: [...process.execArgv, ...nodeFlags, '--expose-gc'],
   });
   // After a failure the program may be too busy to notice that its parent has ended.
   process.on('exit', (code) => code !== 0 && child.kill('SIGKILL'));

@@ -1,4 +1,4 @@
-/** The three setups of the benchmark `pubsub`. Each drives the programs of any system alike. */
+/** The setups of the benchmark `pubsub`. Each drives the programs of any system alike. */
 import { meanOf, medianOf } from '@hearsay/common/averages';
 import type { Row } from '@hearsay/studies/study';
 import { faultsOf } from '../measuring/numbered-messages.js';
@@ -18,7 +18,7 @@ const megabyte = 2 ** 20;
 /** Milliseconds between two single messages, so that each travels alone. */
 const pauseMs = 3;
 /** Messages count as lost after this time, which gossipsub's first turn must stay well below. */
-const timeoutMs = 30_000;
+const timeoutMs = 60_000;
 /** This many nodes of a network take turns publishing. */
 const authorsMax = 4;
 

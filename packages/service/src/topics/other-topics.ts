@@ -54,7 +54,6 @@ const roomFactor = 1.1;
 
 export class OtherTopics {
   readonly lists = new Map<NodeId, Followed>();
-  revision = 0;
   logBytes = 0;
   /** Whether the current event of the member list is an update that this class has caused. */
   isReporting = false;
@@ -152,7 +151,6 @@ export class OtherTopics {
     list.clear();
     list.timer?.clear();
     this.lists.delete(list.member);
-    this.revision += 1;
     this.events.dropped(list);
     this.events.mayRead();
   }
@@ -238,7 +236,6 @@ export class OtherTopics {
 
   /** The lists of dead members give way first, and then the longest. */
   private changed(list: Followed): void {
-    this.revision += 1;
     if (list.size === 0) this.events.mayRead();
     if (this.freeBytes >= 0) return;
     const weightOf = (one: Followed) => (one.log?.bytes ?? 0) + 64 * one.size;

@@ -32,7 +32,6 @@ export class Subscriptions {
   private readonly needsTimer: Timer;
   /** The members whose changes did not come over a connection of their own at the last check. */
   private unreached = new Set<NodeId>();
-  private channelRevision = 0;
 
   constructor(
     private readonly context: ServiceContext,
@@ -118,11 +117,6 @@ export class Subscriptions {
 
   // Other members
 
-  /** This grows whenever the topics or the version of another member change. */
-  get revision(): number {
-    return this.others.revision + this.channelRevision;
-  }
-
   /** The version of the list of the process at a channel's other end, if that list is complete. */
   versionOf(channel: Channel): number | undefined {
     const list = this.others.lists.get(channel.neighbor.id);
@@ -170,13 +164,11 @@ export class Subscriptions {
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
     if (change === 'answered') return;
     if (change === 'disconnected' || change === 'removed') this.exchange.remove(neighbor);
-    this.channelRevision += 1;
     this.checkNeedsSoon();
   }
 
   /** @returns why the frame was dropped, if it was. */
   receive(channel: Channel, frame: TopicsFrame, body: Buffer): string | undefined {
-    if (frame.run !== undefined) this.channelRevision += 1;
     this.exchange.receive(channel, frame);
     if (body.length === 0) return undefined;
     const text = body.toString();

@@ -52,10 +52,11 @@ describe('the list of an old node', () => {
     expect(
       lines.filter((line) => line.startsWith(`Topics:${'0'.repeat(16)}:${idAt(1)}`)),
     ).toHaveLength(2);
-    const { revision } = cluster.serviceAt(1).subscriptions;
+    const recipients = () => cluster.publish(1, 'text', { topic: 'a:b' }).recipients;
+    expect(recipients()).toBe(0);
     neighbor.sendLine(list);
     expect(cluster.wait(20).knownAt(1, 9, ['short', 'a:b'])).toEqual(['short', 'a:b']);
-    expect(cluster.serviceAt(1).subscriptions.revision).toBeGreaterThan(revision);
+    expect(recipients()).toBe(1);
     expect(cluster.changesAt(1, 9)).toEqual(['join']);
   });
 

@@ -13,3 +13,8 @@ export interface Interests {
   /** Sends the changes of this peer's topics. */
   flush(): void;
 }
+
+/** @param topic is `''` for the messages without a topic, which every member gets. */
+export function wants(interests: Interests, { neighbor }: Channel, topic: string): boolean {
+  return topic === '' || interests.subscribes(neighbor.id, topic);
+}

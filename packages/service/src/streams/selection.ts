@@ -10,7 +10,7 @@
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
 import { frameOf, type Pass } from '../wire/stream-message.js';
-import type { Interests } from './interests.js';
+import { type Interests, wants } from './interests.js';
 import type { Stream } from './stream.js';
 import { countsOf, type Stored } from './stream-log.js';
 import { add, type Totals } from './totals.js';
@@ -70,7 +70,7 @@ export class Selection {
   }
 
   readonly isWanted = (topic: string): boolean =>
-    topic === '' || this.host.subscriptions.subscribes(this.channel.neighbor.id, topic);
+    wants(this.host.subscriptions, this.channel, topic);
 
   shareOf({ topics, header }: Stored): 'all' | 'some' | 'none' {
     // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
@@ -80,11 +80,12 @@ export class Selection {
     for (const topic of all) if (this.isWanted(topic)) wantedCount += 1;
     this.hasWantedAny ||= wantedCount > 0;
     if (wantedCount === all.length || this.isKeeper) return 'all';
-    if (this.wholeUntilMs === Number.NEGATIVE_INFINITY) return wantedCount > 0 ? 'some' : 'none';
-    if (this.nowMs < this.wholeUntilMs) return 'all';
-    // A relay that still needs all batches learns of their end only from a frame.
-    this.wholeUntilMs = Number.NEGATIVE_INFINITY;
-    this.hurry();
+    if (this.wholeUntilMs > Number.NEGATIVE_INFINITY) {
+      if (this.nowMs < this.wholeUntilMs) return 'all';
+      // A relay that still needs all batches learns of their end only from a frame.
+      this.wholeUntilMs = Number.NEGATIVE_INFINITY;
+      this.hurry();
+    }
     return wantedCount > 0 ? 'some' : 'none';
   }
 

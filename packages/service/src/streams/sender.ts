@@ -6,9 +6,11 @@
 
 import type { Channel } from '../link/channel.js';
 import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
+import { baseAt, firstBase } from './bases.js';
 import type { DataFrames } from './data-frames.js';
+import { wants } from './interests.js';
 import { Selection, type SelectionHost } from './selection.js';
-import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
+import type { Start } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
 
@@ -202,7 +204,7 @@ export class Sender {
   end(stream: Stream): void {
     const { key, log } = stream;
     if (this.positionIn(stream) === log.next && this.channel.pacer?.isIdle !== false) return;
-    const { totals, proof } = this.baseAt(stream, log.next);
+    const { totals, proof } = baseAt(this.host.context.runtime, stream, log.next);
     this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
   }
 
@@ -296,7 +298,7 @@ export class Sender {
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
-        : this.baseAt(stream, copied?.first ?? log.first);
+        : baseAt(this.host.context.runtime, stream, copied?.first ?? log.first);
     const passed = this.host.awaitsAuthorOf(stream) && { passed: true as const };
     if (!this.channel.sendCounted(frameOf({ ...base, ...passed }))) return 'blocked';
     cursor.next = base.next;
@@ -305,11 +307,9 @@ export class Sender {
   }
 
   private mayWantAny(topics: readonly string[] | undefined): boolean {
-    const { subscriptions } = this.host;
-    if (topics === undefined || subscriptions.versionOf(this.channel) === undefined) return true;
-    return topics.some(
-      (one) => one === '' || subscriptions.subscribes(this.channel.neighbor.id, one),
-    );
+    const { channel, host } = this;
+    if (topics === undefined || host.subscriptions.versionOf(channel) === undefined) return true;
+    return topics.some((topic) => wants(host.subscriptions, channel, topic));
   }
 
   private sendBatch(stream: Stream, cursor: Cursor, stored: Stored): 'more' | 'blocked' {
@@ -344,37 +344,14 @@ export class Sender {
     return 'more';
   }
 
-  /** If messages for the neighbor were evicted, it begins before them, and a gap follows. */
   private startOf(stream: Stream, sinceMs: number): Base {
-    const { earliestMs, latestMs } = this.start as Start;
-    const span = stream.log.spanSince(earliestMs);
-    const base = this.baseAt(stream, span?.first ?? stream.log.firstSince(sinceMs));
-    const firstMs = span?.firstMs ?? stream.log.find(base.next)?.publishedMs ?? Infinity;
-    // If this peer has slept, the messages are older than they seem.
-    const sleptMs = sleepIn(clockOffsetOf(this.host.context.runtime) - stream.openedClockMs);
-    if (firstMs - sleptMs >= latestMs) return base;
-    return { ...base, vague: true, ...(span && !this.isRecent && { totals: undefined }) };
+    const neighbor = { start: this.start as Start, isRecent: this.isRecent };
+    return firstBase(this.host.context.runtime, stream, sinceMs, neighbor);
   }
 
   /** A node of 29134f90 ignores `vague` and `offset`. */
   private get isRecent(): boolean {
     return this.channel.understands('forgot');
-  }
-
-  private baseAt({ log, key, beganMs = -Infinity }: Stream, next: number): Base {
-    const { totals, lastMs, proof } = log.pastOf(next);
-    const ages = { ageMs: this.ageOf(lastMs), streamAgeMs: this.ageOf(beganMs) };
-    const marks = log.marks.map(
-      (one) =>
-        [
-          one.next,
-          this.ageOf(one.lastMs) ?? 0,
-          this.ageOf(one.nextMs) ?? 0,
-          [...one.totals],
-        ] as const,
-    );
-    const past = { totals: totals && [...totals], proof, ...(marks.length > 0 && { marks }) };
-    return { type: 'base', stream: key, next, ...ages, ...past };
   }
 
   private sendPart(current: NonNullable<Sender['current']>): boolean {
@@ -392,10 +369,5 @@ export class Sender {
     current.offset = end;
     if (end === size) this.endTransfer();
     return true;
-  }
-
-  private ageOf(atMs: number): number | undefined {
-    const ageMs = Math.floor(this.host.context.runtime.monotonicMs() - atMs);
-    return Number.isFinite(ageMs) ? ageMs : undefined;
   }
 }

@@ -1,0 +1,37 @@
+/** Makes the `base` frames, which tell a neighbor at which message it goes on, and what it skips. */
+
+import type { Runtime } from '@hearsay/common/node/runtime';
+import type { Base } from '../wire/stream-message.js';
+import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
+import type { Stream } from './stream.js';
+
+/** If messages for the neighbor were evicted, it begins before them, and a gap follows. */
+export function firstBase(
+  runtime: Runtime,
+  stream: Stream,
+  sinceMs: number,
+  { start, isRecent }: { readonly start: Start; readonly isRecent: boolean },
+): Base {
+  const span = stream.log.spanSince(start.earliestMs);
+  const base = baseAt(runtime, stream, span?.first ?? stream.log.firstSince(sinceMs));
+  const firstMs = span?.firstMs ?? stream.log.find(base.next)?.publishedMs ?? Infinity;
+  // If this peer has slept, the messages are older than they seem.
+  const sleptMs = sleepIn(clockOffsetOf(runtime) - stream.openedClockMs);
+  if (firstMs - sleptMs >= start.latestMs) return base;
+  return { ...base, vague: true, ...(span && !isRecent && { totals: undefined }) };
+}
+
+export function baseAt(runtime: Runtime, stream: Stream, next: number): Base {
+  const { log, key, beganMs = -Infinity } = stream;
+  const ageOf = (atMs: number) => {
+    const ageMs = Math.floor(runtime.monotonicMs() - atMs);
+    return Number.isFinite(ageMs) ? ageMs : undefined;
+  };
+  const { totals, lastMs, proof } = log.pastOf(next);
+  const ages = { ageMs: ageOf(lastMs), streamAgeMs: ageOf(beganMs) };
+  const marks = log.marks.map(
+    (one) => [one.next, ageOf(one.lastMs) ?? 0, ageOf(one.nextMs) ?? 0, [...one.totals]] as const,
+  );
+  const past = { totals: totals && [...totals], proof, ...(marks.length > 0 && { marks }) };
+  return { type: 'base', stream: key, next, ...ages, ...past };
+}

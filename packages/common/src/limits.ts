@@ -619,12 +619,14 @@ export const LIMITS = {
 
   /** Messages in a batch. They all reach the listeners in one step. */
   batchMessagesMax: 1_024,
-  /** Bytes after which the next batch begins, so that most batches fit into one frame. */
-  batchBytesMax: 61_440,
+  /** Bytes of a batch of several messages. With its header, it fits into one frame. */
+  batchBytesMax: 180_000,
   /** Milliseconds for which a batch stays open while each turn brings more messages. */
   batchMs: 1,
   /** Bytes of a batch in one frame. A larger batch takes several, and other messages can pass. */
   framePartBytesMax: 65_536,
+  /** The same on a fast link, where a frame costs more time than its bytes do. */
+  fastPartBytesMax: 184_320,
   /** Bytes of any binary frame: the totals of `countedTopicsMax` long topics fit. */
   frameBytesMax: 196_608,
   /**

@@ -118,8 +118,9 @@ export class Channel {
 
   /** An older neighbor joins no pieces, so on a slow link it needs short frames. */
   get partBytesMax(): number {
-    const bytesMax = this.pacer || this.isKnownAsFast ? Infinity : bytesPerReply;
-    return Math.min(bytesMax, this.context.limits.framePartBytesMax);
+    const { framePartBytesMax, fastPartBytesMax } = this.context.limits;
+    if (this.pacer?.sendsWhole(fastPartBytesMax)) return fastPartBytesMax;
+    return Math.min(this.pacer || this.isKnownAsFast ? Infinity : bytesPerReply, framePartBytesMax);
   }
 
   get bytesInFlight(): number {

@@ -67,6 +67,10 @@ export class Pacer {
     return this.sentPieces - this.flights.length;
   }
 
+  sendsWhole(frameBytes: number): boolean {
+    return frameBytes <= this.limitBytes / 2;
+  }
+
   add(frame: FrameBytes): void {
     const unusedMs = this.context.runtime.monotonicMs() - this.usedMs;
     if (unusedMs > expiry.ms + expiry.roundTrips * this.roundTripMs)

@@ -11,7 +11,7 @@
  */
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import { type Batch, type BatchHead, BatchWriter, type NewEntry } from '../wire/batch.js';
+import { type Batch, BatchWriter, type NewEntry } from '../wire/batch.js';
 import type { Sender } from './sender.js';
 import type { Stream } from './stream.js';
 import { type NewBatch, type Stored, topicsOf } from './stream-log.js';
@@ -55,6 +55,8 @@ export class OwnStream {
   /** Whether the publisher must wait. `onRoom` follows. */
   isFull = false;
   onRoom: (() => void) | undefined;
+  /** The time of day on the latest batch. */
+  sentAt = 0;
   private readonly writer = new BatchWriter();
   private topics: Stored['topics'] = '';
   private openedMs = 0;
@@ -65,7 +67,8 @@ export class OwnStream {
   /** The bytes that were added since the stream has become full. */
   private excessBytes = 0;
   private readonly bufferBytes: number;
-  private sentAt = 0;
+  /** A small retention needs small batches, because it evicts them whole. */
+  private readonly batchBytes: number;
   private listeners: { bytes: number; onSent: SentListener }[] = [];
   private readonly lags = new WeakMap<Sender, Lag>();
   private checkedMs = 0;
@@ -80,6 +83,8 @@ export class OwnStream {
   ) {
     const { limits, settings } = host.context;
     this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
+    const fittingBytes = Math.max(this.bufferBytes / 8, limits.framePartBytesMax);
+    this.batchBytes = Math.min(limits.batchBytesMax, fittingBytes);
     this.timer = host.context.timers.create(() => this.check());
   }
 
@@ -88,12 +93,9 @@ export class OwnStream {
     return this.excessBytes + bytes <= this.bufferBytes;
   }
 
-  /** The place of the next message. */
-  get head(): BatchHead {
-    const { author, run, log } = this.stream;
-    const { count } = this.writer;
-    const sentAt = count > 0 ? this.sentAt : this.host.context.runtime.wallMs();
-    return { author, run, first: log.next + count, sentAt };
+  /** The number of the next message. */
+  get next(): number {
+    return this.stream.log.next + this.writer.count;
   }
 
   /** Copies a message into the open batch. @param bytes the size of the content. */
@@ -101,9 +103,9 @@ export class OwnStream {
     const { runtime, limits } = this.host.context;
     const { writer } = this;
     const { topic = '' } = entry;
-    const isAlone = bytes >= limits.batchBytesMax;
+    const isAlone = bytes >= limits.framePartBytesMax;
     if (this.isFull) this.excessBytes += bytes;
-    if (isAlone) this.seal();
+    if (writer.count > 0 && (isAlone || writer.bytes + bytes > this.batchBytes)) this.sealFull(0);
     if (writer.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
       this.openedMs = runtime.monotonicMs();
@@ -116,10 +118,15 @@ export class OwnStream {
     writer.add(entry, bytes, isAlone);
     this.idleTurns = 0;
     if (onSent !== undefined) this.listeners.push({ bytes, onSent });
-    if (!isAlone && writer.bytes < limits.batchBytesMax && writer.count < limits.batchMessagesMax)
-      return;
-    // After a few batches the turn must end, so that a loop cannot starve the sockets.
-    this.turnBytes += Math.max(bytes, writer.bytes, limits.batchBytesMax);
+    // The next message probably has the same size, and should not begin a batch as the turn ends.
+    const isFilled = isAlone || writer.bytes + bytes > this.batchBytes;
+    if (isFilled || writer.count >= limits.batchMessagesMax) this.sealFull(bytes);
+  }
+
+  /** After a few batches the turn must end, so that a loop cannot starve the sockets. */
+  private sealFull(lastBytes: number): void {
+    const { framePartBytesMax } = this.host.context.limits;
+    this.turnBytes += Math.max(lastBytes, this.writer.bytes, framePartBytesMax);
     this.isFull ||= this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
@@ -147,13 +154,12 @@ export class OwnStream {
 
   /** Ends the current batch. */
   seal(): void {
-    const { writer, listeners, head } = this;
+    const { writer, listeners, sentAt, next } = this;
     if (writer.count === 0) return;
-    const { header, parts } = writer.finish(
-      { ...head, first: this.stream.log.next },
-      this.host.sign,
-    );
-    const stored = this.store(head.first - 1, header, this.topics, parts);
+    const { author, run, log } = this.stream;
+    const head = { author, run, first: log.next, sentAt };
+    const { header, parts } = writer.finish(head, this.host.sign);
+    const stored = this.store(next - 1, header, this.topics, parts);
     if (listeners.length > 0) watch(stored, listeners.splice(0));
   }
 

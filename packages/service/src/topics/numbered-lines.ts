@@ -62,7 +62,8 @@ export class NumberedLines implements Route {
   nextPlace(): BatchHead | undefined {
     const own = this.streams.openOwn();
     own.seal();
-    return own.head;
+    const { author, run } = own.stream;
+    return { author, run, first: own.next, sentAt: this.context.peer.runtime.wallMs() };
   }
 
   addOwn(

@@ -85,9 +85,9 @@ export class Publisher {
   private addToBatch(message: Checked, onSent: SentListener | undefined): Sent {
     const { streams } = this.parts;
     const own = streams.openOwn();
-    const { first, sentAt } = own.head;
+    const { next } = own;
     own.add(message, message.bytes, onSent);
-    return new Batched(own.stream, first, sentAt, streams.senders.size);
+    return new Batched(own.stream, next, own.sentAt, streams.senders.size);
   }
 
   private record({ topic, content, isLarge, bytes }: Checked, sent: Sent): void {

@@ -69,19 +69,23 @@ describe('the tree of a stream', () => {
   });
 });
 
-test('batchMessagesMax, batchBytesMax, framePartBytesMax: messages share frames of a bounded size', () => {
+test('batchMessagesMax, batchBytesMax, framePartBytesMax, fastPartBytesMax: messages share frames of a bounded size', () => {
   const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).burst(1, ['0']).wait(500);
   const frames = cluster.tapFrames();
   cluster.burst(1, numbered(1, 2 * LIMITS.batchMessagesMax)).wait(100);
   expect(dataOf(frames.splice(0))).toHaveLength(2);
-  cluster.burst(1, kilobytes(200)).wait(100);
-  expect(dataOf(frames.splice(0))).toHaveLength(Math.ceil((200_000 * 0.9) / LIMITS.batchBytesMax));
-  cluster.burst(1, [patternBytes(3 * LIMITS.framePartBytesMax)]).wait(100);
-  expect(
-    dataOf(frames)
-      .map(({ bytes }) => bytes)
-      .slice(0, 3),
-  ).toEqual(Array(3).fill(LIMITS.framePartBytesMax));
+  // The link has carried few bytes so far, so it does not count as fast.
+  const sizesOf = (content: Uint8Array[] | string[]) => {
+    cluster.burst(1, content).wait(100);
+    return dataOf(frames.splice(0)).map(({ bytes }) => bytes);
+  };
+  const large = [patternBytes(3 * LIMITS.fastPartBytesMax)];
+  expect(sizesOf(large)[0]).toBe(LIMITS.framePartBytesMax);
+  expect(sizesOf(large).slice(0, 3)).toEqual(Array(3).fill(LIMITS.fastPartBytesMax));
+  expect(sizesOf(kilobytes(500))).toHaveLength(Math.ceil((500_000 * 0.9) / LIMITS.batchBytesMax));
+  // A message that would make its batch too long for one frame begins the next.
+  const mixed = [60_000, 50_000, 20_000, 60_000].map((bytes) => patternBytes(bytes));
+  expect(sizesOf(mixed).map((bytes) => Math.round(bytes / 10_000))).toEqual([13, 6]);
 });
 
 describe('backpressure', () => {

@@ -355,7 +355,7 @@ function mapsPlan(rng: number): Plan {
     limits: {
       ...oneOf({}, { mapTombstonesMax: between(1, 3) }),
       ...oneOf({}, {}, {}, {}, { mapEntriesMax: between(2, 10) }),
-      ...oneOf({}, { framePartBytesMax: 100, streamWindowBytes: 1_000 }),
+      ...oneOf({}, { framePartBytesMax: 100, fastPartBytesMax: 200, streamWindowBytes: 1_000 }),
     },
     faults: rng % 2 === 0 ? base : [...base, split],
   });

@@ -126,7 +126,7 @@ export class Liveness {
 
   /** Starts a fast probe with `--detect fast`. Otherwise the next request notices the loss. */
   disconnected(neighbor: Neighbor): void {
-    const { runtime, settings, random } = this.context;
+    const { runtime, settings, random, limits } = this.context;
     const watch = this.watches.get(neighbor.id);
     if (neighbor.isResting)
       watch?.intervalTimer.after(random.fraction() * settings.livenessIntervalMs);
@@ -134,23 +134,28 @@ export class Liveness {
     if (watch === undefined || settings.detect !== 'fast') return;
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;
     // One attempt is added, because a process that is ending may still accept the first connection.
-    this.probeFast(watch, 0, settings.strikesMax + 1, neighbor.isAdjacent);
+    const probe = () => this.probeFast(watch, 0, settings.strikesMax + 1);
+    // The adjacent members go first. Otherwise all would find the death, and each tell the others.
+    if (neighbor.isInRing && !neighbor.isAdjacent)
+      this.probeAfter(watch, (settings.strikesMax + 3) * limits.quickLookPauseMs, probe);
+    else probe();
+  }
+
+  private probeAfter(watch: Watch, pauseMs: number, step: () => void): void {
+    const timer = this.context.timers.create(step);
+    timer.after(pauseMs);
+    watch.cancelFastProbe = () => timer.clear();
   }
 
   /** @param refusals the strikes of this fast probe, which do not add to those of the intervals. */
-  private probeFast(watch: Watch, refusals: number, attemptsLeft: number, wasAdjacent: boolean) {
-    const { runtime, timers, settings, limits } = this.context;
+  private probeFast(watch: Watch, refusals: number, attemptsLeft: number): void {
+    const { runtime, settings, limits } = this.context;
     const { neighbor } = watch;
     const startMs = runtime.monotonicMs();
-    const continueAfter = (pauseMs: number, step: () => void): void => {
-      const timer = timers.create(step);
-      timer.after(pauseMs);
-      watch.cancelFastProbe = () => timer.clear();
-    };
     const done = (outcome: OneShotRequestOutcome): void => {
       // The neighbor runs. If it does not reconnect, this peer may be hanging up on its dials.
       if (outcome.kind === 'answered' && settings.dialsFromBothEnds)
-        return continueAfter(limits.hangUpPauseMs, () => this.neighbors.redial(neighbor));
+        return this.probeAfter(watch, limits.hangUpPauseMs, () => this.neighbors.redial(neighbor));
       const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
       if (reason !== 'refused' && reason !== 'closed' && reason !== 'hung-up') return;
       const counted = this.strikesFor(reason, runtime.monotonicMs() - startMs);
@@ -165,11 +170,7 @@ export class Liveness {
       } else if (attemptsLeft > 1) {
         const isHangUp = reason !== 'refused' && counted > 0;
         const pauseMs = isHangUp ? limits.hangUpPauseMs : limits.quickLookPauseMs;
-        // If all members found a death at the same time, each would tell all the others.
-        const lagMs = neighbor.isInRing && !wasAdjacent ? limits.quickLookPauseMs / 2 : 0;
-        continueAfter(pauseMs + lagMs, () =>
-          this.probeFast(watch, strikes, attemptsLeft - 1, wasAdjacent),
-        );
+        this.probeAfter(watch, pauseMs, () => this.probeFast(watch, strikes, attemptsLeft - 1));
       }
     };
     const connectTimeoutMs = Math.max(settings.livenessIntervalMs, limits.dialMs);

@@ -11,7 +11,8 @@
  * 3. It asks one idle neighbor after the other, which finds a link that was cut.
  * 4. It asks a neighbor that stays silent although it was sent something.
  * 5. If an answer in steps 1 or 3 is late, it asks all neighbors, since the members that watch them
- *    may have failed too.
+ *    may have failed too. After a false alarm it first waits for two strikes, or the requests of
+ *    all members on a busy machine would make ever more answers late.
  * 6. The service asks a member that others suspect.
  *
  * Traffic from a neighbor saves the request in steps 1 to 5.
@@ -30,6 +31,9 @@ const lateIntervals = 0.25;
 const freshIntervals = 0.1;
 /** A neighbor that only receives is asked after this much silence. */
 const oneWayIntervals = 2;
+/** A false alarm is remembered this long for each neighbor, since it has cost a request to each. */
+const waryIntervals = 0.5;
+const certainStrikes = 2;
 
 interface Link {
   readonly neighbor: Neighbor;
@@ -49,6 +53,9 @@ export class WatchRing implements ProtocolExtension {
   private roundMs = 0;
   /** These neighbors were asked in this round, and have not answered yet. */
   private readonly awaited = new Set<Neighbor>();
+  /** These were late, and have neither answered nor got their second strike. */
+  private readonly late = new Set<Neighbor>();
+  private waryUntilMs = Number.NEGATIVE_INFINITY;
   private readonly lateTimer: Timer;
 
   constructor(
@@ -79,6 +86,7 @@ export class WatchRing implements ProtocolExtension {
     if (link === undefined) return;
     link.silenceTimer.clear();
     this.links.delete(neighbor);
+    this.late.delete(neighbor);
     this.order.splice(this.placeOf(neighbor), 1);
     neighbor.isInRing = false;
     this.markAdjacent();
@@ -102,6 +110,8 @@ export class WatchRing implements ProtocolExtension {
 
   answered(neighbor: Neighbor): void {
     if (this.awaited.delete(neighbor) && this.awaited.size === 0) this.lateTimer.clear();
+    if (this.late.delete(neighbor))
+      this.waryUntilMs = this.roundMs + this.msOf(waryIntervals * this.order.length);
   }
 
   /** This must be called once an interval. */
@@ -119,6 +129,9 @@ export class WatchRing implements ProtocolExtension {
       const { framesSinceHeard = 0 } = neighbor.connection ?? {};
       if (framesSinceHeard > 0 && neighbor.heardMs < silentSinceMs) this.liveness.ask(neighbor);
     }
+    const failed = [...this.late].filter((one) => this.liveness.strikesOf(one) >= certainStrikes);
+    for (const neighbor of failed) this.late.delete(neighbor);
+    if (failed.length > 0) this.askAll(nowMs - this.msOf(1));
     if (this.awaited.size === 0) return;
     // A neighbor that is always slow to answer is no sign of a failure.
     const usualMs = Math.max(...[...this.awaited].map(({ rttMs = 0 }) => 2 * rttMs));
@@ -144,12 +157,16 @@ export class WatchRing implements ProtocolExtension {
   }
 
   private askAllIfLate(): void {
-    const isSilent = ({ heardMs }: Neighbor) => heardMs < this.roundMs;
-    if (![...this.awaited].some(isSilent)) return;
+    const silent = [...this.awaited].filter(({ heardMs }) => heardMs < this.roundMs);
+    for (const neighbor of silent) this.late.add(neighbor);
+    if (silent.length > 0 && this.roundMs >= this.waryUntilMs) this.askAll(this.roundMs);
+  }
+
+  private askAll(silentSinceMs: number): void {
     // Members that have failed together get their strikes at about the same time.
     const earlierMs = this.msOf(lateIntervals);
     for (const { neighbor } of this.order)
-      if (isSilent(neighbor)) this.liveness.ask(neighbor, earlierMs);
+      if (neighbor.heardMs < silentSinceMs) this.liveness.ask(neighbor, earlierMs);
   }
 
   /** The neighbor has failed, has another successor, or takes traffic for this peer's answer. */

@@ -22,6 +22,9 @@ import { knowsDirectLines } from '../wire/compat/member-record.js';
 import { endContest, isLive, type MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
 
+/** So many members dial a newcomer in one interval, if it is slow to dial them. */
+const dialsPerInterval = 4;
+
 export class MemberProbes {
   private readonly intervalTimer: Timer;
   private readonly measureTimer: Timer;
@@ -31,8 +34,8 @@ export class MemberProbes {
   private measuringCount = 0;
   private turns = 0;
   private waiting: (() => void)[] = [];
-  /** These live members were no neighbors in the last interval. */
-  private unconnected = new Set<NodeId>();
+  /** The live members that are no neighbors, with the intervals that they have left to connect. */
+  private unconnected = new Map<NodeId, number>();
   private revision = -1;
   private readonly probedOnce = new WeakSet<Neighbor>();
 
@@ -90,28 +93,30 @@ export class MemberProbes {
     if (this.round.length === 0) this.round = this.shuffledOthers();
     const entry = this.round.pop();
     if (entry === undefined || !isLive(entry.status)) return;
+    if ((this.unconnected.get(entry.claim.address) ?? 0) > 0) return;
     this.turns += 1;
     const isSkipped = health.isCongested || this.turns % limits.neighborProbeIntervals !== 0;
     if (!this.context.isAnswering(entry.claim.address)) this.probeNow(entry);
     else if (!isSkipped) this.probeNeighbor(entry);
   }
 
-  /** A new member dials all others, so they give it an interval before they dial it. */
+  /** A new member dials all others. If they all dialed it at once, the handshakes would fail. */
   private lookAtMesh(): void {
     const { neighbors, partners, peer } = this.context;
     const { live, revision } = this.members;
     const before = this.unconnected;
     if (revision === this.revision && live.size === partners.size + 1 && before.size === 0) return;
     this.revision = revision;
-    this.unconnected = new Set();
+    this.unconnected = new Map();
+    const newWait = () => 1 + peer.random.below(Math.ceil(live.size / dialsPerInterval));
     for (const entry of live) {
       const { address } = entry.claim;
       const neighbor = neighbors.get(address);
       if (neighbor?.isAdjacent) this.probeOnce(entry, neighbor);
       else if (!neighbor && entry.status === 'alive' && address !== peer.selfId)
-        this.unconnected.add(address);
+        this.unconnected.set(address, (before.get(address) ?? newWait() + 1) - 1);
     }
-    const missing = [...this.unconnected].filter((address) => before.has(address));
+    const missing = [...this.unconnected].flatMap(([address, left]) => (left > 0 ? [] : address));
     if (missing.length > 0) neighbors.introduce(missing);
   }
 

@@ -52,6 +52,40 @@ describe('the cost', () => {
     expect(bytesPerSecond(cluster, 12)).toBeLessThan(1_000);
   });
 
+  test('stays low if all members are so busy that some of their answers are late', () => {
+    const cluster = new LanCluster().form(20);
+    const lines = cluster.tapLines();
+    for (let turn = 0; turn < 60; turn += 1) {
+      const busy = range(1, 20).filter((port) => port % 3 === turn % 3);
+      for (const port of busy) cluster.peerAt(port).suspend();
+      cluster.wait(700);
+      for (const port of busy) cluster.peerAt(port).resume();
+    }
+    const requests = lines.filter((line) => line.startsWith('Liveness Request')).length;
+    expect(requests / 42 / 20).toBeLessThan(3.5);
+  });
+
+  test('of a query is a few lines for each member, also if one link is cut', () => {
+    const cluster = new LanCluster().form(20).cut([near], [far]);
+    const lines = cluster.tapLines();
+    cluster.tryAsk(near, 'load');
+    const asked = (port: number) => recordsOf(cluster.peerAt(port), 'query-received').length;
+    expect(range(1, 20).map(asked)).toEqual(Array(20).fill(1));
+    expect(lines.filter((line) => line.startsWith('Query:')).length).toBeLessThan(4 * 20);
+  });
+
+  test('of a slow newcomer is not a dial from all members at once', () => {
+    const cluster = new LanCluster().form(24);
+    const dials = range(1, 24).map((port) => vi.spyOn(cluster.peerAt(port), 'dial'));
+    cluster.join(99, 'slow', [1]);
+    // The newcomer reaches its contact, and none of its other dials is answered.
+    for (const port of range(2, 24)) cluster.blockDialsTo(port);
+    const dialers = () => dials.filter(({ mock }) => mock.calls.some(([to]) => to.port === 99));
+    cluster.wait(2_500);
+    expect(dialers().length).toBeLessThan(12);
+    expect(cluster.wait(10_000).agent(99).neighbors()).toHaveLength(24);
+  });
+
   test.each<[string, (cluster: LanCluster) => unknown]>([
     ['a join', (cluster) => cluster.join(99, 'new', [1])],
     ['a new tag', (cluster) => cluster.agent(5).setTags({ role: 'db' })],
@@ -137,6 +171,16 @@ describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
     expectDeaths(cluster, 12, [4, 5, 6], 7_800);
   });
 
+  test('after a false alarm, members that freeze together are found two seconds later', () => {
+    const cluster = formed();
+    cluster.peerAt(2).suspend();
+    cluster.wait(1_600).peerAt(2).resume();
+    const frozen = range(2, 12);
+    cluster.wait(100);
+    for (const port of frozen) cluster.peerAt(port).suspend();
+    expectDeaths(cluster, 12, frozen, 9_800);
+  });
+
   test('both sides know of a partition within eight seconds, and meet again after it', () => {
     const cluster = formed().cut(range(1, 6), range(7, 12));
     expectDeaths(cluster, 6, range(7, 12), 7_800);
@@ -177,6 +221,9 @@ test('members that cannot dial each other hear of each other, and are watched', 
   cluster.form(7).agent(4).setTags({ role: 'db' });
   cluster.wait(50);
   for (const port of range(1, 7)) expect(cluster.memberAt(port, 4)?.tags).toEqual({ role: 'db' });
+  cluster.tryAsk(4, 'load');
+  for (const port of range(1, 7))
+    expect(recordsOf(cluster.peerAt(port), 'query-received')).toHaveLength(1);
   cluster.peerAt(4).suspend();
   expectDeaths(cluster, 7, [4], 7_800);
 });

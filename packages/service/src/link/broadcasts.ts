@@ -36,7 +36,10 @@ export class Broadcasts {
   /** Texts in the message list that were not forwarded, so that repair must not send them. */
   private readonly unforwarded: BoundedMap<string, true>;
   /** Broadcasts wait for the end of the batch, as gossip does: more neighbors may send a copy. */
-  private readonly pending = new Map<string, { kept: KeptLine; alreadyHave: NodeId[] }>();
+  private readonly pending = new Map<
+    string,
+    { kept: KeptLine; alreadyHave: NodeId[]; isDirect: boolean }
+  >();
 
   constructor(private readonly context: ServiceContext) {
     this.unforwarded = new BoundedMap(context.peer.limits.recentMessagesMax);
@@ -108,7 +111,8 @@ export class Broadcasts {
         this.unforwarded.delete(text);
         if (kept.isHistory) return;
         if (this.pending.size === 0) runtime.requestBatchEnd();
-        this.pending.set(text, { kept, alreadyHave: [from, author] });
+        const isDirect = body.type === 'Query' && body.direct === true;
+        this.pending.set(text, { kept, alreadyHave: [from, author], isDirect });
         // What this peer says about the content must not overtake it.
         if (body.type === 'Large') this.forwardPending();
       },
@@ -124,9 +128,10 @@ export class Broadcasts {
 
   forwardPending(): void {
     if (this.pending.size === 0) return;
-    for (const [text, { kept, alreadyHave }] of this.pending) {
-      const sentTo = this.context.sendToPartners(text, ({ id }) => alreadyHave.includes(id));
-      kept.recordRecipients(sentTo);
+    for (const [text, { kept, alreadyHave, isDirect }] of this.pending) {
+      const isSkipped = ({ id, isInRing, isAdjacent }: Neighbor) =>
+        alreadyHave.includes(id) || (isDirect && isInRing && !isAdjacent);
+      kept.recordRecipients(this.context.sendToPartners(text, isSkipped));
     }
     this.pending.clear();
   }

@@ -1,6 +1,8 @@
 /**
- * A query is flooded, and each member with the tags answers straight back. A request goes directly
- * to one member, whose responders see it as a query without tags.
+ * A query is flooded, and each member with the tags answers straight back. If its author reaches all
+ * members of a ring itself, they pass it only to the adjacent ones, which covers a link that was
+ * cut in silence. A request goes directly to one member, whose responders see it as a query without
+ * tags.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -17,14 +19,13 @@ import type { Broadcasts, Envelope } from '../link/broadcasts.js';
 import { hasTags } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Done, QueryOptions, Reply, Responder } from '../types.js';
-import type { Broadcast, BroadcastBody, DirectMessage } from '../wire/agent-message.js';
+import type { Broadcast, DirectMessage, QueryBody } from '../wire/agent-message.js';
 import { type Direct, decodeDirectFrame } from '../wire/direct-frame.js';
 import type { Answers } from './answers.js';
 import { SeenRequests } from './seen-requests.js';
 import { Unanswered } from './unanswered.js';
 
 type Draft = { -readonly [Field in keyof Query]: Query[Field] };
-type QueryBody = Omit<BroadcastBody & { readonly type: 'Query' }, 'type'>;
 
 /** A responder's promises and closures take about this much for each request. */
 const overheadBytes = 512;
@@ -60,7 +61,8 @@ export class Queries {
   ): void {
     const { limits, selfId, runtime } = this.context.peer;
     const body = { type: 'Query', text, tags, ms: timeoutMs } as const;
-    const line = this.broadcasts.write(body);
+    const direct = this.reachesAll() && this.broadcasts.write({ ...body, direct: true });
+    const line = direct || this.broadcasts.write(body);
     if (line === undefined) {
       const message =
         `a query and its tags must fit into a message of ${limits.messageBytesMax} bytes: ` +
@@ -88,6 +90,18 @@ export class Queries {
       },
     });
     this.answer(envelope, body);
+  }
+
+  private reachesAll(): boolean {
+    const { partners } = this.context;
+    const [, ...others] = this.members.list.live;
+    return (
+      others.length > 0 &&
+      others.every(({ claim }) => {
+        const neighbor = this.context.neighbors.get(claim.address);
+        return neighbor?.isInRing === true && neighbor.isAnswering && partners.has(neighbor);
+      })
+    );
   }
 
   /** Forwards and answers a query that a neighbor has flooded. */

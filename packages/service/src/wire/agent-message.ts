@@ -45,9 +45,16 @@ export interface MemberClaim {
 }
 
 /** A text on a topic, the hash of a large message, or a query. */
-export type BroadcastBody =
-  | TopicBody
-  | { readonly type: 'Query'; readonly text: string; readonly tags: Tags; readonly ms: number };
+export type BroadcastBody = TopicBody | QueryBody;
+
+export interface QueryBody {
+  readonly type: 'Query';
+  readonly text: string;
+  readonly tags: Tags;
+  readonly ms: number;
+  /** The author has sent the query to every member itself. */
+  readonly direct?: true;
+}
 
 /** `Type:ts:ip:port:n:body`, for all peers that offer the extension. */
 export interface Broadcast {

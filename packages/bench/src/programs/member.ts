@@ -6,7 +6,8 @@ export type MemberNews =
   | { readonly kind: 'complete' }
   | { readonly kind: 'dead'; readonly name: string };
 
-const [name = '', members = '', ...connect] = process.argv.slice(2);
+/** The name is the number of the members that have started earlier. */
+const [name = '', ...connect] = process.argv.slice(2);
 const tell = (news: MemberNews) => process.send?.(news);
 process.on('disconnect', () => process.exit());
 
@@ -16,7 +17,7 @@ const peer = await createPeer({ profile: 'lan', host: '127.0.0.1', name, secret,
 peer.on('member-dead', (member) => tell({ kind: 'dead', name: member.name }));
 tell({ kind: 'started', address: peer.address });
 const check = setInterval(() => {
-  if (peer.neighbors().length + 1 < Number(members)) return;
+  if (peer.neighbors().length < Number(name)) return;
   clearInterval(check);
   tell({ kind: 'complete' });
-}, 500);
+}, 100);

@@ -5,7 +5,7 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import type { MemberNews } from '../programs/member.js';
 import { checkMs, type System } from '../system.js';
 
-/** Milliseconds for a member to start, and for the mesh to form, on a busy machine. */
+/** Milliseconds for a member to start and to connect, on a busy machine. */
 const formMs = 120_000;
 const detectionMsMax = 30_000;
 
@@ -23,18 +23,17 @@ export const lanMembers: System<'pids' | 'kill'> = async ({ nodes }) => {
   };
   process.on('exit', end);
   for (let node = 0; node < nodes; node += 1) {
-    const child = fork(program, [`${node}`, `${nodes}`, ...addresses.slice(0, 1)], { env });
+    const child = fork(program, [`${node}`, ...addresses.slice(0, 1)], { env });
     children.push(child);
     child.on('message', (news: MemberNews) => {
       if (news.kind === 'started') addresses.push(news.address);
       else if (news.kind === 'complete') completeCount += 1;
       else accusers.set(news.name, (accusers.get(news.name) ?? 0) + 1);
     });
-    if ((await msUntil(() => addresses.length > node, formMs)) === null)
-      throw new Error(`member ${node} did not start`);
+    // All handshakes share this machine, so the members join one by one, as in a rolling deploy.
+    if ((await msUntil(() => completeCount > node, formMs)) === null)
+      throw new Error(`member ${node} did not connect to all earlier ones`);
   }
-  if ((await msUntil(() => completeCount === nodes, formMs)) === null)
-    throw new Error(`only ${completeCount} of ${nodes} members have connected to all others`);
   let running = nodes;
   return {
     pids: children.map(({ pid }) => pid as number),

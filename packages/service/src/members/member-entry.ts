@@ -63,10 +63,13 @@ export class NameIndex {
     if (named?.delete(entry) && named.size === 0) this.byName.delete(name);
   }
 
-  /** The other entries with the same name, except those that a later run has replaced. */
+  /** The entries with a name, except those that a later run has replaced. */
+  named(name: string | undefined): MemberEntry[] {
+    return [...(this.byName.get(name) ?? [])].filter(({ identity }) => identity !== 'replaced');
+  }
+
   namesakesOf(entry: MemberEntry): MemberEntry[] {
-    const named = [...(this.byName.get(entry.claim.profile.name) ?? [])];
-    return named.filter((one) => one !== entry && one.identity !== 'replaced');
+    return this.named(entry.claim.profile.name).filter((one) => one !== entry);
   }
 }
 

@@ -77,7 +77,7 @@ export class MemberList {
   revision = 0;
   readonly own: OwnRecord;
   readonly exchange: ListExchange;
-  private readonly names = new NameIndex();
+  readonly names = new NameIndex();
   private readonly changeRates: RateLimiter;
 
   constructor(
@@ -266,6 +266,7 @@ export class MemberList {
     this.former.delete(entry);
     this.names.delete(entry);
     this.entries.delete(entry.claim.address);
+    this.revision += 1;
   }
 
   private isStillAnswering(address: NodeId): boolean {

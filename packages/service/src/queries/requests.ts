@@ -26,7 +26,7 @@ export class Requests {
   private count = 0;
   private openCount = 0;
   private idStart = '';
-  /** The entries by name and by address, for as long as the member list stays the same. */
+  /** The entries that each name or address has found, for as long as the member list stays the same. */
   private readonly index = new Map<string, MemberEntry[]>();
   private revision = -1;
 
@@ -113,18 +113,15 @@ export class Requests {
   }
 
   private entriesOf(member: string): MemberEntry[] {
-    const { entries, revision } = this.members.list;
-    if (revision !== this.revision) {
-      this.revision = revision;
-      this.index.clear();
-      for (const [address, entry] of entries) {
-        if (entry.identity === 'replaced') continue;
-        for (const key of new Set([address, entry.claim.profile.name ?? address]))
-          this.index.set(key, [...(this.index.get(key) ?? []), entry]);
-      }
-    }
-    // The list forgets former members without a new revision.
-    const isListed = (one: MemberEntry) => entries.get(one.claim.address) === one;
-    return this.index.get(member)?.filter(isListed) ?? [];
+    const { entries, names, revision } = this.members.list;
+    if (revision !== this.revision) this.index.clear();
+    this.revision = revision;
+    const known = this.index.get(member);
+    if (known !== undefined) return known;
+    const found = new Set(names.named(member));
+    const atAddress = entries.get(member);
+    if (atAddress !== undefined && atAddress.identity !== 'replaced') found.add(atAddress);
+    if (found.size > 0) this.index.set(member, [...found]);
+    return [...found];
   }
 }

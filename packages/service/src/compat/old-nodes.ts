@@ -7,7 +7,7 @@ import { addressOf } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
-import { isLive } from '../members/member-entry.js';
+import { isLive, type MemberEntry } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Streams } from '../streams/streams.js';
 
@@ -106,13 +106,11 @@ export class OldNodes {
     const { runtime, limits } = this.context.peer;
     if (this.revision !== this.list.revision) {
       this.revision = this.list.revision;
-      const bridges = [...this.list.entries.values()].filter(
-        ({ claim }) => claim.profile.hasOldNeighbor === true,
-      );
+      const isBridge = ({ claim }: MemberEntry) => claim.profile.hasOldNeighbor === true;
       const wasNamed = this.isNamed;
-      this.isNamed = bridges.some(({ status }) => isLive(status));
+      this.isNamed = [...this.list.live].some((one) => isBridge(one) && isLive(one.status));
       // A partition may have taken the old node away together with its neighbor.
-      if (wasNamed && !this.isNamed && bridges.length > 0)
+      if (wasNamed && !this.isNamed && [...this.list.entries.values()].some(isBridge))
         this.namedUntilMs = runtime.monotonicMs() + limits.repairWindowMs;
     }
     if (!this.isNamed && !this.wasPresent) return false;

@@ -74,14 +74,14 @@ export class Receipts {
   }
 
   recipientsOf(topic: string | undefined): NamedMember[] {
-    const { entries, revision } = this.members.list;
+    const { entries, live, revision } = this.members.list;
     if (this.revision !== revision) this.recipients.clear();
     this.revision = revision;
     const subscribers = topic === undefined ? undefined : this.subscriptions.subscribersOf(topic);
     const known = this.recipients.get(subscribers);
     if (known !== undefined) return known;
     const recipients: NamedMember[] = [];
-    for (const address of subscribers ?? entries.keys()) {
+    for (const address of subscribers ?? [...live].map(({ claim }) => claim.address)) {
       const entry = address === this.context.peer.selfId ? undefined : entries.get(address);
       if (entry !== undefined && isLive(entry.status)) recipients.push(nameOf(entry));
     }

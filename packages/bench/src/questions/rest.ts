@@ -168,17 +168,22 @@ function clusterAnswer(rows: readonly Row[]): string {
   const costOf = (program: string, members: number) =>
     `${numberAt(rows, 'bytesPerS', { program, members })} bytes per second and ` +
     `${formatNumber(100 * medianAt(rows, 'cpu', { program, members }), 2)} % of a core`;
+  const secondsOf = (point: Row, column: string) =>
+    `${formatNumber(medianAt(rows, column, point) / 1_000, 1)} s`;
   const timeOf = (column: string) => {
     const [own, other] = [mesh, serfCluster].map((program) =>
-      formatNumber(medianAt(rows, column, { program, members: most }) / 1_000, 1),
+      secondsOf({ program, members: most }, column),
     );
-    return `${own} s (serf: ${other} s)`;
+    return `${own} (serf: ${other})`;
   };
+  const simulated = { program: simulation };
   return (
     ` With the profile \`lan\` and a secret, each of ${few} members uses ${costOf(mesh, few)}, ` +
     `and each of ${many} uses ${costOf(mesh, many)} (serf: ${costOf(serfCluster, many)}). ` +
     `Among ${most} members, all know of a killed one after ${timeOf('killedMs')}, and of a ` +
-    `frozen one after ${timeOf('frozenMs')}.`
+    `frozen one after ${timeOf('frozenMs')}. Among ${amounts.full.simulated} simulated members, ` +
+    `these times are ${secondsOf(simulated, 'killedMs')} and ${secondsOf(simulated, 'frozenMs')}, ` +
+    `and each sends ${numberAt(rows, 'bytesPerS', simulated)} bytes per second.`
   );
 }
 

@@ -152,7 +152,8 @@ export async function network(programs: readonly NodeProgram[], plan: Amounts): 
     return { deliveries, bytes, neighbors, cpuS: sum(usages.map(({ cpuS }) => cpuS)) };
   };
   await group.each(({ call }) => call('prepare', messageBytes, false));
-  const warm = await takeTurns(plan.forMs);
+  // All processes compile their code on the same few processors, which takes this long.
+  const warm = await takeTurns(10 * plan.forMs);
   const load = warm && (await takeTurns(plan.forMs));
   // After a loss, each further turn would only wait for its timeout.
   if (warm === undefined || load === undefined) return group.faults;

@@ -182,8 +182,9 @@ function clusterAnswer(rows: readonly Row[]): string {
     `and each of ${many} uses ${costOf(mesh, many)} (serf: ${costOf(serfCluster, many)}). ` +
     `Among ${most} members, all know of a killed one after ${timeOf('killedMs')}, and of a ` +
     `frozen one after ${timeOf('frozenMs')}. Among ${amounts.full.simulated} simulated members, ` +
-    `these times are ${secondsOf(simulated, 'killedMs')} and ${secondsOf(simulated, 'frozenMs')}, ` +
-    `and each sends ${numberAt(rows, 'bytesPerS', simulated)} bytes per second.`
+    `these times are ${secondsOf(simulated, 'killedMs')} and ` +
+    `${secondsOf(simulated, 'frozenMs')}, and each sends ` +
+    `${numberAt(rows, 'bytesPerS', simulated)} bytes per second.`
   );
 }
 

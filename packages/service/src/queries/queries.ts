@@ -1,8 +1,8 @@
 /**
- * A query is flooded, and each member with the tags answers straight back. If its author reaches all
- * members of a ring itself, they pass it only to the adjacent ones, which covers a link that was
- * cut in silence. A request goes directly to one member, whose responders see it as a query without
- * tags.
+ * A query is flooded, and each member with the tags answers straight back. If its author reaches
+ * all members of a ring itself, they pass it only to the adjacent ones, which covers a link that
+ * was cut in silence. A request goes directly to one member, whose responders see it as a query
+ * without tags.
  */
 
 import type { NodeId } from '@hearsay/common/address';

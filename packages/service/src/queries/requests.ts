@@ -26,7 +26,7 @@ export class Requests {
   private count = 0;
   private openCount = 0;
   private idStart = '';
-  /** The entries that each name or address has found, for as long as the member list stays the same. */
+  /** The entries that each name or address has found, until the member list changes. */
   private readonly index = new Map<string, MemberEntry[]>();
   private revision = -1;
 

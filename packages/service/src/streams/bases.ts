@@ -1,4 +1,4 @@
-/** Makes the `base` frames, which tell a neighbor at which message it goes on, and what it skips. */
+/** Makes the `base` frames, which tell a neighbor where it goes on, and what it skips. */
 
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Base } from '../wire/stream-message.js';

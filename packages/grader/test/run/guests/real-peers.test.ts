@@ -28,7 +28,7 @@ require('node:net').createServer((socket) => {
   if (riddle !== '') socket.write('RIDDLE ' + riddle + '\\n');
 }).listen(+process.argv[2], '127.0.0.1');`;
 
-/** With `naive`, it reads only the first line of each piece. With `chatty`, it writes each twice. */
+/** With `naive`, it reads only the first line of each piece. With `chatty`, it writes twice. */
 const peer = `
 const { connect, createServer } = require('node:net');
 const [port, habit] = process.argv.slice(2);
@@ -36,7 +36,8 @@ const me = '127.0.0.1:' + port;
 const [links, dialed, seen] = [new Set(), new Set([me]), new Set()];
 const spread = (line, except) => {
   seen.add(line);
-  for (const link of links) if (link !== except) link.write((line + '\\n').repeat(habit === 'chatty' ? 2 : 1));
+  const piece = (line + '\\n').repeat(habit === 'chatty' ? 2 : 1);
+  for (const link of links) if (link !== except) link.write(piece);
 };
 const add = (link) => links.add(link.on('error', () => {}).on('data', (piece) => {
   for (const line of String(piece).split('\\n').slice(0, habit === 'naive' ? 1 : -1)) {

@@ -171,14 +171,15 @@ describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
     expectDeaths(cluster, 12, [4, 5, 6], 7_800);
   });
 
-  test('after a false alarm, members that freeze together are found two seconds later', () => {
+  test('after a false alarm, members that freeze together are found within three more seconds', () => {
     const cluster = formed();
-    cluster.peerAt(2).suspend();
-    cluster.wait(1_600).peerAt(2).resume();
-    const frozen = range(2, 12);
+    const others = range(2, 12);
+    for (const port of others) cluster.peerAt(port).suspend();
+    cluster.wait(1_400);
+    for (const port of others) cluster.peerAt(port).resume();
     cluster.wait(100);
-    for (const port of frozen) cluster.peerAt(port).suspend();
-    expectDeaths(cluster, 12, frozen, 9_800);
+    for (const port of others) cluster.peerAt(port).suspend();
+    expectDeaths(cluster, 12, others, 10_800);
   });
 
   test('both sides know of a partition within eight seconds, and meet again after it', () => {

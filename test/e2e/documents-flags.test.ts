@@ -107,8 +107,8 @@ function flagsIn(text: string): string[] {
 
 test('every flag that a document names is one of a program', () => {
   const known = new Set(programs.flatMap(({ help }) => flagsOf(help)));
-  for (const flag of ['--help', '--version', '--no-install', '--cpu-prof', '--enable-source-maps'])
-    known.add(flag);
+  const ofNode = ['cpu-prof', 'enable-source-maps', 'max-old-space-size', 'max-semi-space-size'];
+  for (const name of ['help', 'version', 'no-install', ...ofNode]) known.add(`--${name}`);
   const named = texts.flatMap(flagsIn);
   expect(named.length).toBeGreaterThan(30);
   expect([...new Set(named)].filter((flag) => !known.has(flag))).toEqual([]);

@@ -43,14 +43,12 @@ export async function play(
 ) {
   const stages = courseOf(edition).stages.filter(({ id }) => ids?.includes(id) ?? true);
   const { signal } = new AbortController();
-  const reports = await testFolder({
-    submission,
-    edition,
-    stages,
-    rng,
-    signal,
-    onFinish: () => {},
-  });
+  const run = () => testFolder({ submission, edition, stages, rng, signal, onFinish: () => {} });
+  // On a busy machine the tester gives no verdict, and tells its user to try again.
+  const isBusy = (result: Awaited<ReturnType<typeof run>>) =>
+    !result.ok && result.error.includes('too busy');
+  let reports = await run();
+  for (let attempts = 1; attempts < 3 && isBusy(reports); attempts += 1) reports = await run();
   if (!reports.ok) throw new Error(reports.error);
   if (reports.value.length !== (ids ?? stages).length) throw new Error('a stage has not run');
   return reports.value;

@@ -6,11 +6,16 @@ import { describe, expect, test } from 'vitest';
 import { scratchFolder } from '../packages/runtime/test/scratch.js';
 import { root } from './markdown.js';
 
-/** Logs its call. The first FAILURES calls that contain the text FAILING fail. */
+/**
+ * Logs its call. The first FAILURES calls that contain the text FAILING fail. A call that contains
+ * the text SLOW lasts as long as the tests, and no call fails before that one has begun.
+ */
 const standIn = `#!/bin/bash
 call="\${0##*/} $*"
 echo "$call" >> calls
+if [[ -n $SLOW && $call == *"$SLOW"* ]]; then exec tail -f /dev/null --pid ${process.pid}; fi
 if [[ -n $FAILING && $call == *"$FAILING"* ]] && (($(grep -cFx "$call" calls) <= FAILURES)); then
+  until grep -qF "$SLOW" calls; do :; done
   echo 'the cause' >&2
   exit 1
 fi
@@ -29,7 +34,15 @@ function run(variables: Record<string, string> = {}, script = '.ci/run') {
     writeFileSync(join(cwd, path), standIn, { mode: 0o755 });
   writeFileSync(join(cwd, 'calls'), '');
   const env = { PATH: `${cwd}:${process.env.PATH}`, FAILURES: '99', ...variables };
-  const { status, stdout } = spawnSync('bash', [script], { cwd, env, encoding: 'utf8' });
+  // Each program inherits the fourth pipe, so the call returns when the last of them has ended.
+  const { status, stdout, error } = spawnSync('bash', [script], {
+    cwd,
+    env,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    timeout: 50_000,
+  });
+  if (error !== undefined) throw error;
   const calls = readFileSync(join(cwd, 'calls'), 'utf8');
   return { status, stdout, calls, lastLine: stdout.trim().split('\n').at(-1) };
 }
@@ -79,6 +92,11 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     'assignment',
     'black-box',
   ])('fails if the step with "%s" fails', (FAILING) => expect(run({ FAILING }).status).toBe(1));
+
+  test('ends the programs in the background if a step fails', () => {
+    const { status, calls } = run({ FAILING: 'scenarios:mesh', SLOW: 'profile lan' });
+    expect([status, calls]).toEqual([1, expect.stringContaining('profile lan')]);
+  });
 
   test.each([
     ['', 1],

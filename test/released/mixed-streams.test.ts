@@ -119,6 +119,28 @@ describe.each<[Version, Security, Version]>([
     expect(await first.request('second', 'disk', slowly)).toMatchObject({ text: 'disk of second' });
   });
 
+  test('get its queries, and send it theirs, in a mesh with both versions', async () => {
+    const first = await start(ours, 'first');
+    const peers = [first, await joinedTo(first)];
+    for (const name of ['third', 'fourth', 'fifth', 'sixth'])
+      peers.push(await start('new', name, { connect: [first.address] }));
+    for (const peer of peers) await expect.poll(() => peer.neighbors(), patiently).toHaveLength(5);
+    for (const peer of peers) {
+      await expect.poll(() => peer.fetchMembers(), patiently).toHaveLength(6);
+      const { answers } = await peer.ask('load', slowly);
+      expect(answers).toHaveLength(6);
+    }
+  });
+
+  test('send it batches that are longer than a frame of the old version', async () => {
+    const first = await start(ours, 'first');
+    const second = await joinedTo(first);
+    const texts = Array.from({ length: 200 }, (_, index) => `${index}`.padEnd(16_000, '.'));
+    await Promise.all(texts.map((text) => first.publish(text, { topic: 'news' })));
+    await expect.poll(() => second.heard.length, patiently).toBe(texts.length);
+    expect(second.heard).toEqual(texts);
+  });
+
   test('share maps with it, and drop its ephemeral entry when it leaves', async () => {
     const first = await start(ours, 'first');
     const expectFlags = (peer: Peer, flags: object) =>

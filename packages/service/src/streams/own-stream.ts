@@ -103,9 +103,8 @@ export class OwnStream {
     const { runtime, limits } = this.host.context;
     const { writer } = this;
     const { topic = '' } = entry;
-    const isAlone = bytes >= limits.framePartBytesMax;
     if (this.isFull) this.excessBytes += bytes;
-    if (writer.count > 0 && (isAlone || writer.bytes + bytes > this.batchBytes)) this.sealFull(0);
+    if (writer.count > 0 && !this.hasRoomFor(bytes)) this.sealFull(0);
     if (writer.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
       this.openedMs = runtime.monotonicMs();
@@ -115,12 +114,17 @@ export class OwnStream {
       if (typeof this.topics === 'string') this.topics = new Map([[this.topics, writer.count]]);
       add(this.topics, topic, 1);
     }
-    writer.add(entry, bytes, isAlone);
+    writer.add(entry, bytes, bytes >= limits.framePartBytesMax);
     this.idleTurns = 0;
     if (onSent !== undefined) this.listeners.push({ bytes, onSent });
     // The next message probably has the same size, and should not begin a batch as the turn ends.
-    const isFilled = isAlone || writer.bytes + bytes > this.batchBytes;
-    if (isFilled || writer.count >= limits.batchMessagesMax) this.sealFull(bytes);
+    if (!this.hasRoomFor(bytes) || writer.count >= limits.batchMessagesMax) this.sealFull(bytes);
+  }
+
+  /** A long message never shares its batch. */
+  private hasRoomFor(bytes: number): boolean {
+    const { framePartBytesMax } = this.host.context.limits;
+    return bytes < framePartBytesMax && this.writer.bytes + bytes <= this.batchBytes;
   }
 
   /** After a few batches the turn must end, so that a loop cannot starve the sockets. */

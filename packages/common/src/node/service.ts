@@ -88,6 +88,8 @@ export interface Neighbor {
   readonly isInRing: boolean;
   /** Whether one end watches the other in that ring. Such links pass on news of members. */
   readonly isAdjacent: boolean;
+  /** Whether it is in the ring, but not adjacent. */
+  readonly isFarInRing: boolean;
   /** Whether it has answered the last request, and gets the next one only for a reason. */
   readonly isResting: boolean;
   readonly rttMs: number | undefined;
@@ -127,6 +129,8 @@ export interface Neighborhood {
   introduce(ids: readonly NodeId[]): void;
   /** Sends a liveness request if the link rests. */
   check(neighbor: Neighbor): void;
+  /** Another member calls it dead, which saves this peer most of its own probes. */
+  accusedByOthers(neighbor: Neighbor): void;
   /** The members have found it dead. A neighbor in the ring is removed if it has a strike here. */
   confirmDead(neighbor: Neighbor): void;
   /** Sends a liveness request over a new connection. */

@@ -55,6 +55,8 @@ class Watch {
   answeredAtAddress = false;
   /** With `--transport udp`: a witness could reach it, so this interval counts no strike. */
   isConfirmedByOthers = false;
+  /** Whether another member of the ring has called it dead since its last answer. */
+  isDeadToOthers = false;
   addressProbe: OneShotRequest | undefined;
   /** Ends the fast probe that is running or waits for its next attempt. */
   cancelFastProbe: (() => void) | undefined;
@@ -119,6 +121,16 @@ export class Liveness {
     this.tick(watch, this.context.runtime.monotonicMs() - earlierMs);
   }
 
+  /** Another member calls a neighbor dead, so a fast probe has time and needs only one refusal. */
+  accusedByOthers(neighbor: Neighbor): void {
+    const watch = this.watches.get(neighbor.id);
+    if (watch === undefined || !neighbor.isFarInRing || watch.isDeadToOthers) return;
+    watch.isDeadToOthers = true;
+    if (neighbor.connection !== undefined || watch.cancelFastProbe === undefined) return;
+    watch.cancelFastProbe();
+    this.probeInTurn(watch);
+  }
+
   /** The members that watch a neighbor have begun to count its strikes before this peer. */
   confirmDead(neighbor: Neighbor): void {
     if (neighbor.isInRing && this.strikesOf(neighbor) > 0) this.events.dead(neighbor);
@@ -136,9 +148,17 @@ export class Liveness {
     // One attempt is added, because a process that is ending may still accept the first connection.
     const probe = () => this.probeFast(watch, 0, settings.strikesMax + 1);
     // The adjacent members go first. Otherwise all would find the death, and each tell the others.
-    if (neighbor.isInRing && !neighbor.isAdjacent)
+    if (watch.isDeadToOthers) this.probeInTurn(watch);
+    else if (neighbor.isFarInRing)
       this.probeAfter(watch, (settings.strikesMax + 3) * limits.quickLookPauseMs, probe);
     else probe();
+  }
+
+  /** If all members dialed at once, they would delay the news of the death on a shared machine. */
+  private probeInTurn(watch: Watch): void {
+    const { random, limits, settings } = this.context;
+    const turnMs = random.fraction() * this.watches.size * limits.quickLookPauseMs;
+    this.probeAfter(watch, turnMs, () => this.probeFast(watch, 0, settings.strikesMax + 1));
   }
 
   private probeAfter(watch: Watch, pauseMs: number, step: () => void): void {
@@ -162,11 +182,12 @@ export class Liveness {
       const strikes = Math.min(refusals + counted, settings.strikesMax);
       for (let strike = refusals + 1; strike <= strikes; strike += 1)
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: strike });
-      if (strikes >= settings.strikesMax) {
+      const isConfirmed = watch.isDeadToOthers && reason === 'refused';
+      if (isConfirmed || strikes >= settings.strikesMax) {
         // The next dial is seconds away, and the last member is not ready without this knowledge.
         this.context.connectFailures.setNewest(neighbor.id, reason);
         // If the witnesses do not find it silent, the intervals decide.
-        if (!this.suspicions?.ask(neighbor)) this.events.dead(neighbor);
+        if (isConfirmed || !this.suspicions?.ask(neighbor)) this.events.dead(neighbor);
       } else if (attemptsLeft > 1) {
         const isHangUp = reason !== 'refused' && counted > 0;
         const pauseMs = isHangUp ? limits.hangUpPauseMs : limits.quickLookPauseMs;
@@ -234,6 +255,7 @@ export class Liveness {
     watch.strikes = 0;
     watch.isAnswerPending = false;
     watch.answeredAtAddress = false;
+    watch.isDeadToOthers = false;
     this.suspicions?.cancel(watch.neighbor);
   }
 

@@ -71,6 +71,11 @@ export class Neighbor {
     this.lastSeenMs = this.connectedAtMs;
   }
 
+  /** Whether it is in the ring, but other members watch it and pass on news to it. */
+  get isFarInRing(): boolean {
+    return this.isInRing && !this.isAdjacent;
+  }
+
   /** A node that connects can announce any address, so a ban applies to its socket's IP. */
   get banKey(): string {
     const ip = this.isDialedByUs ? this.address.ip : this.connection?.remote.ip;

@@ -58,6 +58,7 @@ export class ServicePeer extends Peer {
         refreshLists: () => discovery.refreshSoon(),
         introduce: (ids) => discovery.introduce?.(ids),
         check: (neighbor: Neighbor) => liveness.ask(neighbor),
+        accusedByOthers: (neighbor: Neighbor) => liveness.accusedByOthers(neighbor),
         confirmDead: (neighbor: Neighbor) => liveness.confirmDead(neighbor),
         probe: (to, answerTimeoutMs, done) => probeAddress(context, to, done, { answerTimeoutMs }),
       },

@@ -129,8 +129,8 @@ export class Broadcasts {
   forwardPending(): void {
     if (this.pending.size === 0) return;
     for (const [text, { kept, alreadyHave, isDirect }] of this.pending) {
-      const isSkipped = ({ id, isInRing, isAdjacent }: Neighbor) =>
-        alreadyHave.includes(id) || (isDirect && isInRing && !isAdjacent);
+      const isSkipped = ({ id, isFarInRing }: Neighbor) =>
+        alreadyHave.includes(id) || (isDirect && isFarInRing);
       kept.recordRecipients(this.context.sendToPartners(text, isSkipped));
     }
     this.pending.clear();

@@ -73,7 +73,7 @@ export class ListExchange {
     const isRelayed = from?.isInRing === true;
     this.context.sendToPartners(
       line,
-      (one) => one === from || (isRelayed && one.isInRing && !one.isAdjacent) || !!isSkipped?.(one),
+      (one) => one === from || (isRelayed && one.isFarInRing) || !!isSkipped?.(one),
     );
   }
 

@@ -211,6 +211,8 @@ export class MemberList {
     const neighbor = this.context.neighbors.get(claim.address);
     const isAccused = claim.status === 'suspect' || claim.status === 'dead';
     if (isAccused && neighbor !== undefined) this.context.neighbors.check(neighbor);
+    if (claim.status === 'dead' && neighbor && from)
+      this.context.neighbors.accusedByOthers(neighbor);
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const [before, after] = [entry.claim.profile, claim.profile];
     const isSame = isSameProfile(before, after);

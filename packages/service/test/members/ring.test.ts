@@ -86,6 +86,18 @@ describe('the cost', () => {
     expect(cluster.wait(10_000).agent(99).neighbors()).toHaveLength(24);
   });
 
+  test('of a kill is two dials from most members, which then remove the neighbor', () => {
+    const cluster = new LanCluster().form(40);
+    const others = range(1, 40).filter((port) => port !== 5);
+    const spies = others.map((port) => vi.spyOn(cluster.peerAt(port), 'dial'));
+    const dials = () => spies.flatMap(({ mock }) => mock.calls).filter(([to]) => to.port === 5);
+    cluster.peerAt(5).kill('ended');
+    expectDeaths(cluster, 40, [5], 700);
+    cluster.wait(300);
+    expect(others.filter((port) => isLinked(cluster, port, 5))).toEqual([]);
+    expect(dials().length).toBeLessThan(3 * 40);
+  });
+
   test.each<[string, (cluster: LanCluster) => unknown]>([
     ['a join', (cluster) => cluster.join(99, 'new', [1])],
     ['a new tag', (cluster) => cluster.agent(5).setTags({ role: 'db' })],

@@ -121,14 +121,10 @@ export class Liveness {
     this.tick(watch, this.context.runtime.monotonicMs() - earlierMs);
   }
 
-  /** Another member calls a neighbor dead, so a fast probe has time and needs only one refusal. */
+  /** Another member calls a neighbor dead, so a fast probe needs only one refusal. */
   accusedByOthers(neighbor: Neighbor): void {
     const watch = this.watches.get(neighbor.id);
-    if (watch === undefined || !neighbor.isFarInRing || watch.isDeadToOthers) return;
-    watch.isDeadToOthers = true;
-    if (neighbor.connection !== undefined || watch.cancelFastProbe === undefined) return;
-    watch.cancelFastProbe();
-    this.probeInTurn(watch);
+    if (watch !== undefined && neighbor.isFarInRing) watch.isDeadToOthers = true;
   }
 
   /** The members that watch a neighbor have begun to count its strikes before this peer. */
@@ -147,18 +143,18 @@ export class Liveness {
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;
     // One attempt is added, because a process that is ending may still accept the first connection.
     const probe = () => this.probeFast(watch, 0, settings.strikesMax + 1);
+    if (!neighbor.isFarInRing) return probe();
     // The adjacent members go first. Otherwise all would find the death, and each tell the others.
-    if (watch.isDeadToOthers) this.probeInTurn(watch);
-    else if (neighbor.isFarInRing)
-      this.probeAfter(watch, (settings.strikesMax + 3) * limits.quickLookPauseMs, probe);
-    else probe();
+    this.probeAfter(watch, (settings.strikesMax + 3) * limits.quickLookPauseMs, () =>
+      this.probeAfter(watch, this.randomTurnMs(), probe),
+    );
   }
 
-  /** If all members dialed at once, they would delay the news of the death on a shared machine. */
-  private probeInTurn(watch: Watch): void {
-    const { random, limits, settings } = this.context;
-    const turnMs = random.fraction() * this.watches.size * limits.quickLookPauseMs;
-    this.probeAfter(watch, turnMs, () => this.probeFast(watch, 0, settings.strikesMax + 1));
+  /** The members that remain take turns, so the first one begins soon in a mesh of any size. */
+  private randomTurnMs(): number {
+    const { random, limits } = this.context;
+    const connected = [...this.watches.values()].filter(({ neighbor }) => neighbor.connection);
+    return random.fraction() * connected.length * limits.quickLookPauseMs;
   }
 
   private probeAfter(watch: Watch, pauseMs: number, step: () => void): void {

@@ -93,7 +93,7 @@ describe('the cost', () => {
     const dials = () => spies.flatMap(({ mock }) => mock.calls).filter(([to]) => to.port === 5);
     cluster.peerAt(5).kill('ended');
     expectDeaths(cluster, 40, [5], 700);
-    cluster.wait(300);
+    cluster.wait(400);
     expect(others.filter((port) => isLinked(cluster, port, 5))).toEqual([]);
     expect(dials().length).toBeLessThan(3 * 40);
   });

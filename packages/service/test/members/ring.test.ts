@@ -98,6 +98,16 @@ describe('the cost', () => {
     expect(dials().length).toBeLessThan(3 * 40);
   });
 
+  test('of a kill is not a probe from all members at once', () => {
+    const cluster = new LanCluster().form(40);
+    const dials = range(1, 40).map((port) => vi.spyOn(cluster.peerAt(port), 'dial'));
+    // The last member has dialed all others, so none of them tries to restore the connection.
+    cluster.peerAt(40).kill('ended');
+    cluster.wait(200);
+    const dialers = dials.filter(({ mock }) => mock.calls.some(([to]) => to.port === 40));
+    expect(dialers.length).toBeLessThan(20);
+  });
+
   test.each<[string, (cluster: LanCluster) => unknown]>([
     ['a join', (cluster) => cluster.join(99, 'new', [1])],
     ['a new tag', (cluster) => cluster.agent(5).setTags({ role: 'db' })],

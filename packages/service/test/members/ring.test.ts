@@ -1,6 +1,7 @@
 /** In a `lan` mesh a few members watch each member, which must cost little and miss nothing. */
 
-import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import type { ServiceContext } from '@hearsay/service/context';
+import { addressAt, idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
 import { LanCluster } from '../helpers/lan-cluster.js';
 
@@ -212,6 +213,37 @@ describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
     cluster.wait(40_000);
     const all = range(1, 12).map((port) => `m${port} alive`);
     for (const port of range(1, 12)) expect(cluster.listAt(port)).toEqual(all.sort());
+  });
+});
+
+describe('a neighbor that others have called dead', () => {
+  function accused(): LanCluster {
+    const cluster = new LanCluster().form(12);
+    const { neighbors }: ServiceContext = Reflect.get(cluster.memberListAt(near), 'context');
+    neighbors.accusedByOthers(neighbors.get(idAt(far)) ?? expect.unreachable());
+    // It cannot be dialed and cannot dial back, so only the probe decides.
+    cluster.blockDialsTo(near).peerAt(far).stopListening();
+    return cluster;
+  }
+
+  function strikesUntilRemoval(cluster: LanCluster): number {
+    cluster.peerAt(far).disconnect(cluster.peerAt(near), true);
+    cluster.until(() => !isLinked(cluster, near, far), 20_000);
+    return Math.max(...recordsOf(cluster.peerAt(near), 'strike').map(({ strikes }) => strikes));
+  }
+
+  test('is removed after one refusal', () => {
+    expect(strikesUntilRemoval(accused())).toBe(1);
+  });
+
+  test('gets all its strikes if it has answered since', () => {
+    expect(strikesUntilRemoval(accused().wait(40_000))).toBeGreaterThanOrEqual(3);
+  });
+
+  test('gets all its strikes if a proxy hangs up, which is less certain than a refusal', () => {
+    const cluster = accused();
+    cluster.simulator.listen(addressAt(far), { onAccept: (client) => client.end() });
+    expect(strikesUntilRemoval(cluster)).toBeGreaterThanOrEqual(3);
   });
 });
 

@@ -79,10 +79,12 @@ const crowded = [
 /** With more workers, the intervals of real programs would be too late on two processors. */
 const realTime = {
   testTimeout: 300_000,
-  hookTimeout: 60_000,
   maxWorkers: 3,
   sequence: { groupOrder: 1 },
 };
+
+/** Hooks build, install and remove whole projects, which can take minutes on a busy disk. */
+const hookTimeout = 600_000;
 
 function project(name: string, test: TestUserConfig) {
   return {
@@ -90,6 +92,7 @@ function project(name: string, test: TestUserConfig) {
     test: {
       ...test,
       name,
+      hookTimeout,
       exclude: [...mocking, ...(test.exclude ?? [])],
       server: { deps: { external: [/packages\/\w+\/dist\//] } },
     },
@@ -121,7 +124,6 @@ export default defineConfig({
         ],
         exclude: [...tools, ...programs],
         testTimeout: 30_000,
-        hookTimeout: 60_000,
       }),
       {
         resolve: {
@@ -133,7 +135,7 @@ export default defineConfig({
           // A process in a namespace would not have the mocks.
           env: { HEARSAY_NO_NAMESPACES: '1' },
           testTimeout: 60_000,
-          hookTimeout: 60_000,
+          hookTimeout,
         },
       },
       project('tidy', {
@@ -144,7 +146,6 @@ export default defineConfig({
         include: quick,
         env: { DOCUMENTS: 'README.md' },
         testTimeout: 60_000,
-        hookTimeout: 60_000,
       }),
       project('lab', { ...realTime, include: programs }),
       project('released', { ...realTime, include: ['test/released/*.test.ts'] }),

@@ -54,7 +54,7 @@ beforeAll(async () => {
   const archive = `./hearsay-${version}.tgz`;
   await npm(project, 'install', '--prefix=.', '--prefer-offline', '--no-audit', archive, ...tools);
   write('service.mjs', linesOf('js service.mjs').join('\n'));
-}, 600_000);
+});
 
 afterAll(() => rmSync(project, { recursive: true }));
 

@@ -70,7 +70,7 @@ async function installTool(name: string, release: string): Promise<string> {
 beforeAll(async () => {
   mkdirSync(dirname(archive));
   await run(`npm pack --pack-destination "${dirname(archive)}"`, root);
-}, installMs);
+});
 
 async function makeRepository(): Promise<void> {
   // The files as they are now, committed or not.
@@ -196,7 +196,7 @@ describe.each([
     );
     const install = source === archive ? readmeInstall : `npm install "${source}"`;
     await run(`${install} --prefer-offline --no-audit`, project);
-  }, installMs);
+  });
 
   /** Writes a program that imports one entry point and requires the other. */
   function writeProgram(optionSets: readonly object[]): string {

@@ -62,7 +62,7 @@ beforeAll(async () => {
   live = await grade();
   recording = (await loadRecording(recordingFile(earlier, 'plain'))) as Recording;
   guestRecording = (await loadRecording(recordingFile(earlier, 'guest'))) as Recording;
-}, 120_000);
+});
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 function replay(recorded: Recording, change: Partial<Adapter> = {}) {

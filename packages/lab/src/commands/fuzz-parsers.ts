@@ -93,7 +93,7 @@ export async function fuzzParser(
   for (const sample of parser.samples) await parser.accepts(sample);
   const beforeBytes = usedBytes().all;
   let [taken, slowestMs, harm]: [number, number, ParserResult['harm']] = [0, 0, null];
-  let allowedMs: number | undefined;
+  let allowedMs = 0;
   for (let done = 0; done < inputs; done += 1) {
     if (done % batch === 0) {
       await new Promise((resolve) => setImmediate(resolve));
@@ -109,8 +109,9 @@ export async function fuzzParser(
       // Other programs may have slowed the parser, so its CPU time decides.
       const ownMs = Math.min(tookMs, await leastProcessorMs(parser, [text], slowestMs));
       slowestMs = Math.max(slowestMs, ownMs);
-      if (ownMs <= slowMs) continue;
-      allowedMs ??= await allowanceMs(parser);
+      if (ownMs <= Math.max(slowMs, allowedMs)) continue;
+      // The speed of a shared machine changes, so only a fresh measurement may fail a text.
+      allowedMs = await allowanceMs(parser);
       if (ownMs > allowedMs) harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
     } catch (error) {
       harm ??= { text, how: `threw ${error}` };

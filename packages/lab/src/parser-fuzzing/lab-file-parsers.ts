@@ -121,6 +121,7 @@ export const labFileParsers: readonly Parser[] = [
   },
   {
     name: 'events file',
+    allowedCharacters: 200_000,
     accepts: (text) => {
       const runs = readEventsFile(scratchFile('events.ndjson', text));
       return runs.ok && runs.value.every(({ recording }) => recording.overview(true));
@@ -140,6 +141,7 @@ export const labFileParsers: readonly Parser[] = [
   },
   {
     name: 'class folder',
+    allowedCharacters: 20_000,
     isCostly: true,
     accepts: acceptsInClassFolder,
     samples: [

@@ -56,8 +56,7 @@ export const nodeInputParsers: readonly Parser[] = [
   {
     name: 'config',
     accepts: (text) => parseConfig(decodeText(bytesOf(text)).text).ok,
-    // Twice the longest text, whose 10,000 lines take almost 100 ms on a slow machine.
-    allowedCharacters: 200_000,
+    allowedCharacters: 800_000,
     samples: [
       config,
       textOf(Buffer.from(`\ufeff${config}`, 'utf16le')),

@@ -10,7 +10,10 @@ export interface Parser {
   /** Returns whether the text is valid. Binary input has one character per byte. */
   accepts(text: string): boolean | Promise<boolean>;
   readonly samples: readonly string[];
-  /** A text is not too slow if valid texts of this total length take as long. Default: 0. */
+  /**
+   * A text is not too slow if valid texts of this total length take as long. Default: 0. A parser
+   * that comes near 100 ms on a slow machine sets it to allow about four times its slowest text.
+   */
   readonly allowedCharacters?: number;
   /** It takes milliseconds for each text, so it gets a tenth as many. */
   readonly isCostly?: boolean;

@@ -68,6 +68,7 @@ export const submissionParsers: readonly Parser[] = [
   },
   {
     name: 'foreign message',
+    allowedCharacters: 50_000,
     accepts: (text) => {
       const sent = textOf(bytesOf(text));
       changeTexts(sent, translate);

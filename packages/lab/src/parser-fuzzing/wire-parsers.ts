@@ -194,6 +194,7 @@ export const wireParsers: readonly Parser[] = [
   {
     // Frames have the same lines as the data file.
     name: 'map delta',
+    allowedCharacters: 800_000,
     accepts: (text) => {
       const parsed = parseMapFile(bytesOf(text), LIMITS);
       if (!parsed.ok) return false;

@@ -3,7 +3,7 @@ import { fuzzParser } from '@hearsay/lab/commands/fuzz-parsers';
 import { mutate } from '@hearsay/lab/parser-fuzzing/mutate';
 import { type Parser, removeScratchFolder } from '@hearsay/lab/parser-fuzzing/parser';
 import { parsers } from '@hearsay/lab/parser-fuzzing/parsers';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 
 afterAll(removeScratchFolder);
 
@@ -56,4 +56,34 @@ test('a parser that computes for 120 ms on a wrong text fails', async () => {
     () => true,
   );
   expect(harm?.how).toMatch(/^took \d+ ms$/);
+});
+
+test.each([
+  ['passes', 900, false],
+  ['fails', 1_100, true],
+])('on a machine that slows down, a parser %s with the work of %i valid texts', async (...row) => {
+  const [, work, isTooSlow] = row;
+  const sample = '127.0.0.1:5001';
+  let [nowMs, msPerWork] = [0, 1];
+  const clocks = [
+    vi.spyOn(performance, 'now').mockImplementation(() => nowMs),
+    vi
+      .spyOn(process, 'cpuUsage')
+      .mockImplementation((before) => ({ user: 1_000 * nowMs - (before?.user ?? 0), system: 0 })),
+  ];
+  onTestFinished(() => {
+    for (const clock of clocks) clock.mockRestore();
+  });
+  const accepts = (text: string) => {
+    nowMs += msPerWork * (text === sample ? 1 : work);
+    return text === sample;
+  };
+  const slowDown = () => {
+    msPerWork *= 2;
+    return true;
+  };
+  const allowedCharacters = 1_000 * sample.length;
+  const parser = { name: 'steady', accepts, samples: [sample], allowedCharacters };
+  const { harm } = await fuzzParser(parser, 5_000, new Random(1), slowDown);
+  expect(harm !== null).toBe(isTooSlow);
 });

@@ -74,6 +74,14 @@ function readWorkers() {
   });
 }
 
+/** How many notes of each kind each worker has made, since a failed test leaves no files. */
+function describeWorkers(): string {
+  const events = ['ready', 'sent', 'deleted', 'has', 'gap', 'exited'] as const;
+  return readWorkers()
+    .map(({ name, all }) => `${name}: ${events.map((one) => `${all(one).length} ${one}`)}`)
+    .join('\n');
+}
+
 /** The messages and keys that a running worker lacks, of all that were sent before a time. */
 function missingAt(beforeMs: number): string[] {
   const workers = readWorkers();
@@ -113,7 +121,13 @@ test('two hosts with three workers each lose no message or key in a reload by pm
   const running = () => readWorkers().filter(({ isRunning }) => isRunning);
   const expectAllDelivered = async (workerCount: number) => {
     const senders = () => running().filter(({ all }) => all('sent').length >= 20);
-    await expect.poll(() => senders().length, patiently).toBe(workerCount);
+    await expect
+      .poll(() => senders().length, patiently)
+      .toBe(workerCount)
+      .catch((cause) => {
+        const text = `Not ${workerCount} workers send.\n${describeWorkers()}\n${errorLogs()}`;
+        throw new Error(text, { cause });
+      });
     const nowMs = Date.now();
     await expect.poll(() => missingAt(nowMs).slice(0, 5), patiently).toEqual([]);
   };

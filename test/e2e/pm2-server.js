@@ -19,8 +19,6 @@ note('ready');
 // pm2 stops the old worker once the new one listens.
 createServer().listen(8080);
 
-// The map keeps growing, and each new worker must fetch it within 30 s, also on a busy machine.
-const pauseMs = 100;
 let count = 0;
 const timer = setInterval(async () => {
   if (!existsSync('traffic')) return;
@@ -28,5 +26,5 @@ const timer = setInterval(async () => {
   const key = `${worker}.${count}`;
   note('sent', key);
   await Promise.all([invalidate(key), settings.set(key, true)]);
-}, pauseMs);
+}, 20);
 process.once('SIGINT', () => clearInterval(timer));

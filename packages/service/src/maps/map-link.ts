@@ -33,6 +33,15 @@ type Sending =
   /** The neighbor has been sent `missed`, and has yet to fetch. */
   | 'awaiting-fetch';
 
+/**
+ * Neighbors that keep writing are due again and again, so they take turns. Among those that were
+ * never asked, the oldest comes first, because a newcomer is not ready without its answer.
+ */
+export function byTurn(a: MapLink, b: MapLink): number {
+  if (a.askedMs !== b.askedMs) return a.askedMs - b.askedMs;
+  return (a.channel.startMs ?? Number.MAX_VALUE) - (b.channel.startMs ?? Number.MAX_VALUE);
+}
+
 export class MapLink {
   /** The neighbor's latest checksum and level of readiness, and when it gave them. */
   said: { readonly sum: number; readonly level: number; readonly atMs: number } | undefined;
@@ -41,6 +50,8 @@ export class MapLink {
   nextFetch: NextFetch = { kind: 'none' };
   /** The state of the neighbor's answer to the last fetch or audit. */
   answer: 'awaited' | 'complete' = 'complete';
+  /** When this peer has sent that request. */
+  askedMs = Number.NEGATIVE_INFINITY;
   /** The checksums of both peers at the last audit. */
   audited: readonly (number | undefined)[] = [];
   /** The numbers in the request that is arriving. */

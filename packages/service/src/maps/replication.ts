@@ -55,7 +55,7 @@ import type { Frame, MapFrame } from '../wire/stream-message.js';
 import { BrokenAnswers } from './broken-answers.js';
 import type { Confirmations } from './confirmations.js';
 import { Fetch } from './fetch.js';
-import { MapLink, mapFrameOf } from './map-link.js';
+import { byTurn, MapLink, mapFrameOf } from './map-link.js';
 import type { Replica, Writer } from './replica.js';
 
 export interface ReplicationHost {
@@ -186,7 +186,7 @@ export class Replication {
   }
 
   private look(nowMs: number): void {
-    const links = [...this.links.values()];
+    const links = [...this.links.values()].sort(byTurn);
     const times = links.map((link) => this.compare(link, nowMs));
     this.host.catchUp.changed();
     if (this.noteMs > nowMs) times.push(this.noteMs);
@@ -258,6 +258,7 @@ export class Replication {
     this.fetch = new Fetch(link, this.context.limits, nowMs);
     link.nextFetch = { kind: 'none' };
     link.answer = 'awaited';
+    link.askedMs = nowMs;
     link.sendLong({ kind, ...(!this.broken.isEmpty && { resumes: true }) }, positions);
     return Infinity;
   }

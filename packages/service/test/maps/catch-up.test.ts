@@ -2,7 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { encodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { MapCluster, sendFrame, writerRow } from '../helpers/map-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
 
@@ -129,4 +129,40 @@ test('the note of an older version may follow its greeting in a later turn', () 
   expect(cluster.wait(500).isReady(1)).toBe(false);
   sendFrame(script, { kind: 'answer', level: 3 }, [writerRow('x', 0, 1), [1, 1, 'm', 'key', 1]]);
   expect(cluster.countWhenReady(1, 100)).toBe(1);
+});
+
+describe('while members write faster than a peer can ask them all,', () => {
+  const inMesh = { ...named, settings: { overlay: 'mesh' } } as const;
+  const ports = numbered(1, 10).map(Number);
+
+  function slowMesh(): Cluster {
+    const cluster = new Cluster({ latencyMs: 150 });
+    for (const port of ports) cluster.start(port, port > 1 ? [1] : [], inMesh).wait(2_000);
+    return cluster;
+  }
+
+  function writeFor(cluster: Cluster, ms: number): void {
+    for (const step of numbered(1, ms / 100)) {
+      for (const port of ports) cluster.write(port, [`key ${port}`], step);
+      cluster.wait(100);
+    }
+  }
+
+  test('a newcomer is soon ready although it reaches the oldest member last', () => {
+    const cluster = slowMesh().write(1, ['key 1'], 0).wait(5_000);
+    writeFor(cluster, 1_000);
+    cluster.start(11, ports, inMesh).wait(300).peerAt(1).suspend();
+    cluster.wait(200).peerAt(1).resume();
+    writeFor(cluster, 2_000);
+    expect(cluster.countWhenReady(11, 0)).toBe(ports.length);
+  });
+
+  test('the first map of a cluster becomes readable at all of them', () => {
+    const cluster = slowMesh();
+    writeFor(cluster, 12_000);
+    const problems = ports.flatMap(
+      (port) => cluster.serviceAt(port).catchUp.whyNotReadable() ?? [],
+    );
+    expect(problems).toEqual([]);
+  });
 });

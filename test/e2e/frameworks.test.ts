@@ -27,6 +27,8 @@ const project = mkdtempSync(join(tmpdir(), 'hearsay-frameworks-'));
 const { blocks } = new Markdown('docs/guides/library.md');
 const linesOf = (fence: string) => blocks.find(({ info }) => info === fence)?.lines ?? [];
 const patiently = { timeout: 120_000, interval: 200 };
+/** All workers end with the first process of their namespace. */
+const isolated = ['unshare', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child'];
 const env = {
   PATH: [join(project, 'node_modules/.bin'), process.env.PATH].join(delimiter),
   HEARSAY_SECRET: randomBytes(32).toString('hex'),
@@ -108,8 +110,6 @@ test('two hosts with three workers each lose no message or key in a reload by pm
     [11, 12].map(async (number) => {
       const host = await lan.addHost(number);
       const own = { PM2_HOME: join(host.folder, 'pm2'), SERVICE: join(project, 'service.mjs') };
-      // All workers end with the first process of their namespace.
-      const isolated = ['unshare', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child'];
       const script = `hostname web${number}; cd '${project}'; ${start}; echo started; exec cat`;
       const daemon = host.start([...isolated, 'sh', '-ec', script], { ...env, ...own });
       await expect.poll(() => daemon.stdout + daemon.stderr, patiently).toMatch(/^started$/m);
@@ -161,6 +161,23 @@ test('two hosts with three workers each lose no message or key in a reload by pm
   await second.pm2(stop);
   expect(running()).toEqual([]);
 }, 600_000);
+
+test.for([
+  ['is not ready in time', env.HEARSAY_SECRET, "code: 'TIMEOUT'"],
+  ['cannot create its peer', 'short', "code: 'INVALID_OPTION'"],
+])('pm2 replaces a worker that %s', async ([, secret = '', error = ''], context) => {
+  skipFor(context, whyNoHosts());
+  const service = linesOf('js service.mjs').join('\n');
+  write('impatient.mjs', service.replace("timeout: '30s'", "members: 2, timeout: '100ms'"));
+  const lan = await Lan.create();
+  lan.point('web', 11);
+  const host = await lan.addHost(11);
+  const script = `cd '${project}'; pm2 start impatient.mjs -i 1; exec cat`;
+  const own = { PM2_HOME: join(host.folder, 'pm2'), HEARSAY_SECRET: secret };
+  host.start([...isolated, 'sh', '-ec', script], { ...env, ...own });
+  const log = () => host.sh('cat pm2/logs/*error*.log 2> /dev/null || true');
+  await expect.poll(() => log().split(error).length - 1, patiently).toBeGreaterThan(1);
+});
 
 test('Next.js builds the recipe of library.md, and its routes share one peer', async (context) => {
   skipFor(context, whyNoHosts());

@@ -55,7 +55,7 @@ export class Channel {
   private pieceCount = 0;
   /** The frame that is arriving in pieces. */
   private joined: { buffer: Buffer; bytes: number; sinceMs: number } | undefined;
-  private reported = { pieces: 0, atMs: Number.NEGATIVE_INFINITY };
+  private reported = { pieces: 0, bytes: 0, atMs: Number.NEGATIVE_INFINITY };
 
   /** @param offeredMs when this peer offered the extension. The neighbor answered after that. */
   constructor(
@@ -213,12 +213,15 @@ export class Channel {
     const isDue = isBulk && nowMs >= this.reported.atMs + pauseMs;
     if (isBulk && !this.pollTimer.isSet) this.pollTimer.after(context.limits.stallMs / 2);
     if (!isDue && pieces === this.reported.pieces) return;
+    const { bytes } = this.received.complete;
     if (pacer === undefined) sendUnaskedReply(context, this.neighbor);
     else {
       const isBusy = this.isHeldBack || undefined;
-      if (!this.send({ type: 'read', pieces, blockedMs: this.uplink.blockedMs(), isBusy })) return;
+      const isTransfer = bytes > this.reported.bytes || this.joined !== undefined;
+      const blockedMs = this.uplink.blockedMs(isTransfer);
+      if (!this.send({ type: 'read', pieces, blockedMs, isBusy })) return;
     }
-    this.reported = { pieces, atMs: nowMs };
+    this.reported = { pieces, bytes, atMs: nowMs };
   }
 
   /** @returns the frame that the piece completes, or false if that frame is too long. */

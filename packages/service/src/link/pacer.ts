@@ -113,13 +113,14 @@ export class Pacer {
     const partBytes = part?.length ?? 0;
     this.bytesInFlight += partBytes;
     const sentMs = this.context.runtime.monotonicMs();
+    const bytes = this.wholeBytes + partBytes;
     this.flights.push({
-      bytes: this.wholeBytes + partBytes,
+      bytes,
       bytesInFlight: this.bytesInFlight,
       isCut: partBytes > 0,
       sentMs,
       sinceMs: this.pieceMs,
-      blockedMs: this.uplink.blockedMs() + this.neighborBlockedMs,
+      blockedMs: this.uplink.blockedMs(bytes > 0) + this.neighborBlockedMs,
     });
     this.pieceMs = sentMs;
     this.wholeBytes = 0;

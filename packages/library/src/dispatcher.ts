@@ -74,7 +74,7 @@ export class Dispatcher implements QueueHost {
     });
   }
 
-  /** Data may be a view of a whole socket read, which then stays in memory too. */
+  /** Data may be a view of a whole frame, which then stays in memory too. */
   private pinnedBytesOf({ data }: api.Message): number {
     if (data === undefined || this.countedBuffers.has(data.buffer)) return 0;
     this.countedBuffers.add(data.buffer);

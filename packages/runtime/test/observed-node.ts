@@ -52,7 +52,7 @@ export class ObservedNode implements Node {
   opened = (connection: ConnectionId, info: ConnectionInfo) =>
     this.record({ kind: 'opened', connection, info });
   bytesReceived = (connection: ConnectionId, chunk: Uint8Array) =>
-    this.record({ kind: 'bytesReceived', connection, chunk });
+    this.record({ kind: 'bytesReceived', connection, chunk: Buffer.from(chunk) });
   ended = (connection: ConnectionId) => this.record({ kind: 'ended', connection });
   closed = (connection: ConnectionId) => this.record({ kind: 'closed', connection });
   dialFailed = (connection: ConnectionId, reason: DialFailure) =>

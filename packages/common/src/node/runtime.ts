@@ -75,6 +75,7 @@ export interface Node {
   /** Called once, when the node is listening. */
   start(): void;
   opened(connection: ConnectionId, info: ConnectionInfo): void;
+  /** After `expectBulk`, the runtime may overwrite the chunk when this call has returned. */
   bytesReceived(connection: ConnectionId, chunk: Uint8Array): void;
   /** The other side sends no more (half-close) but may still read. */
   ended(connection: ConnectionId): void;

@@ -116,7 +116,7 @@ export class FrameDecoder {
   }
 
   /**
-   * Adds a chunk and returns the messages that it completes.
+   * Adds a chunk and returns the messages that it completes. None of them refers to the chunk.
    * @param isComplete whether an unterminated text is complete without a pause.
    */
   push(chunk: Uint8Array, isComplete?: (text: string) => boolean): FrameEvent[] {
@@ -185,7 +185,9 @@ export class FrameDecoder {
       const length = bytes.readUInt32BE(start + 1);
       const end = start + binaryHeadBytes + length;
       if (end <= bytes.length && length <= bytesMax) {
-        events.push({ kind: 'binary', payload: bytes.subarray(start + binaryHeadBytes, end) });
+        const payload = Buffer.allocUnsafe(length);
+        bytes.copy(payload, 0, start + binaryHeadBytes, end);
+        events.push({ kind: 'binary', payload });
         return end;
       }
       if (length <= bytesMax) this.binary = { frame: Buffer.allocUnsafe(end - start), filled: 0 };

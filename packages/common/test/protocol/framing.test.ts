@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encode } from '../../src/protocol/codec.js';
-import { FrameDecoder, type FrameEvent } from '../../src/protocol/framing.js';
+import { encodeBinaryFrame, FrameDecoder, type FrameEvent } from '../../src/protocol/framing.js';
 import { anyMessage, typedText } from './arbitrary-messages.js';
 
 const bytesMax = 1_024;
@@ -214,4 +214,21 @@ describe('invalid UTF-8', () => {
     expect(event).toMatchObject({ kind: 'broken', bytes: 501 });
     expect(event?.kind === 'broken' && event.beginning).toBe(`\u00FF${'x'.repeat(63)}`);
   });
+});
+
+test('frames and lines stay as they were when their chunks are overwritten', () => {
+  const bytes = Buffer.concat([encodeBinaryFrame('one'), Buffer.from('two\n')]);
+  for (let place = 0; place < bytes.length; place += 1) {
+    const decoder = new FrameDecoder(bytesMax);
+    decoder.binaryBytesMax = bytesMax;
+    const events: FrameEvent[] = [];
+    for (const chunk of cut(Buffer.from(bytes), [place])) {
+      events.push(...decoder.push(chunk));
+      chunk.fill(0);
+    }
+    expect(events).toEqual([
+      { kind: 'binary', payload: Buffer.from('one') },
+      { kind: 'message', text: 'two' },
+    ]);
+  }
 });

@@ -16,10 +16,11 @@ import { type Result, success } from '@hearsay/common/result';
 import type { Credentials } from '../keys/credentials.js';
 import type { TrustEvents } from './current-trust.js';
 import type { DatagramSocket } from './datagram-socket.js';
+import { FairReader } from './fair-reader.js';
 import { type DatagramPort, type ListenError, type Listening, listen } from './listen.js';
 import { lookUpAll } from './look-up.js';
 import { socketIp, sourceIp } from './socket-address.js';
-import { FairReader, TcpConnection } from './tcp-connection.js';
+import { TcpConnection } from './tcp-connection.js';
 import { TlsTransport } from './tls-transport.js';
 import {
   type ConnectCallback,

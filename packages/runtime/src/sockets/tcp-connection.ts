@@ -1,21 +1,16 @@
-/**
- * Connections of the socket runtime: {@link TcpConnection} sends and receives, and {@link
- * FairReader} shares the node's time between connections.
- */
+/** A connection of the socket runtime, which turns the events of its socket into the node's. */
 
 import type { Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId, ConnectionInfo, Node } from '@hearsay/common/node/runtime';
 import type { DialFailure } from '@hearsay/common/reasons';
+import type { FairReader, ReadSource } from './fair-reader.js';
+import { readIntoSharedBuffer } from './read-buffer.js';
 import { dialFailureOf } from './socket-address.js';
 
-const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
+const { briefBytesMax } = LIMITS;
 /** Bytes of long frames that share a write. Node's own limit would allow one frame in each turn. */
 const bulkWriteBytesMax = LIMITS.streamWindowBytes / 2;
-/** For this part of a turn, the large chunks of long frames are delivered at once. */
-const bulkMs = turnMs / 10;
-/** Until chunks have taken this long, no turn is scheduled only to start the count again. */
-const uncountedMs = bulkMs / 5;
 
 /**
  * One plain or encrypted socket.
@@ -36,6 +31,7 @@ export class TcpConnection implements ReadSource {
    */
   private isFull = false;
   private isOpen = false;
+  private hasTriedSharedBuffer = false;
   private encryptedBytesAtChunk = 0;
   private failure: DialFailure = 'unreachable';
   /** For dialing, and later for closing. */
@@ -67,13 +63,15 @@ export class TcpConnection implements ReadSource {
   }
 
   private listenTo(socket: Socket): void {
-    const { id, reader } = this;
+    const { id } = this;
     socket.setNoDelay(true);
     socket.on('data', (chunk) => {
       // The socket of a refused node stays open until the refusal is written.
       if (!this.isOpen) return;
-      this.encryptedBytesAtChunk = encryptedBytesOf(socket);
-      if (!reader.take(this, chunk)) socket.pause();
+      this.receive(chunk);
+      if (!this.isBulk || this.hasTriedSharedBuffer || socket.readableLength > 0) return;
+      this.hasTriedSharedBuffer = true;
+      readIntoSharedBuffer(socket, (next) => this.receive(next));
     });
     socket.on('end', () => {
       // Otherwise the dial has failed, which `close` reports.
@@ -95,6 +93,11 @@ export class TcpConnection implements ReadSource {
         else this.node?.dialFailed(id, this.failure);
       });
     });
+  }
+
+  private receive(chunk: Buffer): void {
+    this.encryptedBytesAtChunk = encryptedBytesOf(this.socket);
+    if (!this.reader.take(this, chunk)) this.socket.pause();
   }
 
   get withheldBytes(): number {
@@ -230,118 +233,4 @@ function joinSmall(chunks: Uint8Array[]): Uint8Array[] {
 function encryptedBytesOf(socket: Socket): number {
   const { _handle: tls } = socket as { _handle?: { _parent?: { bytesRead?: number } } };
   return tls?._parent?.bytesRead ?? 0;
-}
-
-export interface ReadSource {
-  /** Whether it carries long frames. A frame that is delivered in slices must be copied. */
-  readonly isBulk?: boolean;
-  deliver(bytes: Uint8Array): void;
-  /** All held bytes were delivered: read on. */
-  resume(): void;
-}
-
-/**
- * Shares the node's time between connections. Node delivers all data of one socket before the next,
- * so a flood over forty connections would delay every timer.
- *
- * Small chunks are delivered at once. A connection with a large chunk is paused, and after each
- * poll the chunks are delivered in slices, in turn, for a limited time. Timers, new connections and
- * small messages come before the next turn.
- *
- * The chunks of long frames are not sliced, and they wait only if the node is busy.
- */
-export class FairReader {
-  /** One chunk per paused connection, in the order of their turns. */
-  private readonly pending = new Map<ReadSource, Uint8Array>();
-  /** Milliseconds spent since the last turn on chunks that did not wait. */
-  private spentMs = 0;
-  private isTurnScheduled = false;
-  /** Whether this poll has accepted a connection. */
-  private hasAccepted = false;
-  /** Since when every poll has accepted one. */
-  private acceptingSinceMs: number | undefined;
-  private turnCallbacks: (() => void)[] = [];
-
-  /**
-   * Call this only if nothing is pending for the source.
-   * @returns false if the chunk is held: do not read before `resume` is called.
-   */
-  take(source: ReadSource, chunk: Uint8Array): boolean {
-    if (!this.mayPass(source, chunk)) {
-      this.pending.set(source, chunk);
-      this.scheduleTurn();
-      return false;
-    }
-    const startMs = performance.now();
-    source.deliver(chunk);
-    this.spentMs += performance.now() - startMs;
-    if (this.spentMs >= uncountedMs) this.scheduleTurn();
-    return true;
-  }
-
-  private mayPass({ isBulk = false }: ReadSource, chunk: Uint8Array): boolean {
-    if (chunk.length <= briefBytesMax) return this.spentMs < turnMs;
-    return isBulk && this.spentMs < bulkMs && this.pending.size === 0 && !this.hasAccepted;
-  }
-
-  /**
-   * Each poll accepts at most one connection. While clients are waiting, large chunks are delayed
-   * (but not for longer than one turn), so that clients need not wait for a whole turn each.
-   */
-  connectionAccepted(): void {
-    this.hasAccepted = true;
-    if (this.pending.size > 0) this.scheduleTurn();
-  }
-
-  hasPending(source: ReadSource): boolean {
-    return this.pending.has(source);
-  }
-
-  /**
-   * Calls back after the input of the next poll has been handled, within the limits of one turn.
-   */
-  afterTurn(callback: () => void): void {
-    // A turn that is already scheduled may belong to the previous poll.
-    setImmediate(() => {
-      if (this.isTurnScheduled) this.turnCallbacks.push(callback);
-      else callback();
-    });
-  }
-
-  private scheduleTurn(): void {
-    if (this.isTurnScheduled) return;
-    this.isTurnScheduled = true;
-    setImmediate(() => this.runTurn());
-  }
-
-  private runTurn(): void {
-    this.isTurnScheduled = false;
-    const startMs = performance.now();
-    if (this.isAccepting(startMs)) return this.scheduleTurn();
-    this.spentMs = 0;
-    const endMs = startMs + turnMs;
-    // A source that is added again moves to the end and is visited again.
-    for (const [source, chunk] of this.pending) {
-      this.pending.delete(source);
-      const length = source.isBulk ? chunk.length : sliceBytesMax;
-      source.deliver(chunk.subarray(0, length));
-      if (chunk.length > length) this.pending.set(source, chunk.subarray(length));
-      else source.resume();
-      if (performance.now() >= endMs) break;
-    }
-    if (this.pending.size > 0) this.scheduleTurn();
-    for (const callback of this.turnCallbacks.splice(0)) callback();
-  }
-
-  private isAccepting(nowMs: number): boolean {
-    if (!this.hasAccepted) {
-      this.acceptingSinceMs = undefined;
-      return false;
-    }
-    this.hasAccepted = false;
-    this.acceptingSinceMs ??= nowMs;
-    if (nowMs - this.acceptingSinceMs < turnMs) return true;
-    this.acceptingSinceMs = undefined;
-    return false;
-  }
 }

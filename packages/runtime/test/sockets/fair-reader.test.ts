@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { FairReader, type ReadSource } from '../../src/sockets/tcp-connection.js';
+import { FairReader, type ReadSource } from '../../src/sockets/fair-reader.js';
 
 const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
 
@@ -199,4 +199,15 @@ test('the time of small chunks does not add up over many polls', async () => {
     expect(reader.take(source('a'), Buffer.from('psst'))).toBe(true);
     await nextTurn();
   }
+});
+
+test('a chunk that arrives although its source is paused follows the held one', async () => {
+  const { reader } = createFairReader();
+  let text = '';
+  const source: ReadSource = { deliver: (bytes) => (text += bytes), resume: () => {} };
+  const buffer = Buffer.alloc(briefBytesMax + 1, 'a');
+  reader.take(source, buffer);
+  expect(reader.take(source, buffer.fill('b').subarray(0, 1))).toBe(false);
+  await nextTurn();
+  expect(text).toBe(`${'a'.repeat(buffer.length)}b`);
 });

@@ -53,7 +53,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     expect([status, lastLine]).toEqual([0, expect.stringContaining('all good')]);
     const checksIn = (text: string) => text.match(/^(npm run|node scripts\/lab).*/gm)?.sort();
     expect(checksIn(calls)).toEqual(checksIn(run({}, '.ci/check').calls));
-    expect(calls.match(/^(wine|actionlint|node .*vitest)/gm)).toHaveLength(6);
+    expect(calls.match(/^(wine|actionlint|node .*vitest)/gm)).toHaveLength(10);
     expect(calls).toContain('git fetch -q --unshallow');
   });
 

@@ -61,14 +61,19 @@ test('the first two programs of library.md exchange a message', async () => {
   expect(await printed(/.*received.*\n/s)).toBe(output);
 });
 
+/** The module of library.md, with a free port, and with this address instead of the name `web`. */
+async function serviceModule(address: string): Promise<string> {
+  const { blocks } = new Markdown('docs/guides/library.md');
+  return (blocks.find(({ info }) => info === 'js service.mjs')?.lines ?? [])
+    .join('\n')
+    .replace('web:7000', address.replace('127.0.0.1', 'localhost'))
+    .replace('7000,', `${await freePort()},`);
+}
+
 test('the service of library.md joins by name, invalidates both ways, and leaves on SIGTERM', async () => {
   const secret = randomBytes(32).toString('hex');
   const other = await real.createPeer({ ...local, secret, topics: ['cache'] });
-  const { blocks } = new Markdown('docs/guides/library.md');
-  const service = (blocks.find(({ info }) => info === 'js service.mjs')?.lines ?? [])
-    .join('\n')
-    .replace('web:7000', other.address.replace('127.0.0.1', 'localhost'))
-    .replace('7000,', `${await freePort()},`);
+  const service = await serviceModule(other.address);
   const folder = project(`
     process.env.HEARSAY_SECRET = '${secret}';
     const { cache, invalidate } = await import('./service.mjs');
@@ -84,6 +89,26 @@ test('the service of library.md joins by name, invalidates both ways, and leaves
   child.kill('SIGTERM');
   expect(await once(child, 'exit')).toEqual([0, null]);
   await left;
+});
+
+test.each([
+  ['gets a signal', "process.emit('SIGTERM');", 0],
+  ['runs out of time', '', 1],
+])('the service of library.md says goodbye if its start %s', async (_, event, exitCode) => {
+  const secret = randomBytes(32).toString('hex');
+  const other = await real.createPeer({ ...local, secret });
+  // The service joins, and then waits for a third member that never comes.
+  const service = (await serviceModule(other.address)).replace(
+    "await peer.ready({ timeout: '30s' })",
+    `await peer.ready({ members: 2 }); await peer.ask('anything'); ${event}
+     await peer.ready({ members: 3, timeout: '10ms' })`,
+  );
+  const folder = project(`process.env.HEARSAY_SECRET = '${secret}'; await import('./s.mjs');`);
+  writeFileSync(join(folder, 's.mjs'), service);
+  const ends = ['member-left', 'member-dead'].map((name) => once(other, name).then(() => name));
+  const { child } = start(join(folder, 'program.mjs'));
+  expect(await once(child, 'exit')).toEqual([exitCode, null]);
+  expect(await Promise.race(ends)).toBe('member-left');
 });
 
 test('the same program on three hosts finds the others by name, and becomes ready', async (context) => {

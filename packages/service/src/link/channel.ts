@@ -29,9 +29,9 @@ import {
   type Read,
   type StreamMessage,
 } from '../wire/stream-message.js';
+import type { BlockWatch } from './block-watch.js';
 import { bytesPerReply, sendUnaskedReply } from './compat/unasked-reply.js';
 import { Pacer } from './pacer.js';
-import type { Uplink } from './uplink.js';
 import { type Lane, lanes, Windows } from './windows.js';
 
 type Watcher = { readonly ack: Ack; notify(): void };
@@ -63,7 +63,7 @@ export class Channel {
     readonly neighbor: Neighbor,
     private readonly connection: Connection,
     readonly offeredMs: number,
-    private readonly uplink: Uplink,
+    private readonly blocks: BlockWatch,
   ) {
     connection.onChunk = (isBulk) => this.heard(isBulk);
     this.pollTimer = context.timers.create(() => context.connections.poll(connection));
@@ -79,9 +79,9 @@ export class Channel {
     this.startMs = this.offeredMs - awakeMs;
     this.understood = new Set([...firstFrames, ...frames.slice(0, 2 * knownFrames.length)]);
     if (!this.understands('piece') || !this.understands('read')) return;
-    const { context, connection, uplink } = this;
+    const { context, connection, blocks } = this;
     const write = (bytes: FrameBytes) => context.connections.sendBytes(connection, bytes, true);
-    this.pacer = new Pacer(context, uplink, write, context.runtime.monotonicMs() - this.offeredMs);
+    this.pacer = new Pacer(context, blocks, write, context.runtime.monotonicMs() - this.offeredMs);
     this.sent.isShared = false;
     this.received.isShared = false;
   }
@@ -121,10 +121,6 @@ export class Channel {
     const { framePartBytesMax, fastPartBytesMax } = this.context.limits;
     if (this.pacer?.sendsWhole(fastPartBytesMax)) return fastPartBytesMax;
     return Math.min(this.pacer || this.isKnownAsFast ? Infinity : bytesPerReply, framePartBytesMax);
-  }
-
-  get bytesInFlight(): number {
-    return this.pacer?.bytesInFlight ?? 0;
   }
 
   private isFull(windows: Windows, lane: Lane): boolean {
@@ -218,7 +214,7 @@ export class Channel {
     else {
       const isBusy = this.isHeldBack || undefined;
       const isTransfer = bytes > this.reported.bytes || this.joined !== undefined;
-      const blockedMs = this.uplink.blockedMs(isTransfer);
+      const blockedMs = this.blocks.blockedMs(isTransfer);
       if (!this.send({ type: 'read', pieces, blockedMs, isBusy })) return;
     }
     this.reported = { pieces, bytes, atMs: nowMs };

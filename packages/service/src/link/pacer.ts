@@ -5,7 +5,8 @@
  * The neighbor confirms each `piece` frame as soon as it has read it. The pacer measures that time,
  * and limits the bytes in flight so that they wait for about `linkDelayMs`. It cuts a frame that is
  * too large for the limit into pieces. On a fast link the limit soon exceeds all frames, which then
- * travel whole, and an empty piece between them measures the time.
+ * travel whole, and an empty piece between them measures the time. `PathDelay` says which part of
+ * that time no limit can shorten.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
@@ -13,7 +14,8 @@ import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { encodeStreamMessage, type Read } from '../wire/stream-message.js';
-import type { Uplink } from './uplink.js';
+import type { BlockWatch } from './block-watch.js';
+import { PathDelay } from './path-delay.js';
 
 /** A piece that the neighbor has yet to confirm. */
 interface Flight {
@@ -31,19 +33,18 @@ interface Flight {
 const packetBytes = 1_300;
 const firstLimitBytes = 3 * packetBytes;
 const limitBytesMin = 400;
-/** This is 64 kbit/s. */
-const narrowestBytesPerMs = 8;
 /** An unused limit expires, but so late that measuring it again costs little. */
 const expiry = { ms: 2_000, roundTrips: 200 };
 
 export class Pacer {
-  bytesInFlight = 0;
   sentPieces = 0;
+  private bytesInFlight = 0;
   private limitBytes = firstLimitBytes;
   private usedMs = 0;
   private pieceMs = Number.NEGATIVE_INFINITY;
-  /** The time by which the path seems to have become longer than its shortest round trip. */
-  private addedMs = 0;
+  private readonly path: PathDelay;
+  /** The longest trip of the data that was in flight when the current pause began. */
+  private slowestMs = 0;
   private wholeBytes = 0;
   private neighborBlockedMs = 0;
   private readonly flights = new Fifo<Flight>();
@@ -54,10 +55,16 @@ export class Pacer {
   /** @param roundTripMs the time on a link without a queue, as far as it is known. */
   constructor(
     private readonly context: HostContext,
-    private readonly uplink: Uplink,
+    private readonly blocks: BlockWatch,
     private readonly write: (bytes: FrameBytes) => boolean,
-    public roundTripMs: number,
-  ) {}
+    roundTripMs: number,
+  ) {
+    this.path = new PathDelay(roundTripMs, context.limits.linkDelayMs);
+  }
+
+  get roundTripMs(): number {
+    return this.path.shortestMs;
+  }
 
   get isIdle(): boolean {
     return this.frames.length === 0;
@@ -73,7 +80,7 @@ export class Pacer {
 
   add(frame: FrameBytes): void {
     const unusedMs = this.context.runtime.monotonicMs() - this.usedMs;
-    if (unusedMs > expiry.ms + expiry.roundTrips * this.roundTripMs)
+    if (unusedMs > expiry.ms + expiry.roundTrips * this.path.usualMs)
       this.limitBytes = Math.min(this.limitBytes, firstLimitBytes);
     this.frames.push(frame);
     this.flush();
@@ -88,6 +95,10 @@ export class Pacer {
 
   flush(): void {
     const { limitBytes } = this;
+    if (this.path.isPaused && limitBytes < Infinity) {
+      if (this.flights.length === 0) this.sendPiece();
+      return;
+    }
     const pieceBytes = Math.floor(Math.max(limitBytes / 2, Math.min(limitBytes, packetBytes)));
     while (this.wholeBytes < pieceBytes || this.sendPiece()) {
       const frame = this.frames.at(0);
@@ -120,7 +131,7 @@ export class Pacer {
       isCut: partBytes > 0,
       sentMs,
       sinceMs: this.pieceMs,
-      blockedMs: this.uplink.blockedMs(bytes > 0) + this.neighborBlockedMs,
+      blockedMs: this.blocks.blockedMs(bytes > 0) + this.neighborBlockedMs,
     });
     this.pieceMs = sentMs;
     this.wholeBytes = 0;
@@ -132,33 +143,51 @@ export class Pacer {
     this.neighborBlockedMs = blockedMs;
     while (this.readPieces < Math.min(pieces, this.sentPieces)) {
       const flight = this.flights.shift() as Flight;
-      if (flight.bytes > 0) this.adjust(flight);
+      if (flight.bytes > 0 || this.path.isPaused) this.adjust(flight);
       this.bytesInFlight -= flight.bytes;
     }
   }
 
   private adjust(flight: Flight): void {
-    const { runtime, limits } = this.context;
-    const { limitBytes, uplink } = this;
-    const nowMs = runtime.monotonicMs();
-    const blockedMs = uplink.blockedMs() + this.neighborBlockedMs - flight.blockedMs;
+    const { path } = this;
+    const nowMs = this.context.runtime.monotonicMs();
+    const blockedMs = this.blocks.blockedMs() + this.neighborBlockedMs - flight.blockedMs;
     const tookMs = Math.max(1, nowMs - flight.sentMs - blockedMs);
-    this.roundTripMs = Math.min(this.roundTripMs, nowMs - flight.sentMs);
-    if (limitBytes <= packetBytes) {
-      // A delay that this peer's own bytes cannot explain belongs to the path.
-      const pathMs = tookMs - uplink.bytesInFlight / narrowestBytesPerMs;
-      this.addedMs = Math.max(this.addedMs, pathMs - this.roundTripMs);
-    }
-    this.addedMs = Math.min(this.addedMs, nowMs - flight.sentMs - this.roundTripMs);
-    if (flight.bytesInFlight >= limitBytes / 4) this.usedMs = nowMs;
-    const headroom = (this.roundTripMs + this.addedMs + limits.linkDelayMs) / tookMs;
-    if (headroom < 1) {
-      this.context.health.recordCongestion();
-      // If so few bytes cause a delay, the added time was only the queue of other connections.
-      if (limitBytes < 2 * firstLimitBytes) this.addedMs /= 2;
-      this.limitBytes = Math.max(limitBytesMin, limitBytes * Math.max(0.5, headroom));
-    } else if (flight.isCut || !this.isIdle) {
-      const fittingBytes = flight.bytesInFlight * headroom + limitBytesMin / 2;
+    path.recordTrip(nowMs - flight.sentMs);
+    if (flight.bytesInFlight >= this.limitBytes / 4) this.usedMs = nowMs;
+    if (flight.bytesInFlight === 0) {
+      path.recordProbe(flight.sentMs, nowMs);
+      if (!path.isPaused) this.shrink(this.slowestMs);
+    } else if (path.isPaused) this.slowestMs = Math.max(this.slowestMs, tookMs);
+    else if (tookMs > path.allowedMs) this.slowDown(tookMs, nowMs);
+    else this.grow(flight, tookMs, nowMs);
+  }
+
+  private slowDown(tookMs: number, nowMs: number): void {
+    this.context.health.recordCongestion();
+    // Light traffic must not wait for a pause, so it keeps a limit that lets it pass.
+    if (this.isIdle) this.shrink(tookMs, firstLimitBytes);
+    else if (this.path.isPauseDue(nowMs, this.limitBytes / packetBytes)) {
+      this.slowestMs = tookMs;
+      this.path.beginPause();
+    } else this.shrink(tookMs);
+  }
+
+  /** The cause may have been a lost packet, so only a very long trip more than halves the limit. */
+  private shrink(tookMs: number, bytesMin = limitBytesMin): void {
+    const headroom = this.path.allowedMs / tookMs;
+    const share = Math.max(headroom, Math.min(0.5, 2 * headroom));
+    this.limitBytes = Math.min(this.limitBytes, Math.max(bytesMin, this.limitBytes * share));
+  }
+
+  private grow(flight: Flight, tookMs: number, nowMs: number): void {
+    const { limits } = this.context;
+    const { limitBytes, path } = this;
+    if (flight.isCut || !this.isIdle) {
+      const headroom = path.allowedMs / tookMs;
+      // Other senders may have paused, and will want their share of a narrow link back.
+      const factor = path.isNarrow(nowMs) ? Math.sqrt(headroom) : headroom;
+      const fittingBytes = flight.bytesInFlight * factor + limitBytesMin / 2;
       this.limitBytes = Math.max(limitBytes, Math.min(fittingBytes, limitBytes + 2 * flight.bytes));
     } else {
       // The link has carried this rate without a queue. A higher limit needs fewer pieces.

@@ -56,9 +56,9 @@ import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
+import { BlockWatch } from '../link/block-watch.js';
 import { Channel } from '../link/channel.js';
 import { Inflow } from '../link/inflow.js';
-import { Uplink } from '../link/uplink.js';
 import type { Members } from '../members/members.js';
 import {
   type Hello,
@@ -125,7 +125,7 @@ export class Streams {
   readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
   private readonly retirement: Retirement;
-  private readonly uplink: Uplink;
+  private readonly blocks: BlockWatch;
   private readonly startTime: StartTime;
   /** Neighbors have named these runs of the earlier processes at this address. */
   private readonly formerRuns = new BoundedMap<number, true>(2 * LIMITS.streamsMax);
@@ -147,7 +147,7 @@ export class Streams {
     this.retention = new Retention(context, (stored) => this.isSpare(stored));
     this.frames = new DataFrames(context);
     this.absent = new AbsentMembers(context, options.members, this);
-    this.uplink = new Uplink(context, this.senders);
+    this.blocks = new BlockWatch(context);
     this.inflow = new Inflow(context, this);
     this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
     this.table = new StreamTable(this);
@@ -317,7 +317,7 @@ export class Streams {
     const offeredMs = this.offeredMs.get(neighbor);
     if (connection === undefined || offeredMs === undefined) return;
     const { limits } = this.context;
-    const channel = new Channel(this.context, neighbor, connection, offeredMs, this.uplink);
+    const channel = new Channel(this.context, neighbor, connection, offeredMs, this.blocks);
     const sender = new Sender(this, channel);
     const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));

@@ -42,7 +42,7 @@ test('files: peers share files and fetch them', () => {
 });
 
 test('agent: users subscribe, publish and ask', () => {
-  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"cfa2d443e0cfc57a"`);
+  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"7f798c8197b48827"`);
 });
 
 test('faults: a cut, a crash and a suspended process', () => {

@@ -1,4 +1,4 @@
-/** What the channels of one peer must know about that peer as a whole, in order to judge delays. */
+/** Measures how long the program blocks its peer, so that the channels can judge delays. */
 
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -13,22 +13,15 @@ const punctualMs = 5;
 /** An idle peer must not wake, so the ticks end this long after the last question. */
 const watchMs = 1_000;
 
-export class Uplink {
+export class BlockWatch {
   private lateMs = 0;
   private dueMs = Infinity;
   private askedMs = 0;
   private busyUntilMs = 0;
   private readonly timer: Timer;
 
-  constructor(
-    private readonly context: HostContext,
-    private readonly users: ReadonlyMap<unknown, { channel: { bytesInFlight: number } }>,
-  ) {
+  constructor(private readonly context: HostContext) {
     this.timer = context.timers.create((nowMs) => this.tick(nowMs));
-  }
-
-  get bytesInFlight(): number {
-    return [...this.users.values()].reduce((sum, { channel }) => sum + channel.bytesInFlight, 0);
   }
 
   /**

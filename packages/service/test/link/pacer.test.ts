@@ -1,0 +1,155 @@
+/** Pacers that know nothing of each other, behind one router that queues their bytes in order. */
+import { LIMITS } from '@hearsay/common/limits';
+import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
+import type { HostContext } from '@hearsay/common/node/service';
+import type { BlockWatch } from '@hearsay/service/link/block-watch';
+import { Pacer } from '@hearsay/service/link/pacer';
+import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
+import { expect, test } from 'vitest';
+
+const headerBytes = 50;
+const frame = Buffer.alloc(60_000);
+
+class Router {
+  readonly clock = new VirtualClock();
+  carriedBytes = 0;
+  private freeAtMs = 0;
+
+  constructor(
+    public kbits: number,
+    public roundTripMs = 10,
+  ) {}
+
+  get queueMs(): number {
+    return Math.max(0, this.freeAtMs - this.clock.nowMs);
+  }
+
+  /** @param startMs the time from which the sender always has more data. */
+  connect(startMs = this.clock.nowMs): Pacer {
+    const { clock } = this;
+    const runtime = { monotonicMs: () => clock.nowMs };
+    const context = { runtime, limits: LIMITS, health: { recordCongestion() {} } } as HostContext;
+    const refill = () => {
+      while (clock.nowMs >= startMs && pacer.isIdle) pacer.add(frame);
+    };
+    let arrivalMs = 0;
+    const write = (bytes: FrameBytes) => {
+      this.carriedBytes += lengthOf(bytes);
+      const sendingMs = (8 * (lengthOf(bytes) + headerBytes)) / this.kbits;
+      this.freeAtMs = clock.nowMs + this.queueMs + sendingMs;
+      if (bytes === frame || !Buffer.from(bytes as Uint8Array).includes('piece')) return true;
+      const pieces = pacer.sentPieces + 1;
+      arrivalMs = Math.max(arrivalMs, Math.ceil(this.freeAtMs + this.roundTripMs));
+      clock.at(arrivalMs, () => {
+        pacer.confirmed({ type: 'read', pieces, blockedMs: 0 });
+        pacer.flush();
+        refill();
+      });
+      return true;
+    };
+    const blocks = { blockedMs: () => 0 } as BlockWatch;
+    const pacer: Pacer = new Pacer(context, blocks, write, this.roundTripMs + this.queueMs);
+    if (startMs < Infinity) clock.at(startMs, refill);
+    return pacer;
+  }
+
+  /** @returns the share of the bandwidth that was used, and the longest queue. */
+  run(ms: number): { share: number; queueMs: number } {
+    const before = this.carriedBytes;
+    let queueMs = 0;
+    for (let passedMs = 0; passedMs < ms; passedMs += 50) {
+      const untilMs = this.clock.nowMs + 50;
+      while (this.clock.step(untilMs));
+      this.clock.skipTo(untilMs);
+      queueMs = Math.max(queueMs, this.queueMs);
+    }
+    return { share: (8 * (this.carriedBytes - before)) / this.kbits / ms, queueMs };
+  }
+}
+
+test.each([
+  [1, 64, 0],
+  [8, 128, 0],
+  [8, 128, 2_000],
+  [16, 256, 500],
+  [5, 2_000, 0],
+  [5, 2_000, 3_000],
+])('%i senders fill %i kbit/s with a short queue if they start %i ms apart', (count, kbits, ms) => {
+  const router = new Router(kbits);
+  for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
+  router.run(30_000);
+  const { share, queueMs } = router.run(300_000);
+  expect(share).toBeGreaterThan(0.75);
+  expect(queueMs).toBeLessThan(LIMITS.dialMs);
+});
+
+test.each([
+  [10, 4 * LIMITS.linkDelayMs],
+  [160, 2 * LIMITS.dialMs],
+])('senders whose handshakes have met a queue do not drive it up (%i ms)', (ms, queueMsMax) => {
+  const router = new Router(128, ms);
+  for (let sender = 0; sender < 8; sender += 1) {
+    router.connect();
+    router.run(2_000);
+  }
+  const queuesMs = Array.from({ length: 100 }, () => router.run(5_000).queueMs);
+  expect(queuesMs.filter((queueMs) => queueMs < queueMsMax).length).toBeGreaterThan(80);
+});
+
+test.each([
+  [600, 0.75],
+  [3_000, 0.35],
+])('a sender follows a round trip that grows to %i ms, and back', (ms, shareMin) => {
+  const router = new Router(256);
+  router.connect();
+  router.run(5_000);
+  router.roundTripMs = ms;
+  router.run(20 * ms);
+  const { share, queueMs } = router.run(100 * ms);
+  expect(share).toBeGreaterThan(shareMin);
+  expect(queueMs).toBeLessThan(2 * LIMITS.dialMs);
+  router.roundTripMs = 10;
+  router.run(30 * ms);
+  expect(router.run(20_000).queueMs).toBeLessThan(2 * LIMITS.linkDelayMs);
+});
+
+test('the empty pieces of requests do not make a queue pass for the path', () => {
+  const router = new Router(256);
+  const pacers = Array.from({ length: 8 }, () => router.connect());
+  const queuesMs = Array.from({ length: 200 }, () => {
+    for (const pacer of [...pacers, ...pacers, ...pacers]) pacer.sendPiece();
+    return router.run(200).queueMs;
+  });
+  expect(Math.max(...queuesMs.slice(20))).toBeLessThan(LIMITS.dialMs);
+});
+
+test('a link that suddenly narrows is not filled a second time', () => {
+  const router = new Router(16_000);
+  router.connect();
+  router.run(3_000);
+  router.kbits = 128;
+  router.run(router.run(1_000).queueMs);
+  expect(router.run(20_000).queueMs).toBeLessThan(LIMITS.dialMs);
+});
+
+test('light traffic never waits for a pause', () => {
+  const router = new Router(10_000);
+  const pacer = router.connect(Infinity);
+  router.roundTripMs = 600;
+  for (let message = 0; message < 200; message += 1) {
+    pacer.add(Buffer.alloc(100));
+    expect(pacer.isIdle).toBe(true);
+    router.run(100);
+  }
+});
+
+test('a peer that ends during a pause hands all its data to the system', () => {
+  const router = new Router(10_000);
+  const pacer = router.connect(Infinity);
+  router.roundTripMs = 600;
+  pacer.add(frame);
+  router.run(1_000);
+  expect(router.carriedBytes).toBeLessThan(frame.length / 10);
+  pacer.release();
+  expect(router.carriedBytes).toBeGreaterThan(frame.length);
+});

@@ -28,7 +28,7 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   ],
   'docs/guides/members-topics-queries.md': ['sh daily'],
   'docs/guides/shared-state.md': ['ts', 'sh daily'],
-  'docs/guides/other-languages.md': ['sh daily', 'python'],
+  'docs/guides/redis.md': ['sh daily'],
   'docs/guides/production.md': ['sh hosts', 'js service.mjs'],
   'docs/guides/learning-platforms.md': Object.values(platformScripts),
 };

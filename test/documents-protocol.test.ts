@@ -140,7 +140,7 @@ const mapFigures = [
 ];
 
 /** The lengths of some fields belong to the format, and are not among the limits. */
-const fieldLengths = ['64 bytes'];
+const fieldLengths = ['64 bytes', '88 bytes'];
 const timeOrSize = /\d[\d,.]* (ms|seconds?|minutes?|hours?|bytes|[kM]i?B)\b/g;
 
 test.each([

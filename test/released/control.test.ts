@@ -147,7 +147,7 @@ test('wrong requests get the released error codes, and a client may end its inpu
     ['publish', { base64: '?' }, 'INVALID_REQUEST'],
     ['publish', { text: '' }, 'INVALID_TEXT'],
     ['ask', { text: 'x'.repeat(2_000) }, 'TEXT_TOO_LONG'],
-    ['publish', { text: 'a', topic: 'no spaces' }, 'INVALID_OPTION'],
+    ['publish', { text: 'a', topic: '' }, 'INVALID_OPTION'],
   ];
   for (const [method, params, code] of refusals)
     expect((await client.request(method, params)).error).toMatchObject({ code, message: aText });

@@ -111,6 +111,23 @@ describe.each<[Version, Security, Version]>([
     expect(third.neighbors()).toHaveLength(1);
   });
 
+  test.for(theirs === 'old' ? ['user:é', 'x'.repeat(300)] : [])(
+    'send any topic and empty messages through it, but no empty one to it (%#)',
+    async (topic) => {
+      const first = await start(ours, 'first', { overlay: 'ranked' });
+      const behind = ({ address }: Peer) => ({ overlay: 'ranked', neighbors: [address] });
+      const second = await joinedTo(first, behind(first));
+      const third = await start(ours, 'third', { ...behind(second), patterns: [`${topic}*`] });
+      await untilListed(first, { name: 'third' });
+      await expect(first.publish('', { topic: 'news' })).rejects.toThrow(/older version/);
+      for (const text of ['a', '']) await first.publish(text, { topic });
+      await first.publish('last', { topic: 'news' });
+      await expect
+        .poll(() => [third.heard, second.heard], patiently)
+        .toEqual([['a', '', 'last'], ['last']]);
+    },
+  );
+
   test('get its answers to queries and requests', async () => {
     const first = await start(ours, 'first');
     await joinedTo(first);

@@ -9,7 +9,14 @@ export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h'}`;
 
 export type Tags = Readonly<Record<string, string>>;
 
-/** A message as a peer delivers it. An embedded peer does not receive its own. */
+/**
+ * A topic's name, which is any text of up to 4,096 bytes, or a pattern of up to 1,024 bytes. In a
+ * pattern, `*` matches any text, `?` one byte, and `[a-c]` or `[^a-c]` one byte of a class. A
+ * backslash takes the next character literally.
+ */
+export type TopicSelector = string | { readonly pattern: string };
+
+/** A message as a peer delivers it. An embedded peer receives its own only with `echo`. */
 export interface Message {
   /**
    * The content as text. It is empty in the automatic messages of the `peer` command, except with
@@ -268,6 +275,10 @@ export interface PeerStats extends NodeStats {
   readonly strikes: number;
   /** Counts the failed calls of the responder, the validators and the handlers of topics. */
   readonly handlerFailures: number;
+  /** Open connections to the Redis port. This and the next figure need the option `redis`. */
+  readonly redisClients?: number;
+  /** Counts the Redis clients that the peer disconnected, such as for lost or unread messages. */
+  readonly redisDisconnects?: number;
 }
 
 export interface SeedStats extends NodeStats {
@@ -286,8 +297,8 @@ export interface PeerCalls {
    * Sends up to 16 MiB to all other peers, or to the subscribers of a topic. It resolves when the
    * message is accepted, or with `receipts` when it is confirmed. Rejects with a `PublishError`.
    *
-   * - The content must not be empty. A short text without a topic must be one line without control
-   *   characters. `JSON.stringify` escapes all of them except U+007F.
+   * - Without a topic, the content must not be empty, and a short text must be one line without
+   *   control characters. `JSON.stringify` escapes all of them except U+007F.
    * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
    *   seconds for a neighbor. Up to `retentionSize`, and at least 64 MiB, can wait.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the

@@ -588,8 +588,20 @@ export const LIMITS = {
 
   // Topics
 
-  /** Topics to which one peer can subscribe. */
+  /** Topics and patterns to which one peer can subscribe. */
   topicsMax: 100_000,
+  /**
+   * The weights of its patterns together. Each new topic may have to be matched with all patterns,
+   * which takes up to their weight in steps for each byte of its name. Most patterns weigh 1.
+   */
+  patternWeightMax: 20_000,
+  /** Bytes of a topic's name, and of a pattern. */
+  topicBytesMax: 4_096,
+  patternBytesMax: 1_024,
+  /** Milliseconds for which a Redis client that subscribes or leaves waits for the neighbors. */
+  syncMs: 1_000,
+  /** Such round trips with one neighbor that wait for its messages. */
+  syncsMax: 1_024,
   /** Bytes of the list that a node of 29134f90 reads at once. It fits into a connection's queue. */
   topicListBytesMax: 400_000,
   /** Bytes of memory for the topics of all other members: 300,000 names of 40 characters. */

@@ -3,7 +3,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { LIMITS } from '@hearsay/common/limits';
 import { duration, integer } from '@hearsay/common/options/parsers';
-import { tagsProblem } from '@hearsay/common/options/profile';
+import { selectorProblem, tagsProblem } from '@hearsay/common/options/profile';
 import type { Result } from '@hearsay/common/result';
 import { ControlError } from '@hearsay/service/cli/control-client';
 import type * as agent from '@hearsay/service/types';
@@ -98,7 +98,17 @@ export function readRequest(member: string | api.Member, given: api.AskOptions) 
   throw invalidOption('member', member, 'Use a name, an address or a member.');
 }
 
-export function readHandlerOptions(topic: string, options: api.HandlerOptions | null | undefined) {
+export function readSelector(selector: api.TopicSelector): api.TopicSelector {
+  refuseOption(selectorProblem(selector));
+  if (typeof selector === 'string') return selector;
+  checkNames(selector, ['pattern']);
+  return { pattern: selector.pattern };
+}
+
+export function readHandlerOptions(
+  topic: api.TopicSelector,
+  options: api.HandlerOptions | null | undefined,
+) {
   if (options === undefined) return {};
   const given = options ?? {};
   checkNames(given, ['rate', 'size', 'concurrency']);

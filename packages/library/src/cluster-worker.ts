@@ -46,7 +46,7 @@ export class ClusterWorker {
     const local = [...seeds.flatMap(addressesOf), ...neighbors].filter(
       ({ ip }) => ip === place.listen.ip,
     );
-    const { http } = given;
+    const servers = [given.http, given.redis].flatMap((one) => (one?.port ? one : []));
     const locks = WorkerLocks.open(place.listen);
     if (locks === undefined) {
       const risk = 'so a restarted one may be ready before it has found the others';
@@ -57,8 +57,10 @@ export class ClusterWorker {
       datagramPort: datagramPortOf(given),
       locks,
       isReserved: (port) => local.some((address) => address.port === port),
-      isUsable: async (port) =>
-        !http?.port || isFree({ ...http, port: http.port + port - given.port }),
+      isUsable: async (port) => {
+        const checks = servers.map((one) => isFree(shifted(one, port - given.port)));
+        return !(await Promise.all(checks)).includes(false);
+      },
     });
     return new ClusterWorker(given, place, listening, locks);
   }
@@ -86,7 +88,7 @@ export class ClusterWorker {
   get values(): EmbeddedPeerValues {
     const { given, offset } = this;
     if (offset === 0) return given;
-    const { name, advertise, http, knownPeers } = given;
+    const { name, advertise, http, redis, knownPeers } = given;
     const port = given.port + offset;
     const suffix = `-${port}`;
     return {
@@ -95,7 +97,8 @@ export class ClusterWorker {
       givenPort: given.port,
       name: name && shortened(name, nameCharactersMax - suffix.length) + suffix,
       advertise: advertise && this.addressAt(port),
-      http: http && { ...http, port: http.port && http.port + offset },
+      http: http && shifted(http, offset),
+      redis: redis && shifted(redis, offset),
       knownPeers: knownPeers && knownPeers + suffix,
     };
   }
@@ -154,6 +157,10 @@ export class ClusterWorker {
     const { ip, port: first } = this.given.advertise ?? this.place.listen;
     return { ip, port: first + port - this.given.port };
   }
+}
+
+function shifted(endpoint: Endpoint, offset: number): Endpoint {
+  return { ...endpoint, port: endpoint.port && endpoint.port + offset };
 }
 
 /** Other problems than a used port are left to the start, which names them. */

@@ -3,6 +3,7 @@
  * `for await` loops. It holds the neighbors back while too much waits in the inbox.
  */
 import type { EventEmitter } from 'node:events';
+import { quote } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Lane } from '@hearsay/service/link/windows';
 import type { Environment } from './environment.js';
@@ -47,7 +48,7 @@ export class Dispatcher implements QueueHost {
     const newQueue = () => new MessageQueue(host.queueSize, this);
     this.queue = newQueue();
     this.handlers = new TopicHandlers(newQueue, (topic, error) =>
-      host.failed('HANDLER_FAILED', `a handler of ${topic} has failed`, error),
+      host.failed('HANDLER_FAILED', `a handler of ${quote(topic)} has failed`, error),
     );
     inbox.onMessage = (message) => {
       this.addBacklog(-costOf(message), 'messages');
@@ -55,10 +56,13 @@ export class Dispatcher implements QueueHost {
     };
   }
 
-  /** This runs inside the node. */
-  receive(message: api.Message): void {
+  /**
+   * This runs inside the node.
+   * @param isChecked whether the node has shown the message to its validator, if it has one.
+   */
+  receive(message: api.Message, isChecked = true): void {
     if (this.host.peer.closed) return;
-    const wasValidated = this.validatorOf(message) !== undefined;
+    const wasValidated = isChecked && this.validatorOf(message) !== undefined;
     const pinnedBytes = this.inbox.isBehind ? this.pinnedBytesOf(message) : 0;
     const bytes = costOf(message) + pinnedBytes;
     this.addBacklog(bytes, 'messages');

@@ -4,10 +4,12 @@
  */
 
 import type { EventEmitter } from 'node:events';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
+import { selectorProblem } from '@hearsay/common/options/profile';
 import { success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { behaviorOf } from '@hearsay/peer/settings/behavior';
@@ -19,6 +21,7 @@ import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
 import type { AgentEvent } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
+import { keyOf } from '@hearsay/service/wire/topic-key';
 import {
   errorOf,
   orThrow,
@@ -29,6 +32,7 @@ import {
   readPublishOptions,
   readReadyOptions,
   readRequest,
+  readSelector,
 } from './call-options.js';
 import { type CallKind, Calls } from './calls.js';
 import { ClusterWorker } from './cluster-worker.js';
@@ -63,13 +67,14 @@ const aloneWarning =
   'published without a neighbor, so the message may be lost: see ready({ members })';
 
 export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> implements api.Peer {
+  redisUrl: string | undefined;
   readonly #values: EmbeddedPeerValues;
   readonly #dispatcher: Dispatcher;
   readonly #handlers: TopicHandlers;
   readonly #calls: Calls;
   readonly #monitor = new PeerMonitor();
-  /** These subscriptions outlast their handlers. */
-  readonly #lastingTopics: Set<string>;
+  /** The subscriptions with these keys outlast their handlers. */
+  readonly #lastingKeys: Set<string>;
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
   #maps: Maps | undefined;
   #closeTimeoutMs: number | undefined;
@@ -105,7 +110,12 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     });
     this.#handlers = this.#dispatcher.handlers;
     this.#calls = new Calls(environment, this.inbox, this.#dispatcher);
-    this.#lastingTopics = new Set(this.#values.topics.map(([topic]) => topic));
+    const { topics, patterns } = this.#values;
+    const lasting = [
+      ...topics.map(([topic]) => topic),
+      ...patterns.map((pattern) => ({ pattern })),
+    ];
+    this.#lastingKeys = new Set(lasting.map(keyOf));
   }
 
   // Calls
@@ -164,26 +174,38 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     return orThrow(this.#openAgent.forget(address));
   }
 
-  subscribe(topic: string, limits?: api.TopicOptions): void;
-  subscribe(topic: string, handler: api.TopicHandler, options?: api.HandlerOptions): () => void;
-  subscribe(topic: string, given: api.TopicHandler | api.TopicOptions = {}, options?: object) {
+  subscribe(topic: api.TopicSelector, limits?: api.TopicOptions): void;
+  subscribe(
+    topic: api.TopicSelector,
+    handler: api.TopicHandler,
+    options?: api.HandlerOptions,
+  ): () => void;
+  subscribe(
+    selector: api.TopicSelector,
+    given: api.TopicHandler | api.TopicOptions = {},
+    options?: object,
+  ) {
     const agent = this.#openAgent;
+    const topic = readSelector(selector);
+    const key = keyOf(topic);
     if (typeof given !== 'function') {
       orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
-      return void this.#lastingTopics.add(topic);
+      return void this.#lastingKeys.add(key);
     }
     const { limits, concurrency } = readHandlerOptions(topic, options);
-    if (limits !== undefined || !(this.#lastingTopics.has(topic) || this.#handlers.has(topic)))
-      orThrow(agent.subscribe(topic, limits ?? readTopicLimits(topic, {})));
+    if (limits !== undefined || !(this.#lastingKeys.has(key) || this.#handlers.has(topic)))
+      orThrow(agent.subscribe(topic, limits));
     const remove = this.#handlers.add(topic, given, concurrency);
     return () => {
-      if (remove() && !this.#lastingTopics.has(topic)) this.unsubscribe(topic);
+      if (remove() && !this.#lastingKeys.has(key)) this.unsubscribe(topic);
     };
   }
 
-  unsubscribe(topic: string): void {
+  unsubscribe(topic: api.TopicSelector): void {
+    // No subscription can have an invalid name.
+    if (selectorProblem(topic) !== undefined) return;
     this.#handlers.removeAll(topic);
-    this.#lastingTopics.delete(topic);
+    this.#lastingKeys.delete(keyOf(topic));
     if (!this.closed) this.node.agent.unsubscribe(topic);
   }
 
@@ -326,7 +348,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     orThrow(this.#openAgent.validate(topic, validator && check));
     const { validators } = this.#dispatcher;
     const before = validators.get(topic);
-    this.#warnIfReplaced(`validate('${topic}')`, 'VALIDATOR_REPLACED', before, validator);
+    const call = `validate('${escapeControlCharacters(topic)}')`;
+    this.#warnIfReplaced(call, 'VALIDATOR_REPLACED', before, validator);
     if (validator === undefined) validators.delete(topic);
     else validators.set(topic, validator);
   }
@@ -355,6 +378,19 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     if (event.startsWith('member-') && !this.closed) this.node.agent.watchMembers();
   }
 
+  #listen(agent: ServicePeer['agent']): void {
+    const { echo, redis } = this.#values;
+    const handle = agent.topics.forProgram((event) => this.#handleEvent(event));
+    agent.listen(handle, true);
+    if (!echo && redis === undefined) return;
+    const handleOwn = agent.topics.forProgram((event) => {
+      if (event.event === 'message') this.#dispatcher.receive(event.message, false);
+    });
+    agent.listenToOwn((message, isOfClient) => {
+      if (echo || isOfClient) handleOwn({ event: 'message', message });
+    });
+  }
+
   #handleEvent(event: AgentEvent): void {
     if (event.event === 'message') {
       // Repair can also bring what this address has published before a restart.
@@ -368,7 +404,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   protected handleRecord(record: LogRecord): void {
-    if (record.event === 'neighbor') {
+    if (record.event === 'redis-listening') this.redisUrl = record.url;
+    else if (record.event === 'neighbor') {
       this.notify(() => {
         if (!this.closed) this.node.lookUp(record.neighbor);
         this.emit('neighbor', { address: record.neighbor });
@@ -401,7 +438,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   protected override async onStarted(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent, discovery } = running.node;
-    agent.listen((event) => this.#handleEvent(event), true);
+    this.#listen(agent);
     const { control, connect, neighbors, http } = this.#values;
     this.#worker?.keepEntranceOpen({
       peer: running.node,

@@ -4,7 +4,7 @@ import { isObject } from '@hearsay/common/json';
 import type { Options } from '@hearsay/common/options/builders';
 import type { SecretValue } from '@hearsay/common/options/node-options';
 import { integer } from '@hearsay/common/options/parsers';
-import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
+import { selectorProblem, tagsProblem, topicProblem } from '@hearsay/common/options/profile';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { bytesOf } from '@hearsay/common/sizes';
 import {
@@ -21,17 +21,18 @@ import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
 import { offeredRows } from './flag-options.js';
 import { checkNames, givenKeys, invalidOption, readOptions, readValue } from './option-reader.js';
-import type { PeerOptions, SeedOptions, TopicOptions } from './types.js';
+import type { PeerOptions, SeedOptions, TopicOptions, TopicSelector } from './types.js';
 
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly queueSize: number;
+  readonly echo: boolean;
   readonly publishRate: number;
   /** The option `port`, if this is a worker that listens on another port. */
   readonly givenPort?: number;
 }
 
 export const seedOptionNames = optionNames(seedOptions);
-export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate'];
+export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate', 'echo'];
 
 function optionNames(options: Options): string[] {
   return ['seeds', 'secret', ...offeredRows(options).map(({ name }) => name), 'logger', 'signal'];
@@ -76,6 +77,8 @@ export function readPeerOptions(
     );
   }
   const isAutomatic = options.gossipInterval !== undefined || options.gossipCount !== undefined;
+  const { echo = false } = options;
+  if (typeof echo !== 'boolean') throw invalidOption('echo', echo, 'Use true or false.');
   const { usual, max } = publishRates(values);
   const rate = options.publishRate ?? usual;
   const rates = integer({ min: 1, max: Math.min(max, 1e8), example: Math.min(usual, 1_000) });
@@ -84,6 +87,7 @@ export function readPeerOptions(
     ...values,
     ...source,
     publishRate: rate === usual ? usual : readValue('publishRate', rate, rates),
+    echo,
     tags: readTags(tags),
     topics: readTopics(topics),
     logDir: options.logDir ?? '',
@@ -114,18 +118,21 @@ function readTags(tags: PeerOptions['tags'] = {}): PeerValues['tags'] {
 }
 
 function readTopics(topics: PeerOptions['topics'] = []): PeerValues['topics'] {
-  if (Array.isArray(topics)) return topics.map((topic) => [topic, readTopicLimits(topic, {})]);
+  if (Array.isArray(topics)) {
+    for (const topic of topics) refuseOption(topicProblem(topic));
+    return topics.map((topic) => [topic, {}]);
+  }
   if (!isObject(topics)) {
     throw invalidOption('topics', topics, "Use ['builds'], or { builds: { rate: 5 } }.");
   }
   return Object.entries(topics).map(([topic, limits]) => [topic, readTopicLimits(topic, limits)]);
 }
 
-export function readTopicLimits(topic: string, limits: TopicOptions): TopicLimits {
+export function readTopicLimits(topic: TopicSelector, limits: TopicOptions): TopicLimits {
   checkNames(limits, ['rate', 'size']);
   const { rate, size } = limits;
   const read = { rate, size: typeof size === 'string' ? bytesOf(size) : size };
-  refuseOption(topicProblem(topic, read));
+  refuseOption(selectorProblem(topic, read));
   return read;
 }
 

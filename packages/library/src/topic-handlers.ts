@@ -2,11 +2,12 @@
  * The handlers that a program has given to `subscribe`. A handler with a `concurrency` reads from a
  * queue of its own, as a `for await` loop does, and so has the same backpressure.
  */
+import { PatternMap } from '@hearsay/service/topics/patterns';
 import { inOwnContext, withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 import type { Inbox } from './inbox.js';
 import type { MessageQueue } from './message-queue.js';
-import type { Message, TopicHandler, TopicMessage } from './types.js';
+import type { Message, TopicHandler, TopicMessage, TopicSelector } from './types.js';
 
 /** A closing peer waits this long for the next call of a handler to finish. */
 const stuckMs = 3_000;
@@ -23,6 +24,8 @@ interface Entry {
 
 type Failed = (error: unknown) => void;
 
+type Table = Pick<PatternMap<readonly Entry[]>, 'get' | 'set' | 'delete'>;
+
 const noEntries: readonly Entry[] = [];
 
 export class TopicHandlers {
@@ -30,36 +33,49 @@ export class TopicHandlers {
   /** These count the calls of the handlers that have a `concurrency`. */
   private started = 0;
   private finished = 0;
-  private readonly entries = new Map<string, readonly Entry[]>();
+  private readonly byName = new Map<string, readonly Entry[]>();
+  private readonly byPattern = new PatternMap<readonly Entry[]>();
 
   constructor(
     private readonly newQueue: () => MessageQueue,
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
 
-  has(topic: string): boolean {
-    return this.entries.has(topic);
+  has(selector: TopicSelector): boolean {
+    const [table, name] = this.placeOf(selector);
+    return table.get(name) !== undefined;
   }
 
   /** The returned function removes the handler, and says whether it was the topic's last one. */
-  add(topic: string, handler: TopicHandler, concurrency: number | undefined): () => boolean {
-    const failed = (error: unknown) => this.onFailed(topic, error);
+  add(selector: TopicSelector, handler: TopicHandler, concurrency: number | undefined) {
+    const [table, name] = this.placeOf(selector);
+    const failed = (error: unknown) => this.onFailed(name, error);
     const deliver = (message: Message) => {
       promiseOf(handler, message, failed)?.then(undefined, failed);
       return false;
     };
     const entry =
       concurrency === undefined ? { deliver } : this.queued(handler, failed, concurrency);
-    this.entries.set(topic, [...(this.entries.get(topic) ?? []), entry]);
-    return () => this.remove(topic, entry);
+    table.set(name, [...(table.get(name) ?? []), entry]);
+    return () => this.remove(table, name, entry);
   }
 
-  removeAll(topic: string): void {
-    for (const entry of this.entries.get(topic) ?? []) this.remove(topic, entry);
+  removeAll(selector: TopicSelector): void {
+    const [table, name] = this.placeOf(selector);
+    for (const entry of table.get(name) ?? []) this.remove(table, name, entry);
   }
 
-  of({ topic = '' }: Message): readonly Entry[] {
-    return this.entries.get(topic) ?? noEntries;
+  of({ topic }: Message): readonly Entry[] {
+    if (topic === undefined) return noEntries;
+    const named = this.byName.get(topic) ?? noEntries;
+    const matching = this.byPattern.matching(topic);
+    return matching.length === 0 ? named : named.concat(...matching);
+  }
+
+  private placeOf(selector: TopicSelector): [Table, string] {
+    return typeof selector === 'string'
+      ? [this.byName, selector]
+      : [this.byPattern, selector.pattern];
   }
 
   /**
@@ -83,12 +99,13 @@ export class TopicHandlers {
     return waiting + this.started - this.finished;
   }
 
-  private remove(topic: string, entry: Entry): boolean {
+  private remove(table: Table, name: string, entry: Entry): boolean {
     entry.stop?.();
-    const others = this.entries.get(topic)?.filter((one) => one !== entry) ?? [];
-    if (others.length === 0) return this.entries.delete(topic);
-    this.entries.set(topic, others);
-    return false;
+    const before = table.get(name);
+    const others = before?.filter((one) => one !== entry) ?? [];
+    if (others.length > 0) table.set(name, others);
+    else table.delete(name);
+    return before !== undefined && others.length === 0;
   }
 
   private queued(handler: TopicHandler, failed: Failed, concurrency: number): Entry {

@@ -106,6 +106,16 @@ interface PeerSettings extends NodeSettings {
   tags: Tags;
   /** Topics to subscribe to: `['builds']`, or `{ builds: { rate: 5, size: '1MB' } }`. */
   topics: readonly string[] | Readonly<Record<string, TopicOptions>>;
+  /** Patterns to subscribe to, like `['user:*']`. Default: none. */
+  patterns: readonly string[];
+  /** Whether the peer also receives the messages that it publishes. Default: false. */
+  echo: boolean;
+  /**
+   * Lets Redis clients publish and subscribe at this port or `HOST:port`; 0 = any free port. The
+   * host is 127.0.0.1 unless it is given, and one that is not loopback needs `redisPasswordFile`.
+   * Default: off. The nodes of `hearsay/testing` serve nothing.
+   */
+  redis: number | string;
   /** `on`: a socket file for `hearsay members` and `connectPeer`. Default: `off`. */
   control: 'on' | 'off';
   /** Time between automatic messages. Default: `off`, or 5 s if `gossipCount` is given. */
@@ -184,8 +194,9 @@ export interface NodeEvents {
 
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
   /**
-   * Another peer has published a message. Each arrives at most once and in order, or is covered by
-   * a `gap`. The guide docs/guides/library.md has the limits.
+   * Another peer or a Redis client has published a message, or with `echo` this peer has. Each
+   * arrives at most once and in order, or is covered by a `gap`. The guide docs/guides/library.md
+   * has the limits.
    */
   message: [message: api.Message];
   /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
@@ -289,15 +300,20 @@ export interface Peer
   readonly textBytesMax: number;
   /** Messages that were dropped because a loop or a handler did not read them in time. */
   readonly droppedMessages: number;
-  /** Subscribing again replaces the limits. Throws a `ConfigError`. */
-  subscribe(topic: string, limits?: TopicOptions): void;
+  /** Where Redis clients connect, like `redis://127.0.0.1:6379`. It never has the password. */
+  readonly redisUrl: string | undefined;
+  /**
+   * Subscribes to a topic, or with `{ pattern: 'user:*' }` to all that match. Subscribing again
+   * replaces the limits, which a pattern cannot have. Throws a `ConfigError`.
+   */
+  subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;
   /**
    * Also calls the handler for each message on the topic. The returned function removes the
    * handler. The subscription ends with its last handler, unless it was also made without one.
    */
-  subscribe(topic: string, handler: TopicHandler, options?: HandlerOptions): () => void;
+  subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
   /** Ends the subscription, and removes its handlers. */
-  unsubscribe(topic: string): void;
+  unsubscribe(topic: api.TopicSelector): void;
   /**
    * Checks each message of another peer on a topic before it is delivered or forwarded. The message
    * is ignored if the validator throws, or takes more than 5 seconds. Undefined removes the
@@ -313,7 +329,10 @@ export interface Peer
    * of the peers on the seeds' lists, which can be 65 seconds old.
    */
   members(): api.MemberInfo[];
-  /** The shared map with this name, which follows the rules for topics. Throws a `ConfigError`. */
+  /**
+   * The shared map with this name, which begins with a letter or digit and has up to 128 of them
+   * and `. _ : / -`. Throws a `ConfigError`.
+   */
   map<T = unknown>(name: string): SharedMap<T>;
   /**
    * The live member that is responsible for a key, or undefined if none qualifies. This is not a

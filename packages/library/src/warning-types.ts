@@ -64,6 +64,7 @@ export type LogWarningCode =
   | 'NOT_READY'
   | 'OLD_VERSION'
   | 'OWN_KEY_REFUSED'
+  | 'REDIS_CLOSED'
   | 'TOPICS_UNKNOWN'
   | 'TRUST_ENDED'
   | 'UNREACHABLE';

@@ -275,7 +275,7 @@ test.each(['close', 'crash'])('%s rejects all pending calls, and later ones', as
 
 test.each<[string, (peer: Peer) => unknown]>([
   ['the tag a has 10240 bytes', (peer) => peer.setTags({ a: 'x'.repeat(10_240) })],
-  ['cannot be the name of a topic', (peer) => peer.publish('x', { topic: 'a b' })],
+  ['cannot be the name of a topic', (peer) => peer.publish('x', { topic: '' })],
   ['Did you mean topic?', (peer) => peer.publish('x', { topics: 't' } as object)],
   ['Use an object', (peer) => peer.publish('x', 'builds' as never)],
   ['timeout: 0 is not valid', (peer) => peer.ask('x', { timeout: 0 })],

@@ -17,9 +17,9 @@ async function get(port: number, path: string, method = 'GET'): Promise<string> 
   return `${response.statusCode} ${await text(response)}`.trim();
 }
 
-async function servingPeer() {
+async function servingPeer(options: { redis?: number } = {}) {
   const http = await freePort();
-  return { http, peer: await real.createPeer({ overlay: 'mesh', http }) };
+  return { http, peer: await real.createPeer({ overlay: 'mesh', http, ...options }) };
 }
 
 test('a peer answers the health checks with a reason, and its metrics name no member', async () => {
@@ -91,7 +91,7 @@ test('the manual lists exactly the metrics that peers and seeds serve', async ()
   const seedPort = await freePort();
   await real.createSeed({ port: 0, http: seedPort });
   const served = [
-    await get((await servingPeer()).http, '/metrics'),
+    await get((await servingPeer({ redis: 0 })).http, '/metrics'),
     await get(seedPort, '/metrics'),
   ];
   const [ofPeer = [], ofSeed = []] = served.map((text) =>

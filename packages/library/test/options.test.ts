@@ -70,7 +70,7 @@ test('every option is a flag with a shipped type, or has its own type and a comm
     (name) => !shippedDeclaration().includes(`\n    ${name}: `),
   );
   expect(new Set(own)).toEqual(
-    new Set(['seeds', 'secret', 'logger', 'signal', 'queueSize', 'publishRate']),
+    new Set(['seeds', 'secret', 'logger', 'signal', 'queueSize', 'publishRate', 'echo']),
   );
   expect(own.filter((name) => !types.includes(`*/\n  ${name}: `))).toEqual([]);
 });

@@ -39,6 +39,8 @@ export interface Machine {
   readonly utcOffsetMsAt: (wallMs: number) => number;
   /** Runs the commands of handlers. Only the `peer` command has them. */
   readonly shell?: Shell;
+  /** A simulated machine opens no port for Redis clients. */
+  readonly hasSockets?: boolean;
   /** The own IP from which another machine is reached. Given if a peer may choose its IP. */
   readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
   /** The IPs that other machines may reach. A simulated machine may use any IP. */
@@ -60,6 +62,7 @@ export function realMachine(
     resolveOptions,
     limitsFor: (role) => limitsOrWarn(role, warn),
     makeCredentials,
+    hasSockets: true,
     ownIps,
     canBind,
     namedIps: () => attempt(() => ipsInHosts(readFileSync('/etc/hosts', 'utf8'), hostname())) ?? [],

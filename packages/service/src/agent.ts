@@ -15,7 +15,6 @@ import {
   mapNameProblem,
   profileProblem,
   tagsProblem,
-  topicCountProblem,
   topicProblem,
 } from '@hearsay/common/options/profile';
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
@@ -30,6 +29,7 @@ import type { Lane } from './link/windows.js';
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MessagingService } from './service.js';
+import { TopicCalls } from './topic-calls.js';
 import { PublishChecks } from './topics/publish-checks.js';
 import type { RateOptions } from './topics/publish-rate.js';
 import type * as types from './types.js';
@@ -37,6 +37,9 @@ import type * as types from './types.js';
 const { ended } = checks;
 
 export class Agent {
+  readonly topics: TopicCalls;
+  /** Called when the peer begins to hand over, and takes no more messages. */
+  onClosing: (() => void) | undefined;
   private readonly context: ServiceContext;
   private readonly owners: Owners;
   private readonly publishChecks: PublishChecks;
@@ -44,6 +47,7 @@ export class Agent {
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
     this.owners = new Owners(service.context, service.members);
+    this.topics = new TopicCalls(service, (action) => this.run(action));
     this.publishChecks = new PublishChecks(service.context);
   }
 
@@ -81,26 +85,13 @@ export class Agent {
     return this.setProfile({ ...this.profile, tags }, { ...tags });
   }
 
-  /** The topics that this peer subscribes to. */
-  get topics(): string[] {
-    return [...this.service.subscriptions.own.keys()];
-  }
-
   /** Subscribing to a topic again replaces its limits. */
-  subscribe(topic: string, { rate, size }: TopicLimits = {}): Result<undefined, types.AgentError> {
-    const { subscriptions } = this.service;
-    const count = subscriptions.own.size + (subscriptions.own.has(topic) ? 0 : 1);
-    const problem =
-      topicProblem(topic, { rate, size }) ??
-      (count === 1 ? profileProblem(this.profile, count) : topicCountProblem(count));
-    if (problem !== undefined) return checks.invalidOption(problem);
-    if (this.context.isStopped) return failure(ended);
-    this.run(() => subscriptions.subscribe(topic, { rate, size }));
-    return success(undefined);
+  subscribe(selector: api.TopicSelector, { rate, size }: TopicLimits = {}) {
+    return this.topics.subscribe(selector, { rate, size });
   }
 
-  unsubscribe(topic: string): void {
-    this.run(() => this.service.subscriptions.unsubscribe(topic));
+  unsubscribe(selector: api.TopicSelector): void {
+    this.topics.unsubscribe(selector);
   }
 
   private get profile(): Profile {
@@ -171,19 +162,28 @@ export class Agent {
     this.service.gossipListeners.add(onGossip);
     this.context.listeners.add(listener);
     this.context.messageListeners.add(listener);
-    if (!isEmbedded) this.context.ownMessageListeners.add(listener);
+    const stopOwn = isEmbedded
+      ? undefined
+      : this.listenToOwn((message) => listener({ event: 'message', message }));
     this.run(() => this.context.flood.join());
     return () => {
       this.service.gossipListeners.delete(onGossip);
       this.context.listeners.delete(listener);
       this.context.messageListeners.delete(listener);
-      this.context.ownMessageListeners.delete(listener);
+      stopOwn?.();
     };
   }
 
-  /** While a listener has a backlog, the neighbors are told to send no more of its kind. */
+  /** The listener gets the messages that this peer publishes, if they have a subscriber here. */
+  listenToOwn(listener: types.OwnMessageListener): () => void {
+    this.context.ownMessageListeners.add(listener);
+    return () => this.context.ownMessageListeners.delete(listener);
+  }
+
+  /** While a listener has a backlog, neighbors and clients must wait with more of its kind. */
   setBusy(isBusy: boolean, lane: Lane = 'messages'): void {
     this.run(() => this.service.streams.inflow.setBusy(isBusy, lane));
+    if (lane === 'messages') this.topics.setProgramBusy(isBusy);
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */
@@ -333,6 +333,7 @@ export class Agent {
 
   /** This precedes each end of the peer, which takes no more messages or writes from now on. */
   handOver(done: HandoverDone, timeoutMs = this.context.peer.settings.closeTimeoutMs): void {
+    this.onClosing?.();
     this.service.handover.close(timeoutMs, done);
     this.service.host.timersChanged();
   }

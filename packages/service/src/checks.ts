@@ -58,7 +58,8 @@ export function publishRefusal(
     const cause = `publish() takes a string or bytes, not ${typeof content}`;
     return invalid(`${cause}: convert it with JSON.stringify`);
   }
-  if (content.length === 0) return invalid('the text is empty: give at least one character');
+  if (content.length === 0 && options.topic === undefined)
+    return invalid('the text is empty: give at least one character, or publish it on a topic');
   if (bytes > limits.contentBytesMax) {
     const limit = exactBytesText(limits.contentBytesMax);
     const remedy = 'compress or split it, or offer it as a file with --share';

@@ -11,7 +11,7 @@ import type {
 } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
-import type { AgentEvent } from './types.js';
+import type { AgentEvent, OwnMessageListener } from './types.js';
 
 export interface SigningOptions {
   /** Only a peer with TLS signs its messages. */
@@ -37,7 +37,7 @@ export class ServiceContext {
   /** These get all events but messages. */
   readonly listeners = new Set<(event: AgentEvent) => void>();
   readonly messageListeners = new Set<(event: AgentEvent) => void>();
-  readonly ownMessageListeners = new Set<(event: AgentEvent) => void>();
+  readonly ownMessageListeners = new Set<OwnMessageListener>();
   readonly signer: Signer | undefined;
   readonly readSigned: typeof readSigned;
   /** These count the messages that are not gossip. */

@@ -9,6 +9,7 @@ import type { Detours } from './queries/detours.js';
 import type { Queries } from './queries/queries.js';
 import type { Sender } from './streams/sender.js';
 import type { Streams } from './streams/streams.js';
+import type { RoundTrips } from './topics/round-trips.js';
 import type { Subscriptions } from './topics/subscriptions.js';
 import { decodeStreamMessage, type StreamMessage } from './wire/stream-message.js';
 
@@ -17,6 +18,7 @@ export interface FrameHandlers {
   readonly members: Members;
   readonly streams: Streams;
   readonly subscriptions: Subscriptions;
+  readonly roundTrips: RoundTrips;
   readonly detours: Detours;
   readonly queries: Queries;
   readonly handover: Handover;
@@ -60,8 +62,8 @@ function handle(
   const { streams, context } = parts;
   const { channel } = sender;
   const isCounted = countedTypes.has(message.type);
-  if (!isCounted) context.peer.runtime.requestBatchEnd();
-  else if (!streams.inflow.count(channel, message, bytes))
+  if (!isCounted || parts.roundTrips.isWaiting) context.peer.runtime.requestBatchEnd();
+  if (isCounted && !streams.inflow.count(channel, message, bytes))
     return 'more data than the window allows';
   switch (message.type) {
     case 'data':
@@ -98,6 +100,10 @@ function handle(
     case 'topics':
       sender.topicsChanged();
       return parts.subscriptions.receive(channel, message, body);
+    case 'sync':
+      return void parts.roundTrips.receiveSync(sender, message);
+    case 'synced':
+      return void parts.roundTrips.receiveSynced(sender, message);
     case 'direct':
       return parts.queries.receiveFrame(channel.neighbor, message, body);
     case 'hello':

@@ -38,6 +38,7 @@ import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
 import { PublishQueue } from './topics/publish-queue.js';
+import { RoundTrips } from './topics/round-trips.js';
 import { Subscriptions } from './topics/subscriptions.js';
 import {
   type AgentWireMessage,
@@ -69,6 +70,7 @@ export class MessagingService implements Service {
   readonly queries: Queries;
   readonly requests: Requests;
   readonly streams: Streams;
+  readonly roundTrips: RoundTrips;
   readonly delivery: Delivery;
   readonly lines: NumberedLines;
   readonly queue: PublishQueue;
@@ -120,6 +122,7 @@ export class MessagingService implements Service {
       subscriptions: this.subscriptions,
       receive: (sender, payload) => routeFrame(this, sender, payload),
     });
+    this.roundTrips = new RoundTrips(context.peer, this.streams, this.subscriptions);
     this.lines = new carriers.NumberedLines(context, this.members, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {
       this.bridge.writeRetainedLines();
@@ -177,6 +180,7 @@ export class MessagingService implements Service {
     this.maps?.flush();
     this.catchUp.flush();
     this.streams.flush();
+    this.roundTrips.flush();
     this.handover.check();
     this.detours.flush();
   }
@@ -206,6 +210,7 @@ export class MessagingService implements Service {
     else this.catchUp.changed();
     this.subscriptions.neighborChanged(neighbor, change);
     const hasEnded = change === 'disconnected' || change === 'removed';
+    if (hasEnded && this.roundTrips.isWaiting) this.context.peer.runtime.requestBatchEnd();
     if (hasEnded && this.streams.isActive) this.stalledLinks.ended(neighbor);
     switch (change) {
       case 'added':

@@ -34,6 +34,8 @@ export interface PublishOptions extends InMs<Omit<api.PublishOptions, 'receipts'
   readonly receipts?: boolean | 'large' | undefined;
   /** If true, a message that comes too early waits in a queue. Otherwise it is refused. */
   readonly waitsForTurn?: boolean;
+  /** The message is not the program's own, but that of a client of the Redis port. */
+  readonly isOfClient?: boolean | undefined;
 }
 
 export interface MapWrite extends api.MapSetOptions {
@@ -54,6 +56,8 @@ export type AgentEvent =
   | { readonly event: MemberEventName; readonly member: api.MemberInfo }
   /** Only queries that ask for the tags of this peer are reported. */
   | { readonly event: 'query'; readonly query: api.Query };
+
+export type OwnMessageListener = (message: api.Message, isOfClient: boolean) => void;
 
 /** A text that is longer than `answerBytesMax` is cut off, and `error` then says so. */
 export type Reply = Pick<api.Answer, 'text' | 'error'>;

@@ -19,6 +19,7 @@ type Rule = 'always' | 'limited' | 'once' | 'never';
 const rules: Partial<Record<EventName, Rule>> = {
   'peer-started': 'always',
   'http-listening': 'always',
+  'redis-listening': 'always',
   stopped: 'always',
   member: 'always',
   'handler-output': 'always',

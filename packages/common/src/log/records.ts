@@ -440,6 +440,10 @@ export const RECORDS = {
     about: 'text',
     reason: 'text',
   }),
+  /** Redis clients can connect to this URL. */
+  'redis-listening': info({ url: 'text' }),
+  /** The peer disconnected a Redis client that has lost messages or exceeded a limit. */
+  'redis-closed': warning({ client: 'text', name: 'text?', reason: 'text', remedy: 'text' }),
   /** The peer disconnected a control client that exceeded a limit. */
   'control-closed': warning({ reason: 'text' }),
   /** The control socket's file was removed or replaced. */

@@ -1,9 +1,9 @@
 /** The rows that the option tables of seed and peer have in common. */
 import type { RecordOf } from '../log/records.js';
 import { isKey } from '../protocol/member-profile.js';
-import { failure, success } from '../result.js';
+import { failure, type Result, success } from '../result.js';
 import { choice, file, flag, option, time, unset, type Values } from './builders.js';
-import { parseEndpoints } from './parsers.js';
+import { type Endpoint, parseEndpoints } from './parsers.js';
 
 /** The largest random seed. */
 export const randomSeedMax = 2 ** 31 - 1;
@@ -70,15 +70,16 @@ export const format = choice('--format WHICH', 'ports', ['ports', 'literal'], {
   help: "ports: messages name nodes by IP and port; literal: the assignment's, with IPs only",
 });
 
-function parseHttpEndpoint(text: string) {
+/** Parses where a server listens. @param example a port for the error. */
+export function parseServerEndpoint(text: string, example = 9_100): Result<Endpoint, string> {
   const parsed = parseEndpoints(text);
   const [endpoint, ...others] = parsed.ok ? parsed.value : [];
   return endpoint !== undefined && others.length === 0
     ? success(endpoint)
-    : failure('Use a port, or a host and a port, like 9100 or 0.0.0.0:9100.');
+    : failure(`Use a port, or a host and a port, like ${example} or 0.0.0.0:${example}.`);
 }
 
-export const http = option('--http [HOST:]PORT', unset('off'), parseHttpEndpoint, {
+export const http = option('--http [HOST:]PORT', unset('off'), parseServerEndpoint, {
   heading: 'Logging:',
   help: 'serve /metrics, /healthz and /readyz; on 127.0.0.1 unless a host is given',
   isNeverGuessed: true,

@@ -3,6 +3,7 @@
  * and checks them wherever they come from. A problem is a text with the cause and the remedy.
  */
 
+import type { TopicSelector } from '../api.js';
 import { quote } from '../control-characters.js';
 import { isObject } from '../json.js';
 import { LIMITS } from '../limits.js';
@@ -11,10 +12,11 @@ import {
   isPrintable,
   isRate,
   isSize,
-  isTopic,
+  isTopicKey,
   type Profile,
   type TopicLimits,
 } from '../protocol/member-profile.js';
+import { isNameUpTo } from '../protocol/topic-name.js';
 import { failure, type Result, success } from '../result.js';
 import { bytesOf, exactBytesText } from '../sizes.js';
 import { asSentence } from './parsers.js';
@@ -44,6 +46,10 @@ export function parseTopicName(text: string): Result<string, string> {
   return unless(topicProblem(text), text);
 }
 
+export function parsePattern(pattern: string): Result<string, string> {
+  return unless(selectorProblem({ pattern }), pattern);
+}
+
 /** `builds`, or `builds,rate=5,size=1MB`, which gives an entry for each limit. */
 export function parseTopic(text: string): Result<Entries<TopicLimits>, string> {
   const [topic = '', ...parts] = text.split(',');
@@ -52,7 +58,10 @@ export function parseTopic(text: string): Result<Entries<TopicLimits>, string> {
     const [, rate] = /^rate=([\d.]+)(?:\/s)?$/.exec(part) ?? [];
     if (rate !== undefined) limits.push({ rate: Number(rate) });
     else if (part.startsWith('size=')) limits.push({ size: bytesOf(part.slice('size='.length)) });
-    else return failure('Use one topic for each flag, like builds or builds,rate=5,size=1MB.');
+    else {
+      const usual = 'Use one topic for each flag, like builds or builds,rate=5,size=1MB.';
+      return failure(`${usual} If the name has a comma, use --pattern.`);
+    }
   }
   const [problem] = limits.flatMap((one) => topicProblem(topic, one) ?? []);
   return unless(
@@ -88,7 +97,9 @@ export function mergeTopics(entries: Entries<TopicLimits>, warn: Warn) {
       const [dropped, kept] = [limits[key], merged.get(topic)?.[key]];
       if (dropped === undefined || kept === undefined || dropped === kept) continue;
       const [before, after] = [dropped, kept].map(key === 'size' ? exactBytesText : String);
-      warn(`the topic ${topic} has one ${key}, so ${after} replaces ${before}: leave one out`);
+      warn(
+        `the topic ${shown(topic)} has one ${key}, so ${after} replaces ${before}: leave one out`,
+      );
     }
   }
   return Object.fromEntries(merged);
@@ -97,7 +108,8 @@ export function mergeTopics(entries: Entries<TopicLimits>, warn: Warn) {
 export const nameCharactersMax = 64;
 
 const keyRule = 'use up to 64 letters, digits and . _ / -, beginning with a letter or digit';
-const topicRule = 'use up to 128 letters, digits and . _ : / -, beginning with a letter or digit';
+const mapRule = 'use up to 128 letters, digits and . _ : / -, beginning with a letter or digit';
+const textRule = (bytesMax: number) => `use a well-formed text of 1 to ${bytesMax} bytes`;
 
 function shown(value: unknown): string {
   return typeof value === 'string' ? quote(value.slice(0, 40)) : `a value of type ${typeof value}`;
@@ -120,18 +132,32 @@ export function tagsProblem(tags: unknown): string | undefined {
 }
 
 export function topicProblem(topic: unknown, limits: TopicLimits = {}): string | undefined {
-  if (!isTopic(topic)) return `${shown(topic)} cannot be the name of a topic: ${topicRule}`;
+  if (!isNameUpTo(topic, LIMITS.topicBytesMax))
+    return `${shown(topic)} cannot be the name of a topic: ${textRule(LIMITS.topicBytesMax)}`;
   if (limits.rate !== undefined && !isRate(limits.rate)) {
     const max = LIMITS.topicMessagesPerSecondMax;
-    return `the topic ${topic} has an invalid rate: use 0.001 to ${max} messages per second`;
+    return `the topic ${shown(topic)} has an invalid rate: use 0.001 to ${max} messages per second`;
   }
   if (limits.size === undefined || isSize(limits.size)) return undefined;
   const sizeMax = exactBytesText(LIMITS.contentBytesMax);
-  return `the topic ${topic} has an invalid size: use 1 byte to ${sizeMax}`;
+  return `the topic ${shown(topic)} has an invalid size: use 1 byte to ${sizeMax}`;
+}
+
+export function isPattern(selector: unknown): selector is Exclude<TopicSelector, string> {
+  return isObject(selector) && 'pattern' in selector;
+}
+
+export function selectorProblem(selector: unknown, limits: TopicLimits = {}): string | undefined {
+  if (!isPattern(selector)) return topicProblem(selector, limits);
+  const { pattern } = selector;
+  if (!isNameUpTo(pattern, LIMITS.patternBytesMax))
+    return `${shown(pattern)} cannot be a pattern: ${textRule(LIMITS.patternBytesMax)}`;
+  if (limits.rate === undefined && limits.size === undefined) return undefined;
+  return `the pattern ${shown(pattern)} cannot have a rate or a size: set them for single topics`;
 }
 
 export function mapNameProblem(name: unknown): string | undefined {
-  return isTopic(name) ? undefined : `${shown(name)} cannot be the name of a map: ${topicRule}`;
+  return isTopicKey(name) ? undefined : `${shown(name)} cannot be the name of a map: ${mapRule}`;
 }
 
 /** Checks the name, the tags and the number of topics. `topicProblem` checks each topic. */
@@ -150,7 +176,14 @@ export function profileProblem(
   return bytes > LIMITS.profileBytesMax ? tooLarge(`they would have ${bytes} bytes`) : undefined;
 }
 
-export function topicCountProblem(count: number): string | undefined {
+/** @param count includes the patterns, whose weights add up to `patternWeight`. */
+export function topicCountProblem(count: number, patternWeight = 0): string | undefined {
+  if (patternWeight > LIMITS.patternWeightMax) {
+    return (
+      `a peer may have ${LIMITS.patternWeightMax} patterns, where each counts once for each byte ` +
+      'of its longest text between two stars: use fewer or simpler ones'
+    );
+  }
   if (count <= LIMITS.topicsMax) return undefined;
   return `a peer may have ${LIMITS.topicsMax} topics, not ${count}: let messages share a topic`;
 }

@@ -4,12 +4,20 @@ import { failure, success } from '../result.js';
 import { bytesOf } from '../sizes.js';
 import { choice, count, file, option, repeatable, time, unset, type Values } from './builders.js';
 import { parseHandler } from './handler.js';
-import { type ClosingValues, closedBy } from './node-options.js';
-import { parseName, parseTag, parseTopic } from './profile.js';
+import { type ClosingValues, closedBy, parseServerEndpoint } from './node-options.js';
+import { asList } from './parsers.js';
+import { parseName, parsePattern, parseTag, parseTopic } from './profile.js';
 
 function parseRetention(text: string) {
   const bytes = bytesOf(text);
   return bytes >= 65_536 ? success(bytes) : failure('Use at least 64kB, like 128MB.');
+}
+
+/** Here the port 0 is valid too, and means any free port. */
+function parseRedisEndpoint(text: string) {
+  const other = text.replace(/(?<=^|:)0$/, '1');
+  const parsed = parseServerEndpoint(other, 6_379);
+  return parsed.ok && other !== text ? success({ ...parsed.value, port: 0 }) : parsed;
 }
 
 export const serviceOptions = {
@@ -21,6 +29,9 @@ export const serviceOptions = {
   tags: repeatable('--tag KEY=VALUE', parseTag, { help: 'tag in the member list, like role=web' }),
   topics: repeatable('--topic TOPIC', parseTopic, {
     help: 'topic to subscribe to; with limits per second and message: builds,rate=5,size=1MB',
+  }),
+  patterns: repeatable('--pattern PATTERN', asList(parsePattern), {
+    help: "subscription to all topics that match, like 'user:*'",
   }),
   on: repeatable('--on EVENT=COMMAND', parseHandler, {
     help:
@@ -57,6 +68,14 @@ export const serviceOptions = {
   }),
   control: choice('--control on|off', 'on', ['on', 'off'], {
     help: 'socket file for hearsay members, publish, ask and the like',
+    isNeverGuessed: true,
+  }),
+  redis: option('--redis [HOST:]PORT', unset('off'), parseRedisEndpoint, {
+    help: 'let Redis clients publish and subscribe; on 127.0.0.1 unless a host is given',
+    isNeverGuessed: true,
+  }),
+  redisPasswordFile: file('--redis-password-file FILE', unset('none'), {
+    help: 'file with the password for Redis clients, which any host but loopback needs',
     isNeverGuessed: true,
   }),
 };

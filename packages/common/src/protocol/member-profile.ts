@@ -30,11 +30,12 @@ export interface Profile {
 }
 
 const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;
-const topicPattern = /^[A-Za-z0-9][\w.:/-]{0,127}$/;
+const topicKeyPattern = /^[A-Za-z0-9][\w.:/-]{0,127}$/;
 const unprintablePattern = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/u;
 
-export function isTopic(value: unknown): value is string {
-  return typeof value === 'string' && topicPattern.test(value);
+/** Whether a text can stand for a topic in a message, or be the name of a map. */
+export function isTopicKey(value: unknown): value is string {
+  return typeof value === 'string' && topicKeyPattern.test(value);
 }
 
 /** Whether a text can be the name of a tag, or of a topic that older versions accept. */

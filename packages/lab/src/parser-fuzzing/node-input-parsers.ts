@@ -9,6 +9,7 @@ import {
   peerStoreHeader,
 } from '@hearsay/common/node/peer-store';
 import { parseTopicName, tagsProblem } from '@hearsay/common/options/profile';
+import { bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 import { success } from '@hearsay/common/result';
 import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
@@ -22,6 +23,9 @@ import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { Agent } from '@hearsay/service/agent';
 import { publishRefusal, queryRefusal } from '@hearsay/service/checks';
 import { ControlServer } from '@hearsay/service/control/control-server';
+import { REDIS_LIMITS } from '@hearsay/service/redis/limits';
+import { RequestParser } from '@hearsay/service/redis/request-parser';
+import { matchesBytes } from '@hearsay/service/topics/patterns';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from '@hearsay/web/read/log-line-event';
 import {
   bytesOf,
@@ -143,6 +147,7 @@ export const nodeInputParsers: readonly Parser[] = [
       '--port 6001 --host ::1 --advertise [::1]:6001 --connect 5000,seed1:5001 --alpha 0.5',
       '--name a --tag role=web --topic builds,rate=5,size=1MB --on query:load=uptime',
       '--gossip-interval off --period 1.5s --transport tls --no-seeds',
+      '--pattern user:* --redis [::1]:0',
       '3/20',
     ],
   },
@@ -156,7 +161,39 @@ export const nodeInputParsers: readonly Parser[] = [
       '{"id":4,"method":"setTags","params":{"tags":{"role":"db","zone":"a"}}}\n',
     ],
   },
+  {
+    name: 'redis request',
+    accepts: acceptsRedisRequests,
+    samples: [
+      '*3\r\n$7\r\nPUBLISH\r\n$4\r\nnews\r\n$3\r\n\xff\r\n\r\n*1\r\n$4\r\nping\r\n*0\r\n',
+      `subscribe "a b\\x41\\n" 'c\\'d'\r\n\nPING\n`,
+    ],
+  },
+  {
+    name: 'topic pattern',
+    accepts: (text) => {
+      const [pattern, topic] = halvesOf(text);
+      const name = nameOfBytes(textOf(bytesOf(topic.slice(0, LIMITS.topicBytesMax))));
+      return matchesBytes(pattern.slice(0, LIMITS.patternBytesMax), bytesOfName(name));
+    },
+    // The first half of a text is the pattern.
+    samples: ['u*:[^a-c\\]]?\\*' + 'user:\xc3\xa9\xff:1:d\xff*', 'a*b*c?' + 'a-b-cd'],
+  },
 ];
+
+function acceptsRedisRequests(text: string): boolean {
+  const parser = new RequestParser(REDIS_LIMITS);
+  let count = 0;
+  for (const half of halvesOf(text)) {
+    parser.push(bytesOf(half));
+    for (let next = parser.next(false); next !== undefined; next = parser.next(false)) {
+      if ('problem' in next) return false;
+      count += 1;
+    }
+    parser.keepRest();
+  }
+  return count > 0;
+}
 
 function certificatePemOf(der: Buffer): string {
   return `-----BEGIN CERTIFICATE-----\n${der.toString('base64')}\n-----END CERTIFICATE-----\n`;
@@ -176,6 +213,11 @@ function acceptsRequests(text: string): boolean {
     refreshMembers: () => accept(),
     watchMembers: () => accept(),
     listen: () => () => {},
+    topics: {
+      selectors: [],
+      addClient: accept,
+      removeClient: accept,
+    } as unknown as Agent['topics'],
   };
   const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };
   const session = new ControlServer(peer).accept({ write: () => true, end: () => {} });

@@ -30,6 +30,7 @@ import {
   encodeStreamMessage,
   parseStreamKey,
 } from '@hearsay/service/wire/stream-message';
+import { keyOf, topicIn, unpacked } from '@hearsay/service/wire/topic-key';
 import { decodePage } from '@hearsay/service/wire/topics-frame';
 import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
 
@@ -165,6 +166,7 @@ export const wireParsers: readonly Parser[] = [
     },
     samples: [
       encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 2, true]] }),
+      encodeStreamMessage({ type: 'synced', number: 1, stream, next: 3 }),
       encodeStreamMessage({ type: 'base', stream, next: 3, totals: [['a:b', 2]], proof: 'x' }),
       encodeStreamMessage({ type: 'topics', needs: ['[::1]:1'], notes: [['[::1]:1', 7, 2, 1]] }),
       encodeStreamMessage(
@@ -184,11 +186,24 @@ export const wireParsers: readonly Parser[] = [
     ].map(textOf),
   },
   {
+    // The text is the key of a topic, a line break, and the content of a message.
+    name: 'topic key',
+    accepts: (text) => {
+      const [key = '', content = ''] = text.split(/\n(.*)/s);
+      unpacked(key, bytesOf(content));
+      return keyOf(topicIn(key, content)) === key;
+    },
+    samples: [
+      'hearsay:t:_8OpIGE\ntext',
+      `${keyOf('é'.repeat(50))}\n${Buffer.from('é'.repeat(50)).toString('base64url')} text`,
+    ],
+  },
+  {
     name: 'topic page',
     accepts: (text) => decodePage(text) !== undefined,
     samples: [
       'Page:{"member":"[::1]:1","run":7,"number":2,"version":3,"size":2,"first":1,' +
-        '"add":["a:b",["c",{"rate":5,"size":9}]],"remove":["d"]}',
+        '"add":["a:b",["c",{"rate":5,"size":9,"count":2,"spelling":"YQ"}]],"remove":["d"]}',
     ],
   },
   {

@@ -10,7 +10,6 @@ const knownCertificate = 'reads a certificate that the node has made or has alre
 
 /** What looks like a parser and is not fuzzed, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {
-  'common/src/options/node-options.ts parseHttpEndpoint': oneValue,
   'common/src/options/node-options.ts parseNetworkName': oneValue,
   'grader/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
   'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',

@@ -2,7 +2,12 @@
 
 import { isLoopbackIp } from '@hearsay/common/address';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { mergeTags, mergeTopics, profileProblem } from '@hearsay/common/options/profile';
+import {
+  mergeTags,
+  mergeTopics,
+  profileProblem,
+  topicCountProblem,
+} from '@hearsay/common/options/profile';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { type Machine, warningAbout } from '@hearsay/runtime/machine';
 import type { SeedSource } from '@hearsay/runtime/node-config';
@@ -10,7 +15,9 @@ import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import { openMapStore } from '@hearsay/service/cli/map-store';
+import { openRedisPort, type RedisPort, redisPasswordOf } from '@hearsay/service/cli/redis-port';
 import { Handlers } from '@hearsay/service/handlers/handlers';
+import { weightOf } from '@hearsay/service/topics/patterns';
 import type { PeerOptions } from '../peer-options.js';
 import type { PeerValues } from '../settings/options.js';
 import { ServicePeer } from '../with-service/service-peer.js';
@@ -23,6 +30,9 @@ export async function setUpPeer(
   place?: Place,
 ): Promise<NodeSetup<ServicePeer>> {
   const profile = profileOf(values, machine);
+  const redis = machine.hasSockets ? values.redis : undefined;
+  const redisPassword = redisPasswordOf(values);
+  let redisPort: RedisPort | undefined;
   let mapStore: Awaited<ReturnType<typeof openMapStore>>;
   const createPeer = (options: PeerOptions) => {
     const peer = new ServicePeer({ ...options, profile, mapStore });
@@ -31,6 +41,8 @@ export async function setUpPeer(
       const running = new Handlers(peer.context, peer.agent, machine.shell);
       peer.onStopping = () => running.stop();
     }
+    const record = options.runtime.record.bind(options.runtime);
+    peer.redis = redisPort?.serve({ agent: peer.agent, record });
     return peer;
   };
   const setup = await setUpBasicPeer(values, machine, createPeer, place);
@@ -43,11 +55,14 @@ export async function setUpPeer(
   }
   const open = async () => {
     mapStore = await openMapStore(values, warningAbout('DATA_FILE', machine));
+    // This comes last, so that no client connects before the peer exists.
+    redisPort = redis && (await openRedisPort(redis, redisPassword));
   };
   return {
     ...setup,
-    open: values.dataDir ? open : undefined,
+    open: values.dataDir || redis ? open : undefined,
     close: () => {
+      redisPort?.close();
       setup.close?.();
       mapStore?.file.close();
     },
@@ -55,7 +70,7 @@ export async function setUpPeer(
 }
 
 /** Throws if name and tags are too large together, or if there are too many topics. */
-function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): Profile {
+function profileOf({ name, tags, topics, patterns, on }: PeerValues, { warn }: Machine): Profile {
   const handled = on.flatMap(({ event, filter }) =>
     event === 'message' && filter !== undefined ? [[filter, {}] as const] : [],
   );
@@ -66,7 +81,9 @@ function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): P
     ...(tags.length > 0 && { tags: mergeTags(tags, warn) }),
     ...(subscribed.length > 0 && { topics: mergeTopics(subscribed, warn) }),
   };
-  const problem = profileProblem(profile);
+  const count = Object.keys(profile.topics ?? {}).length + patterns.length;
+  const weight = patterns.reduce((sum, pattern) => sum + weightOf(pattern), 0);
+  const problem = profileProblem(profile, count) ?? topicCountProblem(count, weight);
   if (problem !== undefined) throw new StartError('INVALID_OPTION', problem);
   return profile;
 }

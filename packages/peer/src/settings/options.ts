@@ -230,6 +230,10 @@ export function conflictIn(values: PeerValues): string | undefined {
     return '--known-peers needs --transport tls: without it, peers have no keys';
   if (values.network !== undefined && isUdp(values))
     return '--network and --transport udp exclude each other, since a datagram names no network';
+  if (values.redisPasswordFile !== undefined && values.redis === undefined)
+    return '--redis-password-file needs --redis as well: add that, or leave the file out';
+  if (values.redis !== undefined && values.diffusionMs !== undefined)
+    return '--redis and --diffusion exclude each other, since topics reveal the author';
   if (sharePort !== undefined && values.share === undefined)
     return '--share-port needs --share DIR: add it, or leave --share-port out';
   if (isUdp(values) && sharePort !== undefined && sharePort !== values.port)

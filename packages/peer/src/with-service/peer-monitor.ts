@@ -48,6 +48,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
       gaps: this.count('gap'),
       strikes: this.count('strike'),
       handlerFailures: this.count('handler-failed'),
+      ...this.node.redis?.stats,
     };
   }
 

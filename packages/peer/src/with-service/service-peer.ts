@@ -4,6 +4,7 @@ import { formatAddress, type NodeId } from '@hearsay/common/address';
 import type { ServiceHost } from '@hearsay/common/node/service';
 import type { Result } from '@hearsay/common/result';
 import { Agent } from '@hearsay/service/agent';
+import type { RedisServer } from '@hearsay/service/redis/redis-server';
 import { MessagingService, type ServiceOptions } from '@hearsay/service/service';
 import { failureAt } from '../liveness/refusals.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
@@ -28,6 +29,7 @@ export class ServicePeer extends Peer {
   readonly siblings: readonly NodeId[];
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;
+  redis: RedisServer | undefined;
   private hasStopped = false;
 
   constructor(options: ServicePeerOptions) {

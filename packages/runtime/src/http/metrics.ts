@@ -35,6 +35,8 @@ const metrics: Record<keyof Stats, Metric> = {
   gaps: ['counter', 'Times that the peer lost one or more messages of an author.'],
   strikes: ['counter', 'Liveness requests that a neighbor did not answer.'],
   handlerFailures: ['counter', 'Handlers that failed. Runs skipped in a burst may count as one.'],
+  redisClients: ['gauge', 'Open connections to the Redis port, if it is on.'],
+  redisDisconnects: ['counter', 'Redis clients that the peer disconnected for a gap or a limit.'],
   peersListed: ['gauge', 'Peers that the seed lists.'],
   peersUnlisted: ['gauge', 'Peers that have registered, but that the seed does not list yet.'],
   peersRemoved: ['counter', 'Peers that the seed removed from its list.'],

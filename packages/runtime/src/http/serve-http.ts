@@ -2,16 +2,13 @@
  * The server of `--http`: metrics and health checks. It only reads the node. Import this file on
  * demand, since Node's HTTP module would slow the start of every node.
  */
-import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
-import { formatAddress, type NodeRole, parseIp } from '@hearsay/common/address';
+import type { Socket } from 'node:net';
+import type { NodeRole } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Endpoint } from '@hearsay/common/options/parsers';
-import { codeOf } from '../files/system-error.js';
-import { StartError } from '../start-error.js';
-import { listenProblem } from '../system/ports.js';
+import { listenAt } from '../listen-at.js';
 import { metricsText } from './metrics.js';
 
 export interface HttpServer {
@@ -27,9 +24,9 @@ const clientsMax = 32;
 /** A connection serves one request, and ends after the default scrape timeout of Prometheus. */
 const clientMs = 10_000;
 
-/** Throws a {@link StartError}. */
+/** Throws a `StartError`. */
 export async function serveHttp(
-  { host = '127.0.0.1', port }: Endpoint,
+  endpoint: Endpoint,
   role: NodeRole,
   monitor: Monitor,
 ): Promise<HttpServer> {
@@ -53,23 +50,8 @@ export async function serveHttp(
       clients.delete(socket);
     });
   });
-  const ip = parseIp(host) ?? host;
-  // Without a host, Node listens on `::`, or on 0.0.0.0 if the kernel has no IPv6.
-  // Exclusive, or the workers of `node:cluster` would answer for each other.
-  server.listen({ host: ip === '::' ? undefined : ip, port, exclusive: true });
-  const code = await once(server, 'listening').then(() => undefined, codeOf);
-  if (code !== undefined) {
-    const { cause, choice } = listenProblem(code, { ip: host, port });
-    const problem = ['EADDRINUSE', 'EACCES'].includes(code)
-      ? `the port ${cause}: choose ${choice}`
-      : `${code}: use an IP of this machine, or 0.0.0.0`;
-    const line = `--http cannot listen on ${host}:${port}: ${problem}`;
-    throw new StartError(code === 'EADDRINUSE' ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);
-  }
-  // Later errors concern single connections, such as EMFILE if the process has too many open files.
-  server.on('error', () => {});
   return {
-    url: `http://${formatAddress({ ip: (server.address() as AddressInfo).address, port })}`,
+    url: `http://${await listenAt(server, endpoint, '--http')}`,
     close: () => {
       server.close();
       server.closeAllConnections();

@@ -142,7 +142,9 @@ export class ControlClient {
   }
 
   /** Resolves when the peer reports its events. They come until the connection ends. */
-  monitor(listener: (event: AgentEvent) => void): Promise<{ topics: readonly string[] }> {
+  monitor(
+    listener: (event: AgentEvent) => void,
+  ): Promise<{ topics: readonly string[]; patterns?: readonly string[] }> {
     this.listeners.add(listener);
     // An older peer refuses this request, and has no gaps to report.
     this.request('monitor', { gaps: true }).catch(() => {});

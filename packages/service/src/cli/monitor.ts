@@ -1,11 +1,13 @@
 /** The `hearsay monitor` command: prints the events of a running peer as they come. */
 
+import { quote } from '@hearsay/common/control-characters';
 import { repeatable } from '@hearsay/common/options/builders';
 import { asList } from '@hearsay/common/options/parsers';
-import { parseTopicName } from '@hearsay/common/options/profile';
+import { parsePattern, parseTopicName } from '@hearsay/common/options/profile';
 import { bytesText } from '@hearsay/common/sizes';
 import { printable } from '@hearsay/runtime/cli/printable';
 import { eventToJson, gapText, type JsonEvent } from '../control/protocol.js';
+import { matchesTopic } from '../topics/patterns.js';
 import {
   controlCommand,
   exitCodes,
@@ -24,30 +26,39 @@ export const monitor = controlCommand(
     examples: {
       'hearsay monitor': 'all events',
       'hearsay monitor --topic builds --json': 'the messages of one topic, for a program',
+      "hearsay monitor --pattern 'user:*'": 'the messages of all topics that begin with user:',
     },
     options: {
       wanted: repeatable('--topic TOPIC', asList(parseTopicName), {
         help: 'only messages and gaps on this topic, to which the peer subscribes',
       }),
+      patterns: repeatable('--pattern PATTERN', asList(parsePattern), {
+        help: 'only messages and gaps on topics that match; the peer subscribes to them meanwhile',
+      }),
     },
   },
-  async ({ wanted, json }, { cli, connect, tell }) => {
+  async ({ wanted, patterns, json }, { cli, connect, tell }) => {
     const client = await connect();
-    const { topics } = await client.monitor((event) => {
-      const isWanted = (topic: string) =>
+    const isWanted = coveredBy({ topics: wanted, patterns });
+    const subscribed = await client.monitor((event) => {
+      const isShown =
         event.event === 'gap'
-          ? !event.gap.exact || Object.hasOwn(event.gap.topics, topic)
-          : event.event === 'message' && event.message.topic === topic;
-      if (wanted.length > 0 && !wanted.some(isWanted)) return;
+          ? !event.gap.exact || Object.keys(event.gap.topics).some(isWanted)
+          : event.event === 'message' && isWanted(event.message.topic ?? '');
+      if (wanted.length + patterns.length > 0 && !isShown) return;
       const time = new Date().toISOString();
       const shown = eventToJson(event);
       if (json) cli.printJson({ time, ...shown });
       else cli.print([printable(`${time.replace('T', ' ')} ${shown.event} ${describe(shown)}`)]);
       pauseWhileOutputIsFull(client);
     });
-    const topic = wanted.find((one) => !topics.includes(one));
+    for (const pattern of patterns) await client.request('monitor', { pattern });
+    const isSubscribed = coveredBy(subscribed);
+    const topic = wanted.find((one) => !isSubscribed(one));
     if (topic !== undefined) {
-      tell(`${client.address} does not subscribe to ${topic}: start it with --topic ${topic}`);
+      const name = quote(topic);
+      const remedy = `start it with --topic ${name}, or use --pattern here`;
+      tell(`${client.address} does not subscribe to ${name}: ${remedy}`);
       return exitCodes.refused;
     }
     succeedOnInterrupt();
@@ -55,6 +66,12 @@ export const monitor = controlCommand(
     throw await client.closed;
   },
 );
+
+function coveredBy(given: { topics: readonly string[]; patterns?: readonly string[] }) {
+  const { topics, patterns = [] } = given;
+  return (topic: string) =>
+    topics.includes(topic) || patterns.some((pattern) => matchesTopic(pattern, topic));
+}
 
 function describe(event: JsonEvent): string {
   if (event.event === 'query') return `from ${event.query.author}: ${event.query.text}`;
@@ -64,7 +81,7 @@ function describe(event: JsonEvent): string {
     return [...new Set([name, address]), ...tagTexts(tags)].join(' ');
   }
   const { topic, author, receivedFrom, text, bytes } = event.message;
-  const head = `${topic === undefined ? '' : `on ${topic} `}from ${author ?? receivedFrom}`;
+  const head = `${topic === undefined ? '' : `on ${quote(topic)} `}from ${author ?? receivedFrom}`;
   if (bytes === undefined) return `${head}: ${text}`;
   if (text === undefined) return `${head} (${bytesText(bytes)})`;
   const rest = text.length > shownCharactersMax ? '…' : '';

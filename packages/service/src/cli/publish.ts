@@ -2,6 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import type { PublishProgress, PublishResult } from '@hearsay/common/api';
+import { quote } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { choice, file, option, unset } from '@hearsay/common/options/builders';
@@ -43,7 +44,7 @@ export const publish = controlCommand(
     }
     const source = text === '-' ? text : path;
     if (source === '-' && process.stdin.isTTY) tell('type the message, then press Ctrl-D');
-    const content = source === undefined ? (text as string) : await readMessage(source);
+    const content = source === undefined ? (text as string) : await readMessage(source, topic);
     const client = await connect();
     const onProgress = (progress: PublishProgress) => cli.progress.show(progressText(progress));
     process.once('SIGINT', () => {
@@ -90,12 +91,13 @@ export async function readBytes(file: string, bytesMax: number): Promise<Buffer 
   return Buffer.concat(chunks);
 }
 
-async function readMessage(file: string): Promise<Buffer> {
+async function readMessage(file: string, topic: string | undefined): Promise<Buffer> {
   const name = nameOf(file);
   const bytes = await readBytes(file, LIMITS.contentBytesMax);
   if (bytes === undefined) throw tooLargeError(`${name} is too large`);
-  if (bytes.length > 0) return bytes;
-  throw new ControlError('INVALID_TEXT', `${name} is empty: a message needs at least one byte`);
+  if (bytes.length > 0 || topic !== undefined) return bytes;
+  const rule = 'a message without a topic needs at least one byte';
+  throw new ControlError('INVALID_TEXT', `${name} is empty: ${rule}`);
 }
 
 function progressText({ bytes, sentBytes, deliveredTo, recipients }: PublishProgress): string {
@@ -122,5 +124,6 @@ function problemsOf(result: PublishResult, topic: string | undefined): string[] 
     return (result.missing ?? []).map(({ name, reason }) => `${name} lacks it: ${reason}`);
   }
   if (topic === undefined) return ['no other live member can receive a large message'];
-  return [`no other live member subscribes to ${topic}: start peers with --topic ${topic}`];
+  const name = quote(topic);
+  return [`no other live member subscribes to ${name}: start peers with --topic ${name}`];
 }

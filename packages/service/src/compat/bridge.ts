@@ -20,6 +20,7 @@ import type { FallbackRoute, Outgoing, Sent } from '../topics/route.js';
 import type { Broadcast } from '../wire/agent-message.js';
 import { type BatchHead, decodeBatch, type Entry, isPlain } from '../wire/batch.js';
 import { type TopicBody, topicBodyOf } from '../wire/compat/topic-lines.js';
+import { nameOf } from '../wire/topic-key.js';
 import { Contents } from './contents.js';
 import type { OldNodes } from './old-nodes.js';
 
@@ -95,8 +96,10 @@ export class Bridge implements FallbackRoute {
       for (let index = batch.entries.length - 1; index >= 0; index -= 1) {
         const isFresh = ageMs < limits.lateFloodMs && found.length < limits.ownMessagesMax;
         const head = { ...batch, first: batch.first + index };
-        if (!refused?.includes(index))
-          found.push({ entry: batch.entries[index] as Entry, head, isFresh });
+        const entry = batch.entries[index] as Entry;
+        // A line cannot hold an empty message.
+        if (!refused?.includes(index) && entry.content.length > 0)
+          found.push({ entry, head, isFresh });
       }
     }
     for (const { entry, head, isFresh } of found.reverse()) this.addLine(entry, head, isFresh);
@@ -130,7 +133,7 @@ export class Bridge implements FallbackRoute {
     const topic = body.name ?? body.topic;
     const bytes = body.type === 'Topic' ? Buffer.byteLength(body.text) : body.size;
     const limitOf = () =>
-      validation.refusalOf(topic) ??
+      validation.refusalOf(topic && nameOf(topic)) ??
       (topic && limiter.take('line', topic, bytes, author, runtime.monotonicMs()));
     const arrival = this.parts.broadcasts.receive(text, broadcast, neighbor, limitOf);
     if (arrival === undefined) return;
@@ -138,9 +141,10 @@ export class Bridge implements FallbackRoute {
     const onContent = (content: string | Buffer, passOn: (isAccepted: boolean) => void) => {
       const data = typeof content === 'string' ? undefined : content;
       const isNumbered = lines.addToStream(text, data, neighbor.id, neighbor);
-      validation.checkOnce(messageOf(envelope, topic, copyOf(content)), neighbor, (error) => {
+      const message = messageOf(envelope, topic, copyOf(content));
+      validation.checkOnce(message, neighbor, (error) => {
         passOn(error === undefined);
-        if (isNumbered || !delivery.subscribes(topic)) return;
+        if (isNumbered || !delivery.subscribes(topic, message.topic)) return;
         if (error === undefined) delivery.emit(envelope, topic, copyOf(content));
         if (data !== undefined) answers.send(envelope, { text: '', ...(error && { error }) });
       });

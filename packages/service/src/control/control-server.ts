@@ -8,6 +8,7 @@ import { parseObject } from '@hearsay/common/json';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
+import { isPattern } from '@hearsay/common/options/profile';
 import { type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
@@ -19,6 +20,7 @@ import {
   encodeLine,
   eventToJson,
   type Greeting,
+  type Params,
   protocolVersion,
   type Request,
   readRequest,
@@ -26,6 +28,8 @@ import {
 
 /** An ID must be short, since every reply repeats it. */
 const idCharactersMax = 64;
+
+type Done = (result: Result<object, ControlFailure>) => void;
 
 export interface ControlledPeer {
   readonly agent: Agent;
@@ -67,6 +71,7 @@ export class ControlServer {
   /** @param reason is given if the client was disconnected at a limit. */
   remove(session: ControlSession, reason?: string): void {
     this.sessions.delete(session);
+    for (const pattern of session.patterns) this.peer.agent.topics.removeClient({ pattern });
     if (this.monitors.delete(session) && this.monitors.size === 0) this.stopListening?.();
     if (reason === undefined || !this.recordRate.take(this.peer.monotonicMs())) return;
     this.peer.record({ event: 'control-closed', reason });
@@ -76,7 +81,7 @@ export class ControlServer {
     { method, params }: Request,
     session: ControlSession,
     update: (update: object) => void,
-    done: (result: Result<object, ControlFailure>) => void,
+    done: Done,
   ): void {
     const { agent } = this.peer;
     switch (method) {
@@ -98,9 +103,7 @@ export class ControlServer {
       case 'forget':
         return done(agent.forget(params.address as string));
       case 'monitor':
-        done(success({ topics: agent.topics }));
-        session.wantsGaps ||= params.gaps === true;
-        return this.addMonitor(session);
+        return this.monitor(params, session, done);
       case 'leave':
         return agent.handOver((lost) => {
           done(success({ lost }));
@@ -109,6 +112,21 @@ export class ControlServer {
       default:
         return handleMapRequest(agent, method, params, session, done);
     }
+  }
+
+  private monitor({ gaps, pattern }: Params<'monitor'>, session: ControlSession, done: Done): void {
+    const { topics } = this.peer.agent;
+    if (pattern !== undefined && !session.patterns.has(pattern)) {
+      const added = topics.addClient({ pattern });
+      if (!added.ok) return done(added);
+      session.patterns.add(pattern);
+    }
+    const { selectors } = topics;
+    const patterns = selectors.filter(isPattern).map((one) => one.pattern);
+    const names = selectors.filter((one) => !isPattern(one));
+    done(success({ topics: names, ...(patterns.length > 0 && { patterns }) }));
+    session.wantsGaps ||= gaps === true;
+    this.addMonitor(session);
   }
 
   private addMonitor(session: ControlSession): void {
@@ -129,6 +147,8 @@ export class ControlServer {
 /** Reads the requests of one client, and queues the lines that it has not read yet. */
 class ControlSession implements ControlListener {
   wantsGaps = false;
+  /** The peer subscribes to these until the client disconnects. */
+  readonly patterns = new Set<string>();
   readonly mapWatches = new Map<string, () => void>();
   private readonly splitter = splitterOfSingleLines((line) => {
     if (!this.isClosed) this.readLine(line);

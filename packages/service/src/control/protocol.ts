@@ -57,7 +57,7 @@ const parameters = {
   request: { member: 'string', text: 'string', base64: 'string', timeoutMs: 'number' },
   setTags: { tags: 'object' },
   // Older clients fail at an event that they do not know, so a client must ask for gaps.
-  monitor: { gaps: 'boolean' },
+  monitor: { gaps: 'boolean', pattern: 'string' },
   leave: {},
   forget: { address: 'string' },
   mapList: { map: 'string', key: 'string' },

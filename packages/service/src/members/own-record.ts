@@ -5,11 +5,12 @@
 
 import { hash } from 'node:crypto';
 import type { Timer } from '@hearsay/common/node/timers';
-import { isKey, type Profile, type TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { isKey, type Profile } from '@hearsay/common/protocol/member-profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
 import { encodeProfile } from '../wire/compat/member-record.js';
+import type { Terms } from '../wire/topics-frame.js';
 
 export const hashOfTopics = (text: string) => hash('sha256', text, 'base64url').slice(0, 22);
 
@@ -19,7 +20,7 @@ interface CurrentTopics {
     readonly version: number;
     readonly size: number;
     keys(): Iterable<string>;
-    limitsOf(topic: string): TopicLimits;
+    termsOf(topic: string): Terms;
   };
   /** Old nodes learn topics only from the record, and from the list that it names. */
   readonly areForOldNodes: boolean;
@@ -97,11 +98,11 @@ export class OwnRecord {
     const { version, name, tags } = this.claim.profile;
     const { own, areForOldNodes } = this.currentTopics();
     const fitting = (bytesMax: number, isAccepted: (topic: string) => boolean) => {
-      const kept: [string, TopicLimits][] = [];
+      const kept: [string, Terms][] = [];
       let bytes = 0;
       for (const topic of own.keys()) {
         if (!isAccepted(topic) && areForOldNodes) continue;
-        const entry: (typeof kept)[number] = [topic, own.limitsOf(topic)];
+        const entry: (typeof kept)[number] = [topic, own.termsOf(topic)];
         bytes += Buffer.byteLength(JSON.stringify(entry)) - 1;
         if (bytes > bytesMax || !isAccepted(topic)) break;
         kept.push(entry);

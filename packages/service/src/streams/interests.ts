@@ -9,7 +9,8 @@ export interface Interests {
   /** The version of a neighbor's topics, unless they are unknown. */
   versionOf(channel: Channel): number | undefined;
   hasTopics(member: NodeId): boolean;
-  subscribes(member: NodeId, topic: string): boolean;
+  /** The streams know a topic only by its key. */
+  subscribes(member: NodeId, key: string): boolean;
   /** Sends the changes of this peer's topics. */
   flush(): void;
 }

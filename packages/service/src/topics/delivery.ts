@@ -14,6 +14,8 @@ import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/str
 import { add, sumOf, type Totals } from '../streams/totals.js';
 import { type Entry, idOf } from '../wire/batch.js';
 import type { TopicTotals } from '../wire/stream-message.js';
+import { keyOf, topicIn, unpacked } from '../wire/topic-key.js';
+import type { Moment } from './local-subscribers.js';
 import type { Subscriptions } from './subscriptions.js';
 import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
@@ -42,12 +44,13 @@ export class Delivery implements StreamReader {
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
   }
 
-  subscribes(topic: string | undefined): boolean {
-    return topic === undefined || this.subscriptions.own.has(topic);
+  subscribes(key: string | undefined, name?: string): boolean {
+    return key === undefined || this.subscriptions.local.wants(key, name);
   }
 
   judgesOtherTopics(): boolean {
-    for (const topic of this.validation.validators.keys()) if (!this.subscribes(topic)) return true;
+    for (const topic of this.validation.validators.keys())
+      if (!this.subscribes(keyOf(topic), topic)) return true;
     return false;
   }
 
@@ -82,11 +85,12 @@ export class Delivery implements StreamReader {
       }
       const { topic, content } = entry;
       const message = messageOf(envelopeAt(index), topic, copyOf(content));
+      const bytes = Buffer.byteLength(message.data ?? message.text);
       const excess = isLimited(topic)
-        ? limiter.take('stream', topic, Buffer.byteLength(content), batch.author, atMs)
+        ? limiter.take('stream', topic, bytes, batch.author, atMs)
         : undefined;
       // A peer with a validator of its own does not depend on the verdict of another.
-      const isStopped = refusals.has(index) && !validation.validators.has(topic ?? '');
+      const isStopped = refusals.has(index) && !validation.validators.has(message.topic ?? '');
       if (excess !== undefined) decided(validation.refuse(message, excess));
       else if (isStopped) decided(refusedOnTheWay);
       else if (batch.form === 'Batch') validation.check(message, neighbor, decided);
@@ -115,13 +119,14 @@ export class Delivery implements StreamReader {
       const entry = entries[index];
       if (entry === undefined) continue;
       const { topic, content, wantsReceipt } = entry;
-      if (!this.subscribes(topic) || (isRetold && this.precedesSubscription(arrived, topic)))
+      const name = topic === undefined ? undefined : topicIn(topic, content);
+      if (!this.subscribes(topic, name) || (isRetold && this.precedesSubscription(arrived, name)))
         continue;
       const error = refusals.size === 0 ? undefined : refusals.get(index);
       if (error === undefined) {
         this.reportRefused(author, refused);
         this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
-      } else if (!isVerdict(error)) add(refused, topic ?? '', 1);
+      } else if (!isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
       if (!wantsReceipt || this.context.isClosing) continue;
       const last = receipts.at(-1);
@@ -137,10 +142,14 @@ export class Delivery implements StreamReader {
    * An author that sends messages again also sends those from just before the subscription. Clocks
    * may sleep or be set, so a message counts as earlier only if all of them say so.
    */
-  private precedesSubscription({ batch, publishedMs }: Arrived, topic = ''): boolean {
+  private precedesSubscription(arrived: Arrived, topic: string | undefined): boolean {
+    if (topic === undefined) return false;
+    const all = this.subscriptions.local.matching(topic);
+    return all.every(({ since }) => since !== undefined && this.precedes(arrived, since));
+  }
+
+  private precedes({ batch, publishedMs }: Arrived, since: Moment): boolean {
     const { runtime, settings } = this.context.peer;
-    const since = this.subscriptions.own.sinceOf(topic);
-    if (since === undefined) return false;
     if (settings.wantsHistory && since.monotonicMs < this.startMs + historySubscriptionMs)
       return false;
     const publishedAt = runtime.wallMs() - (runtime.monotonicMs() - publishedMs);
@@ -152,11 +161,14 @@ export class Delivery implements StreamReader {
     const wanted = [...(totals ?? [])].filter(
       ([topic, some]) => some > 0 && this.subscribes(topic || undefined),
     );
-    const { own } = this.subscriptions;
+    const { own, local } = this.subscriptions;
+    const named = wanted.map(([key, some]) => [local.nameOf(key), some] as const);
+    // The totals never have the key of a pattern, which may match any uncounted topic.
     const areCounted =
       totals && own.size <= totals.size && [...own.keys()].every((topic) => totals.has(topic));
     const uncounted = areCounted ? 0 : count - sumOf(totals ?? []);
-    this.report(author, isVague || uncounted > 0 ? sumOf(wanted) + uncounted : wanted, 'expired');
+    const isExact = !isVague && uncounted === 0 && named.every(([name]) => name !== undefined);
+    this.report(author, isExact ? (named as TopicTotals) : sumOf(wanted) + uncounted, 'expired');
   }
 
   lostTrack(): void {
@@ -173,15 +185,16 @@ export class Delivery implements StreamReader {
   }
 
   /** @param isLogged is false for gossip, which has a record of its own. */
-  emit(envelope: Envelope, topic: string | undefined, content: string | Buffer, isLogged = true) {
+  emit(envelope: Envelope, key: string | undefined, content: string | Buffer, isLogged = true) {
+    const message = messageOf(envelope, key, content);
     if (isLogged) this.context.counts.delivered += 1;
     if (isLogged && this.context.logsMessages) {
-      const { author } = envelope;
-      const text = typeof content === 'string' ? content : undefined;
-      const [bytes, id] = [Buffer.byteLength(content), messageIdOf(envelope.id)];
+      const [{ author }, { topic, data }] = [envelope, message];
+      const text = data === undefined ? message.text : undefined;
+      const [bytes, id] = [Buffer.byteLength(data ?? message.text), messageIdOf(envelope.id)];
       this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
     }
-    this.context.emit({ event: 'message', message: messageOf(envelope, topic, content) });
+    this.context.emit({ event: 'message', message });
   }
 
   private reportRefused(author: NodeId, refused: Totals): void {
@@ -242,12 +255,14 @@ const lazyText = {
   },
 };
 
-/** @param content is given to users, so it must be a copy of what this peer sends to others. */
+/** @param sent is given to users, so it must be a copy of what this peer sends to others. */
 export function messageOf(
   { author, receivedFrom, sentAt, id, signer }: Envelope,
-  topic: string | undefined,
-  content: string | Buffer,
+  key: string | undefined,
+  sent: string | Buffer,
 ): Message {
+  const topic = key === undefined ? undefined : topicIn(key, sent);
+  const content = key === undefined || key === topic ? sent : unpacked(key, sent);
   if (typeof content === 'string') {
     return topic === undefined
       ? { text: content, author, receivedFrom, sentAt, id, signer }

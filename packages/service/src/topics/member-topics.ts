@@ -75,8 +75,8 @@ export class MemberTopics {
 
   private add(subscriptions: readonly Subscription[]): void {
     for (const one of subscriptions) {
-      const limits = typeof one === 'string' ? undefined : one[1];
-      if (this.index.add(this.alone, topicOf(one), limits)) this.size += 1;
+      const terms = typeof one === 'string' ? undefined : one[1];
+      if (this.index.add(this.alone, topicOf(one), terms)) this.size += 1;
     }
   }
 

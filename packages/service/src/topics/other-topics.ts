@@ -6,13 +6,12 @@
 import type { NodeId } from '@hearsay/common/address';
 import { parseObject } from '@hearsay/common/json';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { MemberClaim } from '../wire/agent-message.js';
-import { type ListNote, type Page, subscriptionOf } from '../wire/topics-frame.js';
+import { type ListNote, type Page, subscriptionOf, type Terms } from '../wire/topics-frame.js';
 import { MemberTopics } from './member-topics.js';
 import type { TopicIndex } from './topic-index.js';
 
@@ -43,7 +42,7 @@ class Followed extends MemberTopics {
   /** This tells whether a record has other topics than the one that was read. */
   recordKey: string | undefined;
   joining: Joining | undefined;
-  lastPage: Pick<Page, 'version' | 'size'> | undefined;
+  lastPage: Pick<Page, 'version' | 'size' | 'programVersion'> | undefined;
   isDead = false;
   /** This ends the wait of the claims, reports an update, or drops the list of a dead member. */
   timer: Timer | undefined;
@@ -57,7 +56,7 @@ export class OtherTopics {
   logBytes = 0;
   /** Whether the current event of the member list is an update that this class has caused. */
   isReporting = false;
-  private readonly oldMembers = new Set<NodeId>();
+  readonly oldMembers = new Set<NodeId>();
 
   constructor(
     private readonly context: ServiceContext,
@@ -176,14 +175,16 @@ export class OtherTopics {
   private report(list: Followed): void {
     const { runtime, limits } = this.context.peer;
     const entry = this.members.entries.get(list.member);
-    if (list.version === undefined || list.version <= list.reportedVersion) return;
+    const { version, lastPage } = list;
+    const programVersion = lastPage?.version === version ? lastPage?.programVersion : undefined;
+    if (version === undefined || (programVersion ?? version) <= list.reportedVersion) return;
     if (entry === undefined || !isLive(entry.status) || entry.claim.profile.run !== list.run)
       return;
     const nowMs = runtime.monotonicMs();
     list.reportRate ??= new TokenBucket(limits.ownClaimsMax, limits.ownClaimsPerSecondMax);
     if (!list.reportRate.take(nowMs))
       return this.timerOf(list).set(list.reportRate.readyAtMs(nowMs));
-    list.reportedVersion = list.version;
+    list.reportedVersion = version;
     this.isReporting = true;
     this.members.report('update', entry, list.member);
     this.isReporting = false;
@@ -203,7 +204,7 @@ export class OtherTopics {
     list.recordKey = key;
     const topics = Object.entries((topicsText ? parseObject(topicsText) : profile.topics) ?? {});
     list.readRecord(
-      topics.map(([topic, limits]) => subscriptionOf(topic, limits as TopicLimits)),
+      topics.map(([topic, terms]) => subscriptionOf(topic, terms as Terms)),
       version,
     );
     this.changed(list);
@@ -213,7 +214,7 @@ export class OtherTopics {
   read(given: MemberTopics, page: Page, text: string, isOldest: boolean): boolean {
     const list = given as Followed;
     if (!list.read(page, text, isOldest)) return false;
-    list.lastPage = { version: page.version, size: page.size };
+    list.lastPage = { version: page.version, size: page.size, programVersion: page.programVersion };
     [list.recordKey, list.refusedBytesPerTopic] = [undefined, undefined];
     this.changed(list);
     const { joining } = list;

@@ -1,5 +1,5 @@
 /**
- * The topics of this peer, and the log in which it tells others of their changes.
+ * The keys of this peer's topics and patterns, and the log that tells others of their changes.
  *
  * The log must not grow with the number of changes, and no reader should have to read the whole
  * list again. So when the log is much longer than the list, a change also repeats the subscriptions
@@ -7,18 +7,17 @@
  */
 
 import type { HostContext } from '@hearsay/common/node/service';
-import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
-import { encodePage, type Subscription, subscriptionOf, topicOf } from '../wire/topics-frame.js';
+import {
+  encodePage,
+  type Subscription,
+  subscriptionOf,
+  type Terms,
+  topicOf,
+} from '../wire/topics-frame.js';
 import { TopicLog } from './topic-log.js';
-
-export interface Moment {
-  readonly monotonicMs: number;
-  readonly wallMs: number;
-}
 
 interface Entry {
   subscription: Subscription;
-  readonly since: Moment | undefined;
   /** The last page that names the topic. */
   page: number;
 }
@@ -28,13 +27,16 @@ const slack = { factor: 1.5, bytes: 2_048 };
 /** For each byte of a change, at most this many bytes of old pages are repeated. */
 const repeatFactor = 2;
 
-const bytesOf = (one: Subscription) => topicOf(one).length + (typeof one === 'string' ? 3 : 48);
+const bytesOf = (one: Subscription) =>
+  topicOf(one).length + (typeof one === 'string' ? 3 : 48 + (one[1].spelling?.length ?? 0));
 
 export class OwnTopics {
   /** This grows with each change. It is 0 until the peer has had a topic. */
   version = 0;
   /** The version at which a topic was last added. */
   addedVersion = 0;
+  /** The version of the last change that the program has made, and not a client. */
+  programVersion = 0;
   log = new TopicLog(1);
   private readonly entries = new Map<string, Entry>();
   /** The topics whose change is not in the log yet. */
@@ -52,33 +54,23 @@ export class OwnTopics {
     return this.entries.size;
   }
 
-  has(topic: string): boolean {
-    return this.entries.has(topic);
-  }
-
   keys(): IterableIterator<string> {
     return this.entries.keys();
   }
 
-  limitsOf(topic: string): TopicLimits {
+  termsOf(topic: string): Terms {
     const subscription = this.entries.get(topic)?.subscription;
     return typeof subscription === 'object' ? subscription[1] : {};
   }
 
-  /** When `subscribe` added the topic. This is undefined for a topic from the options. */
-  sinceOf(topic: string): Moment | undefined {
-    return this.entries.get(topic)?.since;
-  }
-
-  /** Adds a topic, or replaces its limits. @returns whether that is a change. */
-  set(topic: string, limits: TopicLimits, since?: Moment): boolean {
-    const [entry, subscription] = [this.entries.get(topic), subscriptionOf(topic, limits)];
+  /** Adds a topic, or replaces its terms. @returns whether that is a change. */
+  set(topic: string, terms: Terms): boolean {
+    const [entry, subscription] = [this.entries.get(topic), subscriptionOf(topic, terms)];
     if (entry === undefined) {
-      this.entries.set(topic, { subscription, since, page: 0 });
+      this.entries.set(topic, { subscription, page: 0 });
       this.addedVersion = this.version + 1;
     } else {
-      const { rate, size } = this.limitsOf(topic);
-      if (rate === limits.rate && size === limits.size) return false;
+      if (JSON.stringify(subscription) === JSON.stringify(entry.subscription)) return false;
       this.listBytes -= bytesOf(entry.subscription);
       entry.subscription = subscription;
     }
@@ -143,10 +135,11 @@ export class OwnTopics {
   private writePages(topics: Iterable<string>): void {
     const { log, run, version, size } = this;
     const { selfId: member, limits } = this.context;
+    const programVersion = this.programVersion < version ? this.programVersion : undefined;
     const [add, remove]: [Subscription[], string[]] = [[], []];
     let bytes = 0;
     const endPage = (first?: number) => {
-      const head = { member, run, number: log.next, version, size, first };
+      const head = { member, run, number: log.next, version, size, programVersion, first };
       log.append(this.sign(encodePage({ ...head, add: add.splice(0), remove: remove.splice(0) })));
       bytes = 0;
     };

@@ -8,6 +8,7 @@ import * as checks from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Done, PublishOptions } from '../types.js';
 import { fitsLine } from '../wire/compat/topic-lines.js';
+import { keyOf, packed } from '../wire/topic-key.js';
 import type { Checked } from './route.js';
 
 /** Without receipts, no other option matters. Sharing these saves memory while messages wait. */
@@ -27,15 +28,18 @@ export class PublishChecks {
 
   /** @returns undefined if the message is refused, which ends the call. */
   check(
-    content: string | Uint8Array,
+    given: string | Uint8Array,
     options: PublishOptions,
     done: Done<PublishResult>,
   ): Checked | undefined {
     const { limits, settings } = this.context.peer;
-    const bytes = checks.bytesOf(content);
-    const invalid = checks.publishRefusal(content, options, limits, bytes);
+    const givenBytes = checks.bytesOf(given);
+    const invalid = checks.publishRefusal(given, options, limits, givenBytes);
     if (invalid !== undefined) return void done(invalid);
-    const { topic, receipts = settings.awaitsLargeReceipts && 'large' } = options;
+    const { topic: name, receipts = settings.awaitsLargeReceipts && 'large' } = options;
+    const topic = name === undefined ? undefined : keyOf(name);
+    const content = name === undefined ? given : packed(topic as string, name, given);
+    const bytes = content === given ? givenBytes : checks.bytesOf(content);
     const isText = typeof content === 'string';
     const isShort =
       isText &&
@@ -50,9 +54,10 @@ export class PublishChecks {
     if (problem !== undefined) return void done(problem);
     if (this.context.isClosing) return void done(failure(checks.ended));
     const wantsReceipt = receipts === 'large' ? !isShort : receipts;
-    const isUsual = options.waitsForTurn && !wantsReceipt;
+    const isUsual = options.waitsForTurn && !wantsReceipt && !options.isOfClient;
     return {
       topic,
+      name,
       content,
       isLarge: !isShort,
       isCopy: false,

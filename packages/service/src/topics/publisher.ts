@@ -13,6 +13,7 @@ import type { Answers } from '../queries/answers.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
+import { packed, unpacked } from '../wire/topic-key.js';
 import { type Delivery, messageOf } from './delivery.js';
 import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
@@ -47,9 +48,9 @@ export class Publisher {
   send(checked: Checked): void {
     const route = this.routeOf(checked);
     const message = route === undefined ? checked : outgoingOf(checked);
-    const { topic, done } = message;
+    const { done } = message;
     const full = route?.whyFull?.(outgoingOf(message));
-    const problem = full === undefined ? this.takeTopicLimit(message) : tooMany(full);
+    const problem = full === undefined ? this.refusalOf(message, route) : tooMany(full);
     if (problem !== undefined) return done(problem);
     const receipts = message.wantsReceipt
       ? this.receipts.expect(message, route === this.parts.bridge)
@@ -64,7 +65,7 @@ export class Publisher {
     sent.release?.(false);
     const { sentTo } = sent;
     if (isPlain(message)) done(success({ sentTo }));
-    else done(success({ sentTo, recipients: this.receipts.recipientsOf(topic).length }));
+    else done(success({ sentTo, recipients: this.receipts.recipientsOf(message).length }));
   }
 
   /** @returns undefined for the usual way, which is a batch. */
@@ -75,11 +76,22 @@ export class Publisher {
     return fitsGossip(message) ? lines : bridge;
   }
 
-  private takeTopicLimit({ topic, bytes }: Checked) {
-    const { context, delivery } = this.parts;
-    if (topic === undefined) return undefined;
+  /** A message that is not refused counts against the limits of its topic. */
+  private refusalOf({ topic, name, bytes }: Checked, route: Route | undefined) {
+    const { context, delivery, subscriptions } = this.parts;
+    if (topic === undefined || name === undefined) return undefined;
+    const old = bytes === 0 && (route ? 'a member' : subscriptions.oldSubscriberOf(topic));
+    if (old) {
+      const cause = `${old} runs an older version, which cannot receive an empty message`;
+      return refusal('INVALID_TEXT', `${cause}: upgrade it, or give at least one character`);
+    }
+    if (route !== undefined && bytes > context.peer.limits.contentBytesMax) {
+      const cause = 'with the long name of its topic, the message is too long for older members';
+      return refusal('TEXT_TOO_LONG', `${cause}: shorten one of them`);
+    }
     const isLimited = hasUsualRate(context.peer.limits) || delivery.limiter.isLimited(topic);
-    return isLimited ? delivery.limiter.takeOwn(topic, bytes) : undefined;
+    if (!isLimited) return undefined;
+    return delivery.limiter.takeOwn(topic, name, bytes - packed(topic, name, '').length);
   }
 
   private addToBatch(message: Checked, onSent: SentListener | undefined): Sent {
@@ -90,22 +102,25 @@ export class Publisher {
     return new Batched(own.stream, next, own.sentAt, streams.senders.size);
   }
 
-  private record({ topic, content, isLarge, bytes }: Checked, sent: Sent): void {
+  private record(message: Checked, sent: Sent): void {
     const { counts, logsMessages, peer } = this.parts.context;
     counts.published += 1;
     if (!logsMessages) return;
-    const [text, id] = [isLarge ? undefined : (content as string), messageIdOf(sent.id)];
+    const { topic: key = '', name: topic, content, isLarge } = message;
+    const text = isLarge ? undefined : (unpacked(key, content as string) as string);
+    const [bytes, id] = [message.bytes - packed(key, topic ?? '', '').length, messageIdOf(sent.id)];
     peer.runtime.record({ event: 'published', topic, text, bytes, id, neighbors: sent.sentTo });
   }
 
-  private deliverToSelf({ topic, content, isLarge }: Checked, sent: Sent): void {
+  private deliverToSelf({ topic, name, content, isLarge, options }: Checked, sent: Sent): void {
     const { context, delivery } = this.parts;
-    if (context.ownMessageListeners.size === 0 || !delivery.subscribes(topic)) return;
+    if (context.ownMessageListeners.size === 0 || !delivery.subscribes(topic, name)) return;
     const author = context.peer.selfId;
     const { id, sentAt } = sent;
     const own = { author, receivedFrom: author, sentAt, id, signer: context.signer?.fingerprint };
     const message = messageOf(own, topic, isLarge ? Buffer.from(content) : (content as string));
-    for (const listener of context.ownMessageListeners) listener({ event: 'message', message });
+    for (const listener of context.ownMessageListeners)
+      listener(message, options.isOfClient === true);
   }
 }
 

@@ -26,13 +26,14 @@ export class Receipts {
   }
 
   /** Call `collect` when the message is sent. The call of its user ends with the last receipt. */
-  expect({ topic, bytes, options, done }: Checked, hasOldNodes: boolean) {
+  expect(message: Checked, hasOldNodes: boolean) {
+    const { topic, bytes, options, done } = message;
     const { context, members, answers } = this;
     const { onProgress, timeoutMs = context.peer.limits.deliveryMs } = options;
     // A peer without a record may only be slow, unless old nodes are known to be present.
     const undescribed = topic === undefined ? members.withoutAgent() : [];
     const unable = hasOldNodes ? undescribed : [];
-    const described = this.recipientsOf(topic);
+    const described = this.recipientsOf(message);
     const expected =
       hasOldNodes || undescribed.length === 0 ? described : [...described, ...undescribed];
     let recipients = expected.length + unable.length;
@@ -73,11 +74,12 @@ export class Receipts {
     return { onSent: onProgress && onSent, collect };
   }
 
-  recipientsOf(topic: string | undefined): NamedMember[] {
+  recipientsOf({ topic, name }: Checked): NamedMember[] {
     const { entries, live, revision } = this.members.list;
     if (this.revision !== revision) this.recipients.clear();
     this.revision = revision;
-    const subscribers = topic === undefined ? undefined : this.subscriptions.subscribersOf(topic);
+    const subscribers =
+      topic === undefined ? undefined : this.subscriptions.subscribersOf(topic, name);
     const known = this.recipients.get(subscribers);
     if (known !== undefined) return known;
     const recipients: NamedMember[] = [];

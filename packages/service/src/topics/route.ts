@@ -5,7 +5,9 @@ import type { Done, PublishOptions } from '../types.js';
 
 /** A checked message that has not been sent yet. */
 export interface Checked {
+  /** The key of the topic and its name. The content is packed for that key. */
   readonly topic: string | undefined;
+  readonly name: string | undefined;
   readonly content: string | Uint8Array;
   /** Whether the content is bytes or a long text, for which subscribers get the field `data`. */
   readonly isLarge: boolean;
@@ -24,9 +26,7 @@ export interface Outgoing extends Checked {
 
 export function outgoingOf(message: Checked): Outgoing {
   if (message.isCopy || !message.isLarge) return message as Outgoing;
-  const { topic, wantsReceipt, bytes, options, done } = message;
-  const content = Buffer.from(message.content);
-  return { topic, content, isLarge: true, isCopy: true, wantsReceipt, bytes, options, done };
+  return { ...message, content: Buffer.from(message.content), isCopy: true };
 }
 
 export interface Sent {

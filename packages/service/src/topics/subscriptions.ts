@@ -8,22 +8,27 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { TopicSelector } from '@hearsay/common/api';
 import type { Neighbor, NeighborChange } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
-import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
 import type { MemberList } from '../members/member-list.js';
 import type { MemberClaim } from '../wire/agent-message.js';
+import { keyOf } from '../wire/topic-key.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
+import { type LocalChange, LocalSubscribers, type Moment } from './local-subscribers.js';
 import { OtherTopics } from './other-topics.js';
 import { OwnTopics } from './own-topics.js';
+import { SubscriberCounts } from './subscriber-counts.js';
 import { TopicExchange } from './topic-exchange.js';
-import { type StatedLimits, TopicIndex } from './topic-index.js';
+import { type StatedTerms, TopicIndex } from './topic-index.js';
 
 export class Subscriptions {
+  readonly local = new LocalSubscribers();
   readonly own: OwnTopics;
+  readonly counts: SubscriberCounts;
   private readonly index = new TopicIndex();
   private readonly others: OtherTopics;
   private readonly exchange: TopicExchange;
@@ -58,10 +63,10 @@ export class Subscriptions {
     });
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
-    for (const topic in topics) {
-      own.set(topic, topics[topic] as TopicLimits);
-      this.index.setLimits(peer.selfId, topic, topics[topic]);
-    }
+    for (const topic in topics) this.apply(topic, (one) => (one.ofProgram = topics[topic]));
+    for (const pattern of peer.settings.patterns)
+      this.apply({ pattern }, (one) => (one.ofProgram = {}));
+    this.counts = new SubscriberCounts(this.local, this.index, members, others.lists);
     members.own.currentTopics = () => {
       this.sendChanges();
       return { own, areForOldNodes: others.hasOldMembers };
@@ -77,21 +82,26 @@ export class Subscriptions {
 
   // This peer
 
-  /** Subscribing to a topic again replaces its limits. */
-  subscribe(topic: string, limits: TopicLimits): void {
+  /** Changes who at this peer subscribes to a topic or a pattern. */
+  change(selector: TopicSelector, change: LocalChange): void {
     const { runtime } = this.context.peer;
     const since = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
-    if (this.own.set(topic, limits, since)) this.ownChanged(topic, limits);
-  }
-
-  unsubscribe(topic: string): void {
-    if (this.own.delete(topic)) this.ownChanged(topic, {});
-  }
-
-  private ownChanged(topic: string, limits: TopicLimits): void {
-    this.index.setLimits(this.context.peer.selfId, topic, limits);
+    if (!this.apply(selector, change, since)) return;
     this.members.activate();
-    this.context.peer.runtime.requestBatchEnd();
+    runtime.requestBatchEnd();
+  }
+
+  /** @returns whether the list has changed. */
+  private apply(selector: TopicSelector, change: LocalChange, since?: Moment): boolean {
+    const key = keyOf(selector);
+    const ofProgram = this.local.get(key)?.ofProgram;
+    const terms = this.local.change(key, selector, change, since);
+    const limits = terms && { ...terms, count: undefined };
+    const hasChanged = terms === undefined ? this.own.delete(key) : this.own.set(key, terms);
+    if (!hasChanged) return false;
+    this.index.setTerms(this.context.peer.selfId, key, limits);
+    if (this.local.get(key)?.ofProgram !== ofProgram) this.own.programVersion = this.own.version;
+    return true;
   }
 
   /** Sends the pending changes to the neighbors. This runs at the end of each turn. */
@@ -127,21 +137,26 @@ export class Subscriptions {
   }
 
   /** This includes members that are dead but may come back. A change replaces the array. */
-  subscribersOf(topic: string): readonly NodeId[] {
-    return this.index.subscribersOf(topic);
+  subscribersOf(key: string, name?: string): readonly NodeId[] {
+    return this.index.audienceOf(key, name);
+  }
+
+  /** A live subscriber that runs an older version, if there is one. */
+  oldSubscriberOf(key: string): NodeId | undefined {
+    return this.index.subscribersOf(key).find((member) => this.others.oldMembers.has(member));
   }
 
   hasTopics(member: NodeId): boolean {
     return this.others.lists.get(member)?.size !== 0;
   }
 
-  subscribes(member: NodeId, topic: string): boolean {
-    return this.index.subscribersOf(topic).includes(member);
+  subscribes(member: NodeId, key: string): boolean {
+    return this.index.audienceOf(key).includes(member);
   }
 
   /** The limits that subscribers have set, including this peer. A change replaces the array. */
-  limitsOf(topic: string): readonly StatedLimits[] | undefined {
-    return this.index.limitsOf(topic);
+  limitsOf(key: string): readonly StatedTerms[] | undefined {
+    return this.index.termsOf(key);
   }
 
   /** Calls `merge`, which puts the claim on the member list, once the claim's topics are known. */

@@ -1,13 +1,17 @@
 /**
- * For each topic, the other members that subscribe to it, and the limits that subscribers have set.
- * A change replaces the topic's array, so a result that was derived from an array holds for as long
- * as that array is current.
+ * For each key of a topic or a pattern, the other members that subscribe to it, and the terms that
+ * subscribers have stated. A change replaces the key's array, so a result that was derived from an
+ * array holds for as long as that array is current.
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import { LIMITS } from '@hearsay/common/limits';
+import { isPatternKey, nameOf } from '../wire/topic-key.js';
+import { subscriptionOf, type Terms } from '../wire/topics-frame.js';
+import { PatternMap } from './patterns.js';
 
-export interface StatedLimits extends TopicLimits {
+export interface StatedTerms extends Terms {
   readonly member: NodeId;
 }
 
@@ -16,68 +20,101 @@ export type Alone = readonly [member: NodeId];
 
 const noSubscribers: readonly NodeId[] = [];
 
-/** The memory of a topic beside its name, of an array, of one element, and of stated limits. */
-const overheadBytes = { topic: 72, array: 48, subscriber: 8, limits: 200 };
+/** The memory of a topic beside its name, of an array, of one element, of terms, of a pattern. */
+const overheadBytes = { topic: 72, array: 48, subscriber: 8, terms: 200, pattern: 400 };
 
 export class TopicIndex {
   /** An estimate of the memory that the index takes. */
   bytes = 0;
+  /** The key of each pattern. */
+  readonly patterns = new PatternMap<string>();
   private readonly subscribers = new Map<string, readonly NodeId[]>();
-  private readonly limits = new Map<string, readonly StatedLimits[]>();
+  private readonly terms = new Map<string, readonly StatedTerms[]>();
+  private readonly audiences = new BoundedMap<string, readonly NodeId[]>(LIMITS.countedTopicsMax);
 
   topics(): Iterable<string> {
     return this.subscribers.keys();
   }
 
-  subscribersOf(topic: string): readonly NodeId[] {
-    return this.subscribers.get(topic) ?? noSubscribers;
+  subscribersOf(key: string): readonly NodeId[] {
+    return this.subscribers.get(key) ?? noSubscribers;
   }
 
-  /** This is undefined if no subscriber has set a limit. */
-  limitsOf(topic: string): readonly StatedLimits[] | undefined {
-    return this.limits.get(topic);
+  /**
+   * The members that subscribe to a topic by its name or by a pattern.
+   * @param name is needed if the key is a hash. Without it, all members with a pattern count.
+   */
+  audienceOf(key: string, name?: string): readonly NodeId[] {
+    if (this.patterns.size === 0) return this.subscribersOf(key);
+    const topic = name ?? nameOf(key);
+    return this.audiences.getOrCreate(topic === undefined ? `?${key}` : key, () => {
+      const patterns = topic === undefined ? this.patterns.values() : this.patterns.matching(topic);
+      return [...new Set([key, ...patterns].flatMap((one) => this.subscribersOf(one)))];
+    });
+  }
+
+  /** This is undefined if no subscriber has stated any. */
+  termsOf(key: string): readonly StatedTerms[] | undefined {
+    return this.terms.get(key);
+  }
+
+  /** The name or the pattern of a key that has a subscriber. */
+  nameOf(key: string): string | undefined {
+    return nameOf(key, this.terms.get(key)?.[0]?.spelling);
   }
 
   /** @returns whether the member did not have the topic. */
-  add(alone: Alone, topic: string, limits: TopicLimits | undefined): boolean {
-    const before = this.subscribersOf(topic);
-    this.setLimits(alone[0], topic, limits);
+  add(alone: Alone, key: string, terms: Terms | undefined): boolean {
+    const before = this.subscribersOf(key);
+    this.setTerms(alone[0], key, terms);
     if (before.includes(alone[0])) return false;
-    this.replace(topic, before, before === noSubscribers ? alone : before.concat(alone));
+    this.replace(key, before, before === noSubscribers ? alone : before.concat(alone));
     return true;
   }
 
   /** @returns whether the member had the topic. */
-  remove(member: NodeId, topic: string): boolean {
-    const before = this.subscribersOf(topic);
+  remove(member: NodeId, key: string): boolean {
+    const before = this.subscribersOf(key);
     const at = before.indexOf(member);
     if (at < 0) return false;
-    this.setLimits(member, topic, undefined);
-    this.replace(topic, before, before.slice(0, at).concat(before.slice(at + 1)));
+    this.replace(key, before, before.slice(0, at).concat(before.slice(at + 1)));
+    this.setTerms(member, key, undefined);
     return true;
   }
 
   /** The limits of this peer count too, although it is not among the subscribers. */
-  setLimits(member: NodeId, topic: string, { rate, size }: TopicLimits = {}): void {
-    const before = this.limits.get(topic);
-    const isLimited = rate !== undefined || size !== undefined;
-    if (before === undefined && !isLimited) return;
+  setTerms(member: NodeId, key: string, terms: Terms | undefined): void {
+    const before = this.terms.get(key);
+    const stated = terms && subscriptionOf(key, terms);
+    if (before === undefined && typeof stated !== 'object') return;
     const others = before?.filter((one) => one.member !== member) ?? [];
-    const after = others.concat(isLimited ? [{ member, rate, size }] : []);
-    this.bytes += overheadBytes.limits * (after.length - (before?.length ?? 0));
-    if (after.length === 0) this.limits.delete(topic);
-    else this.limits.set(topic, after);
+    const after = others.concat(typeof stated === 'object' ? [{ member, ...stated[1] }] : []);
+    this.bytes += bytesOfTerms(after) - bytesOfTerms(before);
+    if (after.length === 0) this.terms.delete(key);
+    else this.terms.set(key, after);
   }
 
-  private replace(topic: string, before: readonly NodeId[], after: readonly NodeId[]): void {
-    this.bytes += bytesOf(topic, after.length) - bytesOf(topic, before.length);
-    if (after.length === 0) this.subscribers.delete(topic);
-    else this.subscribers.set(topic, after);
+  private replace(key: string, before: readonly NodeId[], after: readonly NodeId[]): void {
+    this.bytes += bytesOf(key, after.length) - bytesOf(key, before.length);
+    if (after.length === 0) this.subscribers.delete(key);
+    else this.subscribers.set(key, after);
+    if (this.audiences.size > 0) this.audiences.clear();
+    const pattern = isPatternKey(key) ? this.nameOf(key) : undefined;
+    if (pattern === undefined || pattern.length > LIMITS.patternBytesMax) return;
+    const { weight } = this.patterns;
+    if (after.length === 0) this.patterns.delete(pattern);
+    else if (before.length === 0) this.patterns.set(pattern, key);
+    // Patterns count by their weight, so that the bound on memory also bounds the time of a search.
+    this.bytes += overheadBytes.pattern * (this.patterns.weight - weight);
   }
 }
 
-function bytesOf(topic: string, subscribers: number): number {
+function bytesOf(key: string, subscribers: number): number {
   if (subscribers === 0) return 0;
   const arrayBytes = overheadBytes.array + subscribers * overheadBytes.subscriber;
-  return overheadBytes.topic + topic.length + (subscribers > 1 ? arrayBytes : 0);
+  return overheadBytes.topic + key.length + (subscribers > 1 ? arrayBytes : 0);
+}
+
+function bytesOfTerms(all: readonly Terms[] = []): number {
+  return all.reduce((sum, { spelling = '' }) => sum + overheadBytes.terms + spelling.length, 0);
 }

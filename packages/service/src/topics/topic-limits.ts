@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { quote } from '@hearsay/common/control-characters';
 import type { HostContext } from '@hearsay/common/node/service';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { RateLimiter } from '@hearsay/common/token-bucket';
@@ -44,13 +45,13 @@ export class TopicLimiter {
   }
 
   /** Counts a message of this peer, unless it exceeds a limit. */
-  takeOwn(topic: string, bytes: number) {
+  takeOwn(topic: string, name: string, bytes: number) {
     const { runtime, selfId } = this.context;
     const { rate, size } = this.limitsOf(topic);
     const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
     if (bytes > size.value) {
       const message =
-        `the message has ${bytes} bytes, but the topic ${topic} takes ` +
+        `the message has ${bytes} bytes, but the topic ${quote(name)} takes ` +
         `${exactBytesText(size.value)}${setBy(size)}: shorten it, or raise the topic's size`;
       return refusal('TEXT_TOO_LONG', message);
     }
@@ -58,7 +59,7 @@ export class TopicLimiter {
     const bucket = this.bucketOf('own', topic, selfId, rate.value, Math.max(1, rate.value));
     if (bucket.take(nowMs)) return undefined;
     const message =
-      `the topic ${topic} takes ${rate.value} per second from each peer${setBy(rate)}: ` +
+      `the topic ${quote(name)} takes ${rate.value} per second from each peer${setBy(rate)}: ` +
       `try again in ${Math.ceil(bucket.readyAtMs(nowMs) - nowMs)} ms, or raise the topic's rate`;
     return refusal('TOO_MANY_MESSAGES', message);
   }

@@ -11,7 +11,7 @@ import {
   isIntegerUpTo,
   isKey,
   isPrintable,
-  isTopic,
+  isTopicKey,
   type Profile,
 } from '@hearsay/common/protocol/member-profile';
 import { hiddenFieldsIn } from './compat/member-record.js';
@@ -22,7 +22,7 @@ import {
   isTopicBody,
   type TopicBody,
 } from './compat/topic-lines.js';
-import { areLimits } from './topics-frame.js';
+import { areTerms } from './topics-frame.js';
 
 export const agentExtension = 'agent';
 
@@ -132,7 +132,7 @@ const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => 
 const isThreeIntegers = (value: unknown) =>
   Array.isArray(value) && value.length === 3 && value.every(Number.isSafeInteger);
 const isTags = isMapOf(isKey, isPrintable);
-export const isTopics = isMapOf(isTopic, areLimits);
+export const isTopics = isMapOf(isTopicKey, areTerms);
 
 const isProfile = ({ version, name, tags, topics, run }: Fields) =>
   isPrintable(version) &&

@@ -12,13 +12,14 @@ import { createHash, hash } from 'node:crypto';
 import { formatEndpoint, type NodeId, parseNodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
-import { isTopic } from '@hearsay/common/protocol/member-profile';
+import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { formatTimestamp, type MessageId, timestampMs } from '@hearsay/common/protocol/message';
 import { decodeAgentMessage } from './agent-message.js';
 import { headerOfLine } from './compat/topic-lines.js';
 
 /** One message of a batch. */
 export interface Entry {
+  /** The key of the topic, with which `topic-key.ts` finds the name. */
   readonly topic: string | undefined;
   /** Bytes and long texts are a buffer, for which subscribers get the field `data`. */
   readonly content: string | Buffer;
@@ -58,6 +59,8 @@ const receiptFlag = 2;
 const sameTopicFlag = 4;
 /** This byte alone stands for a message that is left out of an excerpt. */
 const omittedFlag = 8;
+/** A relay of 29134f90 drops a batch with an empty content, so a space stands in for that. */
+const emptyFlag = 16;
 /** The flags, the length of the topic, and the length of the content. */
 const entryBytesMax = 6;
 
@@ -76,18 +79,20 @@ export class BatchWriter {
   private tail: Uint8Array | undefined;
 
   /**
-   * @param bytes the size of the content.
+   * @param size the bytes of the content.
    * @param isLast whether `finish` follows at once. The content is then not copied.
    */
-  add({ topic = '', content, wantsReceipt, isLarge }: NewEntry, bytes: number, isLast = false) {
+  add({ topic = '', content, wantsReceipt, isLarge }: NewEntry, size: number, isLast = false) {
     const isString = typeof content === 'string';
+    const bytes = size || 1;
     const isSameTopic = topic === this.lastTopic;
     const body = this.withRoom(entryBytesMax + topic.length + (isLast ? 0 : bytes));
     let at = this.bytes;
     body[at] =
       (isString && !isLarge ? 0 : isBytesFlag) |
       (wantsReceipt ? receiptFlag : 0) |
-      (isSameTopic ? sameTopicFlag : 0);
+      (isSameTopic ? sameTopicFlag : 0) |
+      (size === 0 ? emptyFlag : 0);
     at += 1;
     if (!isSameTopic) {
       body[at] = topic.length;
@@ -95,7 +100,8 @@ export class BatchWriter {
       this.lastTopic = topic;
     }
     at = body.writeUInt32BE(bytes, at);
-    if (isLast) this.tail = isString ? Buffer.from(content) : content;
+    if (size === 0) body[at] = 0x20;
+    else if (isLast) this.tail = isString ? Buffer.from(content) : content;
     else if (!isString) body.set(content, at);
     // Only a text in ASCII has as many bytes as characters, and Latin-1 writes that faster.
     else body.write(content, at, bytes === content.length ? 'latin1' : 'utf8');
@@ -145,15 +151,16 @@ function decodeBody(body: Buffer, count: number, isExcerpt: boolean): Batch['ent
     if ((flags & sameTopicFlag) === 0) {
       const end = at + 1 + (body[at] ?? 0);
       topic = body.toString('latin1', at + 1, end) || undefined;
-      if (topic !== undefined && !isTopic(topic)) return undefined;
+      if (topic !== undefined && !isTopicKey(topic)) return undefined;
       at = end;
     }
     if (at + 4 > body.length) return undefined;
     const start = at + 4;
     at = start + body.readUInt32BE(at);
     if (at === start || at > body.length) return undefined;
+    const end = flags & emptyFlag ? start : at;
     const content =
-      flags & isBytesFlag ? body.subarray(start, at) : body.toString(undefined, start, at);
+      flags & isBytesFlag ? body.subarray(start, end) : body.toString(undefined, start, end);
     entries.push({ topic, content, wantsReceipt: (flags & receiptFlag) !== 0 });
   }
   return entries.length === count && at === body.length ? entries : undefined;

@@ -6,7 +6,7 @@
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
-import { isTopic } from '@hearsay/common/protocol/member-profile';
+import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { attempt } from '@hearsay/common/result';
 
 /** A writer numbers its writes. A process has one for lasting and one for ephemeral entries. */
@@ -178,7 +178,7 @@ function addWrite({ writes, after, last }: Part, row: unknown[], line: string, b
   const { mapKeyBytesMax, mapValueBytesMax } = LIMITS;
   const isDeletion = value === undefined;
   const isInOrder = isFrom((writes.at(-1)?.number ?? after) + 1, number) && number <= last;
-  if (!isInOrder || !isFrom(0, stamp) || !isTopic(map) || !isMapKey(key)) return false;
+  if (!isInOrder || !isFrom(0, stamp) || !isTopicKey(map) || !isMapKey(key)) return false;
   const isBytes = encoding === 'base64' && typeof value === 'string';
   if (encoding === undefined ? !isDeletion && notJsonIn(value) : !isBytes) return false;
   const valueRoom = isDeletion ? 0 : (4 * mapValueBytesMax) / 3;

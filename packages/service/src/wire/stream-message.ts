@@ -8,7 +8,7 @@ import { type Fields, parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { FrameBytes } from '@hearsay/common/node/send-queue';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
-import { isTopic } from '@hearsay/common/protocol/member-profile';
+import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import type { Direct } from './direct-frame.js';
 import { type TopicsFrame, topicsFrameChecks } from './topics-frame.js';
 
@@ -149,6 +149,20 @@ export interface Keep {
   readonly behind?: readonly NodeId[];
 }
 
+/** The receiver should answer when it has this version of the sender's topics. */
+export interface Sync {
+  readonly type: 'sync';
+  readonly number: number;
+  readonly version: number;
+}
+
+/** When the sender read that request, its own messages ended before `next`. */
+export interface Synced extends Omit<Sync, 'type' | 'version'> {
+  readonly type: 'synced';
+  readonly stream?: StreamKey | undefined;
+  readonly next?: number | undefined;
+}
+
 const mapKinds = ['note', 'push', 'missed', 'fetch', 'audit', 'answer', 'unfollow'] as const;
 
 /** The lines of a delta of the shared maps follow it. */
@@ -220,6 +234,8 @@ export type StreamMessage =
   | Data
   | Pass
   | Retell
+  | Sync
+  | Synced
   | Detour
   | TopicsFrame
   | Direct
@@ -247,7 +263,7 @@ const tupleOf =
   (value) =>
     Array.isArray(value) && checks.every((check, index) => check(value[index]));
 
-const areTotals = listOf(tupleOf((topic) => topic === '' || isTopic(topic), isCount));
+const areTotals = listOf(tupleOf((topic) => topic === '' || isTopicKey(topic), isCount));
 
 const positionChecks: Record<string, Check> = {
   stream: isKey,
@@ -305,6 +321,8 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
     since: optional(isCount),
   },
   retell: { stream: isKey, from: optional(isCount) },
+  sync: { number: isCount, version: isCount },
+  synced: { number: isCount, stream: optional(isKey), next: optional(isCount) },
   ack: { bytes: isCount, mapBytes: optional(isCount) },
   detour: { from: isAddress, to: isAddress, hops: isCount },
   direct: {

@@ -2,7 +2,13 @@
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { isObject, parseObject } from '@hearsay/common/json';
-import { isRate, isSize, isTopic, type TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { LIMITS } from '@hearsay/common/limits';
+import {
+  isRate,
+  isSize,
+  isTopicKey,
+  type TopicLimits,
+} from '@hearsay/common/protocol/member-profile';
 
 /** The sender has this version of the list of one process, with so many topics. */
 export type ListNote = readonly [member: NodeId, run: number, version: number, size: number];
@@ -24,7 +30,15 @@ export interface TopicsFrame {
   readonly isOldest?: true | undefined;
 }
 
-export type Subscription = string | readonly [topic: string, limits: TopicLimits];
+/** What a member says about one of its subscriptions, besides the key. */
+export interface Terms extends TopicLimits {
+  /** The number of subscribers at the member, which is 1 by default. */
+  readonly count?: number | undefined;
+  /** The long name or pattern whose hash is the key. */
+  readonly spelling?: string | undefined;
+}
+
+export type Subscription = string | readonly [key: string, terms: Terms];
 
 export interface Page {
   readonly member: NodeId;
@@ -33,6 +47,8 @@ export interface Page {
   /** The version of the list, and the number of its topics, after the last page of this change. */
   readonly version: number;
   readonly size: number;
+  /** The changes after this version are those of clients, and so no update of the member. */
+  readonly programVersion?: number | undefined;
   /** The last page of a change names the page from which on the log holds the whole list. */
   readonly first?: number | undefined;
   readonly add: readonly Subscription[];
@@ -50,13 +66,19 @@ const isPosition = (value: unknown): value is unknown[] =>
   Number.isSafeInteger(value[1]) &&
   isCount(value[2]);
 
-export const areLimits: Check = (value) =>
+/** Base64 takes four characters for three bytes. */
+const isSpelling: Check = (value) =>
+  typeof value === 'string' && 3 * value.length < 4 * (LIMITS.topicBytesMax + 1);
+
+export const areTerms: Check = (value) =>
   isObject(value) &&
+  (value.count === undefined || isCount(value.count)) &&
+  (value.spelling === undefined || isSpelling(value.spelling)) &&
   (value.rate === undefined || isRate(value.rate)) &&
   (value.size === undefined || isSize(value.size));
 
 const isSubscription: Check = (value) =>
-  Array.isArray(value) ? isTopic(value[0]) && areLimits(value[1]) : isTopic(value);
+  Array.isArray(value) ? isTopicKey(value[0]) && areTerms(value[1]) : isTopicKey(value);
 
 export const topicsFrameChecks: Record<string, Check> = {
   run: (value) => value === undefined || Number.isSafeInteger(value),
@@ -75,19 +97,30 @@ export function encodePage(page: Page): string {
 export function decodePage(text: string): Page | undefined {
   const fields = parseObject(text.slice(pageTitle.length, text.lastIndexOf('}') + 1));
   if (fields === undefined || !text.startsWith(pageTitle)) return undefined;
-  const { member, run, number, version, size, first = number, add, remove } = fields;
+  const {
+    member,
+    run,
+    number,
+    version,
+    size,
+    programVersion = 0,
+    first = number,
+    add,
+    remove,
+  } = fields;
   const isValid =
     isPosition([member, run, number]) &&
-    [version, size, first].every(isCount) &&
+    [version, size, programVersion, first].every(isCount) &&
     (first as number) <= (number as number) &&
     isListOf(add, isSubscription) &&
-    isListOf(remove, isTopic);
+    isListOf(remove, isTopicKey);
   return isValid ? (fields as unknown as Page) : undefined;
 }
 
 export const topicOf = (one: Subscription): string => (typeof one === 'string' ? one : one[0]);
 
-/** Limits that set nothing are left out. */
-export function subscriptionOf(topic: string, { rate, size }: TopicLimits): Subscription {
-  return rate === undefined && size === undefined ? topic : [topic, { rate, size }];
+/** Terms that say nothing are left out. */
+export function subscriptionOf(key: string, { rate, size, count, spelling }: Terms): Subscription {
+  const terms = { rate, size, count: count === 1 ? undefined : count, spelling };
+  return (rate ?? size ?? terms.count ?? spelling) === undefined ? key : [key, terms];
 }

@@ -46,7 +46,7 @@ describe('a list of topics', () => {
       /100000 topics, not 100001/,
     );
     expect(cluster.agent(2).subscribe(names[0] as string, { rate: 1 }).ok).toBe(true);
-    expect(errorOf(cluster.agent(1).subscribe('x'.repeat(129)))?.message).toMatch(/up to 128/);
+    expect(errorOf(cluster.agent(1).subscribe('x'.repeat(4_097)))?.message).toMatch(/1 to 4096/);
   });
 
   test('topicPageBytes, topicWindowBytes: reaches each peer once, and not again with a refutation or a tag', () => {
@@ -201,10 +201,10 @@ describe.each(['mesh', 'ring'])('in a %s', (shape) => {
     cluster.simulator.heal();
     cluster.wait(90_000);
     for (const about of ports) {
-      const { own } = cluster.serviceAt(about).subscriptions;
+      const { own, local } = cluster.serviceAt(about).subscriptions;
       for (const port of ports.filter((one) => one !== about)) {
         const known = cluster.knownAt(port, about, names);
-        expect(known, `${about} at ${port}`).toEqual(names.filter((topic) => own.has(topic)));
+        expect(known, `${about} at ${port}`).toEqual(names.filter((topic) => local.wants(topic)));
         if (shape === 'mesh') expect(cluster.versionAt(port, about)).toBe(own.version);
       }
     }

@@ -99,10 +99,10 @@ describe('a message on a topic', () => {
   });
 
   test.each([
-    ['an empty text', '', topic, 'INVALID_TEXT'],
+    ['an empty text without a topic', '', undefined, 'INVALID_TEXT'],
     ['half a surrogate pair', 'a\ud83d', topic, 'INVALID_TEXT'],
     ['a line break without a topic', 'a\nb', undefined, 'INVALID_TEXT'],
-    ['a topic with a space', 'a', 'my builds', 'INVALID_OPTION'],
+    ['an empty name', 'a', '', 'INVALID_OPTION'],
   ])('is refused with %s', (_, text, name, code) => {
     const cluster = new AgentCluster().line({}, subscriber);
     expect(errorOf(cluster.tryPublish(1, text, { topic: name }))?.code).toBe(code);

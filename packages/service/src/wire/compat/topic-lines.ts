@@ -6,7 +6,7 @@
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import type { Fields } from '@hearsay/common/json';
-import { isKey, isSize, isTopic } from '@hearsay/common/protocol/member-profile';
+import { isKey, isSize, isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { timestampMs } from '@hearsay/common/protocol/message';
 
 /** These fields tie a broadcast to its author's stream. */
@@ -78,7 +78,7 @@ function jsonBytesOf(text: string): number {
 export function isTopicBody(type: string | undefined, fields: Fields): boolean {
   const { run, name, topic, text, sha256, size } = fields;
   if (run !== undefined && !Number.isSafeInteger(run)) return false;
-  if (name !== undefined && !isTopic(name)) return false;
+  if (name !== undefined && !isTopicKey(name)) return false;
   if (type === 'Topic') return isKey(topic) && typeof text === 'string';
   const isHash = typeof sha256 === 'string' && sha256Pattern.test(sha256);
   return (topic === undefined || isKey(topic)) && isHash && isSize(size);

@@ -1,0 +1,119 @@
+/** Opens the port of `--redis`, and passes its connections to the pure server. */
+
+import { createServer, type Socket } from 'node:net';
+import { isLoopbackIp, parseIp } from '@hearsay/common/address';
+import type { Endpoint } from '@hearsay/common/options/parsers';
+import type { ServiceValues } from '@hearsay/common/options/service-options';
+import { type FileUse, readTextFile } from '@hearsay/runtime/files/text-file';
+import { listenAt } from '@hearsay/runtime/listen-at';
+import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
+import { readIntoSharedBuffer } from '@hearsay/runtime/sockets/read-buffer';
+import { socketIp } from '@hearsay/runtime/sockets/socket-address';
+import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
+import { version } from '@hearsay/runtime/version';
+import { REDIS_LIMITS } from '../redis/limits.js';
+import { type RedisHost, RedisServer } from '../redis/redis-server.js';
+
+export interface RedisPort {
+  /** Call this in the turn in which the port has opened, before the peer starts. */
+  serve(peer: Pick<RedisHost, 'agent' | 'record'>): RedisServer;
+  /** Frees the port, and disconnects all clients. */
+  close(): void;
+}
+
+/** Time for a disconnected client to read its last bytes. */
+const lingerMs = 5_000;
+/** The system probes a connection that has been silent for so long, to find a vanished client. */
+const keepAliveMs = 60_000;
+
+const passwordUse: FileUse = {
+  flag: '--redis-password-file',
+  content: 'one password',
+  createHint: 'create it with "hearsay secret"',
+};
+
+/** Throws a `StartError`, also if other machines could use the port without a password. */
+export function redisPasswordOf({ redis, redisPasswordFile: path }: ServiceValues) {
+  const { host = 'localhost' } = redis ?? {};
+  if (path === undefined) {
+    if (host.toLowerCase() === 'localhost' || isLoopbackIp(parseIp(host) ?? '')) return undefined;
+    const risk = `anyone who can reach ${host} could publish and subscribe through --redis`;
+    throw new StartError('INVALID_OPTION', `${risk}: add --redis-password-file`);
+  }
+  const text = valueOrThrow(readTextFile(path, passwordUse), 'INVALID_FILE').trim();
+  if (text !== '' && !/[\r\n]/.test(text)) return text;
+  const cause = text === '' ? 'it is empty' : 'it has several lines';
+  throw new StartError('INVALID_FILE', `${path}: ${cause}: write one line with the password`);
+}
+
+/** Throws a `StartError`. */
+export async function openRedisPort(
+  endpoint: Endpoint,
+  password: string | undefined,
+): Promise<RedisPort> {
+  const listener = createServer({
+    allowHalfOpen: true,
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: keepAliveMs,
+  });
+  const url = `redis://${await listenAt(listener, endpoint, '--redis')}`;
+  // The peer needs files too.
+  const clientsMax = Math.min(REDIS_LIMITS.clientsMax, (openFilesMax() ?? Infinity) / 2);
+  let server: RedisServer | undefined;
+  return {
+    serve: (peer) => {
+      const host = { ...peer, version, password, monotonicMs: () => performance.now(), after };
+      const started = new RedisServer(host, {
+        ...REDIS_LIMITS,
+        clientsMax: Math.floor(clientsMax),
+      });
+      server = started;
+      listener.on('connection', (socket) => serve(socket, started));
+      // Some clients never repeat what they have sent over a connection that ended at once.
+      peer.agent.onClosing = () => listener.close();
+      setImmediate(() => started.start());
+      peer.record({ event: 'redis-listening', url });
+      return started;
+    },
+    close: () => {
+      listener.close();
+      server?.closeAll();
+    },
+  };
+}
+
+function after(ms: number, callback: () => void): void {
+  if (ms === 0) process.nextTick(callback);
+  else setTimeout(callback, ms).unref();
+}
+
+function serve(socket: Socket, server: RedisServer): void {
+  // `close` follows.
+  socket.on('error', () => {});
+  const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = socket;
+  const client = server.accept({
+    remote: { ip: socketIp(remoteAddress), port: remotePort },
+    local: { ip: socketIp(localAddress), port: localPort },
+    write: (parts) => {
+      if (parts.length > 1) socket.cork();
+      for (const part of parts) socket.write(part, 'latin1');
+      socket.uncork();
+      // `write` also returns false for many bytes that the system has taken at once.
+      return socket.writableLength === 0 || !socket.writableNeedDrain;
+    },
+    setReading: (isReading) => void (isReading ? socket.resume() : socket.pause()),
+    end: () => {
+      // Closing with unread requests would reset the connection, and discard the last replies.
+      socket.end().resume().unref();
+      const lingering = setTimeout(() => socket.destroy(), lingerMs).unref();
+      socket.on('close', () => clearTimeout(lingering));
+    },
+    destroy: () => socket.destroy(),
+  });
+  socket.on('data', (chunk) => client.received(chunk));
+  readIntoSharedBuffer(socket, (chunk) => client.received(chunk));
+  socket.on('drain', () => client.drained());
+  socket.on('end', () => client.ended());
+  socket.on('close', () => client.drop());
+}

@@ -1,0 +1,266 @@
+/**
+ * One connection to the Redis port: its state, and the order of its requests and replies. While a
+ * request waits, such as a message for the rate limit, no further one is read.
+ */
+
+import type { Address } from '@hearsay/common/address';
+import { Fifo } from '@hearsay/common/fifo';
+import type { ByteString } from '@hearsay/common/protocol/topic-name';
+import type { RedisLimits } from './limits.js';
+import { type ClientMemory, Outbox, type Part, type Slot } from './outbox.js';
+import { error, type Protocol } from './replies.js';
+import { type Malformed, RequestParser, type Words } from './request-parser.js';
+
+export interface ClientSocket {
+  readonly remote: Address;
+  readonly local: Address;
+  /** Returns false if the buffer is full: wait for `drained`. */
+  write(parts: readonly Part[]): boolean;
+  setReading(isReading: boolean): void;
+  /** Closes the connection after the written bytes. */
+  end(): void;
+  destroy(): void;
+}
+
+/** Why the peer disconnects a client. */
+export interface Cause {
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+export interface ClientHost {
+  readonly limits: RedisLimits;
+  readonly memory: ClientMemory;
+  execute(client: Client, words: Words): void;
+  /** Calls `proceed` of the client soon, outside of the peer's own calls. */
+  schedule(client: Client): void;
+  /** The buffers of the client have grown. */
+  checkBuffers(client: Client): void;
+  removed(client: Client, cause: Cause | undefined): void;
+}
+
+/** The requests between `MULTI` and `EXEC`. */
+export interface Transaction {
+  readonly requests: Words[];
+  bytes: number;
+  hasFailed: boolean;
+}
+
+export class Client {
+  protocol: Protocol = 2;
+  name: ByteString = '';
+  readonly library = { 'lib-name': '', 'lib-ver': '' };
+  database = 0;
+  isStranger = false;
+  /** The number of requests, from the present one on, whose reply the client does not want. */
+  unansweredCount = 0;
+  transaction: Transaction | undefined;
+  /** Whether the present request belongs to a transaction that is being executed. */
+  isCommitting = false;
+  /** The topics and patterns of its subscriptions. */
+  readonly subscribed = {
+    channel: new Set<string>(),
+    pattern: new Set<string>(),
+    shard: new Set<string>(),
+  };
+  readonly outbox: Outbox;
+  /** The number of times that the socket has taken all that was written. */
+  drainCount = 0;
+  /** Whether messages may be on their way that were published before its last request. */
+  mayLackMessages = false;
+  isScheduled = false;
+  isClosed = false;
+  private readonly parser: RequestParser;
+  /** The requests of the transaction that is being executed. */
+  private readonly committed = new Fifo<Words>();
+  /** The place of the present reply, if it needs one. */
+  private slot: Slot | undefined;
+  private postponed: Words | undefined;
+  /** No message is owed to a client before a subscription was confirmed. */
+  private isConfirmedSubscriber = false;
+  private isWaiting = false;
+  private isExecuting = false;
+  /** After `ended`, the requests so far are still executed. After `quit`, none is. */
+  private input: 'open' | 'ended' | 'quit' = 'open';
+  private countedBytes = 0;
+
+  constructor(
+    readonly id: number,
+    readonly socket: ClientSocket,
+    private readonly host: ClientHost,
+  ) {
+    this.parser = new RequestParser(host.limits);
+    this.outbox = new Outbox((parts) => socket.write(parts), host.memory);
+  }
+
+  get isSubscriber(): boolean {
+    const { channel, pattern, shard } = this.subscribed;
+    return channel.size + pattern.size + shard.size > 0;
+  }
+
+  get inputBytes(): number {
+    return this.countedBytes;
+  }
+
+  // The socket
+
+  /** The chunk is not used after this call. */
+  received(chunk: Buffer): void {
+    if (this.isClosed || this.input === 'quit') return;
+    this.parser.push(chunk);
+    this.isConfirmedSubscriber &&= this.isSubscriber;
+    this.mayLackMessages = this.isConfirmedSubscriber;
+    this.proceed();
+    this.parser.keepRest();
+  }
+
+  drained(): void {
+    this.drainCount += 1;
+    this.outbox.isFull = false;
+    this.flush();
+  }
+
+  /** The client sends no more, but still gets the replies to its requests. */
+  ended(): void {
+    if (this.input === 'open') this.input = 'ended';
+    this.proceed();
+  }
+
+  /** Executes the requests that have arrived, and writes what is due. */
+  proceed(): void {
+    while (!this.isWaiting && !this.isClosed && this.input !== 'quit') {
+      const request = this.postponed ?? this.committed.shift() ?? this.parser.next(this.isStranger);
+      this.postponed = undefined;
+      if (request === undefined) break;
+      if ('problem' in request) return this.refuse(request);
+      this.isExecuting = true;
+      this.host.execute(this, request);
+      this.isExecuting = false;
+      if (!this.isWaiting) this.finishRequest();
+    }
+    if (this.input === 'ended' && !this.isWaiting) this.quit();
+    if (this.isClosed) return;
+    this.socket.setReading(!this.isWaiting);
+    this.countInput(this.parser.bytes + (this.transaction?.bytes ?? 0));
+    this.flush();
+    if (!this.isClosed) this.host.checkBuffers(this);
+  }
+
+  private flush(): void {
+    this.outbox.flush();
+    if (this.input === 'quit' && this.outbox.bytes === 0 && !this.outbox.isFull) this.close();
+  }
+
+  private finishRequest(): void {
+    if (this.postponed !== undefined) return;
+    this.isCommitting = this.committed.length > 0;
+    if (this.isCommitting) return;
+    if (this.unansweredCount > 0) this.unansweredCount -= 1;
+    if (this.slot !== undefined) this.slot.holds -= 1;
+    this.slot = undefined;
+  }
+
+  private refuse({ problem, isForeign }: Malformed): void {
+    if (!isForeign) this.confirm(error(`Protocol error: ${problem}`));
+    const reason = isForeign ? problem : `its request is malformed (${problem})`;
+    const remedy = isForeign
+      ? 'connect a Redis client with a URL that begins with redis://'
+      : 'use a Redis client, and keep to the limits of the port';
+    this.close({ reason, remedy });
+  }
+
+  // Commands
+
+  reply(text: ByteString): void {
+    if (this.unansweredCount === 0) this.confirm(text);
+  }
+
+  /** Sends a reply even if the client has turned replies off. */
+  confirm(text: ByteString): void {
+    if (this.isClosed) return;
+    this.outbox.add(text, this.slot);
+    if (this.outbox.bytes > this.host.limits.lagBytes) this.host.checkBuffers(this);
+  }
+
+  /** Messages that arrive before the present request is finished will follow its reply. */
+  keepPlace(): Slot {
+    this.slot ??= this.outbox.reserve();
+    return this.slot;
+  }
+
+  /** The present reply, and all that follows it, waits until the returned function is called. */
+  holdReply(): () => void {
+    const slot = this.keepPlace();
+    slot.holds += 1;
+    return () => {
+      slot.holds -= 1;
+      this.isConfirmedSubscriber = this.isSubscriber;
+      this.host.schedule(this);
+    };
+  }
+
+  /** No further request is executed before `resume`. */
+  wait(): void {
+    this.isWaiting = true;
+  }
+
+  resume(): void {
+    this.isWaiting = false;
+    if (this.isExecuting) return;
+    this.finishRequest();
+    this.host.schedule(this);
+  }
+
+  /** The request is executed again after the returned function, whose wait serves all so far. */
+  postpone(request: Words): () => void {
+    [this.postponed, this.isWaiting, this.mayLackMessages] = [request, true, false];
+    return () => this.resume();
+  }
+
+  /** Executes these requests next. Their replies belong to that of the present one. */
+  commit(requests: readonly Words[]): void {
+    for (const request of requests) this.committed.push(request);
+  }
+
+  /** @param rest the long content of the message, which other clients may share. */
+  deliver(text: ByteString, rest: Uint8Array | undefined): void {
+    if (this.isClosed || this.input === 'quit') return;
+    this.outbox.add(text);
+    if (rest !== undefined) this.outbox.addShared(rest);
+    this.host.schedule(this);
+    this.host.checkBuffers(this);
+  }
+
+  // The end
+
+  /** Closes the connection when the client has read all so far, for which it has the usual time. */
+  quit(): void {
+    this.input = 'quit';
+  }
+
+  /** Closes the connection, and leaves the client a few seconds to read the rest. */
+  close(cause?: Cause): void {
+    if (this.isClosed) return;
+    this.socket.write(this.release(cause));
+    this.socket.end();
+  }
+
+  /** Closes the connection at once. */
+  drop(cause?: Cause): void {
+    if (this.isClosed) return;
+    this.release(cause);
+    this.socket.destroy();
+  }
+
+  private release(cause: Cause | undefined): Part[] {
+    this.isClosed = true;
+    this.countInput(0);
+    this.host.removed(this, cause);
+    return this.outbox.takeAll();
+  }
+
+  private countInput(bytes: number): void {
+    this.host.memory.bytes += bytes - this.countedBytes;
+    this.countedBytes = bytes;
+  }
+}

@@ -1,0 +1,37 @@
+/** What a command of the Redis port is, and what it may use. */
+
+import type { ByteString } from '@hearsay/common/protocol/topic-name';
+import type { Agent } from '../agent.js';
+import type { Channels } from './channels.js';
+import type { Client } from './client.js';
+import type { Words } from './request-parser.js';
+
+export interface Port {
+  readonly agent: Agent;
+  readonly channels: Channels;
+  readonly clients: ReadonlySet<Client>;
+  /** The version of Hearsay. */
+  readonly version: string;
+  /** This is undefined if the port has no password. */
+  readonly isPassword: ((given: ByteString) => boolean) | undefined;
+}
+
+export interface Command {
+  /** The least and the most words of a request, including those of the command's name. */
+  readonly words: readonly [min: number, max?: number];
+  /** A client may send it before the password. */
+  readonly isForStrangers?: true;
+  /** A subscriber may send it even with RESP 2, which cannot tell replies from messages. */
+  readonly isForSubscribers?: true;
+  /** A subscriber first gets the messages that other members had accepted when it sent this. */
+  readonly followsMessages?: true;
+  /** This runs before that wait, if there is one. */
+  prepare?(client: Client, words: Words, port: Port): void;
+  /** A transaction does not hold it back. */
+  readonly isImmediate?: true;
+  /** @returns the reply, unless the command sends it itself. */
+  run(client: Client, words: Words, port: Port): ByteString | undefined;
+}
+
+/** The commands by their names in lower case. A subcommand has a name like `client|id`. */
+export type Commands = Readonly<Record<string, Command>>;

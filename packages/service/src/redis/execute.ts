@@ -1,0 +1,124 @@
+/**
+ * Finds the command of a request, checks in the order of Redis whether the client may send it, and
+ * runs it. Many clients put each pipeline between `MULTI` and `EXEC`, so those are supported. Such
+ * a transaction runs in order, but it is not atomic, since members have no common order.
+ */
+
+import type { ByteString } from '@hearsay/common/protocol/topic-name';
+import type { Client } from './client.js';
+import type { Command, Commands, Port } from './command.js';
+import { connectionCommands } from './connection-commands.js';
+import { pubsubCommands } from './pubsub-commands.js';
+import { array, error, ok, wrongCount } from './replies.js';
+import { type Words, wordOverheadBytes } from './request-parser.js';
+
+const quotedBytesMax = 128;
+
+function begin(client: Client): ByteString {
+  if (client.transaction !== undefined) return error('MULTI calls can not be nested');
+  client.transaction = { requests: [], bytes: 0, hasFailed: false };
+  return ok;
+}
+
+function discard(client: Client): ByteString {
+  const wasOpen = client.transaction !== undefined;
+  client.transaction = undefined;
+  return wasOpen ? ok : error('DISCARD without MULTI');
+}
+
+function commit(client: Client): ByteString {
+  const { transaction } = client;
+  if (transaction === undefined) return error('EXEC without MULTI');
+  client.transaction = undefined;
+  if (transaction.hasFailed)
+    return error('Transaction discarded because of previous errors.', 'EXECABORT');
+  client.keepPlace();
+  client.commit(transaction.requests);
+  return `*${transaction.requests.length}\r\n`;
+}
+
+const help: Command = {
+  words: [2, 2],
+  run: (_, [given = '']) => {
+    const names = [...commands.keys()].filter((name) => name.startsWith(`${given.toLowerCase()}|`));
+    return array(names.map((name) => `+${name.replace('|', ' ').toUpperCase()}\r\n`));
+  },
+};
+
+/** These commands have subcommands. */
+const families = new Set(['client', 'cluster', 'pubsub']);
+
+const ownCommands: Commands = {
+  multi: { words: [1, 1], isImmediate: true, run: begin },
+  discard: { words: [1, 1], isImmediate: true, run: discard },
+  exec: { words: [1, 1], isImmediate: true, run: commit },
+  ...Object.fromEntries([...families].map((family) => [`${family}|help`, help])),
+};
+
+const commands: ReadonlyMap<string, Command> = new Map(
+  Object.entries({ ...pubsubCommands, ...connectionCommands, ...ownCommands }),
+);
+
+/** Changing the case of each request's name would take as long as parsing the request. */
+const plainNames = new Map(
+  [...commands.keys()]
+    .filter((name) => !name.includes('|'))
+    .flatMap((name) => [name, name.toUpperCase()].map((spelling) => [spelling, name] as const)),
+);
+
+function nameIn(words: Words): string {
+  const given = words[0] as ByteString;
+  const plain = plainNames.get(given);
+  if (plain !== undefined) return plain;
+  const first = given.toLowerCase().replaceAll('|', ' ');
+  return families.has(first) && words.length > 1 ? `${first}|${words[1]}`.toLowerCase() : first;
+}
+
+export function execute(client: Client, words: Words, port: Port): void {
+  const name = nameIn(words);
+  const command = commands.get(name);
+  const refusal = command ? refusalOf(client, name, command, words) : unknown(name, words);
+  const { transaction } = client;
+  if (refusal !== undefined) {
+    if (transaction !== undefined) transaction.hasFailed = true;
+    if (name !== 'exec') return client.reply(refusal);
+    client.transaction = undefined;
+    const cause = refusal.replace(/^-(ERR )?/, '').trimEnd();
+    return client.reply(error(`Transaction discarded because of: ${cause}`, 'EXECABORT'));
+  }
+  if (transaction !== undefined && !command?.isImmediate) {
+    transaction.requests.push(words);
+    for (const word of words) transaction.bytes += word.length + wordOverheadBytes;
+    return client.reply('+QUEUED\r\n');
+  }
+  if (command?.followsMessages && client.mayLackMessages) {
+    command.prepare?.(client, words, port);
+    return port.agent.topics.afterRoundTrip(client.postpone(words));
+  }
+  const reply = command?.run(client, words, port);
+  if (reply !== undefined) client.reply(reply);
+}
+
+function unknown(name: string, [first = '', second = '']: Words): ByteString {
+  if (families.has(name)) return wrongCount(name);
+  if (families.has(first.toLowerCase())) {
+    const remedy = `Try ${first.toUpperCase()} HELP.`;
+    return error(`unknown subcommand '${second.slice(0, quotedBytesMax)}'. ${remedy}`);
+  }
+  return error(
+    `unknown command '${first.slice(0, quotedBytesMax)}': this port of Hearsay is pub/sub only, ` +
+      'so use a Redis server for keys, scripts and streams',
+  );
+}
+
+function refusalOf(client: Client, name: string, command: Command, { length }: Words) {
+  if (length < command.words[0] || length > (command.words[1] ?? length)) return wrongCount(name);
+  if (client.isStranger && !command.isForStrangers)
+    return error('Authentication required.', 'NOAUTH');
+  if (client.protocol === 3 || command.isForSubscribers) return undefined;
+  if (!client.isSubscriber || client.isCommitting) return undefined;
+  return error(
+    `Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET ` +
+      'are allowed in this context',
+  );
+}

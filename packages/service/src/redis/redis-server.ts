@@ -1,0 +1,195 @@
+/**
+ * The peer's side of the Redis port, which translates between RESP and the agent. It is pub/sub
+ * only: keys never map to the shared maps, because programs would build locks on them.
+ *
+ * The peer never waits for a client. RESP cannot tell of lost messages either, so a subscriber that
+ * has lost some or reads too slowly is disconnected, which is logged and counted.
+ */
+
+import { hash } from 'node:crypto';
+import { formatAddress } from '@hearsay/common/address';
+import type { Gap } from '@hearsay/common/api';
+import type { LogRecord } from '@hearsay/common/log/records';
+import { bytesText } from '@hearsay/common/sizes';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { Agent } from '../agent.js';
+import { gapText } from '../control/protocol.js';
+import { Channels } from './channels.js';
+import { type Cause, Client, type ClientHost, type ClientSocket } from './client.js';
+import type { Port } from './command.js';
+import { execute } from './execute.js';
+import { REDIS_LIMITS, type RedisLimits } from './limits.js';
+import { ClientMemory } from './outbox.js';
+import { error } from './replies.js';
+import type { Words } from './request-parser.js';
+
+export interface RedisHost {
+  readonly agent: Agent;
+  readonly version: string;
+  readonly password: string | undefined;
+  record(record: LogRecord): void;
+  monotonicMs(): number;
+  /** Runs a callback outside of the peer's own calls. With 0, that is as soon as they return. */
+  after(ms: number, callback: () => void): void;
+}
+
+/** A client with many unread bytes: since when it has them, and when it last read some. */
+interface Lag {
+  readonly sinceMs: number;
+  drainCount: number;
+  drainedMs: number;
+}
+
+const lagCheckMs = 250;
+const readFaster = 'let it read faster, or give its work to more subscribers';
+
+export class RedisServer implements Port, ClientHost {
+  readonly agent: Agent;
+  readonly version: string;
+  readonly channels: Channels;
+  readonly clients = new Set<Client>();
+  readonly memory = new ClientMemory();
+  readonly isPassword: Port['isPassword'];
+  private lastId = 0;
+  private disconnectCount = 0;
+  private isSettled = false;
+  private scheduled: Client[] = [];
+  private readonly lags = new Map<Client, Lag>();
+  private isWatchingLags = false;
+  /** A client that reconnects in a loop must not fill the log. */
+  private readonly recordRate = new TokenBucket(20, 1);
+
+  constructor(
+    private readonly host: RedisHost,
+    readonly limits: RedisLimits = REDIS_LIMITS,
+  ) {
+    const { agent, password } = host;
+    [this.agent, this.version] = [agent, host.version];
+    this.channels = new Channels(agent.topics);
+    // The time of a comparison of hashes says nothing about the password.
+    const expected = password === undefined ? undefined : hash('sha256', password);
+    if (expected !== undefined)
+      this.isPassword = (given) => hash('sha256', Buffer.from(given, 'latin1')) === expected;
+  }
+
+  /** Call this when the peer has started. Clients wait until it knows the other subscribers. */
+  start(): void {
+    const { agent, channels } = this;
+    agent.listenToOwn((message) => channels.deliver(message, true));
+    agent.listen((event) => {
+      if (event.event === 'message') channels.deliver(event.message, false);
+      else if (event.event === 'gap') this.lost(event.gap);
+    }, true);
+    agent.topics.whenSettled(() => {
+      this.isSettled = true;
+      for (const client of this.clients) client.resume();
+    });
+  }
+
+  get stats() {
+    return { redisClients: this.clients.size, redisDisconnects: this.disconnectCount };
+  }
+
+  accept(socket: ClientSocket): Client {
+    this.lastId += 1;
+    const client = new Client(this.lastId, socket, this);
+    client.isStranger = this.isPassword !== undefined;
+    if (!this.isSettled) client.wait();
+    this.clients.add(client);
+    if (this.clients.size > this.limits.clientsMax) this.makeRoom(client);
+    return client;
+  }
+
+  /** Connections without the password must not keep the others out. */
+  private makeRoom(newest: Client): void {
+    const leaving = [...this.clients].find(({ isStranger }) => isStranger) ?? newest;
+    leaving.reply(error('max number of clients reached'));
+    const reason = `the port has ${this.limits.clientsMax} clients`;
+    leaving.close({ reason, remedy: 'close unused connections, or spread them over more peers' });
+  }
+
+  closeAll(): void {
+    for (const client of this.clients) client.close();
+  }
+
+  private lost(gap: Gap): void {
+    const reason = `it has missed ${gapText(gap)}`;
+    const remedy = 'let it subscribe again, and refresh what it has derived from messages';
+    for (const client of [...this.clients].filter(this.channels.concerns(gap)))
+      client.close({ reason, remedy });
+  }
+
+  // The calls of the clients
+
+  execute(client: Client, words: Words): void {
+    execute(client, words, this);
+  }
+
+  schedule(client: Client): void {
+    if (client.isScheduled) return;
+    client.isScheduled = true;
+    if (this.scheduled.push(client) === 1) this.host.after(0, () => this.proceedAll());
+  }
+
+  private proceedAll(): void {
+    const clients = this.scheduled;
+    this.scheduled = [];
+    for (const client of clients) {
+      client.isScheduled = false;
+      client.proceed();
+    }
+  }
+
+  removed(client: Client, cause: Cause | undefined): void {
+    this.clients.delete(client);
+    this.lags.delete(client);
+    // This may run inside the peer, while that delivers a message.
+    this.host.after(0, () => this.channels.removeAll(client));
+    if (cause === undefined) return;
+    this.disconnectCount += 1;
+    if (!this.recordRate.take(this.host.monotonicMs())) return;
+    const [address, name] = [formatAddress(client.socket.remote), client.name || undefined];
+    this.host.record({ event: 'redis-closed', client: address, name, ...cause });
+  }
+
+  checkBuffers(client: Client): void {
+    const { inputBytesMax, unreadBytesMax, lagBytes, totalBytesMax } = this.limits;
+    if (client.inputBytes > inputBytesMax) {
+      const reason = `its unfinished requests have over ${bytesText(inputBytesMax)}`;
+      client.drop({ reason, remedy: 'send shorter requests and transactions' });
+    } else if (client.outbox.bytes > unreadBytesMax) this.dropSlow(client);
+    else if (client.outbox.bytes > lagBytes && !this.lags.has(client)) this.watchLag(client);
+    while (this.memory.bytes > totalBytesMax && this.clients.size > 0) {
+      const bytesOf = (one: Client) => one.inputBytes + one.outbox.bytes;
+      const largest = [...this.clients].reduce((a, b) => (bytesOf(b) > bytesOf(a) ? b : a));
+      const reason = `it has the most of the ${bytesText(totalBytesMax)} for all clients' buffers`;
+      largest.drop({ reason, remedy: readFaster });
+    }
+  }
+
+  private watchLag(client: Client): void {
+    const nowMs = this.host.monotonicMs();
+    this.lags.set(client, { sinceMs: nowMs, drainCount: client.drainCount, drainedMs: nowMs });
+    if (!this.isWatchingLags) this.checkLags();
+  }
+
+  private checkLags(): void {
+    const { lagBytes, lagMs, stallBytes, stallMs } = this.limits;
+    const nowMs = this.host.monotonicMs();
+    for (const [client, lag] of this.lags) {
+      const { outbox, drainCount } = client;
+      if (drainCount > lag.drainCount || !outbox.isFull) lag.drainedMs = nowMs;
+      lag.drainCount = drainCount;
+      const isStalled = outbox.bytes > stallBytes && nowMs - lag.drainedMs >= stallMs;
+      if (outbox.bytes <= lagBytes) this.lags.delete(client);
+      else if (isStalled || nowMs - lag.sinceMs >= lagMs) this.dropSlow(client);
+    }
+    this.isWatchingLags = this.lags.size > 0;
+    if (this.isWatchingLags) this.host.after(lagCheckMs, () => this.checkLags());
+  }
+
+  private dropSlow(client: Client): void {
+    const reason = `it has left ${bytesText(client.outbox.bytes)} unread`;
+    client.drop({ reason, remedy: readFaster });
+  }
+}

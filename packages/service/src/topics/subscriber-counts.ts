@@ -1,0 +1,70 @@
+/** Counts the subscribers at this peer and at all live members, as Redis counts its own. */
+
+import type { NodeId } from '@hearsay/common/address';
+import { isLive } from '../members/member-entry.js';
+import type { MemberList } from '../members/member-list.js';
+import { isPatternKey, keyOf } from '../wire/topic-key.js';
+import { type LocalSubscribers, subscriberCountOf } from './local-subscribers.js';
+import type { MemberTopics } from './member-topics.js';
+import type { TopicIndex } from './topic-index.js';
+
+export class SubscriberCounts {
+  constructor(
+    private readonly local: LocalSubscribers,
+    private readonly index: TopicIndex,
+    private readonly members: MemberList,
+    private readonly lists: ReadonlyMap<NodeId, MemberTopics>,
+  ) {}
+
+  /** A live member whose subscribers are not counted, since its topics did not fit into memory. */
+  get uncounted(): NodeId | undefined {
+    for (const { member, refusedBytesPerTopic } of this.lists.values())
+      if (refusedBytesPerTopic !== undefined && this.isLive(member)) return member;
+    return undefined;
+  }
+
+  byName(topic: string): number {
+    const key = keyOf(topic);
+    const own = this.local.get(key);
+    return (own === undefined ? 0 : subscriberCountOf(own)) + this.othersOf(key);
+  }
+
+  /** A subscriber counts once for each of its patterns that match. */
+  byPattern(topic: string): number {
+    if (this.local.patterns.size + this.index.patterns.size === 0) return 0;
+    let count = 0;
+    for (const one of this.local.patterns.matching(topic)) count += subscriberCountOf(one);
+    for (const key of this.index.patterns.matching(topic)) count += this.othersOf(key);
+    return count;
+  }
+
+  /** The topics to which any subscriber has subscribed by name. */
+  topics(): string[] {
+    const own = this.local.selectors.filter((one) => typeof one === 'string');
+    const keys = [...this.index.topics()].filter((key) => !isPatternKey(key));
+    return [...new Set([...own, ...this.namesInUse(keys)])];
+  }
+
+  patterns(): string[] {
+    const own = this.local.selectors.flatMap((one) => (typeof one === 'string' ? [] : one.pattern));
+    return [...new Set([...own, ...this.namesInUse([...this.index.patterns.values()])])];
+  }
+
+  private namesInUse(keys: readonly string[]): string[] {
+    return keys.flatMap((key) => (this.othersOf(key) > 0 ? (this.index.nameOf(key) ?? []) : []));
+  }
+
+  private othersOf(key: string): number {
+    let sum = 0;
+    for (const member of this.index.subscribersOf(key)) if (this.isLive(member)) sum += 1;
+    const terms = this.index.termsOf(key);
+    if (terms === undefined) return sum;
+    for (const { member, count } of terms)
+      if (count !== undefined && this.isLive(member)) sum += count - 1;
+    return sum;
+  }
+
+  private isLive(member: NodeId): boolean {
+    return isLive(this.members.entries.get(member)?.status ?? 'dead');
+  }
+}

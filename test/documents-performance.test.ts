@@ -25,7 +25,7 @@ function fileOf(name: string, ending: 'json' | 'svg'): string {
 }
 
 /** The manual shows the benchmarks that help a user to decide something. */
-const shown = ['pubsub', 'maps', 'rest'];
+const shown = ['pubsub', 'redis', 'maps', 'rest'];
 
 const all = Object.entries(benchmarks)
   .filter(([name]) => shown.includes(name))

@@ -17,12 +17,14 @@ import { maps } from './questions/maps.js';
 import { parts } from './questions/parts.js';
 import { processes } from './questions/processes.js';
 import { pubsub } from './questions/pubsub.js';
+import { redis } from './questions/redis.js';
 import { rest } from './questions/rest.js';
 import { scaling } from './questions/scaling.js';
 import { seeds } from './questions/seeds.js';
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   pubsub,
+  redis,
   maps,
   dissemination,
   encryption,

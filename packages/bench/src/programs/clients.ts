@@ -23,6 +23,7 @@ export interface ClientOptions {
 
 export interface Client {
   readonly address?: string;
+  readonly redisUrl?: string | undefined;
   /** Without this method, the client is ready at once. */
   isReady?(): boolean;
   neighbors?(): number;
@@ -64,6 +65,7 @@ export const hearsay: StartClient = async (options, onMessage, onGap) => {
   const knowsNames = () => !options.peer.name || peer.members().length > neighborsMin;
   return {
     address: peer.address,
+    redisUrl: peer.redisUrl,
     isReady: () => peer.neighbors().length >= neighborsMin && knowsNames(),
     neighbors: () => peer.neighbors().length,
     subscribe,

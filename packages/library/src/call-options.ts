@@ -98,6 +98,7 @@ export function readRequest(member: string | api.Member, given: api.AskOptions) 
   throw invalidOption('member', member, 'Use a name, an address or a member.');
 }
 
+/** A pattern is copied, since the peer keeps it and the program may change its object. */
 export function readSelector(selector: api.TopicSelector): api.TopicSelector {
   refuseOption(selectorProblem(selector));
   if (typeof selector === 'string') return selector;

@@ -127,9 +127,7 @@ export class TopicCalls {
     return topicCountProblem(local.size + 1, local.patterns.weight + weight);
   }
 
-  /** The caller may change its object later. */
   private change(selector: TopicSelector, change: LocalChange): void {
-    const own = typeof selector === 'string' ? selector : { pattern: selector.pattern };
-    this.run(() => this.service.subscriptions.change(own, change));
+    this.run(() => this.service.subscriptions.change(selector, change));
   }
 }

@@ -62,10 +62,11 @@ export class Channels {
     if (!added.ok) return added.error.message;
     client.subscribed[kind].add(name);
     const table = this.audiences[kind];
-    const known = table.get(name);
-    const head = heads[kind] + bulk(channelOf(kind, name));
-    const audience = known ?? { kind, head, clients: new Map() };
-    if (known === undefined) table.set(name, audience);
+    let audience = table.get(name);
+    if (audience === undefined) {
+      audience = { kind, head: heads[kind] + bulk(channelOf(kind, name)), clients: new Map() };
+      table.set(name, audience);
+    }
     audience.clients.set(client, 'staying');
     return undefined;
   }

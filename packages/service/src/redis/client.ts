@@ -49,7 +49,7 @@ export interface Transaction {
 export class Client {
   protocol: Protocol = 2;
   name: ByteString = '';
-  readonly library = { 'lib-name': '', 'lib-ver': '' };
+  readonly software = { 'lib-name': '', 'lib-ver': '' };
   database = 0;
   isStranger = false;
   /** The number of requests, from the present one on, whose reply the client does not want. */

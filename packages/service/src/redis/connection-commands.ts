@@ -137,7 +137,7 @@ function lines(fields: object): ByteString {
 }
 
 function describe(client: Client): ByteString {
-  const { id, socket, name, database, subscribed, outbox, protocol, library } = client;
+  const { id, socket, name, database, subscribed, outbox, protocol, software } = client;
   const fields = {
     id,
     addr: formatAddress(socket.remote),
@@ -151,7 +151,7 @@ function describe(client: Client): ByteString {
     qbuf: client.inputBytes,
     omem: outbox.bytes,
     resp: protocol,
-    ...library,
+    ...software,
   };
   const pairs = Object.entries(fields).map((pair) => pair.join('='));
   return `${pairs.join(' ')}\n`;
@@ -167,7 +167,7 @@ function setInfo(client: Client, [, , given = '', value = '']: Words): ByteStrin
   const field = given.toLowerCase();
   if (field !== 'lib-name' && field !== 'lib-ver') return error(`Unrecognized option '${given}'`);
   const invalid = labelError(given, value);
-  if (invalid === undefined) client.library[field] = value;
+  if (invalid === undefined) client.software[field] = value;
   return invalid ?? ok;
 }
 

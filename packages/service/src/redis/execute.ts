@@ -77,26 +77,30 @@ function nameIn(words: Words): string {
 export function execute(client: Client, words: Words, port: Port): void {
   const name = nameIn(words);
   const command = commands.get(name);
-  const refusal = command ? refusalOf(client, name, command, words) : unknown(name, words);
+  if (command === undefined) return refuse(client, name, unknown(name, words));
+  const refusal = refusalOf(client, name, command, words);
+  if (refusal !== undefined) return refuse(client, name, refusal);
   const { transaction } = client;
-  if (refusal !== undefined) {
-    if (transaction !== undefined) transaction.hasFailed = true;
-    if (name !== 'exec') return client.reply(refusal);
-    client.transaction = undefined;
-    const cause = refusal.replace(/^-(ERR )?/, '').trimEnd();
-    return client.reply(error(`Transaction discarded because of: ${cause}`, 'EXECABORT'));
-  }
-  if (transaction !== undefined && !command?.isImmediate) {
+  if (transaction !== undefined && !command.isImmediate) {
     transaction.requests.push(words);
     for (const word of words) transaction.bytes += word.length + wordOverheadBytes;
     return client.reply('+QUEUED\r\n');
   }
-  if (command?.followsMessages && client.mayLackMessages) {
+  if (command.followsMessages && client.mayLackMessages) {
     command.prepare?.(client, words, port);
     return port.agent.topics.afterRoundTrip(client.postpone(words));
   }
-  const reply = command?.run(client, words, port);
+  const reply = command.run(client, words, port);
   if (reply !== undefined) client.reply(reply);
+}
+
+/** A refused request spoils its transaction, and a refused `EXEC` ends it. */
+function refuse(client: Client, name: string, refusal: ByteString): void {
+  if (client.transaction !== undefined) client.transaction.hasFailed = true;
+  if (name !== 'exec') return client.reply(refusal);
+  client.transaction = undefined;
+  const cause = refusal.replace(/^-(ERR )?/, '').trimEnd();
+  client.reply(error(`Transaction discarded because of: ${cause}`, 'EXECABORT'));
 }
 
 function unknown(name: string, [first = '', second = '']: Words): ByteString {

@@ -63,6 +63,7 @@ export class PublishChecks {
       isCopy: false,
       wantsReceipt,
       bytes,
+      givenBytes,
       options: isUsual ? usualOptions : options,
       done,
     };

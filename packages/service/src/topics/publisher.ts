@@ -13,7 +13,7 @@ import type { Answers } from '../queries/answers.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
-import { packed, unpacked } from '../wire/topic-key.js';
+import { unpacked } from '../wire/topic-key.js';
 import { type Delivery, messageOf } from './delivery.js';
 import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
@@ -77,7 +77,7 @@ export class Publisher {
   }
 
   /** A message that is not refused counts against the limits of its topic. */
-  private refusalOf({ topic, name, bytes }: Checked, route: Route | undefined) {
+  private refusalOf({ topic, name, bytes, givenBytes }: Checked, route: Route | undefined) {
     const { context, delivery, subscriptions } = this.parts;
     if (topic === undefined || name === undefined) return undefined;
     const old = bytes === 0 && (route ? 'a member' : subscriptions.oldSubscriberOf(topic));
@@ -90,8 +90,7 @@ export class Publisher {
       return refusal('TEXT_TOO_LONG', `${cause}: shorten one of them`);
     }
     const isLimited = hasUsualRate(context.peer.limits) || delivery.limiter.isLimited(topic);
-    if (!isLimited) return undefined;
-    return delivery.limiter.takeOwn(topic, name, bytes - packed(topic, name, '').length);
+    return isLimited ? delivery.limiter.takeOwn(topic, name, givenBytes) : undefined;
   }
 
   private addToBatch(message: Checked, onSent: SentListener | undefined): Sent {
@@ -106,9 +105,9 @@ export class Publisher {
     const { counts, logsMessages, peer } = this.parts.context;
     counts.published += 1;
     if (!logsMessages) return;
-    const { topic: key = '', name: topic, content, isLarge } = message;
+    const { topic: key = '', name: topic, content, isLarge, givenBytes: bytes } = message;
     const text = isLarge ? undefined : (unpacked(key, content as string) as string);
-    const [bytes, id] = [message.bytes - packed(key, topic ?? '', '').length, messageIdOf(sent.id)];
+    const id = messageIdOf(sent.id);
     peer.runtime.record({ event: 'published', topic, text, bytes, id, neighbors: sent.sentTo });
   }
 

@@ -15,6 +15,8 @@ export interface Checked {
   readonly isCopy: boolean;
   readonly wantsReceipt: boolean;
   readonly bytes: number;
+  /** The size of the content before it was packed, which limits and the log count. */
+  readonly givenBytes: number;
   readonly options: PublishOptions;
   readonly done: Done<PublishResult>;
 }

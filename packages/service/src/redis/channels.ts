@@ -5,6 +5,7 @@
  */
 
 import type { Gap, Message, TopicSelector } from '@hearsay/common/api';
+import { LIMITS } from '@hearsay/common/limits';
 import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 import type { TopicCalls } from '../topic-calls.js';
 import { PatternMap } from '../topics/patterns.js';
@@ -34,9 +35,13 @@ const lineEnd = Buffer.from('\r\n');
 
 export const isShardTopic = (topic: string): boolean => topic.startsWith(shardPrefix);
 
-/** The topic or the pattern for a name that a client has given. */
+/**
+ * The topic or the pattern for a name that a client has given. Decoding megabytes would block the
+ * peer, so a name is cut off where it is too long in any case.
+ */
 export function nameFor(kind: Kind, given: ByteString): string {
-  return nameOfBytes(kind === 'shard' ? shardPrefix + given : given);
+  const bytes = given.slice(0, LIMITS.topicBytesMax + 1);
+  return nameOfBytes(kind === 'shard' ? shardPrefix + bytes : bytes);
 }
 
 export function channelOf(kind: Kind, name: string): ByteString {

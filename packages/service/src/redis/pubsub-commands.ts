@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@hearsay/common/limits';
 import { type ByteString, isAscii } from '@hearsay/common/protocol/topic-name';
-import { matchesBytes, weightOf } from '../topics/patterns.js';
+import { matchesBytes, weightOfBytes } from '../topics/patterns.js';
 import { channelOf, isShardTopic, type Kind, nameFor } from './channels.js';
 import type { Client } from './client.js';
 import type { Command, Commands, Port } from './command.js';
@@ -102,7 +102,7 @@ const publish = (kind: Kind): Command => ({
 /** One pattern may take as many steps for all channels as all patterns may take for one. */
 function isTooSlow(pattern: ByteString, channels: readonly ByteString[]): boolean {
   const bytes = channels.reduce((sum, { length }) => sum + length, 0);
-  const steps = weightOf(nameFor('pattern', pattern)) * bytes + pattern.length * channels.length;
+  const steps = weightOfBytes(pattern) * bytes + pattern.length * channels.length;
   return steps > LIMITS.patternWeightMax * LIMITS.topicBytesMax;
 }
 

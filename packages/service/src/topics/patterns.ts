@@ -45,7 +45,10 @@ export function matchesBytes(pattern: ByteString, name: ByteString): boolean {
 
 /** The steps that a match may take for each byte of a name: its longest text between two stars. */
 export function weightOf(pattern: string): number {
-  const bytes = bytesOfName(pattern);
+  return weightOfBytes(bytesOfName(pattern));
+}
+
+export function weightOfBytes(bytes: ByteString): number {
   let weight = 1;
   for (let part = partAt(bytes, 0); part.end < bytes.length; part = partAt(bytes, part.end + 1))
     if (part.start > 0) weight = Math.max(weight, part.end - part.start);

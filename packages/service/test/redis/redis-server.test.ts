@@ -1,5 +1,6 @@
 /** What Redis clients can rely on across members. test/e2e/redis.test.ts checks the replies. */
 import { LIMITS } from '@hearsay/common/limits';
+import { nameFor } from '@hearsay/service/redis/channels';
 import type { AgentEvent } from '@hearsay/service/types';
 import { describe, expect, test } from 'vitest';
 import { RedisCluster, type TestClient } from '../helpers/redis-cluster.js';
@@ -309,6 +310,17 @@ describe('the limits', () => {
     );
     expect(client.call(`pubsub channels *${'.'.repeat(1_000)}x*`)[0]).toMatch(/^-ERR .* too long/);
     expect(client.call('pubsub channels *x*')).toEqual(['']);
+  });
+
+  test('topicBytesMax: the longest channel works, and no longer one is taken for it', () => {
+    const cluster = new RedisCluster([]);
+    const longest = '\xff'.repeat(LIMITS.topicBytesMax);
+    cluster.client(1, `subscribe ${longest}`);
+    const client = cluster.client(1);
+    expect(client.call(`publish ${longest} a`)).toEqual(['1']);
+    for (const channel of [`${longest}\xff`, '\xff'.repeat(LIMITS.contentBytesMax)])
+      expect(client.call(`publish ${channel} a`)[0]).toMatch(/^-ERR .* 4096 bytes/s);
+    expect(nameFor('channel', longest.repeat(2))).toHaveLength(LIMITS.topicBytesMax + 1);
   });
 
   test('inputBytesMax: a transaction cannot grow without end', () => {

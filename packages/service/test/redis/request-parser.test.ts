@@ -66,6 +66,13 @@ test.each([
   expect(parsedText(text)).toEqual([{ problem: expect.stringMatching(problem) }]);
 });
 
+test('a request may reach each limit', () => {
+  const { wordsMax, wordBytesMax, lineBytesMax } = REDIS_LIMITS;
+  for (const text of [`*${wordsMax}\r\n`, `*1\r\n$${wordBytesMax}\r\n`, 'a'.repeat(lineBytesMax)])
+    expect(parsedText(text)).toEqual([]);
+  expect(parsedText('*10\r\n$16384\r\n', true)).toEqual([]);
+});
+
 test.each(['*11\r\n', '*1\r\n$16385\r\n'])('%j is too much before the password', (text) => {
   expect(parsedText(text)).toEqual([]);
   expect(parsedText(text, true)).toEqual([{ problem: expect.stringMatching(/unauthenticated/) }]);

@@ -14,7 +14,9 @@ const names = [
   '__proto__',
   '💀',
   'hearsay:t:8J-SgA',
-  'x'.repeat(129),
+  // The keys hold the first name of each pair, and only a hash of the second.
+  ...[88, 89].map((length) => '@'.repeat(length)),
+  ...[128, 129].map((length) => 'x'.repeat(length)),
   long,
 ];
 const heardAt = (cluster: StreamCluster, port: number) =>

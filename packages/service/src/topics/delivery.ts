@@ -144,7 +144,9 @@ export class Delivery implements StreamReader {
    */
   private precedesSubscription(arrived: Arrived, topic: string | undefined): boolean {
     if (topic === undefined) return false;
-    const all = this.subscriptions.local.matching(topic);
+    const { local } = this.subscriptions;
+    local.passOnBeginnings();
+    const all = local.matching(topic);
     return all.every(({ since }) => since !== undefined && this.precedes(arrived, since));
   }
 

@@ -8,7 +8,7 @@ import type { TopicSelector } from '@hearsay/common/api';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { keyOf, nameOf, spellingOf } from '../wire/topic-key.js';
 import type { Terms } from '../wire/topics-frame.js';
-import { PatternMap } from './patterns.js';
+import { mayOverlap, PatternMap } from './patterns.js';
 
 export interface Moment {
   readonly monotonicMs: number;
@@ -17,8 +17,11 @@ export interface Moment {
 
 export interface LocalSubscription {
   readonly selector: TopicSelector;
-  /** When its first subscriber came. This is undefined for a subscription from the options. */
-  readonly since: Moment | undefined;
+  /**
+   * When its first subscriber came, or that of a subscription that it has replaced. This is
+   * undefined for a subscription from the options.
+   */
+  since: Moment | undefined;
   /** This is undefined unless the program subscribes. */
   ofProgram: TopicLimits | undefined;
   clients: number;
@@ -31,11 +34,15 @@ export type LocalChange = (subscription: LocalSubscription) => void;
 export const subscriberCountOf = ({ ofProgram, clients, leaving }: LocalSubscription): number =>
   clients - leaving + (ofProgram === undefined ? 0 : 1);
 
+const startMsOf = (since: Moment | undefined) => since?.monotonicMs ?? Number.NEGATIVE_INFINITY;
+
 export class LocalSubscribers {
   /** The subscriptions of all clients together. */
   clientCount = 0;
   readonly patterns = new PatternMap<LocalSubscription>();
   private readonly byKey = new Map<string, LocalSubscription>();
+  /** The subscriptions that have ended since the last call of `passOnBeginnings`. */
+  private readonly ended: LocalSubscription[] = [];
 
   get size(): number {
     return this.byKey.size;
@@ -63,12 +70,27 @@ export class LocalSubscribers {
     if (count + one.leaving === 0) {
       this.byKey.delete(key);
       if (isPattern) this.patterns.delete(name);
+      if (known !== undefined) this.ended.push(known);
       return undefined;
     }
     this.byKey.set(key, one);
     if (isPattern && known === undefined) this.patterns.set(name, one);
     const { rate, size } = one.ofProgram ?? {};
     return { rate, size, count, spelling: spellingOf(key, name) } satisfies Terms;
+  }
+
+  /**
+   * A subscription that replaces another is owed the messages that were on their way to the other.
+   * So each ended subscription passes its beginning on to the younger ones that share its topics.
+   */
+  passOnBeginnings(): void {
+    for (const { selector, since } of this.ended.splice(0)) {
+      const isTopic = typeof selector === 'string';
+      for (const one of isTopic ? this.matching(selector) : this.byKey.values()) {
+        const isYounger = startMsOf(one.since) > startMsOf(since);
+        if (isYounger && (isTopic || mayOverlap(selector.pattern, one.selector))) one.since = since;
+      }
+    }
   }
 
   /** @param name is undefined if only its hash is known. Any pattern may then match it. */

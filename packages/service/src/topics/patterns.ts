@@ -7,6 +7,7 @@
  * regular expressions that backtrack.
  */
 
+import type { TopicSelector } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { type ByteString, bytesOfName } from '@hearsay/common/protocol/topic-name';
 
@@ -23,6 +24,13 @@ interface Part {
 
 export function matchesTopic(pattern: string, topic: string): boolean {
   return matchesBytes(bytesOfName(pattern), bytesOfName(topic));
+}
+
+/** For two patterns, this compares only the bytes before their first wildcards. */
+export function mayOverlap(pattern: string, other: TopicSelector): boolean {
+  if (typeof other === 'string') return matchesTopic(pattern, other);
+  const [start, otherStart] = [startOf(pattern), startOf(other.pattern)];
+  return start.startsWith(otherStart) || otherStart.startsWith(start);
 }
 
 /**

@@ -106,6 +106,7 @@ export class Subscriptions {
 
   /** Sends the pending changes to the neighbors. This runs at the end of each turn. */
   flush(): void {
+    this.local.passOnBeginnings();
     if (this.sendChanges() && this.others.hasOldMembers) this.updateRecord();
   }
 

@@ -1,4 +1,5 @@
 /** In a mesh, messages travel only to their subscribers, and the promises of the streams stay. */
+import type { TopicSelector } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, test } from 'vitest';
 import { Mesh, mixed, on } from '../helpers/mesh-cluster.js';
@@ -79,6 +80,61 @@ describe('a topic counts from the call of subscribe', () => {
     }
     expect(cluster.wait(20).streamAt(2)).toEqual(only('a', texts));
   });
+});
+
+describe('a subscription that replaces another in one tick', () => {
+  const [any, short, other] = [{ pattern: 'a*' }, { pattern: '[ac]' }, { pattern: 'b*' }];
+  type Step = readonly ['subscribe' | 'unsubscribe', TopicSelector];
+
+  /** The member is busy before the steps, while the author sends `a` and leaves the rest out. */
+  function heardAfter(first: TopicSelector, ...steps: Step[]) {
+    const cluster = new Mesh(['']);
+    cluster.agent(2).subscribe(first);
+    cluster.wait(100).send('a0', 'b0').wait(1_500).peerAt(2).suspend();
+    cluster.send(...mixed(10)).wait(100);
+    for (const [call, selector] of steps) cluster.agent(2)[call](selector);
+    cluster.peerAt(2).resume();
+    return cluster.send('a11', 'b11').wait(3_000).streamAt(2);
+  }
+
+  describe.each<[TopicSelector, TopicSelector]>([
+    ['a', any],
+    [any, 'a'],
+    [any, short],
+  ])('from %j to %j', (from, to) => {
+    const steps: Step[] = [
+      ['subscribe', to],
+      ['unsubscribe', from],
+    ];
+
+    test.each([
+      ['the new one begins', steps],
+      ['the old one ends', steps.toReversed()],
+    ])('gets the messages on their way, if %s first', (_, order) => {
+      const heard = heardAfter(from, ...order).filter((text) => !`${text}`.startsWith('c'));
+      expect(heard).toEqual(['a0', ...on('a', 11)]);
+    });
+  });
+
+  test.each(['a', any])('gets the messages on their way to the same %j', (same) => {
+    const heard = heardAfter(same, ['unsubscribe', same], ['subscribe', same]);
+    expect(heard).toEqual(['a0', ...on('a', 11)]);
+  });
+
+  test.each<[TopicSelector, TopicSelector]>([
+    ['a', other],
+    [any, 'b'],
+    [any, other],
+  ])('gets no earlier messages if %j and %j share no topic', (from, to) => {
+    expect(heardAfter(from, ['subscribe', to], ['unsubscribe', from])).toEqual(['a0', 'b11']);
+  });
+});
+
+test('a subscription that follows another after a pause gets no messages from that pause', () => {
+  const cluster = new Mesh(['a']).send('a0').wait(1_500);
+  cluster.agent(2).unsubscribe('a');
+  cluster.wait(50).send('a1').wait(50).agent(2).subscribe('a');
+  expect(cluster.send('a2').wait(2_000).streamAt(2)).toEqual(['a0', 'a2']);
 });
 
 test('a validator sees its topic without a subscription', () => {

@@ -9,7 +9,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { renamePath } from '@hearsay/runtime/system/files';
 import { findCourseFolder, followsContract, loadProgramFile } from '../course/program-file.js';
-import { type Course, runPartOf } from '../grade/course-file.js';
+import type { Course } from '../grade/course-file.js';
 import type { GradedProgram } from '../grade/start-problem.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
 import { findProgramFolder, ownAdapterFile } from '../program/submission/program-folder.js';
@@ -17,6 +17,8 @@ import { contentHash, removeFolder } from '../program/submission/submission-file
 import { asReleased } from '../run/scenario/added-expectations.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { formatProblem } from '../yaml/problem.js';
+import { migrateStageResults } from './compat/stages-of-0.2.0.js';
+import { courseHashes } from './course-hashes.js';
 import { judgeHash } from './judge-hash.js';
 import {
   jsonHash,
@@ -54,6 +56,7 @@ function withFormerTexts(scenarios: readonly NamedScenario[]): NamedScenario[][]
 
 /** What is needed to run a submission. */
 export interface RunnableSubmission extends GradedProgram, RunHashes {
+  /** The hash of the code that gives the verdicts: the judge, or the stages of a course. */
   readonly judgeHash: string;
 }
 
@@ -92,16 +95,19 @@ export async function prepareSubmission(
   submitted: StudentSubmission,
   options: PrepareOptions,
 ): Promise<PreparedSubmission> {
-  const reports = join(options.out, 'reports');
-  const reportFolder = join(reports, submitted.folderName);
+  const reportFolder = reportFolderOf(submitted, options.out);
   const unpacked = await unpackAgain(submitted, options);
   const runnable = await makeRunnable(submitted, unpacked, options);
   if (runnable.ok) {
-    const former = submitted.formerFolders.map((name) => join(reports, name));
+    const former = submitted.formerFolders.map((name) => join(dirname(reportFolder), name));
     await adoptFormerReport(reportFolder, former, runnable.value);
   }
   const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value) : undefined;
   return { ...submitted, reportFolder, unpacked, runnable, saved };
+}
+
+function reportFolderOf({ folderName }: StudentSubmission, out: string): string {
+  return join(out, 'reports', folderName);
 }
 
 /** Reads the adapter again, since staff may have corrected or added it in the meantime. */
@@ -159,7 +165,7 @@ async function unpackAgain(
 async function makeRunnable(
   submitted: StudentSubmission,
   unpacked: Result<string, string>,
-  { folder, adapterFile, scenarios, course }: PrepareOptions,
+  { folder, out, adapterFile, scenarios, course }: PrepareOptions,
 ): Promise<Result<RunnableSubmission, NotRunnable>> {
   const unreadable = (why: string) => failure<NotRunnable>({ kind: 'unreadable', why });
   if (!unpacked.ok) return unreadable(unpacked.error);
@@ -168,8 +174,10 @@ async function makeRunnable(
       const submission = await findCourseFolder(unpacked.value);
       const program = loadProgramFile(submission);
       if (!program.ok) return unreadable(program.error.map(formatProblem).join('\n'));
-      const runHash = jsonHash([await contentHash(submission), runPartOf(course)]);
-      return success({ submission, adapter: undefined, runHash, earlierRunHashes: [], judgeHash });
+      const content = await contentHash(submission);
+      migrateStageResults(reportFolderOf(submitted, out), content, course);
+      const hashes = courseHashes(content, course);
+      return success({ submission, adapter: undefined, ...hashes, earlierRunHashes: [] });
     }
     const staffAdapter = staffAdapterFor(submitted, folder);
     const ownAdapter =

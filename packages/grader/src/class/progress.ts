@@ -117,7 +117,9 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
   const older = submissions.filter(
     ({ saved, runnable }) =>
       saved?.graded !== undefined && runnable.ok && saved.judge !== runnable.value.judgeHash,
-  ).length;
+  );
+  const hasStages = older.some(({ runnable }) => runnable.ok && !runnable.value.adapter);
+  const changed = hasStages ? 'the stages' : 'the lab';
   const longest =
     longestMs > leftMs ? `, or up to ${formatRoughly(longestMs)} to confirm failures` : '';
   const time = pending.length === 0 ? '' : `, in about ${formatRoughly(leftMs)}${longest}`;
@@ -146,8 +148,8 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
     ),
     '',
     ...(done > 0 ? [`graded before: ${done}`] : []),
-    ...(older > 0
-      ? [`graded by another version of the lab: ${older} (run again: --again all)`]
+    ...(older.length > 0
+      ? [`graded by another version of ${changed}: ${older.length} (run again: --again all)`]
       : []),
     `to grade now: ${pending.length}${time}`,
   ];

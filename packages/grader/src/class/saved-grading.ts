@@ -30,7 +30,7 @@ const gradingFile = 'memory.json';
 export interface SavedGrading {
   /** {@link jsonHash} of everything that determines how the scenarios run. */
   readonly runHash: string;
-  /** The hash of the judge's code; folders of the first version do not have it. */
+  /** The hash of the judge or of the stages; folders of the first version do not have it. */
   readonly judge?: string;
   /** Why the program does not start; `null` if it does. */
   readonly trouble: StartFailure | null;

@@ -10,10 +10,10 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { Shard } from '@hearsay/runtime/cli/shard';
 import * as z from 'zod';
-import { runPartOf } from '../grade/course-file.js';
 import { type Rubric, stableName } from '../grade/rubric.js';
 import { withShippedNames } from '../grade/shipped-names.js';
 import { asReleased, withoutAdded } from '../run/scenario/added-expectations.js';
+import { stagesHash } from './course-hashes.js';
 import { replaceFile, withoutTexts } from './saved-grading.js';
 
 const fileName = 'shard.json';
@@ -96,7 +96,7 @@ function readShardFile(folder: string): Result<FoundShard, string> {
 function withoutWording({ title, items, scenarios, course }: Rubric): unknown {
   return {
     title,
-    course: course && runPartOf(course),
+    course: course && [course.edition, stagesHash(course)],
     items: items.map((item) => [stableName(item), item.points, withoutAdded(item).shownBy]),
     scenarios: scenarios.map(asReleased).map(withoutTexts),
   };

@@ -122,11 +122,6 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
   return success({ title: value.title, edition: year, rng: value.rng, stages });
 }
 
-/** What determines how the stages run. Points, titles and the order do not. */
-export function runPartOf({ edition, stages }: Course): unknown {
-  return { edition, stages: stages.map(({ id, code }) => `${id}\n${code}`).sort() };
-}
-
 function textOf(file: string): string {
   return decodeText(readFileSync(file)).text;
 }

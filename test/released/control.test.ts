@@ -139,6 +139,17 @@ test('the socket and the commands set, list, watch and delete the entries of map
   expect((await map('get flags a')).stdout).toBe('5');
 });
 
+test('a monitor subscribes to a pattern, and a peer does so by its flag', async () => {
+  const { web, client, clientOf } = await startTwo('--pattern', 'room:*');
+  const monitor = clientOf(web);
+  await monitor.request('monitor', { pattern: 'user:*' });
+  for (const topic of ['room:1', 'user:é']) {
+    const publish = async () => (await client.request('publish', { text: '', topic })).result;
+    await expect.poll(publish, patiently).toMatchObject({ recipients: 1 });
+    await monitor.received({ event: 'message', message: { text: '', topic } });
+  }
+});
+
 test('wrong requests get the released error codes, and a client may end its input', async () => {
   const { admin, client, clientOf } = await startTwo();
   const refusals: [method: string, params: object, code: string][] = [

@@ -19,7 +19,7 @@ import {
  * The trace hash covers every log line, so it holds only until a line is added or reworded. Take a
  * release off this list only for such a change, never to let moved code pass.
  */
-const sameTrace = ['e2d085bd', '29134f90'];
+const sameTrace = ['e2d085bd', '29134f90', 'fcae024f'];
 
 describe.each(releases)('the plans of %s', (release) => {
   const released = (name: string) => readJson(files, release, 'plans', name);

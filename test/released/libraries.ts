@@ -38,6 +38,10 @@ export interface Peer {
   request(member: string, text: string, options: object): Promise<{ text: string }>;
   map(name: string): SharedMap;
   owner(key: string): { name: string } | undefined;
+
+  // These came with fcae024f.
+  readonly redisUrl: string;
+  flush(options: object): Promise<void>;
 }
 
 export interface Library {

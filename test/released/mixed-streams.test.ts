@@ -1,15 +1,20 @@
 /**
- * Real nodes of 29134f90 share a network with today's, as during a rolling upgrade. In every test,
- * no node may drop a frame or ban another node.
+ * Real nodes of 29134f90 and fcae024f share a network with today's, as during a rolling upgrade. In
+ * every test, no node may drop a frame or ban another node.
  */
 import { chmodSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { copyOf, patiently, readLines } from './harness.js';
 import { type Peer, releasedLibrary, todaysLibrary, watchedLog } from './libraries.js';
 
 const release = '29134f90';
-const libraries = { old: releasedLibrary(release), new: todaysLibrary };
+const libraries = {
+  old: releasedLibrary(release),
+  last: releasedLibrary('fcae024f'),
+  new: todaysLibrary,
+};
 type Version = keyof typeof libraries;
 type Security = 'a secret' | 'open TLS' | 'plain TCP';
 
@@ -58,6 +63,10 @@ describe.each<[Version, Security, Version]>([
   ['new', 'open TLS', 'old'],
   ['old', 'plain TCP', 'new'],
   ['new', 'plain TCP', 'old'],
+  ['last', 'a secret', 'new'],
+  ['new', 'a secret', 'last'],
+  ['last', 'plain TCP', 'new'],
+  ['new', 'open TLS', 'last'],
 ])('%s nodes with %s, joined by one %s peer,', (ours, security, theirs) => {
   const start = startPeer.bind(undefined, security);
 
@@ -125,6 +134,33 @@ describe.each<[Version, Security, Version]>([
       await expect
         .poll(() => [third.heard, second.heard], patiently)
         .toEqual([['a', '', 'last'], ['last']]);
+    },
+  );
+
+  test.for([ours, theirs].includes('last') ? ['user:é', 'x'.repeat(300)] : [])(
+    'send it any topic of its patterns and of its Redis clients, and flush to it (%#)',
+    async (topic) => {
+      const first = await start(ours, 'first');
+      const patterns = [`${topic}*`];
+      const second = await joinedTo(first, { connect: [first.address], patterns, redis: 0 });
+      const redis = (command: string) => {
+        const client = connect(Number(new URL(second.redisUrl).port), '127.0.0.1');
+        onTestFinished(() => void client.destroy());
+        const replies: Buffer[] = [];
+        client.on('data', (bytes) => replies.push(bytes)).write(`${command}\r\n`);
+        return () => replies.join('');
+      };
+      const replies = redis('PSUBSCRIBE room:*');
+      await expect.poll(replies, patiently).toContain('psubscribe');
+      for (const name of [topic, 'other', 'room:1'])
+        for (const text of [`on ${name}`, '']) await first.publish(text, { topic: name });
+      await first.flush(slowly);
+      redis('PUBLISH news hello');
+      await expect
+        .poll(() => [first.heard, second.heard], patiently)
+        .toEqual([['hello'], expect.arrayContaining([`on ${topic}`, '', 'hello'])]);
+      expect(second.heard).toHaveLength(3);
+      await expect.poll(replies, patiently).toContain('on room:1');
     },
   );
 
@@ -202,15 +238,20 @@ describe.each<[Version, Security, Version]>([
   });
 });
 
-test('an old peer cannot open a data file that is in use, and reads it after a rollback', async () => {
-  const options = { noSeeds: true, dataDir: join(copyOf(release, 'closed'), 'other-data') };
-  const peer = await libraries.new.createPeer(options);
-  onTestFinished(() => peer.close());
-  // Both peers have the same process ID, as in two containers.
-  await expect(libraries.old.createPeer(options)).rejects.toMatchObject({ code: 'INVALID_FILE' });
-  await peer.map('m').set('key', 1);
-  await peer.close();
-  const old = await libraries.old.createPeer(options);
-  onTestFinished(() => old.close());
-  expect(old.map('m').get('key')).toBe(1);
-});
+test.each(['old', 'last'] as const)(
+  'the %s release cannot open a data file that is in use, and reads it after a rollback',
+  async (version) => {
+    const options = { noSeeds: true, dataDir: join(copyOf(release, 'closed'), 'other-data') };
+    const peer = await libraries.new.createPeer(options);
+    onTestFinished(() => peer.close());
+    // Both peers have the same process ID, as in two containers.
+    await expect(libraries[version].createPeer(options)).rejects.toMatchObject({
+      code: 'INVALID_FILE',
+    });
+    await peer.map('m').set('key', 1);
+    await peer.close();
+    const old = await libraries[version].createPeer(options);
+    onTestFinished(() => old.close());
+    expect(old.map('m').get('key')).toBe(1);
+  },
+);

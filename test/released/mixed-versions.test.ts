@@ -12,6 +12,7 @@ import { type Peer, releasedLibrary, todaysLibrary, watchedLog } from './librari
 const libraries = {
   old: releasedLibrary('e2d085bd'),
   recent: releasedLibrary('29134f90'),
+  last: releasedLibrary('fcae024f'),
   new: todaysLibrary,
 };
 
@@ -118,6 +119,8 @@ const networks: readonly (Setup & { versions: string })[] = [
   { shape: 'line', versions: 'recent new new recent', transport: 'tls', profile: 'course' },
   { shape: 'line', versions: 'old new recent new', transport: 'tcp', profile: 'lan' },
   { shape: 'mesh', versions: 'recent new old new', transport: 'tls', profile: 'lan' },
+  { shape: 'line', versions: 'last new last new', transport: 'tcp', profile: 'course' },
+  { shape: 'mesh', versions: 'last new recent last old', transport: 'tls', profile: 'lan' },
 ];
 
 test.concurrent.for(networks)(

@@ -185,7 +185,7 @@ describe.each(releasesWith('closed'))('the closed network of %s', (release) => {
   test('a seed and a peer serve the health checks, and each metric with its type and labels', async () => {
     const folder = closedFolder();
     await startNode(`seed ${closed} --http 9303`, folder);
-    await startNode(`${member} --http 9317`, folder);
+    await startNode(`${member} --http 9317 --redis 9318`, folder);
     const seriesIn = (text: string) =>
       text.replace(/version="[^"]*"/g, 'version').match(/^# TYPE .*|^hearsay_\S+/gm) ?? [];
     for (const [role, port] of Object.entries({ seed: 9303, peer: 9317 })) {

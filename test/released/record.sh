@@ -31,9 +31,10 @@ record_surfaces() {
       print_help hearsay
       for part in $(parts_of hearsay); do print_help hearsay "$part"; done
     fi
-    if has '^$ hearsay map'; then
-      for part in $(parts_of hearsay map); do print_help hearsay map "$part"; done
-    fi
+    for group in map course; do
+      has "^$ hearsay $group" || continue
+      for part in $(parts_of hearsay $group); do print_help hearsay $group "$part"; done
+    done
   } > help.txt
   node -p "const { bin, scripts } = require('$checkout/package.json');
     JSON.stringify({ bin, scripts }, undefined, 2)" > scripts.json
@@ -103,7 +104,7 @@ record_closed() {
   local member=(peer "${closed[@]}" --profile lan --config config.txt)
   start seed "${closed[@]}" --http 9303
   logged seed-started "$work/unused/seedlog_9302.txt"
-  start "${member[@]}" --port 9315 --http 9317 --data-dir data
+  start "${member[@]}" --port 9315 --http 9317 --data-dir data $(has --redis && echo --redis 9318)
   start "${member[@]}" --port 9316
   for port in 9315 9316; do logged peer-started "$work/unused/peerlog_$port.txt"; done
   run hearsay map set flags limits '{"rate":[1,2.5,null],"on":true}' --peer 9316
@@ -133,6 +134,16 @@ record_course() {
   run lab merge runs/study-loss-*
 }
 
+record_stages() {
+  cp -r "$checkout/dist/stages" examples
+  run lab grade-all class --rubric course.yaml --json > printed.json || [ $? = 1 ]
+  for part in 1 2; do
+    run lab grade-all class --rubric course.yaml --shard $part/2 || [ $? = 1 ]
+  done
+  # The nodes' logs are large, and no command reads them.
+  find runs -mindepth 4 -maxdepth 4 -type d -path '*/reports/*' -exec rm -r {} +
+}
+
 record_edition() { run lab grade-all class || [ $? = 1 ]; }
 
 record_plans() {
@@ -143,7 +154,7 @@ record_plans() {
 
 record_surfaces
 for part in network keys $(has --data-dir && echo voting) $(has --secret-file && echo closed) \
-  course edition plans; do
+  course $(has '^$ hearsay course' && echo stages) edition plans; do
   mkdir -p "$work/$part"
   cd "$work/$part"
   "record_$part"
@@ -151,5 +162,7 @@ done
 cd "$work"
 # Pages, figures and the lab's own `ping` are large, and no command reads them.
 find . \( -name '*.html' -o -name '*.svg' -o -name ping \) -delete
+# A killed node leaves the socket of its lock behind, which Git cannot store.
+find . -name '*.new' -prune -exec rm -r {} +
 rm -rf unused voting/logs
 cp -r . "$folder"

@@ -9,6 +9,7 @@ const checksums: Readonly<Record<string, string>> = {
   f7b051c: '15bc16630f948043dc7e1377b0fc255465664f77aa40a22a56a96c3f3c2d01d2',
   e2d085bd: '08de9815c04d67b744a270ac945ab8f2d37f816e48804a95fc727da579902ace',
   '29134f90': 'd9d7a421423263e1449b3faca4a4cd9b866247cf1c5e2b96d24dd8665e6f41d3',
+  fcae024f: 'a62809e19267380fb180fdd62863047e0ef62af809a48ac2283b321984c5d2e8',
 };
 
 test('the files of each release are complete and unchanged', () => {

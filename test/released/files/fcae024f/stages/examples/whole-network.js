@@ -1,0 +1,88 @@
+// packages/grader/src/course/stages/whole-network.ts
+var quietMs = 5600;
+async function whole_network_default(t) {
+  const livenessMs = t.interval(400);
+  const network = t.network();
+  const join = async (intervals = { gossipMs: livenessMs, livenessMs }) => {
+    t.rule("A5", "Find the last line between your own seeds and peers that got no right answer.");
+    const peer = await network.startPeer(intervals);
+    const isListed = () => t.entries.some(({ from, to }) => from.startsWith("seed") && to === peer.name);
+    await t.until(isListed, `${peer.name} has got no Peer List`);
+    const hasNeighbor = () => network.peers.length === 1 || network.neighborsOf(peer).length > 0;
+    await t.until(hasNeighbor, `${peer.name} has found no neighbor`, void 0, t.refusalMs);
+    await t.idle(100);
+    return peer;
+  };
+  const expectSpread = async (send, peers, end) => {
+    const sent = /* @__PURE__ */ new Set();
+    const lines = () => network.lines("gossip").filter(({ text }) => sent.has(text));
+    const unreached = () => peers.find(({ name }) => !lines().some((line) => line[end] === name));
+    await t.retry(() => {
+      const message = t.gossip();
+      sent.add(message);
+      send(message);
+      return t.happens(() => !unreached(), 500);
+    });
+    const missing2 = {
+      from: "a neighbor",
+      to: "a neighbor",
+      [end]: unreached()?.name,
+      text: `${[...sent].at(-1)}`
+    };
+    t.check(!unreached(), "the message must pass through the whole network", missing2);
+  };
+  await network.startSeeds(3);
+  const [first, second] = [await join({}), await join({})];
+  const [toFirst, toSecond] = [await network.visit(first), await network.visit(second)];
+  t.rule("A8", "The peer must first forward messages.");
+  await expectSpread(toFirst, [second], "from");
+  t.rule(
+    void 0,
+    "Remove the timeout from a socket that you keep. Silence does not end a connection."
+  );
+  t.record({ from: "the network", text: "is quiet for six seconds" });
+  const count = t.events.length;
+  const hangUp = await t.happens(
+    () => t.events.slice(count).find((event) => event.kind === "hung-up"),
+    quietMs
+  );
+  t.check(!hangUp, `${hangUp?.from} has closed its quiet connection to ${hangUp?.to}`);
+  await expectSpread(toFirst, [second], "from");
+  await expectSpread(toSecond, [first], "from");
+  t.clock.forgetDelays();
+  for (let left = 3 + t.random.below(2); left > 0; left -= 1) await join();
+  const degreeOf = (peer) => network.neighborsOf(peer).length;
+  const victim = network.peers.toSorted((a, b) => degreeOf(b) - degreeOf(a))[0];
+  const expectDelivery = () => {
+    t.rule("A8", "Look in the replay for the peer at which the message stops.");
+    const live = network.peers.filter(({ isStopped }) => !isStopped);
+    return expectSpread(victim === first ? toSecond : toFirst, live, "to");
+  };
+  await expectDelivery();
+  t.rule("A11", "Check that your peer understands the liveness replies of your own peer.");
+  const isAbout = ({ address }, text) => text.includes(`Node:${address}:`);
+  const isFalse = ({ text }) => network.peers.some((peer) => !peer.isStopped && isAbout(peer, text));
+  t.never(() => network.lines("dead-node").find(isFalse), "this peer is alive");
+  t.rule("A11", "The neighbors of a killed peer must report it.");
+  await network.kill(victim);
+  const missing = { from: "a neighbor", to: "a seed", text: `Dead Node:${victim.address}:TIME:ME` };
+  const dueMs = 5 * livenessMs + t.checkMs;
+  await t.until(() => network.lines("dead-node")[0], `${victim.name} is dead`, missing, dueMs);
+  await t.idle(livenessMs);
+  await join();
+  await expectDelivery();
+  t.rule("A12", "Check that your seed understands the reports of your own peer.");
+  for (const seed of network.seeds) {
+    const isInformed = network.lines("dead-node").some(({ to }) => to === seed.name);
+    let list = await network.listOf(seed);
+    const isStale = () => isInformed && list.text.includes(victim.address);
+    if (isStale()) {
+      await t.idle(1500 + t.refusalMs);
+      list = await network.listOf(seed);
+    }
+    t.check(!isStale(), `this list must not name ${victim.name}, ${victim.address}`, list);
+  }
+}
+export {
+  whole_network_default as default
+};

@@ -1,0 +1,147 @@
+/** A class that a release has graded by stages keeps its marks, and a course's files still work. */
+import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import {
+  copyOf,
+  emptyFolder,
+  files,
+  filesIn,
+  read,
+  readJson,
+  readLines,
+  releasesWith,
+  root,
+  run,
+} from './harness.js';
+
+const out = 'runs/class-class';
+/** One student has handed in no program, and so has no grade. */
+const someWithoutGrade = 1;
+const notice = 'graded by another version of the stages: 2';
+
+/** Returns the command `lab` of a copy of Hearsay, in which each shipped stage has other code. */
+function labWithStages(change: (code: string) => string): string[] {
+  const copy = emptyFolder();
+  const unneeded = /^(\.git|node_modules|src|test|docs|runs|logs)$/;
+  const filter = (path: string) =>
+    !unneeded.test(basename(path)) && !/packages.\w+.dist/.test(path);
+  cpSync(root, copy, { recursive: true, filter });
+  for (const name of filesIn(copy, 'dist/stages'))
+    writeFileSync(join(copy, 'dist/stages', name), change(read(copy, 'dist/stages', name)));
+  return ['node', join(copy, readJson(root, 'package.json').bin.lab)];
+}
+
+describe.each(releasesWith('stages'))('the class that %s graded by stages', (release) => {
+  const released = join(files, release, 'stages');
+  const gradeAll = (folder: string, lab = ['lab'], ...flags: string[]) =>
+    run([...lab, 'grade-all', 'class', '--json', ...flags], folder, someWithoutGrade);
+  /** The columns of the stages and the total, without the note. */
+  const marksIn = (folder: string) =>
+    readLines(folder, out, 'marks.csv').map((row) => /^[^,]*(,[\d.]*(?=,))*/.exec(row)?.[0]);
+  /** Each run writes other times into its reports. */
+  const studentsRunAgain = (folder: string) =>
+    ['student-a', 'student-b'].filter((student) => {
+      const path = `${out}/reports/${student}/reports.jsonl.gz`;
+      return !readFileSync(join(folder, path)).equals(readFileSync(join(released, path)));
+    });
+
+  async function expectSameMarks(folder: string, lab?: string[]): Promise<string> {
+    const { json, stderr } = await gradeAll(folder, lab);
+    expect(json()).toMatchObject(readJson(released, 'printed.json'));
+    expect(read(folder, out, 'marks.csv')).toBe(read(released, out, 'marks.csv'));
+    expect(studentsRunAgain(folder)).toEqual([]);
+    return stderr;
+  }
+
+  test('keeps its marks, and moving the code of the stages changes nothing', async () => {
+    const folder = copyOf(release, 'stages');
+    const said = await expectSameMarks(folder);
+    const moved = labWithStages((code) => code.replaceAll('// packages/', '// elsewhere/'));
+    expect(await expectSameMarks(folder, moved)).toContain('graded before: 2');
+    const saidAfterMove = await expectSameMarks(copyOf(release, 'stages'), moved);
+    expect(saidAfterMove.includes(notice)).toBe(said.includes(notice));
+  });
+
+  test('keeps its marks when the stages change, and says so until staff asks for --again', async () => {
+    const folder = copyOf(release, 'stages');
+    const strict = labWithStages(() => "export default (t) => t.fail('A new demand.');");
+    expect(await expectSameMarks(folder, strict)).toContain(notice);
+    writeFileSync(join(folder, 'emoji.mjs'), 'export default () => {};');
+    expect(await expectSameMarks(folder, strict)).toContain(notice);
+
+    const { json } = await gradeAll(folder, strict, '--again', 'all');
+    expect(json()).toMatchObject([{ earned: 2 }, { earned: 3.5 }, { earned: 0 }]);
+    expect((await gradeAll(folder, strict)).stderr).not.toContain('another version');
+  });
+
+  test('runs a changed submission again, and no other', async () => {
+    const folder = copyOf(release, 'stages');
+    appendFileSync(join(folder, 'class/student-b/seed.py'), '# A second attempt.\n');
+    await gradeAll(
+      folder,
+      labWithStages(() => 'export default () => {};'),
+    );
+    expect(studentsRunAgain(folder)).toEqual(['student-b']);
+  });
+
+  test('runs again for another edition', async () => {
+    const folder = copyOf(release, 'stages');
+    writeFileSync(join(folder, 'course.yaml'), read(folder, 'course.yaml').replace('2025', '2024'));
+    await gradeAll(
+      folder,
+      labWithStages(() => 'export default () => {};'),
+    );
+    expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
+  });
+
+  test('gets new marks from the stored results when points and corrections change', async () => {
+    const folder = copyOf(release, 'stages');
+    const edit = (path: string, from: string, to: string) =>
+      writeFileSync(join(folder, path), read(folder, path).replace(from, to));
+    edit('course.yaml', 'seed-listens: 3', 'seed-listens: 5');
+    edit('corrections.yaml', '1.5', '4');
+    const { json } = await gradeAll(folder);
+    expect(json()).toMatchObject([{ earned: 106 }, { earned: 23 }, { earned: 0 }]);
+    expect(studentsRunAgain(folder)).toEqual([]);
+  });
+
+  test('merges from its parts, and the merged class keeps its marks', async () => {
+    const folder = copyOf(release, 'stages');
+    rmSync(join(folder, out), { recursive: true });
+    await run(`lab merge ${out}-1-of-2 ${out}-2-of-2`, folder, someWithoutGrade);
+    expect(read(folder, out, 'marks.csv')).toBe(read(released, out, 'marks.csv'));
+    const { stderr } = await gradeAll(folder, ['lab'], '--rubric', 'course.yaml');
+    expect(stderr).toContain('graded before: 2');
+  });
+
+  test('gets the same marks if its programs, course file and stage run again', async () => {
+    const folder = copyOf(release, 'stages');
+    await gradeAll(folder, ['lab'], '--again', 'all');
+    expect(studentsRunAgain(folder)).toHaveLength(2);
+    expect(marksIn(folder)).toEqual(marksIn(released));
+  });
+
+  test("its shipped stages, which staff copies as examples, work with today's tester", async () => {
+    const folder = copyOf(release, 'stages');
+    const ids = filesIn(folder, 'examples').map((name) => basename(name, '.js'));
+    const stages = ids.map((id) => {
+      const name = `copied-${id}`;
+      return { id: name, title: name, about: name, points: 1, file: `examples/${id}.js` };
+    });
+    writeFileSync(join(folder, 'course.yaml'), stringify({ edition: 2026, stages }));
+    const program = join(folder, 'class/student-a/program.yaml');
+    writeFileSync(program, read(program).replace(/\.py$/gm, '.py --votes'));
+    const passing = labWithStages(() => 'export default () => {};');
+    const hearsay = passing.map((word) => word.replace(/lab\.js$/, 'hearsay.js'));
+    const words = [...hearsay, 'course', 'test', 'class/student-a', '--all', '--json'];
+    const passed = (await run(words, folder))
+      .json()
+      .stages.filter(({ verdict }: { verdict: string }) => verdict === 'pass');
+    expect(passed).toEqual(
+      expect.arrayContaining(stages.map(({ id }) => expect.objectContaining({ id }))),
+    );
+    expect(stages).toHaveLength(19);
+  });
+});

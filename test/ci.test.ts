@@ -3,8 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { scratchFolder } from '../packages/runtime/test/scratch.js';
-import { root } from './markdown.js';
+import { root, scratchFolder } from './kit/folders.js';
 
 /**
  * Logs its call. The first FAILURES calls that contain the text FAILING fail. A call that contains

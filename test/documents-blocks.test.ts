@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { parseConfig } from '@hearsay/common/config-text';
 import { expect, test } from 'vitest';
 import { isForLogrotate, platformScripts, runElsewhere } from './document-blocks.js';
-import { type Block, documents, type Markdown, root } from './markdown.js';
+import { root } from './kit/folders.js';
+import { type Block, documents, type Markdown } from './markdown.js';
 
 const all = documents();
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');

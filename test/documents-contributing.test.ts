@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandsOf } from './document-blocks.js';
-import { Markdown, root } from './markdown.js';
+import { root } from './kit/folders.js';
+import { Markdown } from './markdown.js';
 
 const contributing = new Markdown('CONTRIBUTING.md');
 

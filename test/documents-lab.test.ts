@@ -20,7 +20,8 @@ import {
 } from '@hearsay/grader/run/scenario/scenario';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { expect, test } from 'vitest';
-import { codeIn, Markdown, plain, root } from './markdown.js';
+import { root } from './kit/folders.js';
+import { codeIn, Markdown, plain } from './markdown.js';
 
 const scenarios = new Markdown('docs/reference/scenario-files.md');
 const adapters = new Markdown('docs/reference/adapter-files.md');
@@ -155,28 +156,19 @@ test("scenario-files.md's tables of guests are the manners and provocations", ()
 
 const vocabulary: [string, Check][] = Object.entries(checks);
 
-/** A change to the judge changes its hash, so only the page has plainer texts for these. */
-const plainer = new Set([
-  ...['peers-listed', 'newcomers-need-majority', 'refusal-is-no-neighbor', 'reports-well-formed'],
-  ...['strangers-refused', 'large-answers-rare', 'count of file-arrives'],
-]);
-
-const textOf = (name: string, text: string) =>
-  plainer.has(name) ? expect.stringMatching(/\w+ \w+/) : text;
-
 test.each([
   ['Expectations with a deadline', 'once'],
   ['Expectations that hold until the end', 'always'],
 ])('the table "%s" of scenario-files.md has all such expectations', (heading, holds) => {
   const rows = vocabulary
     .filter(([, check]) => check.holds === holds)
-    .map(([name, { expected }]) => [`\`${name}\``, textOf(name, expected)]);
+    .map(([name, { expected }]) => [`\`${name}\``, expected]);
   expect(rowsBelow(scenarios, heading)).toEqual(rows);
 });
 
 test('scenario-files.md says what `count` means to each expectation that takes it', () => {
   const rows = vocabulary.flatMap(([name, { takes }]) =>
-    takes.count === undefined ? [] : [[`\`${name}\``, textOf(`count of ${name}`, takes.count)]],
+    takes.count === undefined ? [] : [[`\`${name}\``, takes.count]],
   );
   expect(rowsBelow(scenarios, 'Expectations that take a count')).toEqual(rows);
 });

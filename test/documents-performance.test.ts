@@ -14,7 +14,7 @@ import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/resu
 import { pluralize } from '@hearsay/common/pluralize';
 import { numberAt, roughlyAt } from '@hearsay/studies/rows';
 import { expect, test } from 'vitest';
-import { root } from './markdown.js';
+import { root } from './kit/folders.js';
 import { withSection } from './measured-sections.js';
 
 const path = join(root, 'docs/reference/performance.md');

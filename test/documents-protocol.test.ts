@@ -11,7 +11,8 @@ import { CONTROL_LIMITS } from '@hearsay/service/control/protocol';
 import { publishRates } from '@hearsay/service/topics/publish-rate';
 import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
 import { expect, test } from 'vitest';
-import { codeIn, Markdown, plain, root } from './markdown.js';
+import { root } from './kit/folders.js';
+import { codeIn, Markdown, plain } from './markdown.js';
 
 const protocol = new Markdown('docs/reference/protocol.md');
 const extensions = new Markdown('docs/reference/protocol-extensions.md');

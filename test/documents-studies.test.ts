@@ -10,7 +10,7 @@ import { studies } from '@hearsay/studies/studies';
 import type { Row, Study } from '@hearsay/studies/study';
 import { expect, test } from 'vitest';
 import { bytesToAgree, digests, idsOfTwo } from './digest-cost.js';
-import { root } from './markdown.js';
+import { root } from './kit/folders.js';
 import { withSection } from './measured-sections.js';
 
 const path = join(root, 'docs/reference/studies.md');

@@ -12,7 +12,8 @@ import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { helpLines } from '@hearsay/peer/console/command-parser';
 import { expect, test } from 'vitest';
-import { codeIn, documents, Markdown, root } from './markdown.js';
+import { root } from './kit/folders.js';
+import { codeIn, documents, Markdown } from './markdown.js';
 
 const all = documents();
 

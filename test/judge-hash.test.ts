@@ -1,20 +1,12 @@
 /** The hash of the judge changes with its code, and with nothing else. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { folderWith } from './kit/folders.js';
 
 const script = new URL('../scripts/judge-hash.js', import.meta.url).href;
 const { judgeHashOf } = (await import(script)) as { judgeHashOf(folder: string): string };
 
 function hashOf(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'judge-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  }
-  return judgeHashOf(folder);
+  return judgeHashOf(folderWith(files));
 }
 
 const check = "/** A check. */\nimport { a } from './a.js';\n\nexport const isLate = a > 3;\n";

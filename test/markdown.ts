@@ -5,10 +5,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-
-/** The project's folder. */
-export const root = fileURLToPath(new URL('..', import.meta.url));
+import { root } from './kit/folders.js';
 
 /** A fenced block. */
 export interface Block {

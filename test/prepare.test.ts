@@ -1,10 +1,10 @@
 /** `scripts/prepare.js` in a small project, whose npm and compiler only print their arguments. */
+
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   rmSync,
   statSync,
@@ -14,7 +14,8 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from './kit/folders.js';
 
 let project: string;
 
@@ -56,7 +57,7 @@ function write(path: string, text: string): void {
 
 /** Makes a project that is installed and built. */
 beforeEach(() => {
-  project = mkdtempSync(join(tmpdir(), 'prepare with space-'));
+  project = scratchFolder('prepare with space-');
   cpSync(fileURLToPath(new URL('../scripts', import.meta.url)), join(project, 'scripts'), {
     recursive: true,
   });
@@ -74,8 +75,6 @@ beforeEach(() => {
   write('tools/npm', '#!/bin/sh\necho "npm $*"\n');
   spawnSync('chmod', ['+x', join(project, 'tools/npm')]);
 });
-
-afterEach(() => rmSync(project, { recursive: true }));
 
 function prepare(): { status: number | null; stdout: string; stderr: string } {
   const env = { ...process.env, PATH: `${join(project, 'tools')}${delimiter}${process.env.PATH}` };

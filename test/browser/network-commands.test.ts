@@ -1,13 +1,11 @@
 /** The page from real processes: a live network, a graded program, and a hostile folder. */
 
-import { execFile, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
 import { gradeView } from '@hearsay/grader/report/grade-view';
 import { writeGrade } from '@hearsay/grader/report/write-report';
 import { decode, decodeFrames } from 'modern-gif';
@@ -15,36 +13,18 @@ import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hostileText, sampleGrade } from '../../packages/grader/test/report/sample-reports.js';
 import { linked, logLine, made, started } from '../../packages/web/test/sample-logs.js';
-import { root } from '../markdown.js';
-import { freePort } from '../ports.js';
+import { root } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program, runToEnd, runWell } from '../kit/programs.js';
 import { browserPath, hasBrowser } from './browser.js';
-import {
-  dotsOf,
-  lab,
-  labelsOf,
-  labFile,
-  patience,
-  secondsOf,
-  textOf,
-  useBrowser,
-} from './network-page.js';
+import { dotsOf, lab, labelsOf, secondsOf, textOf, useBrowser } from './network-page.js';
 
 /** Starts a command that serves a page, and returns the address that it prints. */
 async function serve(...args: string[]) {
-  const child = spawn(process.execPath, [labFile, ...args, '--web-port', '0']);
-  const ended = once(child, 'close');
-  const stop = async () => {
-    child.kill('SIGINT');
-    return (await ended)[0];
-  };
-  onTestFinished(stop);
-  let output = '';
-  child.stdout.on('data', (text) => {
-    output += text;
-  });
-  const address = /http:\/\/127\.0\.0\.1:\d+\//;
-  await expect.poll(() => output, patience).toMatch(address);
-  return { url: address.exec(output)?.[0] as string, stop };
+  const server = new Program([...commands.lab, ...args, '--web-port', '0']);
+  const stop = () => server.end('SIGINT');
+  onTestFinished(async () => void (await stop()));
+  return { url: await server.printed(/http:\/\/127\.0\.0\.1:\d+\//), stop };
 }
 
 /** The ports of the peers on the map, clockwise from the top. */
@@ -75,7 +55,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     const page = await open(url);
     await textOf(page, 'h1').toBe('3 seeds, 5 peers; all connected');
     await textOf(page, '[data-action=live]').toBe('Live');
-    await expect.poll(() => dotsOf(page), patience).not.toEqual([]);
+    await expect.poll(() => dotsOf(page)).not.toEqual([]);
     await textOf(page, '.narration').toContain('sent a message that reached 4 peers');
     const liveOrder = await orderOf(page, ports);
     expect(liveOrder).toHaveLength(5);
@@ -89,12 +69,12 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
       `False report: peer ${port} was running. The report came to seed ${ports[0]} from 127.0.0.1:${forger.localPort}. It names 127.0.0.1:7000 `,
     );
     await page.locator('[type=range]').fill('100');
-    await expect.poll(() => secondsOf(page), patience).toBe(0.1);
+    await expect.poll(() => secondsOf(page)).toBe(0.1);
     const endMs = async () => Number(await page.locator('[type=range]').getAttribute('max'));
     const beforeMs = await endMs();
     const pid = /process=(\d+)/.exec(readFileSync(join(logs, `peerlog_${port}.txt`), 'utf8'))?.[1];
     process.kill(Number(pid), 'SIGKILL');
-    await expect.poll(endMs, patience).toBeGreaterThan(beforeMs + 2_000);
+    await expect.poll(endMs).toBeGreaterThan(beforeMs + 2_000);
     expect(await secondsOf(page)).toBe(0.1);
     await page.keyboard.press('L');
     await textOf(page, `.panel tr:has([data-node="${name}"])`).toContain('silent since');
@@ -116,8 +96,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
   test('npm run page-pictures records a map that moves, as wide as the one in the manual', async () => {
     const script = join(root, 'scripts/page-pictures.js');
     const args = [script, 'gossip.gif', '--seconds', '1', '--out', folder];
-    const env = { ...process.env, CHROME_PATH: browserPath };
-    await promisify(execFile)(process.execPath, args, { env });
+    await runWell([process.execPath, ...args], { variables: { CHROME_PATH: browserPath } });
     const frames = decodeFrames(readFileSync(join(folder, 'gossip.gif')));
     const stored = decode(readFileSync(join(root, 'docs/pictures/gossip.gif')));
     expect(frames.map(({ width }) => width)).toEqual(Array(21).fill(stored.width));
@@ -169,7 +148,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
         .locator('.verdict li', { hasText: `${file}:${number}` })
         .getByRole('button')
         .click();
-      await expect.poll(() => secondsOf(page), patience).toBe(await secondsOf(report));
+      await expect.poll(() => secondsOf(page)).toBe(await secondsOf(report));
     }
   });
 
@@ -235,8 +214,8 @@ test.each([
   ],
   [[join(root, 'rubrics'), '--out', 'peerlog_6001.txt'], 'Use a file name that ends in .html'],
 ])('lab watch %j exits with 2, names the remedy and writes nothing', async (args, remedy) => {
-  await expect(lab('watch', ...args)).rejects.toMatchObject({
-    code: 2,
+  expect(await runToEnd([...commands.lab, 'watch', ...args])).toMatchObject({
+    exit: 2,
     stdout: '',
     stderr: expect.stringContaining(remedy),
   });
@@ -252,8 +231,10 @@ test('the page is served on 127.0.0.1 only, also if HEARSAY_HOST is set for the 
     fetch(url.replace('127.0.0.1', '127.0.0.2'), { signal: AbortSignal.timeout(5_000) }),
   ).rejects.toThrow();
   const { port } = new URL(url);
-  await expect(lab('watch', join(root, 'rubrics'), '--web-port', port)).rejects.toMatchObject({
-    code: 2,
+  expect(
+    await runToEnd([...commands.lab, 'watch', join(root, 'rubrics'), '--web-port', port]),
+  ).toMatchObject({
+    exit: 2,
     stderr: `lab: port ${port} is taken: choose another --web-port\n`,
   });
   expect(await stop()).toBe(0);

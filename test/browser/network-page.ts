@@ -1,32 +1,24 @@
 /** Opens the page of a network in a browser, as users get it from the commands. */
-import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { readFileSync } from 'node:fs';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
-import { root } from '../markdown.js';
+import { scratchFolder } from '../kit/folders.js';
+import { commands, runWell } from '../kit/programs.js';
 import { launchBrowser } from './browser.js';
 
-export const labFile = join(root, 'packages/lab/bin/lab.js');
-/** The machine may be busy with other networks. */
-export const patience = { timeout: 30_000 };
-
 export function lab(...args: string[]) {
-  return promisify(execFile)(process.execPath, [labFile, ...args]);
+  return runWell([...commands.lab, ...args]);
 }
 
 /** A browser and a temporary folder for the tests of one suite. */
 export function useBrowser() {
-  const folder = mkdtempSync(join(tmpdir(), 'network-page-'));
+  const folder = scratchFolder();
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
   });
   afterAll(async () => {
     await browser?.close();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   /**
@@ -61,7 +53,7 @@ export function useBrowser() {
 export function textOf(page: Page, selector: string) {
   const read = async () =>
     (await page.locator(selector).allInnerTexts()).join(' | ').replace(/\s+/g, ' ').trim();
-  return expect.poll(read, patience);
+  return expect.poll(read);
 }
 
 export async function save(page: Page, format: 'PNG' | 'SVG'): Promise<Buffer> {

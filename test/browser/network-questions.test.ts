@@ -5,18 +5,9 @@ import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
-import { root } from '../markdown.js';
+import { root } from '../kit/folders.js';
 import { hasBrowser } from './browser.js';
-import {
-  dotsOf,
-  lab,
-  labelsOf,
-  patience,
-  save,
-  secondsOf,
-  textOf,
-  useBrowser,
-} from './network-page.js';
+import { dotsOf, lab, labelsOf, save, secondsOf, textOf, useBrowser } from './network-page.js';
 
 const distanceOf = (a: { x: number; y: number }, b: { x: number; y: number }) =>
   Math.hypot(a.x - b.x, a.y - b.y);
@@ -296,23 +287,23 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
     await press('Enter', 'ArrowRight', 'ArrowRight');
     const all = async () =>
       page.locator('.panel [aria-current]').evaluateAll((all) => all.map((one) => one.ariaCurrent));
-    await expect.poll(all, patience).toEqual(['false', 'true', 'false', 'false']);
+    await expect.poll(all).toEqual(['false', 'true', 'false', 'false']);
     await press('ArrowLeft');
-    await expect.poll(all, patience).toEqual(['true', 'false', 'false', 'false']);
+    await expect.poll(all).toEqual(['true', 'false', 'false', 'false']);
     const [line, seconds] = [await page.locator('.line h2').textContent(), await secondsOf(page)];
-    await expect.poll(() => page.url(), patience).toContain(`t=${seconds}&line=${line}`);
+    await expect.poll(() => page.url()).toContain(`t=${seconds}&line=${line}`);
     const copy = await open(page.url());
     await textOf(copy, '.line h2, .clock b').toBe(`${seconds.toFixed(3)} s | ${line}`);
     await page.getByLabel('Speed').selectOption('× 1/1000');
     await page.locator('.panel').focus();
     await press('Space');
-    await expect.poll(() => secondsOf(page), patience).toBeGreaterThan(seconds);
+    await expect.poll(() => secondsOf(page)).toBeGreaterThan(seconds);
     await press('Space', '?');
     await textOf(page, 'dialog[open] h2, [data-action=play]').toBe('Play | Keys');
     expect(await secondsOf(page)).toBeLessThan(seconds + 0.1);
     await press('Escape', 'l');
-    await expect.poll(() => secondsOf(page), patience).toBeGreaterThan(16);
-    await expect.poll(() => page.url(), patience).not.toMatch(/[#&](t|line)=/);
+    await expect.poll(() => secondsOf(page)).toBeGreaterThan(16);
+    await expect.poll(() => page.url()).not.toMatch(/[#&](t|line)=/);
   });
 
   test('clocks that differ are shown raw, with the estimate and a button that aligns them', async () => {
@@ -323,7 +314,7 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
     const rawSeconds = await secondsOf(page);
     await page.getByText('Align clocks').click();
     await textOf(page, '.notices').toContain('Times are aligned');
-    await expect.poll(() => secondsOf(page), patience).toBeCloseTo(rawSeconds - 4.2, 1);
+    await expect.poll(() => secondsOf(page)).toBeCloseTo(rawSeconds - 4.2, 1);
   });
 
   test('the PNG is a picture of twice the size of the SVG', async () => {
@@ -365,7 +356,7 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
       const context = `document.querySelector('canvas').getContext('2d')`;
       const corner = `${context}.getImageData(20, 2, 1, 1).data[0] > 128`;
-      await expect.poll(() => page.evaluate(corner), patience).toBe(colorScheme === 'light');
+      await expect.poll(() => page.evaluate(corner)).toBe(colorScheme === 'light');
     }
   });
 

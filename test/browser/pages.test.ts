@@ -19,7 +19,7 @@ import {
   samplePlayed,
   sampleReports,
 } from '../../packages/grader/test/report/sample-reports.js';
-import { root } from '../markdown.js';
+import { root } from '../kit/folders.js';
 import { hasBrowser, launchBrowser } from './browser.js';
 
 const pictures = ['docs/pictures', 'docs/studies', 'docs/benchmarks'].flatMap((folder) =>

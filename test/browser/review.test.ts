@@ -13,7 +13,7 @@ import {
   sampleRubric,
   writeSampleResults,
 } from '../../packages/grader/test/class/sample-results.js';
-import { Command, copyOf, patiently, readLines, releases, run } from '../released/harness.js';
+import { Command, copyOf, readLines, releases, run } from '../released/harness.js';
 import { hasBrowser } from './browser.js';
 import { textOf, useBrowser } from './network-page.js';
 
@@ -111,7 +111,7 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
       const marks = () => readLines(course, 'runs/class-class/marks.csv').slice(1);
       const [first, second, third] = marks().map((line) => line.split(',')[0]);
       const review = new Command('lab review class --rubric ours.yaml --web-port 0', course);
-      await expect.poll(() => review.lines, patiently).toHaveLength(1);
+      await expect.poll(() => review.lines).toHaveLength(1);
       const page = await open(review.lines[0] ?? '');
       await textOf(page, '#selected').toBe(`${first} · Peers log their lists`);
       await page.keyboard.type('gT');

@@ -1,58 +1,29 @@
 /** Where `seed` and `peer` listen, and which address they advertise, by flags and config.txt. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { networkInterfaces, tmpdir } from 'node:os';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../ports.js';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program } from '../kit/programs.js';
 
 const ip = '127.0.0.1';
 let folder: string;
 let ports: [number, number];
-let runs: Run[];
-
-interface Run {
-  readonly child: ChildProcess;
-  stderr: string;
-  /** Resolves with the exit code. */
-  readonly ended: Promise<number | null>;
-}
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'addresses-'));
+  folder = scratchFolder();
   ports = [await freePort(), await freePort()];
-  runs = [];
-});
-
-afterEach(async () => {
-  for (const { child } of runs) child.kill('SIGKILL');
-  await Promise.all(runs.map(({ ended }) => ended));
-  rmSync(folder, { recursive: true });
 });
 
 function config(...lines: string[]): void {
   writeFileSync(join(folder, 'config.txt'), lines.map((line) => `${line}\n`).join(''));
 }
 
-function run(program: 'seed' | 'peer', ...flags: string[]): Run {
-  const script = fileURLToPath(
-    new URL(`../../packages/${program}/bin/${program}.js`, import.meta.url),
-  );
-  const words = [script, '--quiet', ...flags];
-  const child = spawn(process.execPath, words, {
-    cwd: folder,
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
-  const begun: Run = { child, stderr: '', ended };
-  child.stderr?.on('data', (text) => {
-    begun.stderr += text;
-  });
-  runs.push(begun);
-  return begun;
+function run(program: 'seed' | 'peer', ...flags: string[]): Program {
+  return new Program([...commands[program], '--quiet', ...flags], { cwd: folder, input: '' });
 }
 
 const externalIp = Object.values(networkInterfaces())
@@ -71,12 +42,12 @@ async function startExternalSeed(): Promise<string> {
 async function logOf(role: 'seed' | 'peer', port: number, dir = 'logs'): Promise<string> {
   const path = join(folder, dir, `${role}log_${port}.txt`);
   const read = (): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
-  await expect.poll(read, { timeout: 20_000 }).toContain(`${role}-started`);
+  await expect.poll(read).toContain(`${role}-started`);
   return read();
 }
 
 /** Ends a node that listens, and returns its stderr. */
-async function stderrOf(listening: Run): Promise<string> {
+async function stderrOf(listening: Program): Promise<string> {
   listening.child.kill('SIGTERM');
   expect(await listening.ended).toBe(0);
   return listening.stderr;
@@ -84,8 +55,9 @@ async function stderrOf(listening: Run): Promise<string> {
 
 test('seeds on a wildcard address advertise the entry of the config that has their port', async () => {
   config(`${ip}:${ports[0]}`, `${ip}:${ports[1]}`);
+  const runs = [];
   for (const port of ports) {
-    run('seed', '--host', '0.0.0.0');
+    runs.push(run('seed', '--host', '0.0.0.0'));
     expect(await logOf('seed', port)).toContain(`[seed ${ip}:${port}] seed-started`);
   }
   expect(await Promise.all(runs.map(stderrOf))).toEqual(['', '']);
@@ -100,9 +72,9 @@ test('of several entries with its port, a seed takes the one of this machine', a
 
 test('a seed on a wildcard address does not guess between several entries with its port', async () => {
   config(`203.0.113.1:${ports[0]}`, `203.0.113.2:${ports[0]}`);
-  const { ended } = run('seed', '--host', '0.0.0.0');
-  expect(await ended).toBe(2);
-  expect(runs[0]?.stderr).toMatch(/^seed: other nodes cannot dial 0\.0\.0\.0: set .* --host\n$/);
+  const seed = run('seed', '--host', '0.0.0.0');
+  expect(await seed.ended).toBe(2);
+  expect(seed.stderr).toMatch(/^seed: other nodes cannot dial 0\.0\.0\.0: set .* --host\n$/);
 });
 
 test('a seed warns if the config only has its port with another IP', async () => {
@@ -117,7 +89,7 @@ test('of two seeds with the same port and log folder, the second does not write 
   run('seed', '--port', String(ports[0]), '--host', ip);
   const before = await logOf('seed', ports[0]);
   const second = run('seed', '--port', String(ports[0]), '--host', '127.0.0.2');
-  await expect.poll(() => second.stderr, { timeout: 20_000 }).toContain('--log-dir');
+  await expect.poll(() => second.stderr).toContain('--log-dir');
   expect(second.stderr).toMatch(
     /^seed: cannot write .*\(127\.0\.0\.1:\d+, process \d+, is writing it: .* will retry\n$/,
   );

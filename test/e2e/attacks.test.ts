@@ -3,14 +3,13 @@
  * peers must go on gossiping, a new peer must join, and no live peer may be removed. The logs must
  * also show that the attacks took place.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import type { RecordOf } from '@hearsay/common/log/records';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { Program } from '../kit/programs.js';
 import { RealNetwork } from './real-network.js';
 
 const script = fileURLToPath(new URL('../attack/attack.js', import.meta.url));
@@ -35,23 +34,17 @@ type SeedStatus = RecordOf<'seed-status'>;
 type PeerStatus = RecordOf<'peer-status'>;
 
 let network: RealNetwork;
-let attackers: ChildProcess[] = [];
-
-afterEach(async () => {
-  for (const attacker of attackers) attacker.kill('SIGKILL');
-  attackers = [];
-  await network.end();
-});
+const attackers: Program[] = [];
 
 /** Starts an attack, and waits until it has begun. It ends with this process. */
 async function startAttack(kind: string, targets: readonly NodeProcess[]): Promise<void> {
   const addresses = (nodes: readonly NodeProcess[]) => nodes.map(({ address }) => address);
   const line = [script, kind, ...addresses(targets), '--', ...addresses(network.peers)];
-  const child = spawn(process.execPath, line, { stdio: ['pipe', 'pipe', 'inherit'] });
-  attackers.push(child);
+  const attacker = new Program([process.execPath, ...line]);
+  attackers.push(attacker);
   // Real attackers use other machines.
-  setPriority(child.pid as number, constants.priority.PRIORITY_BELOW_NORMAL);
-  await once(child.stdout, 'data');
+  setPriority(attacker.child.pid as number, constants.priority.PRIORITY_BELOW_NORMAL);
+  await attacker.printed();
 }
 
 function seeds(is: (status: SeedStatus) => boolean): boolean {
@@ -133,7 +126,7 @@ test.each(pairs)(
       return first.every(({ address }) => authors.has(address.split(':')[1]));
     });
     const made = network.generatedSince(first, startedMs);
-    for (const attacker of attackers) {
+    for (const { child: attacker } of attackers.splice(0)) {
       expect(attacker.exitCode, 'the attack lasts until now').toBeNull();
       attacker.kill('SIGKILL');
     }

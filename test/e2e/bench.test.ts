@@ -1,6 +1,6 @@
 /** One quick run of all benchmarks, also of other systems if their programs are installed. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { missingRequirementOf } from '@hearsay/bench/installed';
@@ -9,21 +9,20 @@ import type { BenchmarkResults } from '@hearsay/bench/run-benchmark';
 import { rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { root } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
-import { pollUntil } from './classic-harness.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor } from '../kit/missing-tools.js';
+import { until } from '../kit/until.js';
 import { Session } from './documents-harness.js';
 
 const bench = `node ${join(root, 'packages/bench/bin/bench.js')}`;
 const all = Object.entries(benchmarks);
-const folder = mkdtempSync(join(tmpdir(), 'hearsay-benchmarks-'));
+const folder = scratchFolder();
 const session = new Session();
 /** This only ends a run that hangs. A slow machine needs over four minutes for all benchmarks. */
 const allMs = 720_000;
 
 afterAll(async () => {
   await session.end();
-  rmSync(folder, { recursive: true });
 });
 
 /** The columns of a row without a plausible figure. */
@@ -113,15 +112,14 @@ test('a wrong name gets a suggestion, and nothing is measured', async () => {
 });
 
 test('Ctrl-C ends the measured nodes, and removes their logs', async () => {
-  const logs = mkdtempSync(join(tmpdir(), 'hearsay-interrupted-'));
+  const logs = scratchFolder();
   const command = `TMPDIR=${logs} exec ${bench} dissemination --quick --out ${folder}/no`;
   const running = session.start(command);
   const transcript = () => running.transcript();
   const files = () => readdirSync(logs, { recursive: true }).map(String);
   const isRunning = () => files().some((path) => path.includes('peerlog'));
-  await pollUntil('peers that write their logs', isRunning, 60_000, transcript);
+  await until('peers that write their logs', isRunning, { transcript });
   expect(await running.interrupt(), transcript()).toBe(130);
   // The trial's process removes its files when it notices that its parent has ended.
-  await pollUntil('an empty folder', () => files().length === 0, 30_000, transcript);
-  rmSync(logs, { recursive: true });
+  await until('an empty folder', () => files().length === 0, { transcript });
 });

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { freePort } from '../ports.js';
+import { freePort } from '../kit/ports.js';
 import { ClassicNetwork, type ClassicProcess } from './classic-harness.js';
 
 let network: ClassicNetwork;
@@ -60,7 +60,7 @@ class TestConnection {
   }
 
   async answer(before = 0): Promise<string> {
-    await network.pollUntil('an answer', () => this.received.length > before);
+    await network.until('an answer', () => this.received.length > before);
     return this.received.slice(before);
   }
 }
@@ -167,14 +167,14 @@ describe('the classic seed', () => {
 
     const ending = await network.classicSeed('--eof-after-reply');
     const other = await TestConnection.to(ending.address, '127.0.0.1:6001');
-    await network.pollUntil('the end of the stream', () => other.ended);
+    await network.until('the end of the stream', () => other.ended);
     expect(other.received).toBe('127.0.0.1:6001');
   });
 
   test('closes a connection only after a text without a colon', async () => {
     const seed = await network.classicSeed();
     const connection = await TestConnection.to(seed.address, 'hello');
-    await network.pollUntil('the close', () => connection.closed || connection.ended);
+    await network.until('the close', () => connection.closed || connection.ended);
     expect(seed.fieldsOf('REGISTERED')).toEqual([]);
   });
 });
@@ -251,7 +251,7 @@ describe('the classic peer', () => {
     const seed = await network.classicSeed();
     const four = await quietPeer([seed]);
     const thrown = await TestConnection.to(four.address, '1700000000.5:127.0.0.1:1');
-    await network.pollUntil('the close', () => thrown.closed || thrown.ended);
+    await network.until('the close', () => thrown.closed || thrown.ended);
     await four.until((line) => line.startsWith('THREW'));
     expect(four.fieldsOf('FIRST')).toEqual([]);
     expect(four.fieldsOf('THREW')).toHaveLength(1);
@@ -264,7 +264,7 @@ describe('the classic peer', () => {
   test('with --eof closes its side after each message, and ignores that the other side closes', async () => {
     const peer = await quietPeer([await network.classicSeed()], '--eof', '--timestamps', 'integer');
     const requester = await TestConnection.to(peer.address, `New Connect Request From:${client}`);
-    await network.pollUntil('the end of the stream', () => requester.ended);
+    await network.until('the end of the stream', () => requester.ended);
     expect(requester.received).toBe('New Connect Accepted');
 
     const silent = await TestConnection.to(peer.address, '1700000000.5:127.0.0.1:7001:GOSSIP1');
@@ -294,7 +294,7 @@ describe('a network of classic programs alone', () => {
 
     for (const peer of peers) {
       for (const origin of peers.filter((other) => other !== peer)) {
-        await network.pollUntil(`${peer.address} has gossip of ${origin.address}`, () => {
+        await network.until(`${peer.address} has gossip of ${origin.address}`, () => {
           const texts = peer
             .fieldsOf('FIRST')
             .filter((text) => text.includes(`:${origin.address}:`));

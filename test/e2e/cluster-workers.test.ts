@@ -8,11 +8,8 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Peer, PeerOptions } from '../../packages/library/src/index.js';
 import { real, warningsOf } from '../../packages/library/test/nodes.js';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { root } from '../markdown.js';
+import { root, scratchFolder } from '../kit/folders.js';
 import { releasedLibrary } from '../released/libraries.js';
-
-const patiently = { timeout: 60_000, interval: 50 };
 
 /** Each test has a loopback IP of its own, on which all ports are free. */
 function createHost(more: PeerOptions = {}) {
@@ -40,7 +37,7 @@ function createHost(more: PeerOptions = {}) {
   const forkThree = async () => {
     const workers = (await Promise.all([fork(), fork(), fork()])).sort((a, b) => a.port - b.port);
     for (const { call } of workers)
-      await expect.poll(() => call('status'), patiently).toMatchObject({ ready: true });
+      await expect.poll(() => call('status')).toMatchObject({ ready: true });
     return workers as [Worker, Worker, Worker];
   };
   type Worker = Awaited<ReturnType<typeof fork>>;
@@ -61,7 +58,7 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
     await expect(real.createPeer(options)).rejects.toMatchObject({ code: 'ADDRESS_IN_USE' });
     const guest = await real.createPeer({ ...common, name: 'guest' });
     const names = ['guest', 'web', 'web-7001', 'web-7002'];
-    await expect.poll(() => namesAt(guest), patiently).toEqual(names);
+    await expect.poll(() => namesAt(guest)).toEqual(names);
   });
 
   test('fail if another program has the given port, and skip its other ports', async () => {
@@ -82,7 +79,7 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
     const { fork, controlFolder } = createHost();
     await fork();
     rmSync(controlFolder, { recursive: true });
-    await expect.poll(() => existsSync(controlFolder), patiently).toBe(true);
+    await expect.poll(() => existsSync(controlFolder)).toBe(true);
     expect((await fork()).port).toBe(7001);
   });
 
@@ -94,19 +91,17 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
       await second.call('set', 'key');
       await first.end(signal);
       const readiness = () => fetch(`http://${host}:9100/readyz`).then(({ ok }) => ok, String);
-      await expect.poll(readiness, patiently).toBe(true);
+      await expect.poll(readiness).toBe(true);
       const guest = await real.createPeer({ ...common, name: 'guest' });
       const warnings = warningsOf(guest);
       await guest.ready({ members: 3, timeout: '60s' });
-      await expect.poll(() => guest.map('m').get('key'), patiently).toBe(true);
-      await expect.poll(() => namesAt(guest), patiently).toEqual(['guest', 'web-7001', 'web-7002']);
+      await expect.poll(() => guest.map('m').get('key')).toBe(true);
+      await expect.poll(() => namesAt(guest)).toEqual(['guest', 'web-7001', 'web-7002']);
       expect(warnings).toEqual([]);
       await guest.close();
       await second.end(signal);
-      await expect.poll(readiness, patiently).toBe(true);
-      await expect
-        .poll(() => third.call('status'), patiently)
-        .toMatchObject({ ready: true, warnings: [] });
+      await expect.poll(readiness).toBe(true);
+      await expect.poll(() => third.call('status')).toMatchObject({ ready: true, warnings: [] });
     },
   );
 
@@ -115,7 +110,7 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
     const [first] = await forkThree();
     await first.end('SIGTERM');
     const guest = await real.createPeer({ ...common, neighborsMin: 2, name: 'guest' });
-    await expect.poll(() => namesAt(guest), patiently).toEqual(['guest', 'web-7001', 'web-7002']);
+    await expect.poll(() => namesAt(guest)).toEqual(['guest', 'web-7001', 'web-7002']);
   });
 
   describe('and a peer of an earlier release', () => {
@@ -127,7 +122,7 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
       await first.end('SIGTERM');
       const guest = await released.createPeer(common);
       onTestFinished(() => guest.close());
-      await expect.poll(() => guest.neighbors(), patiently).toHaveLength(2);
+      await expect.poll(() => guest.neighbors()).toHaveLength(2);
     });
   });
 
@@ -142,7 +137,7 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
     const status = () => replacement.call('status');
     expect([replacement.port, await status()]).toMatchObject([7000, { ready: false }]);
     for (const { signal } of others) signal('SIGCONT');
-    await expect.poll(status, patiently).toMatchObject({ ready: true, entries: { key: true } });
+    await expect.poll(status).toMatchObject({ ready: true, entries: { key: true } });
   });
 
   test('restore the newest maps from their folder, whichever ports they had', async () => {

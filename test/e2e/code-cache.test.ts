@@ -1,11 +1,9 @@
 /** The launcher's cache of compiled code, in an installation whose peer only prints a word. */
-import { execFile } from 'node:child_process';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { root } from '../markdown.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { runWell } from '../kit/programs.js';
 
 let home: string;
 let dist: string;
@@ -16,7 +14,7 @@ const caches = () =>
     .map((name) => join(dist, name));
 
 beforeEach(() => {
-  home = fs.mkdtempSync(join(tmpdir(), 'hearsay-cache-'));
+  home = scratchFolder();
   fs.chmodSync(home, 0o755);
   for (const folder of ['packages/runtime/bin', 'packages/peer/bin']) {
     fs.cpSync(join(root, folder), join(home, folder), { recursive: true });
@@ -28,7 +26,6 @@ beforeEach(() => {
 
 afterEach(() => {
   fs.chmodSync(dist, 0o755);
-  fs.rmSync(home, { recursive: true });
 });
 
 function install(word: string): void {
@@ -39,7 +36,7 @@ function install(word: string): void {
 async function start(flags: string[] = []): Promise<string> {
   const words = [...flags, 'packages/peer/bin/peer.js'];
   const options = { cwd: home, env: { NODE_DEBUG: 'hearsay', TMPDIR: home } };
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, words, options);
+  const { stdout, stderr } = await runWell([process.execPath, ...words], options);
   return `${stdout.trim()}, ${/cache: (used|stored)/.exec(stderr)?.[1] ?? 'none'}`;
 }
 

@@ -2,9 +2,6 @@
 import { join } from 'node:path';
 import { Session } from './documents-harness.js';
 
-/** For `expect.poll`. */
-export const patiently = { timeout: 60_000, interval: 100 };
-
 export class DailySession extends Session {
   readonly sockets = join(this.folder, 'sockets');
 

@@ -4,8 +4,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { DailySession, patiently } from './control-harness.js';
+import { beforeEach, expect, test } from 'vitest';
+import { DailySession } from './control-harness.js';
 
 let session: DailySession;
 
@@ -14,22 +14,20 @@ beforeEach(() => {
   return session.begin();
 });
 
-afterEach(() => session.end());
-
 /** The first peer is at 6001, and the others join it. */
 async function startPeer(port: number, flags = '') {
   const join = port === 6001 ? '--no-seeds' : '--connect 6001';
   const peer = session.start(
     `echo $$ > ${port}.pid; exec hearsay peer --port ${port} ${join} --gossip-interval off ${flags}`,
   );
-  await peer.untilPrinted(port === 6001 ? / peer-started / : / neighbor /);
-  await expect.poll(() => existsSync(session.socketOf(port)), patiently).toBe(true);
+  await peer.printed(port === 6001 ? / peer-started / : / neighbor /);
+  await expect.poll(() => existsSync(session.socketOf(port))).toBe(true);
   return peer;
 }
 
 async function startMonitor(flags: string) {
   const monitor = session.start(`exec hearsay monitor ${flags}`);
-  await expect.poll(() => monitor.stderr, patiently).toContain('watching');
+  await expect.poll(() => monitor.stderr).toContain('watching');
   return monitor;
 }
 
@@ -57,7 +55,7 @@ test('a command finds the only peer, or one of several by port, address or name'
   await signal('STOP', 6001);
   await expectRun('hearsay tag --peer two --timeout 1h', 0, 'n=2');
   await signal('KILL', 6001);
-  await expect.poll(async () => (await session.run('hearsay tag')).stdout, patiently).toBe('n=2\n');
+  await expect.poll(async () => (await session.run('hearsay tag')).stdout).toBe('n=2\n');
   expect(existsSync(session.socketOf(6001)), 'the stale file').toBe(false);
 });
 
@@ -66,8 +64,8 @@ test('a peer removes its socket at the end, and runs on without a usable folder'
   expect(readdirSync(session.sockets)).toEqual([]);
   const start = 'chmod 755 sockets; exec hearsay peer --no-seeds';
   const [off, on] = [session.start(`${start} --control off`), session.start(start)];
-  await expect.poll(() => on.stderr, patiently).toMatch(/^peer: no control socket, since .* open/);
-  await off.untilPrinted(/ peer-started /);
+  await expect.poll(() => on.stderr).toMatch(/^peer: no control socket, since .* open/);
+  await off.printed(/ peer-started /);
   await expectRun('hearsay members', 3, 'is open to other users');
   expect([await on.interrupt(), await off.interrupt(), off.stderr]).toEqual([0, 0, '']);
 });
@@ -87,7 +85,7 @@ test('a tag that changes while running shows in the members of another peer', as
   await expectRun('hearsay tag --peer two role=db --delete old --json', 0, '{"role":"db"}');
   const listed = async () =>
     jsonLines((await session.run('hearsay members --peer 6001 --tag role=db --json')).stdout);
-  await expect.poll(listed, patiently).toMatchObject([{ name: 'two', status: 'alive' }]);
+  await expect.poll(listed).toMatchObject([{ name: 'two', status: 'alive' }]);
   await expectRun('hearsay members --peer 6001 --status dead', 1, 'no member matches');
   await expectRun(`hearsay tag --peer two a=${'x'.repeat(10_000)}`, 2, '10000 bytes');
   await expectRun('hearsay leave --peer two', 0, 'two has left');
@@ -119,7 +117,7 @@ test('files in any encoding, standard input and 16 MiB arrive unchanged', async 
     const source = index === 1 ? '- < file' : '--file file';
     await expectRun(`hearsay publish --peer 6001 --topic files ${source}`, 0, 'to 1 of 1 peer');
   }
-  await expect.poll(() => monitor.stdout.split('\n').length, patiently).toBe(5);
+  await expect.poll(() => monitor.stdout.split('\n').length).toBe(5);
   const arrived = jsonLines(monitor.stdout).map(({ message: { text, base64 } }) =>
     base64 === undefined ? Buffer.from(text) : Buffer.from(base64, 'base64'),
   );
@@ -163,14 +161,14 @@ test('ask names the members that answered, failed, have no handler or are silent
 test('a command times out at a peer that is stopped, before or during its request', async () => {
   const peer = await startPeer(6001, `--on query='sleep 20'`);
   const asking = session.start('hearsay ask x --for 5m --timeout 3s');
-  await peer.untilPrinted(/ query-received /);
+  await peer.printed(/ query-received /);
   await signal('STOP', 6001);
   await expectRun(
     'hearsay members --timeout 200ms',
     3,
     '127.0.0.1:6001 has not answered for 200ms',
   );
-  expect([await asking.untilExit(60_000), asking.stderr]).toEqual([
+  expect([await asking.untilExit(), asking.stderr]).toEqual([
     4,
     expect.stringMatching(/sent, but not confirmed: .* has not answered for 3s/),
   ]);
@@ -186,15 +184,15 @@ test('a message that was not sent never goes out, and an unconfirmed one may', a
   expect(await expectRun(`${publish} 200ms early`, 3, 'publish: not sent: ')).toBe('');
   await signal('CONT', 6001);
   await expectRun(`${publish} 1m first`, 0);
-  await other.untilPrinted(/first/);
+  await other.printed(/first/);
   expect(peer.stdout + other.stdout).not.toContain('early');
   await expectRun('hearsay members --peer 6001', 0, '127.0.0.1:6002');
   // A large message waits for the receipt of the stopped recipient.
   await signal('STOP', 6002);
   const waiting = session.start(`echo late | ${publish} 1m -`);
-  await peer.untilPrinted(/ published /);
+  await peer.printed(/ published /);
   await signal('KILL', 6001);
-  expect(await waiting.untilExit(60_000)).toBe(4);
+  expect(await waiting.untilExit()).toBe(4);
   expect(waiting.stderr).toContain('publish: sent, but not confirmed: ');
   await signal('CONT', 6002);
 });
@@ -226,7 +224,7 @@ test('a full socket refuses a command with the reason, until a client has gone',
   const clients = Array.from({ length: 64 }, () => connect(session.socketOf(6001)));
   await Promise.all(clients.map((client) => once(client, 'data')));
   await expectRun('hearsay members', 3, 'the control socket has 64 clients');
-  await peer.untilPrinted(/ control-closed reason=.*64 clients/);
+  await peer.printed(/ control-closed reason=.*64 clients/);
   for (const client of clients) client.destroy();
   await expectRun('hearsay members', 0, 'alive');
 });
@@ -234,14 +232,14 @@ test('a full socket refuses a command with the reason, until a client has gone',
 test('a monitor that is not read is disconnected, and the peer goes on', async () => {
   await startPeer(6001);
   const monitor = session.start('hearsay monitor --json | sleep 300');
-  await expect.poll(() => monitor.stderr, patiently).toContain('watching');
+  await expect.poll(() => monitor.stderr).toContain('watching');
   writeFileSync(join(session.folder, 'file'), Buffer.alloc(LIMITS.contentBytesMax));
   const log = join(session.folder, session.localize('logs/peerlog_6001.txt'));
   const publish = async () => {
     await expectRun('hearsay publish --file file', 1, 'no neighbor');
     return readFileSync(log, 'utf8');
   };
-  await expect.poll(publish, patiently).toMatch(/ control-closed reason=.* bytes unread/);
+  await expect.poll(publish).toMatch(/ control-closed reason=.* bytes unread/);
   await expectRun('hearsay members', 0, 'alive');
 });
 
@@ -249,12 +247,12 @@ test('a monitor escapes control characters, and ends with its pipe or its peer',
   await startPeer(6001, '--topic t --topic u');
   const [text, json] = [await startMonitor(''), await startMonitor('--json --topic t --topic u')];
   const piped = session.start('{ hearsay monitor; echo "exit $?" >&2; } | true');
-  await expect.poll(() => piped.stderr, patiently).toContain('watching');
+  await expect.poll(() => piped.stderr).toContain('watching');
   await session.run(`hearsay publish --topic t "$(printf '\\033[2J\\302\\233')"`);
-  await text.untilPrinted(/ message on t from \S+: \\u\{1b\}\[2J\\u\{9b\}$/);
-  await json.untilPrinted(/"text":"\\u001b\[2J\\u009b"/);
-  await piped.untilExit(60_000);
+  await text.printed(/ message on t from \S+: \\u\{1b\}\[2J\\u\{9b\}$/m);
+  await json.printed(/"text":"\\u001b\[2J\\u009b"/);
+  await piped.untilExit();
   expect(piped.stderr).toMatch(/ends it\nexit 0\n$/);
   await expectRun('hearsay leave', 0);
-  expect(await text.untilExit(60_000)).toBe(3);
+  expect(await text.untilExit()).toBe(3);
 });

@@ -4,8 +4,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { root } from '../markdown.js';
+import { beforeEach, expect, test } from 'vitest';
+import { root } from '../kit/folders.js';
 import { Session } from './documents-harness.js';
 
 let session: Session;
@@ -13,7 +13,6 @@ let session: Session;
 beforeEach(() => {
   session = new Session();
 });
-afterEach(() => session.end());
 
 test.each(readdirSync(join(root, 'corpus')))('%s', async (file) => {
   const command = `node packages/lab/bin/lab.js sim corpus/${file} --json`;

@@ -10,17 +10,15 @@ import {
 import { join } from 'node:path';
 import { readQuestions } from '@hearsay/grader/class/review/questions';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
-import { expect, onTestFinished, test } from 'vitest';
-import { Markdown, root } from '../markdown.js';
-import { skipFor, whyMissing } from '../missing-tools.js';
+import { expect, test } from 'vitest';
+import { root } from '../kit/folders.js';
+import { skipFor, whyMissing } from '../kit/missing-tools.js';
+import { Markdown } from '../markdown.js';
 import { Session } from './documents-harness.js';
-
-const patiently = { timeout: 60_000 };
 
 /** A user in an empty folder that has only a copy of the solution. */
 function user() {
   const session = new Session();
-  onTestFinished(() => session.end());
   const at = (path: string) => join(session.folder, path);
   cpSync(join(root, 'course/solution'), at('solution'), { recursive: true });
   const type = async (command: string, exit = 0) => {
@@ -81,9 +79,9 @@ test('--watch runs the failed stage first when a file is saved', async () => {
   const { session, type, at } = user();
   await type('hearsay course init mine && cp solution/node.py mine');
   const watching = session.start('hearsay course test --watch', at('mine'));
-  await expect.poll(() => watching.stdout, patiently).toContain('1 of 17');
+  await expect.poll(() => watching.stdout).toContain('1 of 17');
   cpSync(at('solution/seed.py'), at('mine/seed.py'));
-  await expect.poll(() => watching.stdout, patiently).toContain('3 of 17');
+  await expect.poll(() => watching.stdout).toContain('3 of 17');
   expect(watching.stdout.match(/^[✓✗] \d/gm)?.slice(-4)).toEqual(['✓ 2', '✓ 1', '✓ 3', '✗ 4']);
 });
 
@@ -178,12 +176,12 @@ test('a peer of the contract exchanges gossip with a real Hearsay network', asyn
   await session.startSeeds();
   const timing = '--gossip-interval 0.3 --liveness-interval 1';
   const real = session.start(`hearsay peer --port 6001 --gossip-count 0 ${timing}`);
-  await expect.poll(() => real.stdout, patiently).toContain('majority-reached');
+  await expect.poll(() => real.stdout).toContain('majority-reached');
   const own = session.start(
     `python3 peer.py --port 6002 --config ../config.txt ${timing}`,
     at('solution'),
   );
-  await expect.poll(() => real.stdout, patiently).toContain(session.localize(':6002:GOSSIP10'));
+  await expect.poll(() => real.stdout).toContain(session.localize(':6002:GOSSIP10'));
   expect(own.stdout).toContain(session.localize(':6001:GOSSIP'));
   expect(own.stdout + real.stdout).not.toContain('Dead Node');
 });

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Block, Markdown } from '../markdown.js';
-import { DailySession, patiently } from './control-harness.js';
+import { DailySession } from './control-harness.js';
 
 const document = new Markdown('docs/guides/members-topics-queries.md');
 const usedBlocks = new Set<Block>();
@@ -45,7 +45,7 @@ async function beginReading() {
       const running = session.start(command.slice(0, -2));
       const [, port] = /(600\d)/.exec(command) ?? [];
       const hasBegun = () => (port ? existsSync(session.socketOf(+port)) : running.stderr !== '');
-      await expect.poll(hasBegun, patiently).toBe(true);
+      await expect.poll(hasBegun).toBe(true);
       printed.push({
         get stdout() {
           return running.stdout;
@@ -63,7 +63,7 @@ async function beginReading() {
   const expectShown = async (text: string) =>
     expect(await outputOf(text)).toEqual(shownAfter(text));
   const repeatUntilShown = (text: string) =>
-    expect.poll(() => outputOf(text), patiently).toEqual(shownAfter(text));
+    expect.poll(() => outputOf(text)).toEqual(shownAfter(text));
 
   return { session, read, type, shownAfter, expectShown, repeatUntilShown };
 }
@@ -80,11 +80,11 @@ test('a message on a topic goes from one peer to the other', async () => {
   const { session, type, shownAfter } = await beginReading();
   await type('--name ci');
   const members = async () => (await session.run('hearsay members --peer ci')).stdout;
-  await expect.poll(members, patiently).toContain('chat');
+  await expect.poll(members).toContain('chat');
   const monitored = await type('monitor --peer chat');
   const published = await type('build 17');
   const printed = () => shapeOf(published() + monitored());
-  await expect.poll(printed, patiently).toEqual(shownAfter('build 17'));
+  await expect.poll(printed).toEqual(shownAfter('build 17'));
   expect((await type('leave --peer chat'))()).toBe('chat has left\nci has left\n');
 });
 
@@ -102,7 +102,7 @@ test('a peer that died is restarted once, and those that leave stay down', async
   const printed = await type('cat > restart.sh');
   expect((await type('kill -9'))()).toBe('');
   const events = () => shapeOf(printed()).filter((line) => !line.startsWith(' suspect'));
-  await expect.poll(events, patiently).toEqual(shownAfter('kill -9'));
+  await expect.poll(events).toEqual(shownAfter('kill -9'));
   await repeatUntilShown('hearsay members');
   expect(read('web-2.pid')).not.toBe(pidBefore);
   const left = await type('leave --peer web-1');

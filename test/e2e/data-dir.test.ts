@@ -1,61 +1,34 @@
 /** `seed --data-dir` and `--decide majority` as real processes, with real files. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { LIMITS } from '@hearsay/common/limits';
-import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../ports.js';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program } from '../kit/programs.js';
+import { until } from '../kit/until.js';
 import { RealNetwork } from './real-network.js';
 
-const launcher = fileURLToPath(new URL('../../packages/seed/bin/seed.js', import.meta.url));
 const header = '# Hearsay seed data, format 1\n';
-const patience = { timeout: 30_000 };
 
 let folder: string;
 let port: number;
 let file: string;
-const children: ChildProcess[] = [];
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-data-'));
+  folder = scratchFolder();
   port = await freePort();
   file = join(folder, 'data', `seed_${port}.txt`);
   mkdirSync(join(folder, 'data'));
   writeFileSync(join(folder, 'config.txt'), `127.0.0.1:${port}\n`);
 });
-afterEach(async () => {
-  await Promise.all(children.splice(0).map(kill));
-  rmSync(folder, { recursive: true, force: true });
-});
-
-async function kill(child: ChildProcess): Promise<void> {
-  if (child.kill('SIGKILL')) await once(child, 'close');
-}
 
 /** Resolves when the seed runs or has ended. @param limit a command of the shell before it. */
 async function startSeed(flags: readonly string[] = [], limit = ':') {
-  const all = [launcher, '--data-dir', 'data', ...flags];
-  const child = spawn('sh', ['-c', `${limit}; exec "$0" "$@"`, process.execPath, ...all], {
-    cwd: folder,
-  });
-  children.push(child);
-  const seed = { child, stdout: '', stderr: '', isClosed: false };
-  for (const name of ['stdout', 'stderr'] as const)
-    child[name].on('data', (chunk) => Object.assign(seed, { [name]: seed[name] + chunk }));
-  child.on('close', () => Object.assign(seed, { isClosed: true }));
-  await expect.poll(() => seed.isClosed || seed.stdout !== '', patience).toBe(true);
+  const words = [...commands.seed, '--data-dir', 'data', ...flags];
+  const seed = new Program(['sh', '-c', `${limit}; exec "$0" "$@"`, ...words], { cwd: folder });
+  await until(() => seed.exit !== undefined || seed.stdout !== '');
   return seed;
 }
 
@@ -70,7 +43,6 @@ const unusedAddress = (number: number) => `127.0.28.${number}:${port}`;
 
 test('A16: four seeds vote; one is killed, and lists the living peers again at its start', async () => {
   const network = new RealNetwork();
-  onTestFinished(() => network.end());
   const flags = ['--decide', 'majority', '--data-dir', folder, '--transport', 'tls'];
   await network.startSeeds(4, flags);
   const peers = await network.startPeers(3, ['--transport', 'tls', '--liveness-interval', '500ms']);
@@ -101,7 +73,7 @@ describe('the data file', () => {
   test('has each acknowledged registration after a kill, and is private', async () => {
     const seed = await startSeed();
     expect(await register(unusedAddress(1))).toBe(true);
-    await kill(seed.child);
+    await seed.end('SIGKILL');
     const text = readFileSync(file, 'utf8');
     expect(text.startsWith(header)).toBe(true);
     expect(text).toContain(`\npeer ${unusedAddress(1)} hearsay\n`);
@@ -142,16 +114,16 @@ describe('the data file', () => {
     ['a damaged key', `${header}own key secret\n`, /:2: "own key …" is not valid/],
   ])('with %s ends the seed with a remedy, and stays as it is', async (_, text, message) => {
     writeFileSync(file, text);
-    const { child, stderr } = await startSeed();
-    expect([child.exitCode, stderr]).toEqual([2, expect.stringMatching(message)]);
+    const { exit, stderr } = await startSeed();
+    expect([exit, stderr]).toEqual([2, expect.stringMatching(message)]);
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
   test('that is too large is not read', async () => {
     writeFileSync(file, header);
     truncateSync(file, LIMITS.dataFileBytesMax + 1);
-    const { child, stderr } = await startSeed();
-    expect([child.exitCode, stderr]).toEqual([2, expect.stringContaining('larger than')]);
+    const { exit, stderr } = await startSeed();
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('larger than')]);
   });
 
   test('that cannot grow gives a message, and has all that was acknowledged', async () => {
@@ -160,7 +132,7 @@ describe('the data file', () => {
     while (await register(unusedAddress(acknowledged.length + 1)))
       acknowledged.push(`peer ${unusedAddress(acknowledged.length + 1)} hearsay`);
     await expect.poll(() => seed.stderr).toMatch(/EFBIG.*new peers are refused until/);
-    await kill(seed.child);
+    await seed.end('SIGKILL');
     await startSeed();
     expect(acknowledged.length).toBeGreaterThan(2);
     expect(readFileSync(file, 'utf8').split('\n')).toEqual(expect.arrayContaining(acknowledged));
@@ -170,7 +142,7 @@ describe('the data file', () => {
     const seed = await startSeed();
     await register(unusedAddress(1));
     rmSync(join(folder, 'data'), { recursive: true });
-    await expect.poll(() => register(unusedAddress(2)), patience).toBe(true);
+    await expect.poll(() => register(unusedAddress(2))).toBe(true);
     expect(readFileSync(file, 'utf8').match(/^peer /gm)).toHaveLength(2);
     await expect.poll(() => seed.stderr).toMatch(/removed or replaced.*can be written again/s);
   });
@@ -180,6 +152,6 @@ test.each([
   [['--trust-reports'], 'a single peer decides'],
   [['--host', '127.0.0.1', '--port', '1'], 'only those seeds vote'],
 ])('--decide majority with %j is refused', async (flags, why) => {
-  const { child, stderr } = await startSeed(['--decide', 'majority', ...flags]);
-  expect([child.exitCode, stderr]).toEqual([2, expect.stringContaining(why)]);
+  const { exit, stderr } = await startSeed(['--decide', 'majority', ...flags]);
+  expect([exit, stderr]).toEqual([2, expect.stringContaining(why)]);
 });

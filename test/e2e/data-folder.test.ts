@@ -1,15 +1,13 @@
 /** What users and machines do to the data folder of a peer or a seed, seen through the library. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNetwork } from '@hearsay/library/testing/index';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { root } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
-import { freePort } from '../ports.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor } from '../kit/missing-tools.js';
+import { freePort } from '../kit/ports.js';
+import { Program } from '../kit/programs.js';
 import { whyNoHosts } from './hosts.js';
 
 /** Runs a node that saves these numbers: a peer as keys, and a seed as the ports of its peers. */
@@ -136,11 +134,9 @@ test('a blocked peer in another container keeps its file until it is killed', as
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     })`;
   const words = ['-pf', '--kill-child', '--mount-proc', process.execPath, '-e', program];
-  const child = spawn('unshare', words, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  await once(child.stdout, 'data');
+  const other = new Program(['unshare', ...words], { cwd: root });
+  await other.printed();
   await expect(real.createPeer(options)).rejects.toMatchObject({ code: 'INVALID_FILE' });
-  child.kill('SIGKILL');
-  await once(child, 'close');
+  await other.end('SIGKILL');
   expect((await real.createPeer(options)).map('m').get('key')).toBe(1);
 });

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import type { Gap } from '@hearsay/common/api';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { expect, onTestFailed, type TestContext, test } from 'vitest';
-import { root } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
-import { type Host, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
+import { root } from '../kit/folders.js';
+import { skipFor } from '../kit/missing-tools.js';
+import type { Program } from '../kit/programs.js';
+import { type Host, ipAt, Lan, whyNoHosts } from './hosts.js';
 
 const patiently = { timeout: 90_000, interval: 100 };
 const script = join(root, 'test/e2e/delivery-member.js');
@@ -104,7 +105,7 @@ async function startCluster(context: TestContext, rates: readonly number[], more
 }
 
 async function started(member: Member): Promise<Member> {
-  await member.program.printed('stdout');
+  await member.program.printed();
   const { id, number, program } = member;
   onTestFailed(() => console.error(number, id, JSON.stringify(member.report), program.stderr));
   return member;

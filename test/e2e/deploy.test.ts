@@ -3,28 +3,22 @@
  * tool or a schema. Its commands then run in containers.ts, with the archive of `npm pack`.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  chmodSync,
-  chownSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { version } from '@hearsay/runtime/version';
 import { validate } from 'dockerfile-utils';
 import { StatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
 import { Service } from 'kubernetes-models/v1/Service';
-import { afterAll, expect, type TestContext, test } from 'vitest';
+import { expect, type TestContext, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { Markdown, root } from '../markdown.js';
-import { skipFor, whyMissing } from '../missing-tools.js';
+import { putArchiveInto } from '../kit/archive.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor, whyMissing } from '../kit/missing-tools.js';
+import type { Program } from '../kit/programs.js';
+import { Markdown } from '../markdown.js';
 import { Container, stop } from './containers.js';
-import { type Family, type Host, ipAt, ipv6At, Lan, type Program, whyNoHosts } from './hosts.js';
+import { type Family, type Host, ipAt, ipv6At, Lan, whyNoHosts } from './hosts.js';
 
 interface Replica {
   readonly container: Container;
@@ -50,18 +44,15 @@ const commandsIn = (text: string) => text.match(/(?<=^# {3})\S.*/gm) ?? [];
 const entrypoint: string[] = JSON.parse(instruction('ENTRYPOINT'));
 const imageCommand: string[] = [...entrypoint, ...JSON.parse(instruction('CMD'))];
 
-const patiently = { timeout: 60_000, interval: 200 };
-const scratch = mkdtempSync(join(tmpdir(), 'hearsay-deploy-'));
+const scratch = scratchFolder();
 const image = join(scratch, 'image');
 const imageSettings = { image, user: instruction('USER') };
 let imageBuilt: Promise<void> | undefined;
 
-afterAll(() => rmSync(scratch, { recursive: true }));
-
 /** Carries out COPY and RUN. Like Docker's Node image, it installs into /usr/local. */
 async function buildImage(host: Host): Promise<void> {
   for (const folder of [image, join(scratch, 'tmp/.npm')]) mkdirSync(folder, { recursive: true });
-  execFileSync('npm', ['pack', '--silent', '--ignore-scripts', root], { cwd: scratch });
+  await putArchiveInto(scratch);
   const [source, target] = instruction('COPY').split(' ');
   execFileSync('sh', ['-c', `cp ${source} .${target}`], { cwd: scratch });
   // The container has no way to the registry, so it finds the dependencies in npm's cache.
@@ -99,7 +90,7 @@ async function expectListed(
     const lines = (await list(['--json', '--status', status])).trim().split('\n');
     return lines.map((line) => JSON.parse(line).name).sort();
   };
-  await expect.poll(listed, patiently).toEqual(names);
+  await expect.poll(listed).toEqual(names);
 }
 
 /** Fetches the URLs from another machine, and returns a line with the status of each. */
@@ -164,10 +155,8 @@ test('the replicas of the compose file become healthy, and leave on SIGTERM', as
   const addresses = numbers.map((number) => `${ipAt(number)}:7000`);
   await expectListed(list, 'alive', addresses);
   const checkHealth = () => last.container.run(healthcheck.test.slice(1));
-  await expect.poll(checkHealth, patiently).toBe('');
-  await expect
-    .poll(() => statusesOf(lan, [`http://${ipAt(11)}:9100/readyz`]), patiently)
-    .toBe('200\n');
+  await expect.poll(checkHealth).toBe('');
+  await expect.poll(() => statusesOf(lan, [`http://${ipAt(11)}:9100/readyz`])).toBe('200\n');
   await expectQuietEnd(last.peer);
   await expectListed(list, 'left', addresses.slice(-1));
   await expect(checkHealth()).rejects.toThrow('has exited with 1');
@@ -204,7 +193,7 @@ test('the pods of the manifest answer their probes over IPv6, and keep their nam
       const { containerPort } = ports.find((one: Named) => one.name === port);
       return `http://[${ipv6At(number)}]:${containerPort}${path}`;
     });
-    await expect.poll(() => statusesOf(lan, urls), patiently).toBe('200\n200\n');
+    await expect.poll(() => statusesOf(lan, urls)).toBe('200\n200\n');
   }
 
   const names = Array.from(
@@ -267,7 +256,7 @@ test('a node that is process 1 ends on a signal while it waits for a name', asyn
   const peer = container.start([...entrypoint, 'peer', '--neighbors', 'nowhere:7000']);
   const seed = container.start(['seed', '--config', '/config.txt']);
   for (const node of [peer, seed])
-    await expect.poll(() => node.stderr, patiently).toContain('trying again for 10 s');
+    await expect.poll(() => node.stderr).toContain('trying again for 10 s');
   expect(await Promise.all([stop(peer), stop(seed, 'SIGINT')])).toEqual([143, 130]);
 });
 
@@ -285,6 +274,6 @@ test("the guide's program waits for three members, and leaves on SIGTERM", async
     programs.push(container.start(['node', '/usr/local/lib/service.mjs']));
   }
   for (const program of programs)
-    await expect.poll(() => program.stdout + program.stderr, patiently).toMatch(/^3 members\n$/m);
+    await expect.poll(() => program.stdout + program.stderr).toMatch(/^3 members\n$/m);
   for (const program of programs) await expectQuietEnd(program);
 });

@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { root } from '../markdown.js';
+import { root } from '../kit/folders.js';
 
 const linked = [
   '.npmrc',

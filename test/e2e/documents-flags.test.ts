@@ -3,18 +3,18 @@
  * it). Every flag in a document exists, and every command in a document or a help can be typed as
  * it stands.
  */
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { codeIn, documents, root } from '../markdown.js';
+import { root } from '../kit/folders.js';
+import { runWell } from '../kit/programs.js';
+import { codeIn, documents } from '../markdown.js';
 
 /** What a program's `--help` prints. */
 async function helpText([program, ...words]: readonly string[], flag = '--help'): Promise<string> {
   const workspace = program === 'hearsay' ? 'lab' : `${program}`;
   const launcher = join(root, 'packages', workspace, 'bin', `${program}.js`);
-  const { stdout } = await promisify(execFile)(process.execPath, [launcher, ...words, flag]);
+  const { stdout } = await runWell([process.execPath, launcher, ...words, flag]);
   return stdout;
 }
 

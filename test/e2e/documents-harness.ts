@@ -1,27 +1,24 @@
 /**
  * A user at a terminal who types commands of the documents, with free ports, and a config file and
- * a log folder of the session. `end` ends everything that was started.
+ * a log folder of the session. Everything that was started ends after the test, or with `end`.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { constants, setPriority, tmpdir } from 'node:os';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { LocalCluster, type StartError } from '@hearsay/cluster/processes/local-cluster';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
 import type { Result } from '@hearsay/common/result';
-import { groupOptions, ownVariables, signalGroup } from '@hearsay/runtime/system/processes';
-import { root } from '../markdown.js';
-import { freePort } from '../ports.js';
-import { pollUntil } from './classic-harness.js';
+import { ownVariables } from '@hearsay/runtime/system/processes';
+import { cleanUpLater } from '../kit/clean-up.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { Program, resultOf } from '../kit/programs.js';
 
 /** Milliseconds for something to show itself. */
 const outputTimeoutMs = 30_000;
-/** Milliseconds for a command that ends by itself: the longest takes half a minute. */
-const commandTimeoutMs = 240_000;
-/** Milliseconds in which Ctrl-C must have ended a command. */
-const exitTimeoutMs = 10_000;
 const ip = '127.0.0.1';
 /** The search path of a reader who has followed the README, and so can type `hearsay`. */
 const pathWithHearsay = [join(root, 'node_modules/.bin'), process.env.PATH].join(delimiter);
@@ -38,90 +35,9 @@ const clientPort = '7000';
 /** The peer that the first lesson kills. */
 const killedPort = '6003';
 
-/** The exit code, or the signal that ended it. */
-type Exit = number | NodeJS.Signals;
-
-/** What became of a command that has ended. */
-interface CommandResult {
-  readonly exit: Exit;
-  readonly stdout: string;
-  readonly stderr: string;
-  /** The command and all that it has printed, for a failure's message. */
-  readonly transcript: string;
-}
-
-/** A command that runs, and what it has printed so far. */
-class RunningCommand {
-  /** Set once it has ended. */
-  exit: Exit | undefined;
-  stdout = '';
-  stderr = '';
-  private readonly child: ChildProcess;
-
-  constructor(
-    private readonly command: string,
-    options: { cwd: string; env: NodeJS.ProcessEnv },
-  ) {
-    const stdio: ['ignore', 'pipe', 'pipe'] = ['ignore', 'pipe', 'pipe'];
-    // In a process group of its own, which is what a terminal sends Ctrl-C to.
-    const child = spawn(command, { ...options, ...groupOptions, stdio, shell: true });
-    this.child = child;
-    // Simulations must not delay the nodes of tests beside them.
-    const isPatient = / (fuzz|sim|study)\b/.test(command) && child.pid !== undefined;
-    if (isPatient) setPriority(child.pid as number, constants.priority.PRIORITY_BELOW_NORMAL);
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      this.stdout += text;
-    });
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.stderr += text;
-    });
-    child.on('close', (code, signal) => {
-      this.exit = code ?? (signal as NodeJS.Signals);
-    });
-  }
-
-  /** Waits for a line of the standard output; fails at once if the command ends without it. */
-  async untilPrinted(pattern: RegExp): Promise<void> {
-    const poll = (): boolean => {
-      if (this.stdout.split('\n').some((line) => pattern.test(line))) return true;
-      if (this.exit !== undefined)
-        throw new Error(`it ended without ${pattern}\n${this.transcript()}`);
-      return false;
-    };
-    await pollUntil(`${pattern}`, poll, outputTimeoutMs, () => this.transcript());
-  }
-
-  /** Waits for its end. */
-  untilExit(timeoutMs: number): Promise<Exit> {
-    const transcript = () => this.transcript();
-    return pollUntil('the end of the command', () => this.exit, timeoutMs, transcript);
-  }
-
-  /** Types Ctrl-C, and waits for the exit code. */
-  interrupt(): Promise<Exit> {
-    this.signal('SIGINT');
-    return this.untilExit(exitTimeoutMs);
-  }
-
-  /** Kills it if it still runs. */
-  async end(): Promise<void> {
-    if (this.exit === undefined) this.signal('SIGKILL');
-    await this.untilExit(exitTimeoutMs);
-  }
-
-  transcript(): string {
-    const state = this.exit === undefined ? 'it runs' : `ended: ${this.exit}`;
-    return [`$ ${this.command} (${state})`, this.stdout, this.stderr].join('\n');
-  }
-
-  private signal(signal: NodeJS.Signals): void {
-    signalGroup(this.child.pid as number, signal);
-  }
-}
-
 /** The session of one user. */
 export class Session {
-  readonly folder = mkdtempSync(join(tmpdir(), 'hearsay-documents-'));
+  readonly folder = scratchFolder();
   protected readonly entries: { node: NodeProcess; entry: LogEntry }[] = [];
   protected readonly cluster: LocalCluster;
   /** The ports of the documents, and those that stand for them here. */
@@ -129,12 +45,13 @@ export class Session {
   private readonly config = join(this.folder, 'config.txt');
   private readonly logDir = join(this.folder, 'logs');
   private readonly path = [...netcatFolders(this.folder), pathWithHearsay].join(delimiter);
-  private readonly commands: RunningCommand[] = [];
+  private readonly programEnds: (() => unknown)[] = [];
 
   constructor() {
     mkdirSync(this.logDir);
     const onEntry = (entry: LogEntry, node: NodeProcess) => void this.entries.push({ node, entry });
     this.cluster = new LocalCluster({ config: this.config, logDir: this.logDir }, { onEntry });
+    cleanUpLater(() => this.end());
   }
 
   /** Writes the config file, with as many seeds as the project's own. */
@@ -172,25 +89,22 @@ export class Session {
   }
 
   /** Types a command, in the project's folder if no other is given, and lets it run. */
-  start(command: string, folder = root): RunningCommand {
+  start(command: string, folder = root): Program {
     const env = this.environment();
     // The six nodes of the example have ports of their own.
     if (command.includes('example:datagram')) env.HEARSAY_PORT = String(this.ports.get('5000'));
-    const running = new RunningCommand(this.localize(command), { cwd: folder, env });
-    this.commands.push(running);
+    const cleanUp = (end: () => unknown) => this.programEnds.push(end);
+    const options = { cwd: folder, env, input: '', isGroup: true, cleanUp };
+    const running = new Program(this.localize(command), options);
+    // Simulations must not delay the nodes of tests beside them.
+    if (/ (fuzz|sim|study)\b/.test(command))
+      setPriority(running.child.pid as number, constants.priority.PRIORITY_BELOW_NORMAL);
     return running;
   }
 
   /** Types a command and waits for its end. */
-  async run(
-    command: string,
-    folder?: string,
-    timeoutMs = commandTimeoutMs,
-  ): Promise<CommandResult> {
-    const running = this.start(command, folder);
-    const exit = await running.untilExit(timeoutMs);
-    const { stdout, stderr } = running;
-    return { exit, stdout, stderr, transcript: running.transcript() };
+  run(command: string, folder?: string, timeoutMs?: number) {
+    return resultOf(this.start(command, folder), timeoutMs);
   }
 
   /** The nodes whose logs do not say that they ended in good order. */
@@ -201,8 +115,7 @@ export class Session {
   }
 
   async end(): Promise<void> {
-    await Promise.all([...this.commands.map((running) => running.end()), this.cluster.end()]);
-    rmSync(this.folder, { recursive: true, force: true });
+    await Promise.all([...this.programEnds.map((end) => end()), this.cluster.end()]);
   }
 
   /** The environment of a person who has set nothing but where config, logs and sockets are. */

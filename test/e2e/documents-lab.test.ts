@@ -7,7 +7,8 @@ import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandsOf, startsOwnNode } from '../document-blocks.js';
-import { type Block, documents, type Markdown, root } from '../markdown.js';
+import { root } from '../kit/folders.js';
+import { type Block, documents, type Markdown } from '../markdown.js';
 import { handIn, setUpCourse } from './documents-course.js';
 import { Session } from './documents-harness.js';
 

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import { validateWorkflow } from '@action-validator/core';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { root } from '../markdown.js';
+import { root } from '../kit/folders.js';
 import type { Session } from './documents-harness.js';
 
 /** The version of Node that all recipes name. */

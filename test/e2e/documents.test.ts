@@ -67,33 +67,25 @@ function shapeOf(text: string): string {
 /** Does something beside a peer that shares a folder, as file-sharing.md says to start one. */
 async function withSharingPeer(act: (session: Session) => Promise<void>): Promise<void> {
   const session = new Session();
-  try {
-    await session.begin();
-    const [prepare, share] =
-      shown.find(({ lines }) => `${lines}`.includes('--share my-files'))?.lines ?? [];
-    const sharingPeer = session.start(`${prepare} && exec ${share}`);
-    await sharingPeer.untilPrinted(/ peer-started /);
-    await act(session);
-  } finally {
-    await session.end();
-  }
+  await session.begin();
+  const [prepare, share] =
+    shown.find(({ lines }) => `${lines}`.includes('--share my-files'))?.lines ?? [];
+  const sharingPeer = session.start(`${prepare} && exec ${share}`);
+  await sharingPeer.printed(/ peer-started /);
+  await act(session);
 }
 
 describe('the commands', () => {
   test.each(blocksThat('run'))('%s runs to its end', async (_, { commands }) => {
     const session = new Session();
-    try {
-      await session.begin();
-      for (const command of commands) {
-        const { exit, stdout, transcript } = await session.run(command);
-        expect(exit, transcript).toBe(0);
-        if (!command.includes('--kill-one')) continue;
-        expect(stdout, transcript).toMatch(
-          / killed: reported after .+,\s+removed at (\d) of \1 seeds after/,
-        );
-      }
-    } finally {
-      await session.end();
+    await session.begin();
+    for (const command of commands) {
+      const { exit, stdout, transcript } = await session.run(command);
+      expect(exit, transcript).toBe(0);
+      if (!command.includes('--kill-one')) continue;
+      expect(stdout, transcript).toMatch(
+        / killed: reported after .+,\s+removed at (\d) of \1 seeds after/,
+      );
     }
   });
 
@@ -103,26 +95,22 @@ describe('the commands', () => {
     const sign = watchedCommands.find((one) => one.command.test(command));
     if (sign === undefined) throw new Error(`say in signs how "${command}" shows that it works`);
     const session = new Session();
-    try {
-      await session.begin();
-      if (sign.seeds) await session.startSeeds();
-      for (const before of commands.slice(0, -1)) {
-        const { exit, transcript } = await session.run(before);
-        expect(exit, transcript).toBe(0);
-      }
-      // Without a shell between, which no terminal puts into the command's process group.
-      // A program cannot type Ctrl-C on Windows, so there `npm start` is told when to end.
-      const running = session.start(isWindows ? `${command} -- --for 15s` : `exec ${command}`);
-      await running.untilPrinted(sign.works);
-      expect(running.exit, running.transcript()).toBeUndefined();
-      const exit = await (isWindows ? running.untilExit(40_000) : running.interrupt());
-      expect(exit, running.transcript()).toBe(0);
-      if (!sign.seeds)
-        expect(session.nodesCutShort(), 'every node writes its last records').toEqual([]);
-      expect(running.transcript()).toMatch(new RegExp(sign.ends, 'm'));
-    } finally {
-      await session.end();
+    await session.begin();
+    if (sign.seeds) await session.startSeeds();
+    for (const before of commands.slice(0, -1)) {
+      const { exit, transcript } = await session.run(before);
+      expect(exit, transcript).toBe(0);
     }
+    // Without a shell between, which no terminal puts into the command's process group.
+    // A program cannot type Ctrl-C on Windows, so there `npm start` is told when to end.
+    const running = session.start(isWindows ? `${command} -- --for 15s` : `exec ${command}`);
+    await running.printed(new RegExp(sign.works, 'm'));
+    expect(running.exit, running.transcript()).toBeUndefined();
+    const exit = await (isWindows ? running.untilExit(40_000) : running.interrupt());
+    expect(exit, running.transcript()).toBe(0);
+    if (!sign.seeds)
+      expect(session.nodesCutShort(), 'every node writes its last records').toEqual([]);
+    expect(running.transcript()).toMatch(new RegExp(sign.ends, 'm'));
   });
 
   const searches = blocksThat('logs').flatMap(([, { commands, place }]) => {
@@ -132,23 +120,19 @@ describe('the commands', () => {
   if (searches.length > 0)
     test('those for logs print what is shown below them', async (context) => {
       const network = new DocumentNetwork();
-      try {
-        await network.begin();
-        await network.killOnePeer();
-        for (const { command, shapes } of searches) {
-          const needsJson = command.startsWith('jq ');
-          const folder = needsJson ? network.jsonFolder() : network.folder;
-          const { exit, stdout, transcript } = await network.run(command, folder);
-          context.skip(needsJson && exit === 127, 'jq is not installed');
-          expect(exit, transcript).toBe(0);
-          const lines = stdout.trim().split('\n');
-          const odd = lines.filter(
-            (line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)),
-          );
-          expect(odd, transcript).toEqual([]);
-        }
-      } finally {
-        await network.end();
+      await network.begin();
+      await network.killOnePeer();
+      for (const { command, shapes } of searches) {
+        const needsJson = command.startsWith('jq ');
+        const folder = needsJson ? network.jsonFolder() : network.folder;
+        const { exit, stdout, transcript } = await network.run(command, folder);
+        context.skip(needsJson && exit === 127, 'jq is not installed');
+        expect(exit, transcript).toBe(0);
+        const lines = stdout.trim().split('\n');
+        const odd = lines.filter(
+          (line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)),
+        );
+        expect(odd, transcript).toEqual([]);
       }
     });
 
@@ -156,20 +140,16 @@ describe('the commands', () => {
   const rotations = fenced.filter((block) => isForLogrotate(block) && tried.test(block.place));
   test.runIf(hasLogrotate).each(rotations)('logrotate works with $place', async ({ lines }) => {
     const network = new DocumentNetwork();
-    try {
-      await network.begin();
-      const { folder } = network;
-      const config = lines.join('\n').replace('/srv/hearsay', folder);
-      writeFileSync(join(folder, 'rotation'), config, { mode: 0o644 });
-      const { exit, transcript } = await network.run('logrotate -f -s state rotation', folder);
-      expect(exit, transcript).toBe(0);
-      const logs = () => readdirSync(join(folder, 'logs')).filter((name) => name.includes('log_'));
-      // Each of the three nodes begins a new file beside the rotated one.
-      await expect.poll(logs, { timeout: 30_000 }).toHaveLength(6);
-      expect(logs().filter((name) => /\.txt-\d{8}$/.test(name))).toHaveLength(3);
-    } finally {
-      await network.end();
-    }
+    await network.begin();
+    const { folder } = network;
+    const config = lines.join('\n').replace('/srv/hearsay', folder);
+    writeFileSync(join(folder, 'rotation'), config, { mode: 0o644 });
+    const { exit, transcript } = await network.run('logrotate -f -s state rotation', folder);
+    expect(exit, transcript).toBe(0);
+    const logs = () => readdirSync(join(folder, 'logs')).filter((name) => name.includes('log_'));
+    // Each of the three nodes begins a new file beside the rotated one.
+    await expect.poll(logs).toHaveLength(6);
+    expect(logs().filter((name) => /\.txt-\d{8}$/.test(name))).toHaveLength(3);
   });
 
   test.each(blocksThat('files'))('%s finds and fetches a file', async (_, block) => {
@@ -201,22 +181,18 @@ describe('the commands', () => {
 
   test.each(blocksThat('nc'))('%s is refused as a false report', async (_, block) => {
     const network = new DocumentNetwork();
-    try {
-      await network.begin();
-      const { exit, transcript } = await network.run(block.commands.join('\n'));
-      expect(exit, transcript).toBe(0);
-      const output = fenced[fenced.findIndex(({ place }) => place === block.place) + 1];
-      const stated = parseLogLine(output?.lines[0] ?? '');
-      const [peer, reporter] = ['127.0.0.1:6001', '127.0.0.1:7000'];
-      const refusal = { event: 'report-refused', peer, reporter, reason: 'it answers' };
-      expect(stated).toMatchObject({ value: { record: refusal } });
-      expect(await network.refusal()).toMatchObject({
-        ...refusal,
-        peer: network.localize(peer),
-        reporter: network.localize(reporter),
-      });
-    } finally {
-      await network.end();
-    }
+    await network.begin();
+    const { exit, transcript } = await network.run(block.commands.join('\n'));
+    expect(exit, transcript).toBe(0);
+    const output = fenced[fenced.findIndex(({ place }) => place === block.place) + 1];
+    const stated = parseLogLine(output?.lines[0] ?? '');
+    const [peer, reporter] = ['127.0.0.1:6001', '127.0.0.1:7000'];
+    const refusal = { event: 'report-refused', peer, reporter, reason: 'it answers' };
+    expect(stated).toMatchObject({ value: { record: refusal } });
+    expect(await network.refusal()).toMatchObject({
+      ...refusal,
+      peer: network.localize(peer),
+      reporter: network.localize(reporter),
+    });
   });
 });

@@ -5,9 +5,9 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Job } from 'kubernetes-models/batch/v1';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { root } from '../markdown.js';
+import { root } from '../kit/folders.js';
 import { Session } from './documents-harness.js';
 import { runWorkflow } from './documents-workflow.js';
 
@@ -39,7 +39,6 @@ beforeEach(() => {
     writeFileSync(join(session.folder, 'class', `${student}.zip`), 'I will hand it in tomorrow');
   }
 });
-afterEach(() => session.end());
 
 /** Types a command in the project's folder. */
 async function type(command: string): Promise<void> {

@@ -1,9 +1,9 @@
 /** Members on machines that have both IPv4 and IPv6, whose name appears after their start. */
 import { expect, type TestContext, test } from 'vitest';
-import { skipFor } from '../missing-tools.js';
-import { hearsay, ipAt, ipv6At, Lan, type Program, whyNoHosts } from './hosts.js';
+import { skipFor } from '../kit/missing-tools.js';
+import type { Program } from '../kit/programs.js';
+import { hearsay, ipAt, ipv6At, Lan, whyNoHosts } from './hosts.js';
 
-const patiently = { timeout: 60_000, interval: 100 };
 const line = 'peer --profile lan --connect web:7000 --port 7000 --log-format json'.split(' ');
 
 /** Starts two members, and waits until they have missed their name. */
@@ -22,13 +22,13 @@ async function startEarly(context: TestContext, isIpv6First: boolean) {
   };
   const members = [await start(11), await start(12)];
   for (const member of members)
-    await expect.poll(() => member.records('name-unresolved'), patiently).not.toEqual([]);
+    await expect.poll(() => member.records('name-unresolved')).not.toEqual([]);
   return { lan, members, start };
 }
 
 async function expectNeighbor(member: Program | undefined, address: string): Promise<void> {
   const joined = () => member?.records('member').map(({ peer }) => peer);
-  await expect.poll(joined, patiently).toContain(address);
+  await expect.poll(joined).toContain(address);
 }
 
 test.for([

@@ -1,36 +1,21 @@
 /** Sharing files between real peers, and the commands `peer search` and `peer get`. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '../ports.js';
-import { pollUntil } from './classic-harness.js';
+import { beforeEach, expect, test } from 'vitest';
+import { folderWith, scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program } from '../kit/programs.js';
+import { until } from '../kit/until.js';
 import { RealNetwork } from './real-network.js';
 
-const launcher = fileURLToPath(new URL('../../packages/peer/bin/peer.js', import.meta.url));
-const timeoutMs = 60_000;
 let network: RealNetwork;
 let folder: string;
 
 beforeEach(() => {
   network = new RealNetwork();
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-files-'));
-});
-afterEach(async () => {
-  await network.end();
-  rmSync(folder, { recursive: true });
+  folder = scratchFolder();
 });
 
 /** A peer that shares a folder with such files. */
@@ -38,43 +23,22 @@ async function startSharingPeer(
   files: Readonly<Record<string, Uint8Array>>,
   ...flags: readonly string[]
 ): Promise<NodeProcess> {
-  const dir = mkdtempSync(join(folder, 'shared-'));
-  for (const [name, contents] of Object.entries(files)) writeFileSync(join(dir, name), contents);
+  const dir = folderWith(files);
   const own = ['--no-seeds', '--share', dir, '--gossip-count', '1', '--liveness-interval', '300ms'];
   const [peer] = await network.startPeers(1, [...own, ...flags]);
   return peer as NodeProcess;
 }
 
 /** A command that runs in a folder of its own, and what it has said. */
-class PeerCommand {
-  readonly cwd = join(folder, 'here');
-  exit: number | string | undefined;
-  stdout = '';
-  stderr = '';
-  readonly child: ChildProcess;
+class PeerCommand extends Program {
+  readonly cwd = folder;
 
   constructor(...words: readonly string[]) {
-    mkdirSync(this.cwd, { recursive: true });
-    this.child = spawn(process.execPath, [launcher, ...words], { cwd: this.cwd });
-    this.child.stdout?.on('data', (text) => {
-      this.stdout += text;
-    });
-    this.child.stderr?.on('data', (text) => {
-      this.stderr += text;
-    });
-    this.child.on('close', (code, signal) => {
-      this.exit = code ?? signal ?? undefined;
-    });
+    super([...commands.peer, ...words], { cwd: folder });
   }
 
-  /** Waits for its end. */
-  async ended(): Promise<this> {
-    await pollUntil(
-      'its end',
-      () => this.exit,
-      timeoutMs,
-      () => this.stderr,
-    );
+  async finished(): Promise<this> {
+    await this.untilExit();
     return this;
   }
 
@@ -84,7 +48,7 @@ class PeerCommand {
       const part = readdirSync(this.cwd).find((name) => name.endsWith('.part'));
       return part !== undefined && statSync(join(this.cwd, part)).size >= bytes;
     };
-    await pollUntil('a part of it', isThere, timeoutMs, () => `${this.exit} ${this.stderr}`);
+    await until('a part of it', isThere, { transcript: () => this.transcript() });
     expect(this.exit).toBeUndefined();
   }
 }
@@ -100,14 +64,14 @@ test('a peer without the file finds it, and the file comes from the peer that ha
     '--connect',
     other.address,
     '--json',
-  ).ended();
+  ).finished();
   expect(JSON.parse(search.stdout)).toMatchObject({ holder: provider.address, bytes: 3_000_000 });
-  const get = await new PeerCommand('get', 'a.bin', '--connect', other.address).ended();
+  const get = await new PeerCommand('get', 'a.bin', '--connect', other.address).finished();
   expect(get).toMatchObject({ exit: 0, stdout: 'a.bin\n' });
   expect(readFileSync(join(get.cwd, 'a.bin')).equals(contents)).toBe(true);
   await network.until('the log says so', () => network.records(provider, 'file-asked').length > 0);
   // Once more: it is there, and stays as it is.
-  const again = await new PeerCommand('get', 'a.bin', '--connect', other.address).ended();
+  const again = await new PeerCommand('get', 'a.bin', '--connect', other.address).finished();
   expect(again).toMatchObject({ exit: 0, stderr: expect.stringContaining('were already here') });
 });
 
@@ -119,7 +83,7 @@ test('the file arrives whole although one of two providers is killed during the 
   const get = new PeerCommand('get', 'a.bin', '--connect', both);
   await get.hasWritten(10_000_000);
   first.kill();
-  await get.ended();
+  await get.finished();
   expect(get.stderr).toContain('SHA-256 verified');
   expect(get.exit).toBe(0);
   expect(readFileSync(join(get.cwd, 'a.bin')).equals(contents)).toBe(true);
@@ -131,10 +95,10 @@ test('after Ctrl-C the partial file has another name, and the same command conti
   const get = new PeerCommand('get', 'a.bin', '--connect', provider.address);
   await get.hasWritten(10_000_000);
   get.child.kill('SIGINT');
-  await get.ended();
+  await get.finished();
   expect(get).toMatchObject({ exit: 130, stderr: expect.stringContaining('are kept') });
   expect(readdirSync(get.cwd)).toEqual([expect.stringMatching(/^\.a\.bin\.[0-9a-f]+\.part$/)]);
-  const again = await new PeerCommand('get', 'a.bin', '--connect', provider.address).ended();
+  const again = await new PeerCommand('get', 'a.bin', '--connect', provider.address).finished();
   expect(again.exit).toBe(0);
   expect(readdirSync(get.cwd)).toEqual(['a.bin']);
   expect(readFileSync(join(get.cwd, 'a.bin')).equals(contents)).toBe(true);
@@ -149,7 +113,7 @@ test('without a sharing peer, or without the file, one line says so and the exit
     nowhere,
     '--wait',
     '500ms',
-  ).ended();
+  ).finished();
   expect(deaf).toMatchObject({
     exit: 1,
     stderr:
@@ -164,7 +128,7 @@ test('without a sharing peer, or without the file, one line says so and the exit
     address,
     '--wait',
     '500ms',
-  ).ended();
+  ).finished();
   expect(none).toMatchObject({
     exit: 1,
     stderr: 'peer search: no peer that was asked has the file a\n',
@@ -175,6 +139,6 @@ test('--share-port gives files a port of their own', async () => {
   const port = await freePort();
   const provider = await startSharingPeer({ b: Buffer.from('b') }, '--share-port', `${port}`);
   expect(network.records(provider, 'peer-started')).toMatchObject([{ sharePort: port }]);
-  const get = await new PeerCommand('get', 'b', '--connect', `${port}`, '--json').ended();
+  const get = await new PeerCommand('get', 'b', '--connect', `${port}`, '--json').finished();
   expect(JSON.parse(get.stdout)).toMatchObject({ holders: [`127.0.0.1:${port}`], bytes: 1 });
 });

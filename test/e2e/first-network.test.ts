@@ -4,7 +4,7 @@
  * takes some ten seconds.
  */
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 
 const livenessMs = 400;
@@ -20,8 +20,6 @@ beforeAll(async () => {
   peers = await scene.startPeers(5, [...flags, '--gossip-count', '4']);
   await scene.untilFormed(peers, 2);
 });
-
-afterAll(() => scene.end());
 
 test('A3: each peer registers with ⌊n/2⌋+1 seeds, which list it', () => {
   for (const peer of peers) {

@@ -2,28 +2,19 @@
  * The service of library.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing` under
  * Jest. These tools are too large for the devDependencies, so the tests need the registry.
  */
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
-import { version } from '@hearsay/runtime/version';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Markdown, root } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
+import { beforeAll, expect, test } from 'vitest';
+import { archiveName, putArchiveInto } from '../kit/archive.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor } from '../kit/missing-tools.js';
+import { runWell } from '../kit/programs.js';
+import { Markdown } from '../markdown.js';
 import { type Host, hearsay, Lan, whyNoHosts } from './hosts.js';
 
 const tools = ['pm2@7.0.4', 'jest@30.5.2', 'next@16.5.3', 'react@19', 'react-dom@19'];
-const project = mkdtempSync(join(tmpdir(), 'hearsay-frameworks-'));
+const project = scratchFolder();
 const { blocks } = new Markdown('docs/guides/library.md');
 const linesOf = (fence: string) => blocks.find(({ info }) => info === fence)?.lines ?? [];
 const patiently = { timeout: 120_000, interval: 200 };
@@ -49,16 +40,12 @@ async function run(host: Host, command: string, variables = {}): Promise<string>
 }
 
 beforeAll(async () => {
-  const npm = (cwd: string, ...words: string[]) =>
-    promisify(execFile)('npm', [...words, '--ignore-scripts'], { cwd });
-  await npm(root, 'pack', '--pack-destination', project);
+  await putArchiveInto(project);
   write('package.json', '{ "type": "module" }');
-  const archive = `./hearsay-${version}.tgz`;
-  await npm(project, 'install', '--prefix=.', '--prefer-offline', '--no-audit', archive, ...tools);
+  const flags = ['--prefix=.', '--prefer-offline', '--no-audit', '--ignore-scripts'];
+  await runWell(['npm', 'install', ...flags, `./${archiveName}`, ...tools], { cwd: project });
   write('service.mjs', linesOf('js service.mjs').join('\n'));
 });
-
-afterAll(() => rmSync(project, { recursive: true }));
 
 interface Note {
   readonly event: 'ready' | 'sent' | 'deleted' | 'has' | 'gap' | 'exited';
@@ -226,6 +213,6 @@ test('a simulated network runs under the fake timers of Jest', async () => {
   const config = { rootDir: 'jest', transform: {}, fakeTimers: { enableGlobally: true } };
   const jest = ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--json'];
   const words = [...jest, '--config', JSON.stringify(config)];
-  const { stdout } = await promisify(execFile)(process.execPath, words, { cwd: project });
+  const { stdout } = await runWell([process.execPath, ...words], { cwd: project });
   expect(JSON.parse(stdout)).toMatchObject({ numPassedTests: 1 });
 });

@@ -5,11 +5,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type Block, Markdown, root } from '../markdown.js';
+import { root } from '../kit/folders.js';
+import { type Block, Markdown } from '../markdown.js';
 import { Session } from './documents-harness.js';
 
 const { blocks } = new Markdown('docs/learn/getting-started.md');
-const patiently = { timeout: 30_000 };
 /** Lets a node print to its pipe what it prints to a wide terminal. */
 const asInTerminal =
   'NO_COLOR=1 NODE_OPTIONS=--import=data:text/javascript,process.stdout.isTTY=true';
@@ -52,7 +52,7 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
 
     for (const command of seeds.lines) {
       const seed = session.start(`${asInTerminal} exec ${command}`, folder);
-      await seed.untilPrinted(/ seed-started /);
+      await seed.printed(/ seed-started /);
       expect(seed.stdout.trim().split('\n').map(shapeOf)).toEqual(shownBelow(seeds));
     }
 
@@ -63,34 +63,31 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
         `${asInTerminal} exec ${command} --liveness-interval 1s ${keyboard}`,
         folder,
       );
-      await peer.untilPrinted(/ majority-reached /);
+      await peer.printed(/ majority-reached /);
       // Like a reader, the test starts the next peer only after the seeds have listed this one.
       const listings = `grep -l ' listed peer=127.0.0.1:${command.slice(-4)}' logs/seedlog_*.txt`;
       await expect
-        .poll(
-          async () => (await session.run(`${listings} | wc -l`, folder)).stdout.trim(),
-          patiently,
-        )
+        .poll(async () => (await session.run(`${listings} | wc -l`, folder)).stdout.trim())
         .toBe('2');
       terminals.push(peer);
     }
     const last = terminals.at(-1) as (typeof terminals)[number];
     await expect
-      .poll(() => last.stdout.split('\n').map(shapeOf), patiently)
+      .poll(() => last.stdout.split('\n').map(shapeOf))
       .toEqual(expect.arrayContaining(shownBelow(peers)));
 
     const typed = blocks.find(({ info }) => info === 'text typed')?.lines[0];
     writeFileSync(join(folder, 'keyboard'), `${typed}\n`);
-    await expect.poll(() => search(received), patiently).toEqual(shownBelow(received));
+    await expect.poll(() => search(received)).toEqual(shownBelow(received));
 
     // A peer is reported only if it has answered a liveness request of its neighbor before.
     const replies = `grep -q 'liveness-received.*Reply.*:6003"' logs/peerlog_6001.txt`;
-    await expect.poll(async () => (await session.run(replies, folder)).exit, patiently).toBe(0);
+    await expect.poll(async () => (await session.run(replies, folder)).exit).toBe(0);
     expect(await last.interrupt()).toBe(0);
     // On a busy machine, the short interval can also give a live peer a strike.
     const lastStrikes = async () => (await search(strikes, '=127.0.0.1:6003 ')).slice(-4);
-    await expect.poll(lastStrikes, patiently).toEqual(shownBelow(strikes));
-    await expect.poll(() => search(removed), patiently).toEqual(shownBelow(removed));
+    await expect.poll(lastStrikes).toEqual(shownBelow(strikes));
+    await expect.poll(() => search(removed)).toEqual(shownBelow(removed));
   } finally {
     await session.end();
   }

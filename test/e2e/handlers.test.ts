@@ -1,14 +1,12 @@
 /** The handlers of a `peer` process, with a peer of the library as the other side. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { root } from '../markdown.js';
-
-const patiently = { timeout: 30_000 };
+import { cleanUpLater } from '../kit/clean-up.js';
+import { scratchFolder } from '../kit/folders.js';
+import { commands, Program } from '../kit/programs.js';
 
 async function peerWith(...flags: string[]) {
   const folder = scratchFolder();
@@ -17,20 +15,15 @@ async function peerWith(...flags: string[]) {
   const other = await real.createPeer({ overlay: 'mesh', name: 'other' });
   const joined = once(other, 'member-join');
   const words = ['--overlay', 'mesh', '--connect', other.address, '--control', 'off', ...flags];
-  const env = { ...process.env, TMPDIR: temporary, HEARSAY_TAG: 'role=web' };
-  const launcher = join(root, 'packages/peer/bin/peer.js');
-  const child = spawn(process.execPath, [launcher, ...words], { cwd: folder, env });
-  const exited = once(child, 'close');
-  onTestFinished(async () => void (await Promise.all([child.kill(), exited])));
-  let log = '';
-  child.stdout.on('data', (text) => {
-    log += text;
-  });
+  const variables = { TMPDIR: temporary, HEARSAY_TAG: 'role=web' };
+  const peer = new Program([...commands.peer, ...words], { cwd: folder, variables });
+  // Unlike SIGKILL, this also ends the handlers.
+  cleanUpLater(async () => void (await peer.end()));
   await joined;
-  const logged = (pattern: RegExp) => expect.poll(() => log, patiently).toMatch(pattern);
+  const logged = (pattern: RegExp) => peer.printed(pattern);
   const ask = async (text: string) =>
     (await other.ask(text, { tags: { role: 'web' }, timeout: '30s' })).answers[0];
-  return { folder, temporary, other, child, exited, logged, ask };
+  return { folder, temporary, other, peer, logged, ask };
 }
 
 test('a script gets the bytes of a message, and a query stays text', async () => {
@@ -57,29 +50,28 @@ test('a handler that hangs or floods is ended, and the asking peer is told why',
 
 test('Ctrl-C ends a running handler and removes its files, but an earlier daemon lives on', async () => {
   const daemon = 'while [ -d temporary ] && [ ! -e go ]; do sleep 0.02; done; echo up && >alive';
-  const { folder, temporary, other, child, exited, logged } = await peerWith(
+  const { folder, temporary, other, peer, logged } = await peerWith(
     ...['--on', `join=(${daemon}) &`],
     ...['--on', 'message=trap ">ended" TERM; sleep 600 & echo running; wait'],
   );
   await logged(/handler-ended on=join /);
   await other.publish('go');
   await logged(/text=running/);
-  child.kill('SIGINT');
-  expect(await exited).toEqual([0, null]);
+  expect(await peer.end('SIGINT')).toBe(0);
   await logged(/reason="ended with the peer"\n.* stopped reason=SIGINT\n$/s);
   expect(readdirSync(temporary).filter((name) => name.startsWith('hearsay'))).toEqual([]);
   writeFileSync(join(folder, 'go'), '');
   const exist = () => ['ended', 'alive'].map((name) => existsSync(join(folder, name)));
-  await expect.poll(exist, patiently).toEqual([true, true]);
+  await expect.poll(exist).toEqual([true, true]);
 });
 
 test('kill -9 leaves no file of a running handler behind', async () => {
   const handler = 'echo running; while [ -e "$HEARSAY_MESSAGE_FILE" ]; do sleep 0.1; done';
-  const { temporary, other, child, logged } = await peerWith('--on', `message=${handler}`);
+  const { temporary, other, peer, logged } = await peerWith('--on', `message=${handler}`);
   const folders = () => readdirSync(temporary).filter((name) => name.startsWith('hearsay'));
   await other.publish('secret');
   await logged(/text=running/);
   expect(folders()).toHaveLength(1);
-  child.kill('SIGKILL');
-  await expect.poll(folders, patiently).toEqual([]);
+  peer.child.kill('SIGKILL');
+  await expect.poll(folders).toEqual([]);
 });

@@ -1,13 +1,13 @@
 /** Networks of Hearsay nodes and classic programs. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { parseAddress } from '@hearsay/common/address';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
-import { freePort } from '../ports.js';
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
 import { ClassicNetwork, type ClassicProcess } from './classic-harness.js';
 
 /** A Hearsay node and its log. */
@@ -43,7 +43,7 @@ export class HearsayNode {
 
 /** A network of both kinds of programs, with a config file and a log folder of its own. */
 export class MixedNetwork extends ClassicNetwork {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'hearsay-interop-'));
+  private readonly folder = scratchFolder();
   private readonly config = join(this.folder, 'config.txt');
   private readonly nodes = new Map<NodeProcess, HearsayNode>();
   private readonly cluster = new LocalCluster(
@@ -84,7 +84,7 @@ export class MixedNetwork extends ClassicNetwork {
     if (!started.ok) throw new Error(`a peer: ${started.error.code} ${started.error.stderr}`);
     const peer = this.nodeOf(started.value);
     const what = `a majority of seeds at ${peer.address}`;
-    await this.pollUntil(what, () => peer.records('majority-reached').at(0));
+    await this.until(what, () => peer.records('majority-reached').at(0));
     return peer;
   }
 
@@ -95,7 +95,6 @@ export class MixedNetwork extends ClassicNetwork {
 
   override async end(): Promise<void> {
     await Promise.all([super.end(), this.cluster.end()]);
-    rmSync(this.folder, { recursive: true, force: true });
   }
 
   private nodeOf(process: NodeProcess): HearsayNode {

@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { skipFor } from '../missing-tools.js';
-import { type Host, hearsay, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
+import { skipFor } from '../kit/missing-tools.js';
+import type { Program } from '../kit/programs.js';
+import { type Host, hearsay, ipAt, Lan, whyNoHosts } from './hosts.js';
 
-const patiently = { timeout: 60_000, interval: 100 };
 const secret = {
   HEARSAY_SECRET: '8f3a61c07be94d25a1c6f08d73b52e9914ad6c03e7f85b2190cd4a7e63b1f5d8',
 };
@@ -20,11 +20,11 @@ async function expectMembers(host: Host, ...numbers: number[]): Promise<void> {
     await members.ended;
     return [...new Set(members.stdout.match(/10\.9\.0\.\d+/g))].sort();
   };
-  await expect.poll(alive, patiently).toEqual(numbers.map(ipAt));
+  await expect.poll(alive).toEqual(numbers.map(ipAt));
 }
 
 async function logged(node: Program, event: Parameters<Program['records']>[0]) {
-  await expect.poll(() => node.records(event), patiently).not.toEqual([]);
+  await expect.poll(() => node.records(event)).not.toEqual([]);
   return node.records(event);
 }
 
@@ -57,7 +57,7 @@ test('members with the same command line follow records that appear late and cha
   const late = startMember(b);
   expect(await logged(late, 'name-unresolved')).toMatchObject([{ reason: 'ETIMEOUT' }]);
   void Promise.all([first.end(), late.end()]);
-  await expect.poll(() => [first.child.exitCode, late.child.exitCode], patiently).toEqual([0, 0]);
+  await expect.poll(() => [first.child.exitCode, late.child.exitCode]).toEqual([0, 0]);
 });
 
 test('a peer joins by each name that the system resolves, behind a silent search domain', async (context) => {
@@ -71,7 +71,7 @@ test('a peer joins by each name that the system resolves, behind a silent search
     ...['--server=/silent.test/127.0.0.1#54', '--local=/#/'],
     `--host-record=web.test,xn--zrich-kva.test,${ipAt(11)}`,
   ]);
-  await Promise.all([deaf.printed('stdout'), nameServer.printed('stderr')]);
+  await Promise.all([deaf.printed(), nameServer.printed(/./, 'stderr')]);
   b.sh(`echo 'nameserver 127.0.0.1' > /etc/resolv.conf`);
   const resolver = { LOCALDOMAIN: 'silent.test', RES_OPTIONS: 'ndots:5 timeout:1 attempts:1' };
   const start = (host: Host, ...words: string[]) =>
@@ -101,7 +101,7 @@ test('a closed seed waits for its own name, and its peer follows it to a new IP'
   await logged(peer, 'name-unresolved');
   for (const [index, host] of [a, b].entries()) {
     const seed = host.start(seedLine, secret);
-    await expect.poll(() => seed.stderr, patiently).toContain('trying again for 10 s');
+    await expect.poll(() => seed.stderr).toContain('trying again for 10 s');
     lan.point('seed', 11 + index);
     expect(await logged(seed, 'seed-started')).toMatchObject([
       { transport: 'tls', closedBy: 'secret' },
@@ -131,5 +131,5 @@ test('a member whose machine gets another IP warns, and moves there by itself', 
   await readiness.ended;
   expect(readiness.stdout).toBe('200\n');
   await mover.end();
-  await expect.poll(() => first.records('member').at(-1)?.change, patiently).toBe('left');
+  await expect.poll(() => first.records('member').at(-1)?.change).toBe('left');
 });

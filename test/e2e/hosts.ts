@@ -3,16 +3,13 @@
  * and /etc/hosts. Debian's dnsmasq is their name server. Nothing leads out of these namespaces, and
  * they end with the test.
  */
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogRecord } from '@hearsay/common/log/records';
-import { onTestFinished } from 'vitest';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { root } from '../markdown.js';
+import { scratchFolder } from '../kit/folders.js';
+import { commands, Program } from '../kit/programs.js';
 
-export const hearsay = [process.execPath, join(root, 'packages/lab/bin/hearsay.js')];
+export const { hearsay } = commands;
 export const ipAt = (host: number) => `10.9.0.${host}`;
 export const ipv6At = (host: number) => `fd09::${host}`;
 
@@ -32,47 +29,6 @@ export function whyNoHosts(): string | undefined {
   return undefined;
 }
 
-/** A program that is killed when the test ends. */
-export class Program {
-  stdout = '';
-  stderr = '';
-  readonly child: ChildProcess;
-  /** Resolves with the exit code. */
-  readonly ended: Promise<number | null>;
-
-  constructor([program = '', ...words]: readonly string[], env: NodeJS.ProcessEnv = {}) {
-    this.child = spawn(program, words, { env: { ...toolEnv, ...env } });
-    for (const stream of ['stdout', 'stderr'] as const) {
-      this.child[stream]?.on('data', (text) => {
-        this[stream] += text;
-      });
-    }
-    this.ended = once(this.child, 'close').then(([code]) => code);
-    onTestFinished(async () => void (await this.end('SIGKILL')));
-  }
-
-  /** The records of a node that runs with `--log-format json`. */
-  records(event: LogRecord['event']): Record<string, unknown>[] {
-    const lines = this.stdout.split('\n').slice(0, -1);
-    const mark = `"event":"${event}"`;
-    return lines.filter((line) => line.includes(mark)).map((line) => JSON.parse(line));
-  }
-
-  end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
-    this.child.kill(signal);
-    return this.ended;
-  }
-
-  /** Resolves when the program has printed something, and rejects if it ends before. */
-  async printed(stream: 'stdout' | 'stderr'): Promise<void> {
-    const fail = () => Promise.reject(new Error(`it has ended: ${this.stderr}`));
-    await Promise.race([
-      once(this.child[stream] as NodeJS.ReadableStream, 'data'),
-      this.ended.then(fail),
-    ]);
-  }
-}
-
 /** One machine. Its interface is `eth0`, and the switch calls the other end `hostN`. */
 export class Host {
   private constructor(
@@ -83,8 +39,10 @@ export class Host {
   static async create(folder: string): Promise<Host> {
     mkdirSync(folder, { mode: 0o700 });
     // The namespaces last as long as `cat`, which also ends if the test's process is killed.
-    const holder = new Program(['unshare', '-nm', 'sh', '-c', 'echo ready; exec cat']);
-    await holder.printed('stdout');
+    const holder = new Program(['unshare', '-nm', 'sh', '-c', 'echo ready; exec cat'], {
+      env: toolEnv,
+    });
+    await holder.printed();
     const host = new Host(String(holder.child.pid), folder);
     host.sh('ip link set lo up');
     return host;
@@ -97,7 +55,9 @@ export class Host {
   }
 
   start(words: readonly string[], env: NodeJS.ProcessEnv = {}): Program {
-    return new Program(this.inside(words), { HEARSAY_CONTROL_DIR: this.folder, ...env });
+    return new Program(this.inside(words), {
+      env: { ...toolEnv, HEARSAY_CONTROL_DIR: this.folder, ...env },
+    });
   }
 
   private inside(words: readonly string[]): string[] {
@@ -141,7 +101,7 @@ export class Lan {
       ...['dnsmasq', '--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts'],
       ...['--local=/#/', `--addn-hosts=${join(folder, 'records')}`],
     ]);
-    await nameServer.printed('stderr');
+    await nameServer.printed(/./, 'stderr');
     return new Lan(folder, hub, nameServer, families);
   }
 

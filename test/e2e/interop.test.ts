@@ -5,7 +5,7 @@
  * end, no message may have made one throw, and classic seeds may list only peers.
  */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ClassicProcess, defaultTimeoutMs } from './classic-harness.js';
+import { ClassicProcess } from './classic-harness.js';
 import { type HearsayNode, MixedNetwork } from './hearsay-harness.js';
 
 type Peer = ClassicProcess | HearsayNode;
@@ -88,7 +88,7 @@ async function join<P extends Peer>(seeds: readonly Seed[], starting: Promise<P>
   const peer = await starting;
   peersOfTest.push(peer);
   for (const seed of seeds) {
-    await network.pollUntil(`${peer.address} is shown at ${seed.address}`, () =>
+    await network.until(`${peer.address} is shown at ${seed.address}`, () =>
       listedAt(seed).includes(peer.address),
     );
   }
@@ -103,7 +103,7 @@ function joinClassic(seeds: readonly Seed[], ...flags: string[]): Promise<Classi
 /** Also waits until the peer has so many neighbors. */
 async function joinHearsay(seeds: readonly Seed[], neighborCount: number): Promise<HearsayNode> {
   const peer = await join(seeds, network.hearsayPeer());
-  await network.pollUntil(
+  await network.until(
     `${peer.address} has ${neighborCount} neighbors`,
     () => new Set(neighborsOf(peer)).size >= neighborCount,
   );
@@ -116,7 +116,7 @@ async function joinHearsay(seeds: readonly Seed[], neighborCount: number): Promi
  */
 async function expectGossipToReach(origins: readonly Peer[], readers: readonly Peer[]) {
   const before = new Map(origins.map((origin) => [origin, generatedBy(origin).length]));
-  const deadlineMs = defaultTimeoutMs;
+  const deadlineMs = 20_000;
   for (const origin of origins) {
     const from = before.get(origin) as number;
     for (const reader of readers) {
@@ -127,7 +127,7 @@ async function expectGossipToReach(origins: readonly Peer[], readers: readonly P
         const firsts = new Set(firstReceipts(reader));
         return three.length === 3 && three.every((text) => firsts.has(text));
       };
-      await network.pollUntil(what, hasThree, deadlineMs);
+      await network.until(what, hasThree, deadlineMs);
     }
   }
   for (const reader of readers) expectNoneTwice(reader);
@@ -150,7 +150,7 @@ async function expectRemoved(victims: readonly Peer[], seeds: readonly Seed[]): 
   const addresses = victims.map((victim) => victim.address);
   for (const seed of seeds) {
     for (const address of addresses) {
-      await network.pollUntil(`${address} is removed at ${seed.address}`, () =>
+      await network.until(`${address} is removed at ${seed.address}`, () =>
         removedAt(seed).includes(address),
       );
     }
@@ -258,7 +258,7 @@ describe('neighbors of both kinds', () => {
     const first = await joinHearsay(seeds, 1);
     const second = await joinHearsay(seeds, 2);
     const four = await joinClassic(seeds, '--patience-ms', '300');
-    await network.pollUntil('two are accepted', () => three.fieldsOf('ACCEPTED').length >= 2);
+    await network.until('two are accepted', () => three.fieldsOf('ACCEPTED').length >= 2);
     expect(three.fieldsOf('ACCEPTED').sort()).toEqual([first.address, second.address].sort());
     await expectGossipToReach([three], [first, second]);
     await expectGossipToReach([first, second, four], [three, first, second, four]);
@@ -299,7 +299,7 @@ describe('neighbors of both kinds', () => {
     await full.until((line) => line === `REFUSED ${second.address}`);
     await expectGossipToReach([full, first, second], [full, first, second]);
     expect(neighborsOf(second)).toEqual([first.address]);
-    await network.pollUntil(`${second.address} says that it was not answered`, () =>
+    await network.until(`${second.address} says that it was not answered`, () =>
       second.records('connect-failed').some((record) => record.neighbor === full.address),
     );
     for (const seed of seeds) expect(removedAt(seed)).toEqual([]);

@@ -1,31 +1,19 @@
 /** The `peer` command as a service runs it, with a peer of the library as the other side. */
-import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
 import { newSecret } from '../../packages/runtime/src/keys/secrets.js';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { root } from '../markdown.js';
-import { freePort } from '../ports.js';
-
-const patiently = { timeout: 30_000 };
-const hearsay = join(root, 'packages/lab/bin/hearsay.js');
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program, runToEnd } from '../kit/programs.js';
 
 function startPeer(words: readonly string[], variables: Record<string, string> = {}) {
   const folder = scratchFolder();
   const env = { ...process.env, HEARSAY_CONTROL_DIR: join(scratchFolder(), 'c'), ...variables };
-  const child = spawn(process.execPath, [hearsay, 'peer', ...words], { cwd: folder, env });
-  const exited = once(child, 'close');
-  onTestFinished(async () => void (await Promise.all([child.kill('SIGKILL'), exited])));
-  const peer = { child, exited, folder, env, output: '' };
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (text) => {
-      peer.output += text;
-    });
-  }
-  return peer;
+  const peer = new Program([...commands.hearsay, 'peer', ...words], { cwd: folder, env });
+  return Object.assign(peer, { folder, env });
 }
 
 test('a member takes its secret from the environment, hides it, and leaves on SIGTERM', async () => {
@@ -42,7 +30,7 @@ test('a member takes its secret from the environment, hides it, and leaves on SI
   const left = once(other, 'member-left');
   peer.child.kill('SIGTERM');
   expect(await left).toMatchObject([{ name: 'web' }]);
-  expect(await peer.exited).toEqual([0, null]);
+  expect(await peer.ended).toBe(0);
   expect(peer.output).toMatch(/peer-started .*closedBy=secret .*profile=lan .*strikesMax=6 /);
   expect(`${variables}${peer.output}`).not.toContain(secret);
   expect(readdirSync(peer.folder)).toEqual([]);
@@ -50,7 +38,7 @@ test('a member takes its secret from the environment, hides it, and leaves on SI
 
 test('a secret that a script has failed to fill in does not open the network', async () => {
   const peer = startPeer(['--profile', 'lan'], { HEARSAY_SECRET: '' });
-  expect(await peer.exited).toEqual([2, null]);
+  expect(await peer.ended).toBe(2);
   expect(peer.output).toContain('it holds no secret');
   await expect(real.createPeer({ profile: 'lan', secret: undefined })).rejects.toMatchObject({
     code: 'INVALID_OPTION',
@@ -61,9 +49,8 @@ test('a peer warns if strangers can run its handlers', async () => {
   const warns = async (host: string, variables = {}) => {
     const place = ['--host', host, '--advertise', '127.0.0.1:9'];
     const peer = startPeer(['--no-seeds', ...place, '--on', 'message=true'], variables);
-    await expect.poll(() => peer.output, patiently).toContain('peer-started');
-    peer.child.kill();
-    await peer.exited;
+    await expect.poll(() => peer.output).toContain('peer-started');
+    await peer.end();
     return peer.output.includes('can run the handlers of this peer');
   };
   expect(await warns('0.0.0.0')).toBe(true);
@@ -74,23 +61,21 @@ test('a peer warns if strangers can run its handlers', async () => {
 test('hearsay forget lets a member of an open TLS network return with a new key', async () => {
   const [port, ownPort] = [await freePort(), await freePort()];
   const peer = startPeer(['--overlay', 'mesh', '--transport', 'tls', '--port', `${port}`]);
-  await expect.poll(() => peer.output, patiently).toContain('peer-started');
+  await expect.poll(() => peer.output).toContain('peer-started');
   const options = { overlay: 'mesh', transport: 'tls', connect: [port], port: ownPort } as const;
   const first = await real.createPeer(options);
   // The command's peer learns the key when it connects to the address itself.
-  await expect.poll(() => first.stats().neighbors, patiently).toBe(1);
-  const run = (...words: string[]) =>
-    spawnSync(process.execPath, [hearsay, ...words], { env: peer.env, encoding: 'utf8' });
-  const members = spawn(process.execPath, [hearsay, 'members'], { env: peer.env });
-  await once(members, 'close');
+  await expect.poll(() => first.stats().neighbors).toBe(1);
+  const run = (...words: string[]) => runToEnd([...commands.hearsay, ...words], { env: peer.env });
+  await run('members');
   await first.close();
   const second = await real.createPeer(options);
-  await expect.poll(() => peer.output, patiently).toContain(`hearsay forget ${second.address}`);
-  expect(run('forget', second.address)).toMatchObject({
-    status: 0,
+  await expect.poll(() => peer.output).toContain(`hearsay forget ${second.address}`);
+  expect(await run('forget', second.address)).toMatchObject({
+    exit: 0,
     stdout: `the key at ${second.address} is forgotten\n`,
   });
   await second.ready({ members: 2 });
-  expect(run('forget', '127.0.0.1:9')).toMatchObject({ status: 1, stdout: '' });
-  expect(run('forget', 'web').status).toBe(2);
+  expect(await run('forget', '127.0.0.1:9')).toMatchObject({ exit: 1, stdout: '' });
+  expect((await run('forget', 'web')).exit).toBe(2);
 });

@@ -1,16 +1,15 @@
 /** Programs that import the built library, as processes: the examples, and manners of a guest. */
-import { execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { Markdown, root } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
-import { freePort } from '../ports.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor } from '../kit/missing-tools.js';
+import { freePort } from '../kit/ports.js';
+import { Program, runWell } from '../kit/programs.js';
+import { Markdown } from '../markdown.js';
 import { Lan, whyNoHosts } from './hosts.js';
 
 const timeout = 60_000;
@@ -21,21 +20,11 @@ const hearsayCommand = join(root, 'packages/lab/bin/hearsay.js');
 
 /** Rejects unless the program exits by itself, with 0. */
 function node(words: readonly string[], cwd = root) {
-  return promisify(execFile)(process.execPath, words, { cwd, timeout });
+  return runWell([process.execPath, ...words], { cwd });
 }
 
 function start(...words: string[]) {
-  const child = spawn(process.execPath, words, { cwd: root });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  let stdout = '';
-  child.stdout.on('data', (text) => {
-    stdout += text;
-  });
-  const printed = async (pattern: RegExp) => {
-    await expect.poll(() => stdout, { timeout }).toMatch(pattern);
-    return pattern.exec(stdout)?.[0] as string;
-  };
-  return { child, printed, stdout: () => stdout };
+  return new Program([process.execPath, ...words], { cwd: root });
 }
 
 /** A folder with `program.mjs`. */
@@ -55,10 +44,10 @@ test('the first two programs of library.md exchange a message', async () => {
   ).blocks.map(({ lines }) => `${lines.join('\n')}\n`.replaceAll('6001', `${port}`));
   writeFileSync(join(folder, 'receiver.mjs'), receiver);
   writeFileSync(join(folder, 'sender.mjs'), sender);
-  const { printed } = start(join(folder, 'receiver.mjs'));
-  await printed(/listening/);
+  const program = start(join(folder, 'receiver.mjs'));
+  await program.printed(/listening/);
   expect(await node(['sender.mjs'], folder)).toEqual({ stdout: '', stderr: '' });
-  expect(await printed(/.*received.*\n/s)).toBe(output);
+  expect(await program.printed(/.*received.*\n/s)).toBe(output);
 });
 
 /** The module of library.md, with a free port, and with this address instead of the name `web`. */
@@ -82,10 +71,11 @@ test('the service of library.md joins by name, invalidates both ways, and leaves
   `);
   writeFileSync(join(folder, 'service.mjs'), service);
   const [received, left] = [once(other, 'message'), once(other, 'member-left')];
-  const { child, printed } = start(join(folder, 'program.mjs'));
+  const program = start(join(folder, 'program.mjs'));
+  const { child } = program;
   expect(await received).toMatchObject([{ topic: 'cache', text: 'user:1' }]);
   await other.publish('user:2', { topic: 'cache' });
-  await printed(/^deleted user:1\ndeleted user:2\n$/);
+  await program.printed(/^deleted user:1\ndeleted user:2\n$/);
   child.kill('SIGTERM');
   expect(await once(child, 'exit')).toEqual([0, null]);
   await left;
@@ -131,14 +121,13 @@ test('the same program on three hosts finds the others by name, and becomes read
 test('a peer with --profile lan prints changes of members, and writes no file', async () => {
   const [other, folder] = [await real.createPeer(local), scratchFolder()];
   const words = [peerCommand, '--profile', 'lan', '--connect', other.address, '--control', 'off'];
-  const run = node(words, folder);
-  onTestFinished(() => void run.child.kill('SIGKILL'));
+  const run = new Program([process.execPath, ...words], { cwd: folder });
   await other.ready({ members: 2 });
   await other.publish('private');
   // The answer comes after the message has been handled.
   await other.ask('anything');
-  run.child.kill('SIGTERM');
-  const { stdout, stderr } = await run;
+  expect(await run.end()).toBe(0);
+  const { stdout, stderr } = run;
   expect(stdout.match(/(?<=\] )\S+/g)).toEqual(['peer-started', 'member', 'stopped']);
   expect([stderr, readdirSync(folder)]).toEqual(['', []]);
 });
@@ -157,7 +146,7 @@ test('example: the presence list follows processes that come, are killed and lea
   const address = await first.printed(/127\S+/);
   const second = start('examples/presence.js', 'b', address);
   const third = start('examples/presence.js', 'c', address);
-  for (const { printed } of [first, second, third]) await printed(/online: a, b, c\n$/);
+  for (const program of [first, second, third]) await program.printed(/online: a, b, c\n$/);
   second.child.kill('SIGKILL');
   await first.printed(/online: a, c\n$/);
   third.child.kill('SIGINT');
@@ -190,13 +179,13 @@ test('example: another worker takes the job over, but a worker that is alone doe
     workers.set(await worker.printed(/127\S+/), worker);
   }
   while (workers.size > 1) {
-    const writes = () => [...workers].filter(([, one]) => /(writing.*\n){3}$/.test(one.stdout()));
+    const writes = () => [...workers].filter(([, one]) => /(writing.*\n){3}$/.test(one.stdout));
     await expect.poll(writes, { timeout }).toHaveLength(1);
     const [[address, owner]] = writes() as [[string, typeof first]];
     owner.child.kill('SIGKILL');
     workers.delete(address);
   }
-  for (const { printed } of workers.values()) await printed(/owner: none\n$/);
+  for (const program of workers.values()) await program.printed(/owner: none\n$/);
 });
 
 test('example: the test with a partition passes', async () => {

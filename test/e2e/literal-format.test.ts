@@ -1,6 +1,6 @@
 /** Real seeds and peers with `--format literal`, and what `grep` finds in their log files. */
 import { readFileSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 
 const ip = String.raw`127\.0\.0\.\d+`;
@@ -19,7 +19,6 @@ test.each([
   'A7, A10, A11: five peers with %s gossip, and remove a killed peer',
   async (_, hasOwnIps, flags) => {
     const network = new RealNetwork();
-    onTestFinished(() => network.end());
     await network.startSeeds(3, ['--format', 'literal', ...flags]);
     const timing = [
       '--gossip-interval',

@@ -1,15 +1,14 @@
 /** `hearsay map` and `peer --data-dir` as real processes, with the commands of shared-state.md. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { LIMITS } from '@hearsay/common/limits';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
-import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { Markdown, root } from '../markdown.js';
-import { DailySession, patiently } from './control-harness.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { Program } from '../kit/programs.js';
+import { Markdown } from '../markdown.js';
+import { DailySession } from './control-harness.js';
 
 describe('the peers of the guide', () => {
   const { blocks } = new Markdown('docs/guides/shared-state.md');
@@ -22,7 +21,7 @@ describe('the peers of the guide', () => {
   async function startPeer(command: string) {
     const running = session.start(command);
     const socket = session.socketOf(Number(/600\d/.exec(command)?.[0]));
-    await vi.waitUntil(() => existsSync(socket), patiently);
+    await vi.waitUntil(() => existsSync(socket));
     return running;
   }
 
@@ -37,10 +36,10 @@ describe('the peers of the guide', () => {
 
   test('print the list that it shows, and run the handler for each change', async () => {
     const printed = async () => (await session.run(list)).stdout;
-    await expect.poll(printed, patiently).toBe(`${shown.join('\n')}\n`);
+    await expect.poll(printed).toBe(`${shown.join('\n')}\n`);
     const handled = () => readFileSync(pathOf('changes.txt'), 'utf8').trim().split('\n');
     await expect
-      .poll(() => handled().map((line) => JSON.parse(line).change.value), patiently)
+      .poll(() => handled().map((line) => JSON.parse(line).change.value))
       .toEqual([true, 'Back at 5 pm']);
   });
 
@@ -87,11 +86,11 @@ describe('the peers of the guide', () => {
     const brief = await startPeer(`${line} --data-dir data`);
     const watch = session.start('hearsay map watch online --peer web');
     await map('set online ann 7 --ephemeral', 'brief');
-    await watch.untilPrinted(/^ann = 7 /);
+    await watch.printed(/^ann = 7 /m);
     const stderr = expect.stringContaining('delete it at that member');
     expect(await map('delete online ann', 'web')).toMatchObject({ exit: 1, stderr });
     await session.run('hearsay leave --peer brief');
-    await watch.untilPrinted(/^ann is gone /);
+    await watch.printed(/^ann is gone /m);
     // The other file in its folder belongs to a running peer.
     expect(brief.stderr).toBe('');
   });
@@ -99,7 +98,7 @@ describe('the peers of the guide', () => {
   test('do not keep a peer from starting if HEARSAY_DATA_DIR is meant only for seeds', async () => {
     const line = 'HEARSAY_DATA_DIR=config.txt/seeds hearsay peer --no-seeds --port 8080 --name old';
     const peer = session.start(line);
-    await peer.untilPrinted(/peer-started/);
+    await peer.printed(/peer-started/);
     expect(peer.stderr).toContain('cannot save maps in HEARSAY_DATA_DIR');
     expect((await map('set m key 1', 'old')).exit).toBe(4);
   });
@@ -120,13 +119,11 @@ test('a peer that is killed again and again while it writes has every confirmed 
   const dataDir = scratchFolder();
   for (let round = 1; round <= 8; round += 1) {
     const words = ['-e', writer, join(root, 'dist/library/index.js'), dataDir, `${round * 1e6}`];
-    const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'inherit'] });
-    onTestFinished(() => void child.kill('SIGKILL'));
-    const closed = once(child, 'close');
+    const { child, ended } = new Program([process.execPath, ...words]);
     const confirmed: number[] = [];
     for await (const line of createInterface(child.stdout))
       if (confirmed.push(Number(line)) === 20 + 3 * round) child.kill('SIGKILL');
-    expect(await closed).toEqual([null, 'SIGKILL']);
+    expect(await ended).toBe('SIGKILL');
     const peer = await real.createPeer({ noSeeds: true, dataDir });
     for (const turn of confirmed.slice(-10)) {
       const saved = peer.map<{ turn: number }>('m').get(`key-${turn % 10}`);

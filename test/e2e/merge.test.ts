@@ -1,9 +1,8 @@
 /** `lab merge` after `lab study` and `lab fuzz` with --shard, as people type them. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { root } from '../markdown.js';
+import { beforeEach, expect, test } from 'vitest';
+import { root, scratchFolder } from '../kit/folders.js';
 import { Session } from './documents-harness.js';
 
 const lab = `node ${join(root, 'packages/lab/bin/lab.js')}`;
@@ -11,12 +10,8 @@ let folder: string;
 let session: Session;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-merge-'));
+  folder = scratchFolder();
   session = new Session();
-});
-afterEach(async () => {
-  await session.end();
-  rmSync(folder, { recursive: true });
 });
 
 test('a study in three parts gives the table and the figure of one run, byte for byte', async () => {

@@ -1,15 +1,11 @@
 /** What the programs answer to words that are not quite right, as they are started by a user. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../markdown.js';
+import { commands, Program, runToEnd } from '../kit/programs.js';
 
 /** Runs a program to its end. */
 function run(program: 'seed' | 'peer' | 'lab', ...words: string[]) {
-  const launcher = join(root, 'packages', program, 'bin', `${program}.js`);
-  const env = { ...process.env, HEARSAY_PORT: '', HEARSAY_QUIET: '', HEARSAY_RNG: '' };
-  return spawnSync(process.execPath, [launcher, ...words], { encoding: 'utf8', env });
+  const variables = { HEARSAY_PORT: '', HEARSAY_QUIET: '', HEARSAY_RNG: '' };
+  return runToEnd([...commands[program], ...words], { variables });
 }
 
 test.each([
@@ -29,17 +25,17 @@ test.each([
   ['lab', ['–help'], '--help'],
   ['lab', ['start', '3s'], '--for 3s'],
   ['lab', ['run', '“--adapter”', 'my.yaml', 'scenarios'], '--adapter my.yaml'],
-] as const)('%s %j is answered with what was meant', (program, words, meant) => {
-  const { status, stdout, stderr } = run(program, ...words);
+] as const)('%s %j is answered with what was meant', async (program, words, meant) => {
+  const { exit, stdout, stderr } = await run(program, ...words);
   expect(stderr).toContain(`\nDid you mean ${meant}?\n`);
-  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
+  expect({ exit, stdout }).toEqual({ exit: 2, stdout: '' });
 });
 
-test('lab help soak is lab soak --help, and lab alone lists its commands with exit code 2', () => {
-  const help = run('lab', 'soak', '--help');
-  expect(help).toMatchObject({ status: 0, stdout: expect.stringContaining('Usage: lab soak') });
-  expect(run('lab', 'help', 'soak').stdout).toBe(help.stdout);
-  expect(run('lab')).toMatchObject({ status: 2, stderr: expect.stringMatching(/\n {2}soak /) });
+test('lab help soak is lab soak --help, and lab alone lists its commands with exit code 2', async () => {
+  const help = await run('lab', 'soak', '--help');
+  expect(help).toMatchObject({ exit: 0, stdout: expect.stringContaining('Usage: lab soak') });
+  expect((await run('lab', 'help', 'soak')).stdout).toBe(help.stdout);
+  expect(await run('lab')).toMatchObject({ exit: 2, stderr: expect.stringMatching(/\n {2}soak /) });
 });
 
 test.each([
@@ -48,8 +44,8 @@ test.each([
   ['lab strat', 2],
 ] as const)('%s exits with %i even if its reader has gone', async (typed, code) => {
   const [program, ...words] = typed.split(' ');
-  const child = spawn(process.execPath, [join(root, `packages/lab/bin/${program}.js`), ...words]);
+  const { child, ended } = new Program([...commands[program as 'hearsay' | 'lab'], ...words]);
   child.stdout.destroy();
   child.stderr.destroy();
-  expect(await once(child, 'exit')).toEqual([code, null]);
+  expect(await ended).toBe(code);
 });

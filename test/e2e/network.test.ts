@@ -2,13 +2,12 @@
  * Networks of real processes in which a node fails and returns. Log files are the only evidence.
  */
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 
 const quick = ['--gossip-interval', '500ms', '--liveness-interval', '1s', '--quiet'];
 
 let network: RealNetwork;
-afterEach(() => network.end());
 
 test('A3: peers register again with a seed that died and returned', async () => {
   network = new RealNetwork();

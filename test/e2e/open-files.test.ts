@@ -2,46 +2,34 @@
  * Silent connections use up the files that a node may open, and a new client still gets an answer.
  * Node raises a soft limit by itself, so the shell sets both limits.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '../ports.js';
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program } from '../kit/programs.js';
 
 const timeoutMs = 30_000;
 const openFiles = 256;
 const silentConnections = 400;
 
 let folder: string;
-let node: ChildProcess | undefined;
 const sockets: Socket[] = [];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-open-files-'));
+  folder = scratchFolder();
 });
 afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy();
-  node?.kill('SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
 });
 
-/** Starts a node that may open few files, and gives what it says on stderr. */
-function start(role: 'seed' | 'peer', flags: readonly string[]): { stderr: () => string } {
-  const launcher = fileURLToPath(new URL(`../../packages/${role}/bin/${role}.js`, import.meta.url));
+/** Starts a node that may open few files. */
+function start(role: 'seed' | 'peer', flags: readonly string[]): Program {
   const all = ['--config', join(folder, 'config.txt'), '--log-dir', folder, '--quiet', ...flags];
   const command = `ulimit -n ${openFiles}; exec "$0" "$@"`;
-  node = spawn('sh', ['-c', command, process.execPath, launcher, ...all], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  let stderr = '';
-  node.stderr?.on('data', (chunk) => {
-    stderr += chunk;
-  });
-  return { stderr: () => stderr };
+  return new Program(['sh', '-c', command, ...commands[role], ...all], { input: '' });
 }
 
 /** What a caller is told that says this, within so long; undefined if it is turned away. */
@@ -83,7 +71,7 @@ test.runIf(process.platform === 'linux')(
   async () => {
     const port = await freePort();
     writeFileSync(join(folder, 'config.txt'), `127.0.0.1:${port}\n`);
-    const { stderr } = start('seed', ['--port', `${port}`]);
+    const node = start('seed', ['--port', `${port}`]);
     // Each list has only the client itself: no program listens at these addresses.
     const [first, newcomer] = [
       `127.0.0.1:${await freePort()}\n`,
@@ -92,7 +80,7 @@ test.runIf(process.platform === 'linux')(
     expect(await answer(port, first)).toBe(first);
     await openSilentConnections(port);
     expect(await answer(port, newcomer)).toBe(newcomer);
-    expect(stderr()).toMatch(/^seed: .*\b256 files\b.*\b96 connections\b.*ulimit -n.*\n$/);
+    expect(node.stderr).toMatch(/^seed: .*\b256 files\b.*\b96 connections\b.*ulimit -n.*\n$/);
   },
 );
 
@@ -101,12 +89,12 @@ test.runIf(process.platform === 'linux')(
   async () => {
     const [port, seedPort] = [await freePort(), await freePort()];
     writeFileSync(join(folder, 'config.txt'), `127.0.0.1:${seedPort}\n`);
-    const { stderr } = start('peer', ['--port', `${port}`]);
+    const node = start('peer', ['--port', `${port}`]);
     const request = 'Liveness Request:1770000000.123:127.0.0.1:6001\n';
     const reply = `Liveness Reply:1770000000.123:127.0.0.1:6001:127.0.0.1:${port}\n`;
     expect(await answer(port, request)).toBe(reply);
     await openSilentConnections(port);
     expect(await answer(port, request)).toBe(reply);
-    expect(stderr()).toMatch(/^peer: .*\b256 files\b.*\b96 connections\b.*ulimit -n.*\n$/);
+    expect(node.stderr).toMatch(/^peer: .*\b256 files\b.*\b96 connections\b.*ulimit -n.*\n$/);
   },
 );

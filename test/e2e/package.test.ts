@@ -2,7 +2,6 @@
  * Installs Hearsay as a user does, into an empty folder outside the checkout: from the archive of
  * `npm pack`, and from a git URL. Needs the registry, and the ports of the default seeds.
  */
-import { exec } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import {
@@ -12,15 +11,12 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { createServer } from 'node:tls';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
 import { trustOfSecret } from '@hearsay/runtime/keys/admission';
 import { newKey } from '@hearsay/runtime/keys/credentials';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
@@ -28,12 +24,15 @@ import { issueCertificate } from '@hearsay/runtime/keys/x509';
 import { contextOptions } from '@hearsay/runtime/sockets/current-trust';
 import { version } from '@hearsay/runtime/version';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { documents, Markdown, root } from '../markdown.js';
-import { skipFor, whyMissing } from '../missing-tools.js';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { archiveName, installTool, putArchiveInto } from '../kit/archive.js';
+import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor, whyMissing } from '../kit/missing-tools.js';
+import { runWell } from '../kit/programs.js';
+import { documents, Markdown } from '../markdown.js';
 
-const scratch = mkdtempSync(join(tmpdir(), 'hearsay-package-'));
-const archive = join(scratch, 'hearsay', `hearsay-${version}.tgz`);
+const scratch = scratchFolder();
+const archive = join(scratch, 'hearsay', archiveName);
 const [readmeInstall, readmeStart, ...otherCommands] = new Markdown('README.md').blocks.flatMap(
   ({ info, lines }) => (info === 'sh installed' ? lines : []),
 );
@@ -55,21 +54,12 @@ const env = {
 };
 
 function run(command: string, cwd: string) {
-  return promisify(exec)(command, { cwd, env }).catch((error) => {
-    throw new Error(`${error.message}\n${error.stdout}`);
-  });
-}
-
-/** Returns the folder of a package that is too large for the devDependencies. */
-async function installTool(name: string, release: string): Promise<string> {
-  const flags = '--prefix tools --prefer-offline --no-audit --ignore-scripts';
-  await run(`npm install ${flags} ${name}@${release}`, scratch);
-  return join(scratch, 'tools/node_modules', name);
+  return runWell(command, { cwd, env });
 }
 
 beforeAll(async () => {
   mkdirSync(dirname(archive));
-  await run(`npm pack --pack-destination "${dirname(archive)}"`, root);
+  await putArchiveInto(dirname(archive));
 });
 
 async function makeRepository(): Promise<void> {
@@ -80,8 +70,6 @@ async function makeRepository(): Promise<void> {
   const git = 'git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false';
   await run(`git init -q && git add -A && ${git} commit -qm test`, repository);
 }
-
-afterAll(() => rmSync(scratch, { recursive: true }));
 
 describe('the archive', () => {
   const unpacked = join(scratch, 'package');

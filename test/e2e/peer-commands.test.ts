@@ -1,40 +1,16 @@
 /** The commands `peer` and `hearsay mesh` as people type them, each test in a folder of its own. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { root } from '../markdown.js';
-import { freePort } from '../ports.js';
-
-const patiently = { timeout: 30_000, interval: 50 };
-
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-peer-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
+import { describe, expect, test } from 'vitest';
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program } from '../kit/programs.js';
 
 function start(folder: string, line: string, variables: NodeJS.ProcessEnv = {}) {
-  const launcher = join(root, 'packages/lab/bin/hearsay.js');
-  const env = { ...process.env, HEARSAY_CONTROL_DIR: join(folder, 'control'), ...variables };
-  const child = spawn(process.execPath, [launcher, ...line.split(' ')], { cwd: folder, env });
-  const exited = once(child, 'close');
-  const kill = async () => {
-    child.kill('SIGKILL');
-    await exited;
-  };
-  onTestFinished(kill);
-  let output = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (output += text));
-  return {
-    kill,
-    exited,
-    output: () => output,
-    shows: (text: string) => expect.poll(() => output, patiently).toContain(text),
-  };
+  return new Program([...commands.hearsay, ...line.split(' ')], {
+    cwd: folder,
+    variables: { HEARSAY_CONTROL_DIR: join(folder, 'control'), ...variables },
+  });
 }
 
 function logOf(folder: string, port: number): string {
@@ -46,26 +22,26 @@ function logOf(folder: string, port: number): string {
 async function startPair(folder: string, command: string, moreForSecond = '') {
   const ports = [await freePort(), await freePort()] as const;
   const first = start(folder, `${command} --period 5 --port ${ports[0]}`);
-  await first.shows('peer-started');
+  await first.printed('peer-started', 'output');
   const connect = `--connect 127.0.0.1:${ports[0]}${moreForSecond}`;
   const second = start(folder, `${command} --period 3 --port ${ports[1]} ${connect}`);
-  await first.shows(`ping neighbor=127.0.0.1:${ports[1]} ms=`);
-  await second.shows(`ping neighbor=127.0.0.1:${ports[0]} ms=`);
+  await first.printed(`ping neighbor=127.0.0.1:${ports[1]} ms=`, 'output');
+  await second.printed(`ping neighbor=127.0.0.1:${ports[0]} ms=`, 'output');
   return { first, second, ports };
 }
 
 describe('the usual commands of the mesh', () => {
   test('connect in an empty folder, and say that there are no seeds', async () => {
-    const { first } = await startPair(newFolder(), 'peer');
-    expect(first.output()).toContain('starts a network without seeds');
+    const { first } = await startPair(scratchFolder(), 'peer');
+    expect(first.output).toContain('starts a network without seeds');
   });
 
   test('connect beside a config.txt, whose seeds the first peer still uses', async () => {
-    const folder = newFolder();
+    const folder = scratchFolder();
     const seed = `127.0.0.1:${await freePort()}`;
     writeFileSync(join(folder, 'config.txt'), seed);
     const { first } = await startPair(folder, 'peer');
-    expect(first.output()).toContain(`seed-lost seed=${seed}`);
+    expect(first.output).toContain(`seed-lost seed=${seed}`);
   });
 
   test.each([
@@ -74,45 +50,48 @@ describe('the usual commands of the mesh', () => {
     ['peer --period 5 --config=config.txt', {}],
     ['peer --period 5', { HEARSAY_CONFIG: 'config.txt' }],
   ])('a missing config.txt is still an error for: %s %j', async (line, variables) => {
-    const peer = start(newFolder(), line, variables);
-    expect(await peer.exited).toEqual([2, null]);
-    expect(peer.output()).toContain('create one with the IP:port of each seed');
+    const peer = start(scratchFolder(), line, variables);
+    expect(await peer.ended).toBe(2);
+    expect(peer.output).toContain('create one with the IP:port of each seed');
   });
 });
 
 describe('hearsay mesh', () => {
   test('forms an encrypted mesh, with the key that it is given', async () => {
-    const folder = newFolder();
+    const folder = scratchFolder();
     const keygen = start(folder, 'peer keygen');
-    await keygen.exited;
-    const [fingerprint] = /([A-Z2-7]{4}-){12}[A-Z2-7]{4}/.exec(keygen.output()) ?? [];
+    await keygen.ended;
+    const [fingerprint] = /([A-Z2-7]{4}-){12}[A-Z2-7]{4}/.exec(keygen.output) ?? [];
     const { second } = await startPair(folder, 'mesh', ' --key peer.key --cert peer.crt');
-    expect(second.output()).toContain(`transport=tls fingerprint=${fingerprint} overlay=mesh`);
-    expect(second.output()).toContain('livenessIntervalMs=3000');
+    expect(second.output).toContain(`transport=tls fingerprint=${fingerprint} overlay=mesh`);
+    expect(second.output).toContain('livenessIntervalMs=3000');
   });
 
   test('has five options, a period of 5 s and port 8080', async () => {
-    const help = start(newFolder(), 'mesh --help');
-    await help.exited;
-    const flags = help.output().match(/(?<=^ {2})--[a-z-]+(?= <)/gm);
+    const help = start(scratchFolder(), 'mesh --help');
+    await help.ended;
+    const flags = help.output.match(/(?<=^ {2})--[a-z-]+(?= <)/gm);
     expect(flags).toEqual(['--period', '--port', '--connect', '--key', '--cert']);
     // No machine has this address, so the error names the default port without taking it.
-    const atDefault = start(newFolder(), 'mesh', { HEARSAY_HOST: '192.0.2.1' });
-    await atDefault.shows('192.0.2.1:8080');
-    await start(newFolder(), `mesh --port ${await freePort()}`).shows('livenessIntervalMs=5000');
+    const atDefault = start(scratchFolder(), 'mesh', { HEARSAY_HOST: '192.0.2.1' });
+    await atDefault.printed('192.0.2.1:8080', 'output');
+    await start(scratchFolder(), `mesh --port ${await freePort()}`).printed(
+      'livenessIntervalMs=5000',
+      'output',
+    );
   });
 });
 
 test('A10, A14: the log of a killed peer has its liveness messages and its message list', async () => {
-  const folder = newFolder();
+  const folder = scratchFolder();
   const { first, ports } = await startPair(folder, 'peer', ' --log-liveness off');
   const row = / ml-entry .*:GOSSIP1 sentTo=\S+ row=\d/;
-  for (const port of ports) await expect.poll(() => logOf(folder, port), patiently).toMatch(row);
-  await first.kill();
+  for (const port of ports) await expect.poll(() => logOf(folder, port)).toMatch(row);
+  await first.end('SIGKILL');
   const log = logOf(folder, ports[0]);
   for (const way of ['sent', 'received'])
     for (const kind of ['Request', 'Reply'])
       expect(log).toContain(` liveness-${way} message="Liveness ${kind}:`);
-  expect(first.output()).not.toMatch(/Liveness Re|ml-entry/);
+  expect(first.output).not.toMatch(/Liveness Re|ml-entry/);
   expect(logOf(folder, ports[1])).not.toContain('Liveness Re');
 });

@@ -1,13 +1,14 @@
 /** A network of real processes in a folder of its own, and what its log files say. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { parseAddress } from '@hearsay/common/address';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
-import { freePort } from '../ports.js';
+import { cleanUpLater } from '../kit/clean-up.js';
+import { scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
 
 /** Milliseconds that a test waits for anything, unless it says otherwise. */
 const defaultTimeoutMs = 30_000;
@@ -22,7 +23,7 @@ export class RealNetwork {
   private readonly receivedMessages = new Map<NodeProcess, Set<string>>();
   readonly seeds: NodeProcess[] = [];
   readonly peers: NodeProcess[] = [];
-  private readonly folder = mkdtempSync(join(tmpdir(), 'hearsay-network-'));
+  private readonly folder = scratchFolder();
   private readonly config = join(this.folder, 'config.txt');
   readonly cluster = new LocalCluster(
     { config: this.config, logDir: this.folder },
@@ -40,6 +41,10 @@ export class RealNetwork {
       },
     },
   );
+
+  constructor() {
+    cleanUpLater(() => this.end());
+  }
 
   async startSeeds(count: number, flags: readonly string[] = []): Promise<void> {
     const addresses: string[] = [];
@@ -123,6 +128,5 @@ export class RealNetwork {
 
   async end(): Promise<void> {
     await this.cluster.end();
-    rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -1,16 +1,15 @@
 /** The same random commands go to a real Redis server and to peers, whose replies must agree. */
-import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Random } from '@hearsay/common/random';
 import { expect, onTestFinished, test } from 'vitest';
 import { createPeer } from '../../packages/library/src/index.js';
-import { skipFor, whyMissing } from '../missing-tools.js';
-import { freePort } from '../ports.js';
-import { RedisConnection } from '../redis-connection.js';
-import { plain, type Reply, request } from '../resp.js';
-import { patiently } from './control-harness.js';
+import { scratchFolder } from '../kit/folders.js';
+import { skipFor, whyMissing } from '../kit/missing-tools.js';
+import { freePort } from '../kit/ports.js';
+import { Program } from '../kit/programs.js';
+import { RedisConnection } from '../kit/redis-connection.js';
+import { plain, type Reply, request } from '../kit/resp.js';
 
 const password = 'right';
 const clientCount = 4;
@@ -94,25 +93,13 @@ async function exchange(client: RedisConnection, requests: string[][]) {
 
 async function startRedis(flags: readonly string[]): Promise<string> {
   const port = await freePort();
-  const server = spawn('redis-server', [
-    '--bind',
-    '127.0.0.1',
-    '--port',
-    `${port}`,
-    '--save',
-    '',
-    ...flags,
-  ]);
-  onTestFinished(() => void server.kill());
-  let output = '';
-  server.stdout.on('data', (chunk) => (output += chunk));
-  await expect.poll(() => output, patiently).toContain('Ready to accept connections');
+  const words = ['redis-server', '--bind', '127.0.0.1', '--port', `${port}`, '--save', ''];
+  await new Program([...words, ...flags]).printed('Ready to accept connections');
   return `redis://127.0.0.1:${port}`;
 }
 
 async function startPeers(count: number, hasPassword: boolean): Promise<(string | undefined)[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = scratchFolder();
   const redisPasswordFile = hasPassword ? join(folder, 'password') : undefined;
   if (redisPasswordFile) writeFileSync(redisPasswordFile, password);
   const [connect, urls]: [string[], (string | undefined)[]] = [[], []];

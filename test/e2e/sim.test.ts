@@ -1,20 +1,11 @@
 /** `lab sim` and `lab fuzz` as people and programs use them. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { planCharactersMax } from '@hearsay/simulator/plans/plan';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { root } from '../markdown.js';
-import { pollUntil } from './classic-harness.js';
+import { beforeEach, expect, test } from 'vitest';
+import { root, scratchFolder } from '../kit/folders.js';
+import { until } from '../kit/until.js';
 import { Session } from './documents-harness.js';
 
 const lab = `node ${join(root, 'packages/lab/bin/lab.js')}`;
@@ -22,12 +13,8 @@ let folder: string;
 let session: Session;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-sim-'));
+  folder = scratchFolder();
   session = new Session();
-});
-afterEach(async () => {
-  await session.end();
-  rmSync(folder, { recursive: true });
 });
 
 test('the same command gives the same trace, and the last line is JSON', async () => {
@@ -167,12 +154,7 @@ test('Ctrl-C ends a run, and its log files say what happened until then', async 
   const running = session.start(`exec ${lab} sim --peers 5 --for 200h --trace story`, folder);
   const log = join(folder, 'story/peerlog_6001.txt');
   // The file is there from the first record on; what it says comes later, in large pieces.
-  await pollUntil(
-    'the log file',
-    () => existsSync(log),
-    30_000,
-    () => running.transcript(),
-  );
+  await until('the log file', () => existsSync(log), { transcript: () => running.transcript() });
   expect(await running.interrupt()).toBe(130);
   const lines = readFileSync(log, 'utf8').split('\n');
   expect(lines.pop()).toBe('');

@@ -13,9 +13,10 @@ import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { ControlClient } from '@hearsay/service/cli/control-client';
 import type { AgentEvent } from '@hearsay/service/types';
 import { expect, onTestFailed, onTestFinished, test, vi } from 'vitest';
+import { skipFor } from '../kit/missing-tools.js';
+import type { Program } from '../kit/programs.js';
 import { Markdown } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
-import { type Host, hearsay, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
+import { type Host, hearsay, ipAt, Lan, whyNoHosts } from './hosts.js';
 
 const [commandLine = ''] = new Markdown('docs/guides/production.md').blocks
   .flatMap(({ lines }) => lines)

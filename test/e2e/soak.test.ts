@@ -1,19 +1,15 @@
 /**
  * One run of `npm run soak` with a suspended peer. documents.test.ts runs one with a killed peer.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { runSoakOnce } from '@hearsay/cluster/start/soak';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../kit/folders.js';
 
 let logDir: string;
 
 beforeEach(() => {
-  logDir = mkdtempSync(join(tmpdir(), 'soak-'));
+  logDir = scratchFolder();
 });
-
-afterEach(() => rmSync(logDir, { recursive: true }));
 
 test('A11: every seed that lists a suspended peer removes it, and no other', async () => {
   // A busy machine may be late. The simulator's tests check the time limit, in virtual time.

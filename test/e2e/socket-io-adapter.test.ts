@@ -5,17 +5,17 @@
 import { join } from 'node:path';
 import { io } from 'socket.io-client';
 import { expect, onTestFinished, test } from 'vitest';
-import { Markdown, root } from '../markdown.js';
-import { freePort } from '../ports.js';
-import { Program } from './hosts.js';
+import { root } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { Program } from '../kit/programs.js';
+import { Markdown } from '../markdown.js';
 
-const patiently = { timeout: 60_000, interval: 50 };
 const script = join(root, 'examples/socket-io-adapter/server.js');
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index);
 
 async function startServer(words: readonly string[]) {
   const program = new Program([process.execPath, script, ...words]);
-  await program.printed('stdout');
+  await program.printed();
   return Object.assign(program, { words, url: /http:\S+/.exec(program.stdout)?.[0] as string });
 }
 
@@ -70,7 +70,7 @@ class Client {
   }
 
   async untilRoomHas(...names: string[]): Promise<void> {
-    await expect.poll(() => this.ask('who'), patiently).toEqual(names);
+    await expect.poll(() => this.ask('who')).toEqual(names);
   }
 }
 
@@ -98,24 +98,24 @@ test('rooms, acknowledgements, fetchSockets and order hold while one of three se
   expect(await a.ask('poll')).toEqual(['b', 'c']);
   for (const client of [a, b, c]) client.say(contents.slice(0, 300));
   const first = contents.slice(0, 300);
-  await expect.poll(() => c.heard, patiently).toEqual({ a: first, b: first });
-  await expect.poll(() => [a.heard.c, b.heard.c], patiently).toEqual([first, first]);
+  await expect.poll(() => c.heard).toEqual({ a: first, b: first });
+  await expect.poll(() => [a.heard.c, b.heard.c]).toEqual([first, first]);
 
   // The third server has counted its client for this poll, and dies before the client answers.
   c.votes = false;
   const countedPoll = a.ask('poll');
-  await expect.poll(() => c.polls, patiently).toBe(2);
+  await expect.poll(() => c.polls).toBe(2);
   expect(await a.ask('who')).toEqual(['a', 'b', 'c']);
   for (const client of [a, b, c]) client.say(contents.slice(300, 600));
-  await expect.poll(() => a.heard.c?.length, { ...patiently, interval: 1 }).toBeGreaterThan(300);
+  await expect.poll(() => a.heard.c?.length, { interval: 1 }).toBeGreaterThan(300);
   await servers[2].end('SIGKILL');
   const answers = Promise.all([countedPoll, b.ask('poll'), a.ask('who'), b.ask('who')]);
   for (const client of [a, b]) client.say(contents.slice(600));
   expect(await answers).toEqual([['b'], ['a'], ['a', 'b'], ['a', 'b']]);
 
-  await expect.poll(() => [a.heard.b, b.heard.a], patiently).toEqual([contents, contents]);
+  await expect.poll(() => [a.heard.b, b.heard.a]).toEqual([contents, contents]);
   // Both survivors get the same messages of the killed server, and none is missing in between.
-  await expect.poll(() => a.heard.c?.length === b.heard.c?.length, patiently).toBe(true);
+  await expect.poll(() => a.heard.c?.length === b.heard.c?.length).toBe(true);
   for (const { heard } of [a, b]) expect(heard.c).toEqual(contents.slice(0, heard.c?.length));
 
   const restarted = await startServer(servers[2].words);

@@ -15,12 +15,11 @@ import type { Peer } from 'hearsay';
 import { Server, type ServerOptions } from 'socket.io';
 import { Manager } from 'socket.io-client';
 import { expect, onTestFinished, test } from 'vitest';
-import { root } from '../markdown.js';
-import { skipFor } from '../missing-tools.js';
+import { root } from '../kit/folders.js';
+import { skipFor } from '../kit/missing-tools.js';
 
 const require = createRequire(import.meta.url);
 const { createPeer }: typeof import('hearsay') = require('hearsay');
-const patiently = { timeout: 60_000, interval: 20 };
 const path = 'examples/socket-io-adapter/adapter.js';
 
 function load(source: string): (peer: Peer) => ServerOptions['adapter'] {
@@ -49,7 +48,7 @@ async function startServer(others: readonly { peer: Peer }[] = [], createAdapter
   peer.on('warning', (warning) => warnings.push(warning));
   const dynamic = io.of(/^\/.+/s);
   await once(http.listen(0, '127.0.0.1'), 'listening');
-  await expect.poll(() => io.sockets.adapter.serverCount(), patiently).toBe(others.length + 1);
+  await expect.poll(() => io.sockets.adapter.serverCount()).toBe(others.length + 1);
   const url = `http://127.0.0.1:${(http.address() as AddressInfo).port}`;
   return { peer, io, dynamic, errors, warnings, url };
 }
@@ -57,7 +56,7 @@ async function startServer(others: readonly { peer: Peer }[] = [], createAdapter
 async function startPair(createAdapter = today) {
   const a = await startServer();
   const b = await startServer([a], createAdapter);
-  await expect.poll(() => a.io.sockets.adapter.serverCount(), patiently).toBe(2);
+  await expect.poll(() => a.io.sockets.adapter.serverCount()).toBe(2);
   return [a, b] as const;
 }
 
@@ -180,10 +179,10 @@ test('requests are complete in a namespace that is new, or has just been cleaned
   const staying = await startClient(a, '/team');
   for (const round of [1, 2]) {
     const leaving = await startClient(b, '/team');
-    await expect.poll(() => counts.length, patiently).toBe(2 * round);
+    await expect.poll(() => counts.length).toBe(2 * round);
     leaving.socket.close();
-    await expect.poll(() => counts.length, patiently).toBe(2 * round + 1);
-    await expect.poll(() => staying.got.length, patiently).toBe(round);
+    await expect.poll(() => counts.length).toBe(2 * round + 1);
+    await expect.poll(() => staying.got.length).toBe(round);
     expect(await a.io.of('/team').fetchSockets()).toHaveLength(1);
   }
   expect(counts).toEqual([1, 2, 1, 2, 1]);
@@ -203,7 +202,7 @@ test('a value that cannot be sent is reported, and stops nothing else', async ()
   a.io.emit('value', 'fine');
 
   expect(await a.io.fetchSockets()).toMatchObject([{ id: client.socket.id }]);
-  await expect.poll(() => client.got, patiently).toEqual([['fine']]);
+  await expect.poll(() => client.got).toEqual([['fine']]);
   expect([a.errors.length, b.errors.length]).toEqual([9, 1]);
 });
 
@@ -221,7 +220,7 @@ test('a server survives malformed messages and a closed peer', async () => {
   await b.peer.close();
   await startClient(b, '/late');
   b.io.emit('value', 'local');
-  await expect.poll(() => client.got, patiently).toEqual([['local']]);
+  await expect.poll(() => client.got).toEqual([['local']]);
   expect(b.errors).toMatchObject([{ code: 'CLOSED' }]);
   expect(await b.io.fetchSockets()).toHaveLength(1);
 });
@@ -237,7 +236,7 @@ test('servers with the first version of the adapter work together with new ones'
   const clients = await Promise.all(servers.map((server) => startClient(server, '/chat')));
   const bytes = Buffer.from('abc');
   for (const { io } of servers) {
-    await expect.poll(() => io.of('/chat').fetchSockets(), patiently).toHaveLength(3);
+    await expect.poll(() => io.of('/chat').fetchSockets()).toHaveLength(3);
     const answers = await io.of('/chat').timeout(60_000).emitWithAck('value', bytes);
     expect(answers).toEqual([bytes, bytes, bytes]);
   }

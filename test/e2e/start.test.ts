@@ -1,69 +1,42 @@
 /** `lab start`, which `npm start` runs: its output, and that all its processes end with it. */
-import {
-  type ChildProcess,
-  type ChildProcessWithoutNullStreams,
-  spawn,
-  spawnSync,
-} from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { portState } from '@hearsay/cluster/ports/port-state';
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../ports.js';
+import { beforeEach, expect, test } from 'vitest';
+import { root, scratchFolder } from '../kit/folders.js';
+import { freePort } from '../kit/ports.js';
+import { commands, Program } from '../kit/programs.js';
 
 const ip = '127.0.0.1';
-const lab = fileURLToPath(new URL('../../packages/lab/bin/lab.js', import.meta.url));
 let folder: string;
 let seedPorts: number[];
 let config: string;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'start-'));
+  folder = scratchFolder();
   seedPorts = [await freePort(), await freePort(), await freePort()];
   config = join(folder, 'config.txt');
   writeFileSync(config, seedPorts.map((port) => `${ip}:${port}\n`).join(''));
 });
 
-afterEach(() => rmSync(folder, { recursive: true }));
-
-interface Run {
-  readonly child: ChildProcess;
-  stdout: string;
-  stderr: string;
-  /** Resolves with the exit code. */
-  readonly ended: Promise<number | null>;
-}
-
 function words(...more: string[]): string[] {
   return ['start', '--config', config, '--log-dir', join(folder, 'logs'), ...more];
 }
 
-function startLab(...more: string[]): Run {
-  return runOf(spawn(process.execPath, [lab, ...words(...more)], { cwd: folder }));
-}
-
-function runOf(child: ChildProcessWithoutNullStreams): Run {
-  const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
-  const run: Run = { child, stdout: '', stderr: '', ended };
-  child.stdout.on('data', (text) => {
-    run.stdout += text;
-  });
-  child.stderr.on('data', (text) => {
-    run.stderr += text;
-  });
-  return run;
+function startLab(...more: string[]): Program {
+  return new Program([...commands.lab, ...words(...more)], { cwd: folder });
 }
 
 /** The process ids of the nodes that were reported as started. */
-function nodesOf(run: Run): number[] {
+function nodesOf(run: Program): number[] {
   return [...run.stdout.matchAll(/started \(process (\d+)\)/g)].map(([, pid]) => Number(pid));
 }
 
-async function untilListening(run: Run, nodes: number): Promise<number[]> {
-  await expect.poll(() => nodesOf(run).length, { timeout: 20_000 }).toBe(nodes);
+async function untilListening(run: Program, nodes: number): Promise<number[]> {
+  await expect.poll(() => nodesOf(run).length).toBe(nodes);
   return nodesOf(run);
 }
 
@@ -85,7 +58,7 @@ async function seedsAreGone(): Promise<boolean> {
 test('with --kill-one a peer dies, is reported, removed and replaced', async () => {
   const run = startLab('--kill-one', '--json');
   const isReplaced = () => / started peer \S+ in place of/.test(run.stderr);
-  await expect.poll(isReplaced, { timeout: 60_000 }).toBe(true);
+  await expect.poll(isReplaced).toBe(true);
   run.child.kill('SIGINT');
   expect(await run.ended).toBe(0);
   const summary = JSON.parse(run.stdout);
@@ -104,7 +77,7 @@ test('with --kill-one a peer dies, is reported, removed and replaced', async () 
 
 test('with --transport tls all connections are encrypted, and the network forms', async () => {
   const run = startLab('--transport', 'tls', '--peers', '2', '--json');
-  await expect.poll(() => run.stderr, { timeout: 60_000 }).toMatch(/ 2 peers · messages [1-9]/);
+  await expect.poll(() => run.stderr).toMatch(/ 2 peers · messages [1-9]/);
   run.child.kill('SIGINT');
   expect(await run.ended).toBe(0);
   const { formedAfterMs, logs } = JSON.parse(run.stdout);
@@ -118,7 +91,7 @@ test('with --transport tls all connections are encrypted, and the network forms'
 
 test('with --format literal the messages have no port, and each peer has an IP', async () => {
   const run = startLab('--format', 'literal', '--peers', '2', '--json');
-  await expect.poll(() => run.stderr, { timeout: 60_000 }).toMatch(/ 2 peers · messages [1-9]/);
+  await expect.poll(() => run.stderr).toMatch(/ 2 peers · messages [1-9]/);
   run.child.kill('SIGINT');
   expect(await run.ended).toBe(0);
   const lastLog = readFileSync(join(folder, JSON.parse(run.stdout).logs.at(-1)), 'utf8');
@@ -159,16 +132,11 @@ test.each(['SIGINT', 'SIGTERM'] as const)(
 );
 
 test('one Ctrl-C through npm counts once: the nodes complete their logs, and a summary follows', async () => {
-  const root = fileURLToPath(new URL('../..', import.meta.url));
-  const child = spawn('npm', ['start', '--', ...words('--peers', '2').slice(1)], {
-    cwd: root,
-    detached: true,
-  });
-  const run = runOf(child);
+  const npmStart = ['npm', 'start', '--', ...words('--peers', '2').slice(1)];
+  const run = new Program(npmStart, { cwd: root, isGroup: true });
   const nodes = await untilListening(run, 5);
   // A terminal signals all of its foreground's processes, and npm passes the signal on once more.
-  process.kill(-(child.pid as number), 'SIGINT');
-  expect(await run.ended).toBe(0);
+  expect(await run.end('SIGINT')).toBe(0);
   expect(living(nodes)).toEqual([]);
   expect(run.stdout).toMatch(/\nmessages {4}\d+ made.*\n/);
   // At a second Ctrl-C the nodes would have been killed before their last word.
@@ -179,7 +147,7 @@ test('one Ctrl-C through npm counts once: the nodes complete their logs, and a s
 
 test('Ctrl-C before everything has started leaves no process behind', async () => {
   const run = startLab('--peers', '12');
-  await expect.poll(() => nodesOf(run).length, { timeout: 20_000 }).toBeGreaterThan(0);
+  await expect.poll(() => nodesOf(run).length).toBeGreaterThan(0);
   run.child.kill('SIGINT');
   expect(await run.ended).toBe(0);
   expect(living(nodesOf(run))).toEqual([]);
@@ -191,7 +159,7 @@ test('when it is killed, its nodes end as well', async () => {
   await untilListening(run, 5);
   run.child.kill('SIGKILL');
   await run.ended;
-  await expect.poll(seedsAreGone, { timeout: 10_000 }).toBe(true);
+  await expect.poll(seedsAreGone).toBe(true);
 });
 
 test('it ends when the reader of its output has ended', async () => {
@@ -239,7 +207,7 @@ test.each([
 const hasScript = spawnSync('script', ['--version']).stdout?.includes('util-linux') === true;
 
 test.runIf(hasScript)('in a terminal of 40 columns no line wraps', () => {
-  const command = ['stty cols 40 rows 24; exec', process.execPath, lab, ...words('--for', '2s')];
+  const command = ['stty cols 40 rows 24; exec', ...commands.lab, ...words('--for', '2s')];
   const { status, stdout } = spawnSync('script', ['-qec', command.join(' '), '/dev/null'], {
     encoding: 'utf8',
     cwd: folder,
@@ -258,16 +226,15 @@ test.runIf(hasScript)('in a terminal of 40 columns no line wraps', () => {
 });
 
 /** A command on a terminal of its own, on which the test types. */
-function onTerminal(command: string): Run & { type: (keys: string) => void } {
-  const env = { ...process.env, TERM: 'xterm', NO_COLOR: '1', PS1: '$ ' };
-  const child = spawn('script', ['-qec', command, '/dev/null'], { cwd: folder, env });
+function onTerminal(command: string): Program & { type: (keys: string) => void } {
+  const variables = { TERM: 'xterm', NO_COLOR: '1', PS1: '$ ' };
   // With its terminal all that was started there goes, what stands still as well.
-  onTestFinished(() => void child.kill('SIGKILL'));
-  return Object.assign(runOf(child), { type: (keys: string) => void child.stdin.write(keys) });
+  const run = new Program(['script', '-qec', command, '/dev/null'], { cwd: folder, variables });
+  return Object.assign(run, { type: (keys: string) => void run.child.stdin.write(keys) });
 }
 
 function startOnTerminal(...more: string[]): ReturnType<typeof onTerminal> {
-  return onTerminal(`exec "${[process.execPath, lab, ...words(...more)].join('" "')}"`);
+  return onTerminal(`exec "${[...commands.lab, ...words(...more)].join('" "')}"`);
 }
 
 function startShell(): ReturnType<typeof onTerminal> {
@@ -279,8 +246,8 @@ const interrupt = '\u0003';
 
 test.runIf(hasScript)('Ctrl-Z returns to the shell, and fg shows the table again', async () => {
   const run = startShell();
-  const says = (text: string) => expect.poll(() => run.stdout, { timeout: 20_000 }).toContain(text);
-  run.type(`"${[process.execPath, lab, ...words('--peers', '1')].join('" "')}"\n`);
+  const says = (text: string) => expect.poll(() => run.stdout).toContain(text);
+  run.type(`"${[...commands.lab, ...words('--peers', '1')].join('" "')}"\n`);
   await says('3 seeds · 1 peer');
   run.type(suspend);
   await says('Stopped');
@@ -288,7 +255,7 @@ test.runIf(hasScript)('Ctrl-Z returns to the shell, and fg shows the table again
   run.type('echo the shell says $((40 + 2))\n');
   await says('the shell says 42');
   run.type('fg\n');
-  await expect.poll(() => run.stdout.split('\x1b[?1049h').length, { timeout: 20_000 }).toBe(3);
+  await expect.poll(() => run.stdout.split('\x1b[?1049h').length).toBe(3);
   run.type(interrupt);
   await says('delivered   ');
   expect(await seedsAreGone()).toBe(true);
@@ -298,7 +265,7 @@ test.runIf(hasScript)('Ctrl-Z returns to the shell, and fg shows the table again
 
 test.runIf(hasScript)('Ctrl-Z suspends a peer with its parent process, such as npx', async () => {
   const run = startShell();
-  const says = (text: string) => expect.poll(() => run.stdout, { timeout: 20_000 }).toContain(text);
+  const says = (text: string) => expect.poll(() => run.stdout).toContain(text);
   const peer = fileURLToPath(new URL('../../packages/peer/bin/peer.js', import.meta.url));
   // The second command keeps sh from making way for the first.
   run.type(`sh -c '"${process.execPath}" ${peer} --config ${config} --log-dir ${folder}; true'\n`);
@@ -310,7 +277,7 @@ test.runIf(hasScript)('Ctrl-Z suspends a peer with its parent process, such as n
   run.type('echo the shell says $((40 + 2))\n');
   await says('the shell says 42');
   run.type('fg\n');
-  await expect.poll(() => run.stdout, { timeout: 20_000 }).toMatch(/fg.*half a li/s);
+  await expect.poll(() => run.stdout).toMatch(/fg.*half a li/s);
   run.type('ne\n');
   await says('half a line"');
   run.type(interrupt);
@@ -321,7 +288,7 @@ test.runIf(hasScript)('Ctrl-Z suspends a peer with its parent process, such as n
 
 test.runIf(hasScript)('Ctrl-C works after a page of text was pasted', async () => {
   const run = startOnTerminal('--peers', '1');
-  await expect.poll(() => run.stdout, { timeout: 20_000 }).toContain('3 seeds · 1 peer');
+  await expect.poll(() => run.stdout).toContain('3 seeds · 1 peer');
   run.type('a line that was pasted\n'.repeat(500));
   run.type('\u0003');
   expect(await run.ended).toBe(0);
@@ -330,9 +297,9 @@ test.runIf(hasScript)('Ctrl-C works after a page of text was pasted', async () =
 
 test.runIf(hasScript)('a paused terminal (Ctrl-S) does not pause the network', async () => {
   const run = startOnTerminal('--peers', '1', '--for', '4s');
-  await expect.poll(() => run.stdout, { timeout: 20_000 }).toContain('3 seeds');
+  await expect.poll(() => run.stdout).toContain('3 seeds');
   run.type('\u0013');
-  await expect.poll(seedsAreGone, { timeout: 20_000 }).toBe(true);
+  await expect.poll(seedsAreGone).toBe(true);
   run.type('\u0011');
   expect(await run.ended).toBe(0);
   expect(run.stdout).toContain('delivered   ');

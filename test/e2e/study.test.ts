@@ -1,10 +1,9 @@
 /** The command `lab study`. packages/studies/test runs every study. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { studies } from '@hearsay/studies/studies';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { root } from '../markdown.js';
+import { beforeEach, expect, test } from 'vitest';
+import { root, scratchFolder } from '../kit/folders.js';
 import { Session } from './documents-harness.js';
 
 const lab = `node ${join(root, 'packages/lab/bin/lab.js')}`;
@@ -12,12 +11,8 @@ let folder: string;
 let session: Session;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-study-'));
+  folder = scratchFolder();
   session = new Session();
-});
-afterEach(async () => {
-  await session.end();
-  rmSync(folder, { recursive: true });
 });
 
 test('the same command writes the same table and figure with any number of threads', async () => {
@@ -61,7 +56,7 @@ test('it reports a folder that it cannot write before it runs anything', async (
 
 test('Ctrl-C ends a study, which writes no files', async () => {
   const running = session.start(`exec ${lab} study loss`, folder);
-  await running.untilPrinted(/Delivery under packet loss/);
+  await running.printed(/Delivery under packet loss/);
   expect(await running.interrupt(), running.transcript()).toBe(130);
   expect(existsSync(join(folder, 'studies'))).toBe(false);
 });

@@ -1,34 +1,24 @@
 /** Networks whose links are encrypted, as the programs make them with `--transport tls`. */
-import { execFile } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, readFileSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { isFingerprint } from '@hearsay/common/fingerprint';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../kit/folders.js';
+import { commands, runToEnd } from '../kit/programs.js';
 import { RealNetwork } from './real-network.js';
 
-const launcher = fileURLToPath(new URL('../../packages/peer/bin/peer.js', import.meta.url));
 let network: RealNetwork;
 let folder: string;
 
 beforeEach(() => {
   network = new RealNetwork();
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-tls-'));
-});
-afterEach(async () => {
-  await network.end();
-  rmSync(folder, { recursive: true });
+  folder = scratchFolder();
 });
 
 /** Runs `peer` to its end, in a folder of the test's own. */
-function peer(...words: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, [launcher, ...words], { cwd: folder }, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : error.code, stdout, stderr });
-    });
-  });
+function peer(...words: string[]) {
+  return runToEnd([...commands.peer, ...words], { cwd: folder });
 }
 
 test('a seed and three peers register, gossip and are listed, each known by its key', async () => {
@@ -82,7 +72,7 @@ test('peer keygen writes a key for its owner alone, never over another, and name
   if (process.platform !== 'win32') expect(statSync(key).mode & 0o777).toBe(0o600);
   const before = readFileSync(key, 'utf8');
   const again = await peer('keygen');
-  expect(again).toMatchObject({ code: 2, stdout: '' });
+  expect(again).toMatchObject({ exit: 2, stdout: '' });
   expect(again.stderr).toMatch(/^peer keygen: .*peer\.key: it already exists.*--key\n$/);
   expect(readFileSync(key, 'utf8')).toBe(before);
 });
@@ -99,6 +89,6 @@ test.each([
   await peer('keygen');
   chmodSync(join(folder, 'peer.key'), 0o644);
   const begun = await peer('--connect', '127.0.0.1:9', ...flags);
-  expect(begun).toMatchObject({ code: 2, stdout: '' });
+  expect(begun).toMatchObject({ exit: 2, stdout: '' });
   expect(begun.stderr.split('\n')).toEqual([expect.stringContaining(`peer: ${line}`), '']);
 });

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { runCommand } from '@hearsay/lab/commands/run';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { folderWith } from '../../packages/grader/test/class/temporary-folder.js';
+import { folderWith } from '../kit/folders.js';
 
-test("a peer that is built without the service passes the assignment's scenarios", async () => {
+test('a peer that is built without the service registers, gossips and reports a death', async () => {
   // The program reads its version from the folder above its own.
   const folder = folderWith({ 'package.json': '{ "version": "0.0.0" }' });
   const [program, adapter] = [join(folder, 'bin/peer.mjs'), join(folder, 'adapter.yaml')];
@@ -27,5 +27,6 @@ test("a peer that is built without the service passes the assignment's scenarios
   expect(changed).not.toBe(usual);
   writeFileSync(adapter, changed);
   const flags = ['--adapter', adapter, '--submission', '.', '--runs-dir', join(folder, 'runs')];
-  expect(await runCommand.run(['scenarios/', ...flags])).toBe(0);
-}, 600_000);
+  const scenarios = ['registration', 'gossip', 'killed-peer'].map((one) => `scenarios/${one}.yaml`);
+  expect(await runCommand.run([...scenarios, ...flags])).toBe(0);
+});

@@ -10,11 +10,15 @@ const [node = process.execPath, ...words] = process.argv.slice(2);
 const project = fs.mkdtempSync(join(tmpdir(), 'hearsay user-'));
 const npm = (command, cwd) => execSync(`npm ${command} --loglevel error`, { cwd }).toString();
 
+function pack() {
+  const printed = npm(`pack --pack-destination "${project}"`, new URL('../..', import.meta.url));
+  return `./${printed.trim().split('\n').at(-1)}`;
+}
+
 try {
-  const packed = npm(`pack --pack-destination "${project}"`, new URL('../..', import.meta.url));
-  const archive = packed.trim().split('\n').at(-1);
+  const archive = process.env.PACKED_ARCHIVE ?? pack();
   fs.writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
-  npm(`install --prefer-offline --legacy-peer-deps --no-audit ./${archive}`, project);
+  npm(`install --prefer-offline --legacy-peer-deps --no-audit "${archive}"`, project);
   fs.copyFileSync(new URL('installed.js', import.meta.url), join(project, 'installed.js'));
   // Wine cannot give a Unix pipe to a program, so all standard streams are files.
   const report = join(project, 'report.txt');

@@ -1,9 +1,9 @@
 /** The stand-ins for peers on real sockets. They listen until their process exits. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../../../test/ports.js';
+import { expect, test } from 'vitest';
+import { freePort } from '../../../test/kit/ports.js';
+import { Program } from '../../../test/kit/programs.js';
 
 const program = `
 import { listenAsPeers } from '@hearsay/bench/systems/answering-peers';
@@ -16,19 +16,16 @@ test.runIf(process.platform === 'linux')(
   'a peer keeps answering probes after a killed seed has reset its connection',
   async () => {
     const port = await freePort();
-    const peer = spawn(process.execPath, ['--input-type=module', '-e', program, `${port}`], {
-      cwd: import.meta.dirname,
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    onTestFinished(() => void peer.kill());
-    const [ip] = await once(peer.stdout, 'data');
+    const words = [process.execPath, '--input-type=module', '-e', program, `${port}`];
+    const peer = new Program(words, { cwd: import.meta.dirname });
+    const ip = await peer.printed(/.+/);
     for (let probes = 0; probes < 3; probes += 1) {
-      const socket = connect(port, `${ip}`);
+      const socket = connect(port, ip);
       socket.write('Liveness Request:1769938200.000:127.0.0.1:5001\n');
       const [reply] = await once(socket, 'data');
       expect(`${reply}`).toMatch(/^Liveness Reply:/);
       await once(socket.resetAndDestroy(), 'close');
     }
-    expect(peer.exitCode).toBeNull();
+    expect(peer.child.exitCode).toBeNull();
   },
 );

@@ -1,18 +1,17 @@
 /** The process of a trial returns an answer, or the reason why it has none. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { measureInChild } from '@hearsay/bench/trial-process';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 
 const trial = { name: 'pace', size: 'quick', point: { nodes: 3 } } as const;
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-child-'));
+  folder = scratchFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs a program as the child process. */
 function ask(program: string): Promise<unknown> {

@@ -1,7 +1,7 @@
 /** The same tests for `hearsay` and `hearsay/testing`. */
 import { getEventListeners, once } from 'node:events';
 import { describe, expect, test } from 'vitest';
-import { freePort } from '../../../test/ports.js';
+import { freePort } from '../../../test/kit/ports.js';
 import { AbortError, ListenError, type Message, PublishError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { modes, numbers, pair, portOf, real, textsOf, type World } from './nodes.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { onTestFinished, test } from 'vitest';
-import { freePort } from '../../../test/ports.js';
+import { freePort } from '../../../test/kit/ports.js';
 import { real } from './nodes.js';
 
 /** After `loseTarget`, the proxy acts as if the process behind it had been killed. */

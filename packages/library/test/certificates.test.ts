@@ -3,12 +3,11 @@ import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { createIssued, type IssuedCertificate } from '../../runtime/test/keys/certificates.js';
-import { scratchFolder } from '../../runtime/test/scratch.js';
 import { createPeer, type PeerOptions } from '../src/index.js';
 
 vi.setConfig({ testTimeout: 90_000 });
-const patiently = { timeout: 60_000 };
 
 const root = await createIssued('EC', 'root', undefined, { isAuthority: true, days: [-1, 90] });
 const secondsOf = ({ cert }: IssuedCertificate) =>
@@ -34,7 +33,7 @@ test('the first expiry is a figure, which follows a renewal with another type of
   const expiry = () => peer.stats().certificateExpiryTimestampSeconds;
   expect(expiry()).toBe(secondsOf(first));
   renew(await createIssued('RSA', 'node', root, { days: [-1, 365] }));
-  await expect.poll(expiry, patiently).toBe(secondsOf(root));
+  await expect.poll(expiry).toBe(secondsOf(root));
   const other = await start(first, root.cert, { connect: [peer.address] });
   await other.peer.ready({ members: 2, timeout: '60s' });
 });
@@ -52,7 +51,7 @@ test.each([undefined, 'shop'])(
     );
     const cause = 'refuses the certificate of this node, which is from an authority';
     const whyNotReady = () => peer.ready({ timeout: '100ms' }).catch(({ message }) => message);
-    await expect.poll(whyNotReady, patiently).toContain(`(other-secret); the other node ${cause}`);
+    await expect.poll(whyNotReady).toContain(`(other-secret); the other node ${cause}`);
     expect(warnings).toContainEqual(expect.stringContaining(cause));
     expect(member.warnings).toContainEqual(expect.stringContaining('lacks an intermediate'));
   },

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { peerFolders, socketPath } from '@hearsay/runtime/control/socket-files';
 import { system } from '@hearsay/runtime/system/system';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { scratchFolder } from '../../runtime/test/scratch.js';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { ConnectError, type ConnectedPeer, connectPeer, type Message } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { numbers, portOf, real, textsOf } from './nodes.js';

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { scratchFolder } from '../../runtime/test/scratch.js';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { connectPeer, type LogDetails } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { warningOf } from '../src/warnings.js';

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { serveHttp } from '@hearsay/runtime/http/serve-http';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../../../test/ports.js';
+import { freePort } from '../../../test/kit/ports.js';
 import { real } from './nodes.js';
 
 async function get(port: number, path: string, method = 'GET'): Promise<string> {

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { scratchFolder } from '../../runtime/test/scratch.js';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import {
   ConfigError,
   type MapChange,

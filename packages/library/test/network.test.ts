@@ -1,8 +1,6 @@
 /** `hearsay/testing`: time, faults and replay. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { type PeerOptions, TimeoutError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { modes, numbers, pair, textsOf } from './nodes.js';
@@ -162,8 +160,7 @@ test('A16: seeds that decide by majority list a peer only once most of them run'
 });
 
 test('a seed with `dataDir` has its members again after it was closed', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'hearsay-data-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = scratchFolder();
   const network = createNetwork();
   await expect(network.createSeed({ dataDir })).rejects.toThrow('give one with `port`');
   const first = await network.createSeed({ port: 5001, dataDir });

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, expectTypeOf, test } from 'vitest';
 import winston from 'winston';
-import { root } from '../../../test/markdown.js';
-import { scratchFolder } from '../../runtime/test/scratch.js';
+import { root, scratchFolder } from '../../../test/kit/folders.js';
 import { type PeerFlags, shippedDeclaration } from '../src/flag-options.js';
 import { ConfigError, type Duration, HearsayError, type PeerOptions } from '../src/index.js';
 import { peerOptionNames, seedOptionNames } from '../src/node-options.js';
@@ -145,7 +144,7 @@ test.runIf(existsSync('/proc/self/fd'))(
     await expect(real.createPeer({ ...options, logDir: join(knownPeers, 'x') })).rejects.toThrow(
       'cannot write logs',
     );
-    await expect.poll(count, { timeout: 10_000 }).toBeLessThanOrEqual(before);
+    await expect.poll(count).toBeLessThanOrEqual(before);
   },
 );
 

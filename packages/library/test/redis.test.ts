@@ -1,23 +1,14 @@
 /** The option `redis`, with real sockets. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { RedisConnection } from '../../../test/redis-connection.js';
+import { expect, test } from 'vitest';
+import { scratchFile } from '../../../test/kit/folders.js';
+import { RedisConnection } from '../../../test/kit/redis-connection.js';
 import { ConfigError, ListenError, type PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { real, textsOf } from './nodes.js';
 
 const lan = { profile: 'lan', host: '127.0.0.1', redis: 0 } as const;
 const start = (options: PeerOptions = {}) => real.createPeer({ ...lan, ...options });
-
-function fileWith(content: string | Buffer): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'password'), content);
-  return join(folder, 'password');
-}
 
 test('programs and Redis clients hear each other, and a program only on its own topics', async () => {
   const first = await start({ topics: ['user:é'] });
@@ -101,7 +92,7 @@ test.each<[string, string | Buffer]>([
   ['from PowerShell', Buffer.from('\ufeffpä ss\r\n', 'utf16le')],
   ['with blank lines', '\npä ss \n\n'],
 ])('a password file %s admits the clients that give the password', async (_, content) => {
-  const { redisUrl } = await start({ redisPasswordFile: fileWith(content) });
+  const { redisUrl } = await start({ redisPasswordFile: scratchFile(content) });
   const client = new RedisConnection(redisUrl);
   expect(await client.call('subscribe', 'n')).toMatch(/^-NOAUTH/);
   expect(await client.call('auth', 'pa ss')).toMatch(/^-WRONGPASS/);
@@ -112,10 +103,10 @@ test.each<[RegExp, () => PeerOptions]>([
   [/add `redisPasswordFile`/, () => ({ redis: '0.0.0.0:0' })],
   [/add `redisPasswordFile`/, () => ({ redis: '[::]:6379' })],
   [/add `redisPasswordFile`/, () => ({ redis: '127.example.org:6379' })],
-  [/it is empty/, () => ({ redisPasswordFile: fileWith(' \n') })],
-  [/several lines/, () => ({ redisPasswordFile: fileWith('a\nb') })],
-  [/no such file/, () => ({ redisPasswordFile: `${fileWith('')}.missing` })],
-  [/needs `redis`/, () => ({ redis: undefined, redisPasswordFile: fileWith('a') })],
+  [/it is empty/, () => ({ redisPasswordFile: scratchFile(' \n') })],
+  [/several lines/, () => ({ redisPasswordFile: scratchFile('a\nb') })],
+  [/no such file/, () => ({ redisPasswordFile: `${scratchFile('')}.missing` })],
+  [/needs `redis`/, () => ({ redis: undefined, redisPasswordFile: scratchFile('a') })],
   [/like 6379/, () => ({ redis: 'redis://localhost' })],
 ])('the start fails with %s, even in a simulated network', async (message, options) => {
   const started = createNetwork().createPeer({ ...lan, ...options() });

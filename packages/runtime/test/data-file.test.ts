@@ -2,8 +2,8 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { openLines } from './line-file.js';
-import { scratchFolder } from './scratch.js';
 
 const disk = vi.hoisted(() => ({
   errorOf: undefined as ((call: string, values: unknown[]) => string | false) | undefined,

@@ -1,10 +1,10 @@
 /** A command can be interrupted whatever it waits for. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { folderWith } from '../../grader/test/class/temporary-folder.js';
+import { folderWith } from '../../../test/kit/folders.js';
+import { Program } from '../../../test/kit/programs.js';
 
 test('a command that waits for a file that never opens can be interrupted', async () => {
   const pipe = join(folderWith(), 'pipe');
@@ -16,6 +16,6 @@ test('a command that waits for a file that never opens can be interrupted', asyn
     import { endNow } from ${JSON.stringify(module)};
     open(${JSON.stringify(pipe)}, 'r', () => {});
     stat('.', endNow);`;
-  const child = spawn(process.execPath, ['--input-type=module', '-e', script]);
-  expect(await once(child, 'exit')).toEqual([null, 'SIGINT']);
+  const { ended } = new Program([process.execPath, '--input-type=module', '-e', script]);
+  expect(await ended).toBe('SIGINT');
 });

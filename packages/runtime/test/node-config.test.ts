@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { failure, success } from '@hearsay/common/result';
 import { describe, expect, test } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { readConfigFile } from '../src/node-config.js';
-import { scratchFolder } from './scratch.js';
 
 const read = (path: string) => readConfigFile(path);
 

@@ -4,14 +4,15 @@ import { chmodSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
+import { until } from '../../../test/kit/until.js';
 import { trustOfSecret } from '../src/keys/admission.js';
 import { type Credentials, makeCredentials, verifyCertificate } from '../src/keys/credentials.js';
 import { newSecret } from '../src/keys/secrets.js';
 import { realMachine } from '../src/machine.js';
 import { credentialsFor } from '../src/node-credentials.js';
 import { createIssued, type IssuedCertificate } from './keys/certificates.js';
-import { openNode, until } from './observed-node.js';
-import { scratchFolder } from './scratch.js';
+import { openNode } from './observed-node.js';
 
 type Flags = Partial<Parameters<typeof credentialsFor>[0]>;
 

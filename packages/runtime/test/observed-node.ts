@@ -131,11 +131,6 @@ export async function listenOnLoopback(server: Server): Promise<Address> {
   return { ip: '127.0.0.1', port };
 }
 
-/** Waits up to a minute, since some tests write a quarter of a million lines. */
-export async function until(condition: () => boolean): Promise<void> {
-  await vi.waitFor(() => expect(condition()).toBe(true), { timeout: 60_000, interval: 2 });
-}
-
 /** Blocks the event loop. */
 export function busyWait(durationMs: number): void {
   const endMs = performance.now() + durationMs;

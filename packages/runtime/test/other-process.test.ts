@@ -1,7 +1,7 @@
 /** Which nodes end when their terminal is closed or their parent process ends. */
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../test/kit/until.js';
 import { isAlive } from '../src/system/processes.js';
-import { until } from './observed-node.js';
 import {
   canOpenTerminal,
   inTerminal,

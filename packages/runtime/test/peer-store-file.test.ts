@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   appendFileSync,
@@ -16,9 +15,10 @@ import { join } from 'node:path';
 import { fingerprintOf } from '@hearsay/common/fingerprint';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
-import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
+import { Program } from '../../../test/kit/programs.js';
 import { openPeerStoreFile } from '../src/files/peer-store-file.js';
-import { scratchFolder } from './scratch.js';
 
 const fingerprint = fingerprintOf(Buffer.from('one'));
 const one = { id: '127.0.0.1:8081', fingerprint };
@@ -136,9 +136,9 @@ describe('a file that is refused and not changed', () => {
     const script = 'require("fs").openSync(process.argv[1], "a"); console.log("open")';
     const start = async (opens: string) => {
       const args = ['-e', `${script}; setInterval(() => {}, 1000)`, opens];
-      const other = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-      onTestFinished(() => void other.kill('SIGKILL'));
-      await once(other.stdout, 'data');
+      const program = new Program([process.execPath, ...args]);
+      await program.printed();
+      const other = program.child;
       const text = readFileSync(path, 'utf8');
       writeFileSync(path, text.replace(/# Process \d+/, `# Process ${other.pid}`));
       return other;

@@ -3,8 +3,9 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test } from 'vitest';
-import { connectClient, listenOnLoopback, until } from './observed-node.js';
-import { scratchFolder } from './scratch.js';
+import { scratchFolder } from '../../../test/kit/folders.js';
+import { until } from '../../../test/kit/until.js';
+import { connectClient, listenOnLoopback } from './observed-node.js';
 import {
   canOpenTerminal,
   inTerminal,

@@ -1,12 +1,14 @@
 /** Starts nodes of a test as processes, run from the sources, and reads what they write. */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Limits } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
-import { afterAll, beforeAll, onTestFinished } from 'vitest';
-import { until } from './observed-node.js';
-import { scratchFolder } from './scratch.js';
+import { beforeAll } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
+import { Program } from '../../../test/kit/programs.js';
+import { until } from '../../../test/kit/until.js';
 import type { Behaviour } from './spawned-node-main.js';
 import { transpiledPackages } from './transpiled.js';
 
@@ -14,7 +16,6 @@ let packages: string;
 beforeAll(() => {
   packages = transpiledPackages('spawned-node-main.ts');
 });
-afterAll(() => rmSync(packages, { recursive: true }));
 
 /** A process and its output. */
 export interface SpawnedNode {
@@ -59,28 +60,15 @@ export function spawnNode(behaviour: Behaviour, options: SpawnedNodeOptions = {}
   const limitWords = Object.entries(limits).map(([name, value]) => `${name}=${value}`);
   const words = [script, behaviour, logDir, host, `${port}`, role, quiet ? 'quiet' : ''];
   words.push(...limitWords);
-  const [command, ...rest] = wrapCommand?.(
-    `exec "${[process.execPath, ...words].join('" "')}"`,
-  ) ?? [process.execPath, ...words];
-  const child = spawn(command, rest, { env: { ...process.env, FORCE_COLOR: '0' } });
-  let [out, err] = ['', ''];
-  const read = () => {
-    child.stdout.on('data', (chunk) => {
-      out += chunk;
-    });
-  };
-  if (options.unread !== true) read();
-  child.stderr.on('data', (chunk) => {
-    err += chunk;
-  });
-  const ended = new Promise<number | string | null>((resolve) => {
-    child.once('exit', (code, signal) => resolve(code ?? signal));
-  });
-  onTestFinished(async () => {
-    child.kill('SIGKILL');
-    await ended;
-  });
-  return { child, logDir, read, out: () => out, err: () => err, ended };
+  const direct = [process.execPath, ...words];
+  const command = wrapCommand?.(`exec "${direct.join('" "')}"`) ?? direct;
+  const program = new Program(command, { variables: { FORCE_COLOR: '0' } });
+  const { child } = program;
+  if (options.unread) child.stdout.pause();
+  // Unlike `program.ended`, this does not wait until the output has been read.
+  const ended = once(child, 'exit').then(([code, signal]) => code ?? signal);
+  const read = () => void child.stdout.resume();
+  return { child, logDir, read, out: () => program.stdout, err: () => program.stderr, ended };
 }
 
 /** The path of its log file; undefined before it exists. */

@@ -3,12 +3,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ShellCommand } from '@hearsay/common/node/shell';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { readProcess } from '../src/process/process-entry.js';
 import { isAlive } from '../src/system/processes.js';
 import { systemShell } from '../src/system-shell.js';
-import { scratchFolder } from './scratch.js';
-
-const patiently = { timeout: 20_000 };
 
 function start(text: string, more: Partial<ShellCommand> = {}, wantsMore = true) {
   const printed = { stdout: '', stderr: '' };
@@ -24,7 +22,7 @@ function start(text: string, more: Partial<ShellCommand> = {}, wantsMore = true)
   onTestFinished(() => running.abandon());
   /** The process ID that the command prints. */
   const pid = async () => {
-    await expect.poll(() => printed.stdout, patiently).toMatch(/^\d+\n/);
+    await expect.poll(() => printed.stdout).toMatch(/^\d+\n/);
     const id = Number.parseInt(printed.stdout, 10);
     onTestFinished(() => void (runs(id) && process.kill(id, 'SIGKILL')));
     return id;
@@ -83,7 +81,7 @@ describe.runIf(process.platform !== 'win32')('with /bin/sh', () => {
     const child = await pid();
     running.end();
     expect(await problem).toBe('ended by SIGTERM');
-    await expect.poll(() => runs(child), patiently).toBe(false);
+    await expect.poll(() => runs(child)).toBe(false);
   });
 
   test('a command has ended when its shell exits, and its daemon can go on printing', async () => {
@@ -97,7 +95,7 @@ describe.runIf(process.platform !== 'win32')('with /bin/sh', () => {
     expect(await problem).toBeUndefined();
     running.end();
     writeFileSync(go, '');
-    await expect.poll(() => existsSync(done), patiently).toBe(true);
+    await expect.poll(() => existsSync(done)).toBe(true);
   });
 
   test('a command that floods runs to its end, without this process reading the flood', async () => {
@@ -110,6 +108,6 @@ describe.runIf(process.platform !== 'win32')('with /bin/sh', () => {
     const { running, pid } = start('sleep 600 & echo $!; wait');
     const child = await pid();
     running.abandon();
-    await expect.poll(() => runs(child), patiently).toBe(false);
+    await expect.poll(() => runs(child)).toBe(false);
   });
 });

@@ -2,23 +2,14 @@
  * Compiles the current sources for child processes of tests: a build may be missing or old, and a
  * child that compiles for itself takes a second to start.
  */
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import ts from 'typescript';
-
-const root = join(import.meta.dirname, '../../..');
+import { root, scratchFolder } from '../../../test/kit/folders.js';
 
 /** Makes a folder with the packages `common` and `runtime`, and a script from the tests. */
 export function transpiledPackages(script: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-transpiled-'));
+  const folder = scratchFolder();
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   for (const part of ['common/src', 'runtime/src', 'runtime/test']) {

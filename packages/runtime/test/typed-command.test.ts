@@ -1,17 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { typedCommand } from '../src/process/typed-command.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'hearsay-path-'));
+const folder = scratchFolder();
 const linked = join(folder, 'bin');
 const local = join(folder, 'node_modules', '.bin');
 for (const place of [linked, local]) {
   mkdirSync(place, { recursive: true });
   writeFileSync(join(place, 'hearsay'), '');
 }
-afterAll(() => rmSync(folder, { recursive: true }));
 
 test('a user with hearsay on the path gets commands as the manual writes them', () => {
   expect(typedCommand('lab check', { PATH: linked })).toBe('hearsay lab check');

@@ -1,7 +1,8 @@
 /** The estimate of clock offsets, against the simulator, which knows the true time of each line. */
 import type { PlanInput } from '@hearsay/simulator/plans/plan';
 import { expect, test } from 'vitest';
-import { address, folderWith, open, quickPeers, simulate } from './sample-logs.js';
+import { folderWith } from '../../../test/kit/folders.js';
+import { address, open, quickPeers, simulate } from './sample-logs.js';
 
 const jump = (node: string, jumpMs: number, atMs = 0, rate = 1) =>
   ({ kind: 'clock', atMs, node, jumpMs, rate }) as const;

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { formatJsonLine, parseLogLine } from '@hearsay/common/log/log-line';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { Network } from '../src/model/network.js';
 import type { Recording } from '../src/model/recording.js';
 import type { LinesQuery } from '../src/model/source.js';
@@ -19,7 +20,6 @@ import { eventOfLogLine } from '../src/read/log-line-event.js';
 import { openFolder } from '../src/read/open-folder.js';
 import {
   address,
-  folderWith,
   linked,
   logLine,
   made,

@@ -1,12 +1,12 @@
 /** The sentence above the map, and the messages that travel over it. */
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { dotsMax, Flights, hopMs } from '../src/model/flights.js';
 import { episodesIn, Narrator, sentenceOf } from '../src/model/narration.js';
 import { Network } from '../src/model/network.js';
 import { firstWaveOf, type Spread, spreadOf } from '../src/model/spread.js';
 import {
   address,
-  folderWith,
   logLine,
   made,
   networkOf,

@@ -1,13 +1,13 @@
 /** What the page concludes from logs, compared with what the simulator did. */
 import type { SeedLoss } from '@hearsay/common/reasons';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { accusationsIn, judge } from '../src/model/accusation.js';
 import { Network } from '../src/model/network.js';
 import { compareSeeds } from '../src/model/seed-lists.js';
 import { spreadOf } from '../src/model/spread.js';
 import {
   address,
-  folderWith,
   headlineAt,
   linked,
   logLine,

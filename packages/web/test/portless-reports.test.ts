@@ -2,10 +2,11 @@
 import { formatLogLine } from '@hearsay/common/log/log-line';
 import { TestCluster, type TestClusterOptions } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { accusationsIn, decisionsOf, judge, originOf } from '../src/model/accusation.js';
 import { notableMarks } from '../src/model/narration.js';
 import { Network } from '../src/model/network.js';
-import { address, folderWith, logLine, made, open, started } from './sample-logs.js';
+import { address, logLine, made, open, started } from './sample-logs.js';
 
 function storiesIn(network: Network) {
   const stories = accusationsIn(network).map((one) => ({

@@ -1,8 +1,9 @@
 /** How the page judges dead reports by the lines of the seeds. */
 import type { ReportRefusal } from '@hearsay/common/reasons';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { accusationsIn, decisionsOf, judge, originOf } from '../src/model/accusation.js';
-import { address, folderWith, logLine, made, networkOf, open, started } from './sample-logs.js';
+import { address, logLine, made, networkOf, open, started } from './sample-logs.js';
 
 const [peer, outsider, from] = [address(6001), address(7000), address(40_966)];
 

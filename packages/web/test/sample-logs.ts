@@ -1,12 +1,9 @@
 /** Folders of logs for tests: from the simulator, which knows the truth, or from single records. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { formatLogLine } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { type PlanInput, planSchema } from '@hearsay/simulator/plans/plan';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';
-import { onTestFinished } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { headlineOf } from '../src/model/headline.js';
 import { Network } from '../src/model/network.js';
 import type { Run } from '../src/read/events-file.js';
@@ -15,17 +12,6 @@ import { openFolder } from '../src/read/open-folder.js';
 export const startMs = Date.UTC(2026, 1, 1, 9, 30);
 export const address = (port: number): string => `127.0.0.1:${port}`;
 export const quickPeers = { gossipIntervalMs: 1_000, gossipCount: 0, livenessIntervalMs: 1_000 };
-
-/** It is removed after the test. */
-export function folderWith(files: Readonly<Record<string, string | Buffer>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'web-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  for (const [name, contents] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), contents);
-  }
-  return folder;
-}
 
 /** The log files of a run, and the true time of each line by its ID. */
 export function simulate(plan: PlanInput) {

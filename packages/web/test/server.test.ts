@@ -2,8 +2,9 @@
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { serve } from '../src/server.js';
-import { folderWith, open, started } from './sample-logs.js';
+import { open, started } from './sample-logs.js';
 
 async function start(port: number | undefined = 0) {
   const folder = await open(

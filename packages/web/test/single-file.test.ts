@@ -1,9 +1,10 @@
 /** The page as one file: what it holds, and what it leaves out. */
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { type PageData, packedSource } from '../src/model/packed-run.js';
 import type { Run } from '../src/read/events-file.js';
 import { singleFile } from '../src/single-file.js';
-import { folderWith, linked, open, quickPeers, simulate, started, startMs } from './sample-logs.js';
+import { linked, open, quickPeers, simulate, started, startMs } from './sample-logs.js';
 
 const { files } = simulate({
   peers: 20,

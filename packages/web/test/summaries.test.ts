@@ -1,17 +1,9 @@
 /** The moment at which the page opens, its headline after an end, and its sentence on the seeds. */
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../test/kit/folders.js';
 import { headlineOf } from '../src/model/headline.js';
 import { agreementOf, compareSeeds } from '../src/model/seed-lists.js';
-import {
-  address,
-  folderWith,
-  headlineAt,
-  logLine,
-  networkOf,
-  open,
-  started,
-  startMs,
-} from './sample-logs.js';
+import { address, headlineAt, logLine, networkOf, open, started, startMs } from './sample-logs.js';
 
 /** @param logs by port: the lines after the start. */
 async function networkWith(logs: Record<number, string>, decide = 'alone') {

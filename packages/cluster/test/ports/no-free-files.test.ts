@@ -1,7 +1,6 @@
 /** A claim of ports in a process that really has no file descriptors left. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { runWell } from '../../../../test/kit/programs.js';
 
 /**
  * Ten nodes need three lock ports, and then each tests a port of its own. The program leaves too
@@ -45,7 +44,7 @@ test.skipIf(process.platform === 'win32').each([
   async (_, freeFiles) => {
     const command = 'ulimit -n 128; exec "$0" --input-type=module -e "$1"';
     const words = ['-c', command, process.execPath, programWith(freeFiles)];
-    const { stdout } = await promisify(execFile)('sh', words, { cwd: import.meta.dirname });
+    const { stdout } = await runWell(['sh', ...words], { cwd: import.meta.dirname });
     expect(JSON.parse(stdout)).toEqual({ refusal: 'EMFILE', ok: true });
   },
 );

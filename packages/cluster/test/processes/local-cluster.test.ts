@@ -1,11 +1,11 @@
-import { spawn } from 'node:child_process';
-import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { freePort } from '../../../../test/ports.js';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { freePort } from '../../../../test/kit/ports.js';
+import { Program } from '../../../../test/kit/programs.js';
 import { portState } from '../../src/ports/port-state.js';
 import { LocalCluster } from '../../src/processes/local-cluster.js';
 import type { NodeProcess } from '../../src/processes/node-process.js';
@@ -21,7 +21,7 @@ let cluster: LocalCluster;
 let range: { ip: string; portFrom: number };
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'fleet-'));
+  folder = scratchFolder();
   range = { ip, portFrom: await freePort() };
   entries = [];
   endedNodes = [];
@@ -31,7 +31,6 @@ beforeEach(async () => {
 afterEach(async () => {
   vi.unstubAllEnvs();
   await cluster.end();
-  rmSync(folder, { recursive: true });
 });
 
 function createCluster(behaviour: Behaviour): LocalCluster {
@@ -212,7 +211,7 @@ test('nodes exit when their parent process is killed', async () => {
      const stdio = ['ignore', 'ignore', 'ignore', 'ipc'];
      spawn(process.execPath, words, { stdio, detached: true });`,
   );
-  const parent = spawn(process.execPath, [parentScript]);
+  const parent = new Program([process.execPath, parentScript]).child;
   cluster = new LocalCluster({ config: 'none', logDir: folder });
   const log = new LogTail(join(folder, `peerlog_${port}.txt`));
   const events: string[] = [];
@@ -227,7 +226,7 @@ test('nodes exit when their parent process is killed', async () => {
   expect(await cluster.waitUntil(hasLogged('stopped'), 20_000)).toBe(true);
   log.close();
   // The process ends shortly after that line.
-  await expect.poll(() => portState({ ip, port }), { timeout: 20_000 }).toBe('free');
+  await expect.poll(() => portState({ ip, port })).toBe('free');
 });
 
 function listenOn(port: number): Promise<Server> {

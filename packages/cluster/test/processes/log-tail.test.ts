@@ -1,20 +1,18 @@
-import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import fc from 'fast-check';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { LogTail } from '../../src/processes/node-process.js';
 
 let folder: string;
 let path: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'log-tail-'));
+  folder = scratchFolder();
   path = join(folder, 'peerlog_1.txt');
 });
-
-afterEach(() => rmSync(folder, { recursive: true }));
 
 function entry(reason: string): LogEntry {
   const record = { event: 'stopped', reason } as const;

@@ -1,9 +1,7 @@
 /** The runs from which an adapter is drafted. No program runs here. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { success } from '@hearsay/common/result';
-import { afterAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { type AdaptOptions, adaptSubmission } from '../../src/adapt/adapt-submission.js';
 import type { Death } from '../../src/adapt/watch.js';
 import { type Notation, notations, talkIn } from './notations.js';
@@ -12,8 +10,7 @@ const { isolated } = vi.hoisted(() => ({ isolated: vi.fn() }));
 vi.mock('../../src/program/sandbox/namespace.js', () => ({ isolated }));
 vi.mock('../../src/run/suite-run.js', () => ({ runSuite: async () => [] }));
 
-const folder = mkdtempSync(join(tmpdir(), 'hearsay-adapt-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder();
 
 const talk = talkIn(notations['lines with fractions of seconds'] as Notation);
 const silent = { ...talk, pieces: talk.pieces.filter((_, at) => talk.kinds[at] !== 'dead-node') };

@@ -1,7 +1,7 @@
 /** Whether `lab adapt` gets one submission or a class. */
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { isClassFolder } from '../../src/adapt/adapt-class.js';
-import { folderWith } from '../class/temporary-folder.js';
 
 const program = {
   'seed.py': 'import sys\nport = sys.argv[1]\nlisten(port)\n',

@@ -1,8 +1,8 @@
 /** How programs are started is found out by starting them. */
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, test as sequential, vi } from 'vitest';
+import { expect, test as sequential, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { findStart, type StartKeys, withOwnIps } from '../../src/adapt/find-start.js';
 import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
 import { readProject } from '../../src/program/submission/project-text.js';
@@ -11,17 +11,11 @@ import { readProject } from '../../src/program/submission/project-text.js';
 const test = sequential.concurrent;
 vi.setConfig({ testTimeout: 180_000 });
 
-const folders: string[] = [];
-afterAll(() => {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
-});
-
 async function startOf(
   files: Readonly<Record<string, string>>,
   tried: string[] = [],
 ): Promise<StartKeys | string> {
-  const folder = mkdtempSync(join(tmpdir(), 'start-'));
-  folders.push(folder);
+  const folder = scratchFolder();
   const submission = join(folder, 'mine');
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(submission, name)), { recursive: true });

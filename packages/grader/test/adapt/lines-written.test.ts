@@ -1,12 +1,12 @@
 /** The lines of a watched program are those that its nodes have written, and no older ones. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { folderMark, linesWritten } from '../../src/adapt/lines-written.js';
 
 test('a log that the submission contains goes on, and a flood is cut', () => {
-  const root = mkdtempSync(join(tmpdir(), 'written-'));
+  const root = scratchFolder();
   const [folder, submission] = [join(root, 'run'), join(root, 'mine')];
   mkdirSync(join(folder, 'seed-1'), { recursive: true });
   mkdirSync(submission);
@@ -24,7 +24,6 @@ test('a log that the submission contains goes on, and a flood is cut', () => {
     ...{ folder, submission, nodes: ['seed 1'], changed: ['seeds.txt'] },
     ownText: (text) => text,
   });
-  rmSync(root, { recursive: true });
   expect(lines[0]).toEqual({ node: 'seed 1', file: 'out.log', line: 3, text: 'a new line' });
   // The next run has another folder.
   expect(lines[1]?.text).toBe(`${folderMark}/seed.py:7: another`);
@@ -33,7 +32,7 @@ test('a log that the submission contains goes on, and a flood is cut', () => {
 });
 
 test('logs are found in any folder, a table is none, and one in a buffer is marked', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'written-'));
+  const folder = scratchFolder();
   const files = {
     'seed-1/logs/seeds/all.log': 'whole\n',
     'seed-1/built.lst': 'the same\n',
@@ -51,7 +50,6 @@ test('logs are found in any folder, a table is none, and one in a buffer is mark
     ...{ folder, submission: join(folder, 'mine'), nodes: ['seed 1', 'peer 1'], changed: [] },
     ownText: (text) => text,
   });
-  rmSync(folder, { recursive: true });
   expect(lines.map(({ file, isUnfinished }) => [file, isUnfinished])).toEqual([
     ['output.csv', undefined],
     ['logs/seeds/all.log', undefined],

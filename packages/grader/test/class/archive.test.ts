@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { create, Header } from 'tar';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { extractArchive } from '../../src/class/uploads/archive.js';
-import { folderWith } from './temporary-folder.js';
 import { type ZipEntry, zipOf } from './zip.js';
 
 const link = 0o120777;

@@ -6,6 +6,7 @@ import { basename, join, relative } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { classPage } from '../../src/class/class-page.js';
 import { DurationEstimator, formatRoughly } from '../../src/class/duration-estimator.js';
 import { type ClassRow, marksTable, rowOf } from '../../src/class/marks-table.js';
@@ -20,7 +21,6 @@ import { gradeView } from '../../src/report/grade-view.js';
 import { gradePage } from '../../src/report/page.js';
 import { structureOf } from '../report/markup.js';
 import { hostileTexts, sampleGrade } from '../report/sample-reports.js';
-import { folderWith } from './temporary-folder.js';
 
 const twoPrograms = 'seed: { run: python3 seed.py }\npeer: { run: python3 -u peer.py }\n';
 

@@ -1,12 +1,12 @@
 /** A class of real programs that are copies of the reference submission, and a small rubric. */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { type ClassOptions, gradeClass } from '../../src/class/grade-class.js';
 import type { ClassRow } from '../../src/class/marks-table.js';
 import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
 import { type GradingSetup, loadGradingSetup } from '../../src/report/grading-setup.js';
 import { referenceFolder } from '../selftest/reference/reference-network.js';
-import { folderWith } from './temporary-folder.js';
 
 const scenario = `title: A peer registers
 network: { seeds: 1, peers: 2, messages: 1 }

@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { lockFolder } from '../../src/class/folder-lock.js';
 
 test('a folder is locked by one lab until its process ends', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'claim-'));
+  const folder = scratchFolder();
   const file = join(folder, 'grading.pid');
   const first = lockFolder(folder);
   expect(first.ok).toBe(true);
@@ -17,5 +17,4 @@ test('a folder is locked by one lab until its process ends', () => {
   expect(next.ok).toBe(true);
   if (next.ok) next.value();
   expect(readdirSync(folder)).toEqual([]);
-  rmSync(folder, { recursive: true });
 });

@@ -11,10 +11,10 @@ import {
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { CorrectionsFile } from '../../src/class/review/corrections-file.js';
 import type { Correction } from '../../src/grade/grade.js';
 import { hostileTexts } from '../report/sample-reports.js';
-import { folderWith } from './temporary-folder.js';
 
 const registers = { id: 'registers', item: 'It registers', points: 5, shownBy: [] };
 const logs = { id: 'logs', item: 'It logs', formerly: ['It writes'], points: 2, shownBy: [] };

@@ -5,12 +5,12 @@ import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { CorrectionsFile } from '../../src/class/review/corrections-file.js';
 import { readQuestions } from '../../src/class/review/questions.js';
 import { serveReview } from '../../src/class/review/review-server.js';
 import { sourceSearch } from '../../src/class/review/source-lines.js';
 import { hostileName, sampleRubric, writeSampleResults } from './sample-results.js';
-import { folderWith } from './temporary-folder.js';
 
 async function sampleQuestions() {
   const out = folderWith();

@@ -1,19 +1,16 @@
 /** Before a class is graded, each program is tried in a network of the kind it was written for. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { checkStart } from '../../src/class/start-check.js';
 import { loadAdapter } from '../../src/program/adapters/load-adapter.js';
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'tried-'));
+  folder = scratchFolder();
 });
-
-afterEach(() => rmSync(folder, { recursive: true }));
 
 test.runIf(process.platform === 'linux').each(['reference', 'reference-graph', 'reference-files'])(
   '%s starts',

@@ -4,11 +4,11 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
 import { folderNames, parseFileName } from '../../src/class/uploads/student-names.js';
 import { unpackSubmission } from '../../src/class/uploads/unpack-submission.js';
 import { ownAdapterFile } from '../../src/program/submission/program-folder.js';
-import { folderWith } from './temporary-folder.js';
 import { zipOf } from './zip.js';
 
 test.each([

@@ -2,7 +2,7 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { expect, type TestContext, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { copyWarnings } from '../../src/course/copies.js';
 import { loadProgramFile, starterFolder } from '../../src/course/program-file.js';
 import { handoutOf } from '../../src/course/student-files.js';
@@ -11,8 +11,8 @@ import { sumOf } from '../../src/grade/grade.js';
 import { loadRubric } from '../../src/grade/rubric.js';
 import { courseOf, solutionWith } from './solution.js';
 
-function rubricOf(context: TestContext, content: string | Buffer) {
-  const file = join(solutionWith(context), 'ours.yaml');
+function rubricOf(content: string | Buffer) {
+  const file = join(solutionWith(), 'ours.yaml');
   writeFileSync(file, content);
   return loadRubric(file);
 }
@@ -26,9 +26,9 @@ test.each(editions)('the handout of %i has only its own rules, on two pages', (e
   expect(sumOf(course.stages, ({ points }) => points)).toBe(edition === 2026 ? 120 : 100);
 });
 
-test('a course file from Windows sets the points, and puts hidden stages last', (context) => {
+test('a course file from Windows sets the points, and puts hidden stages last', () => {
   const text = '\ufeffedition: "2024"\r\npoints:\r\n  framing: 1.5\r\nhidden:\r\n- framing\r\n';
-  const rubric = rubricOf(context, Buffer.from(text, 'utf16le'));
+  const rubric = rubricOf(Buffer.from(text, 'utf16le'));
   expect(rubric.ok && rubric.value.items.at(-1)).toMatchObject({ id: 'framing', points: 1.5 });
   expect(rubric.ok && rubric.value.course?.edition).toBe(2024);
 });
@@ -39,23 +39,22 @@ test.for([
   ['edition: 2025\npoints: { seeds-vote: 3 }', 2, 'seeds-vote'],
   ['edition: 2025\nversion: 2', 2, '1'],
   ['edition: 2025\nstages: [{ id: a, file: a.mjs, title: A, about: B, points: 1 }]', 2, 'a.mjs'],
-] as const)('the course file %j is refused at its line', ([text, line, named], context) => {
-  expect(rubricOf(context, text)).toMatchObject({
+] as const)('the course file %j is refused at its line', ([text, line, named]) => {
+  expect(rubricOf(text)).toMatchObject({
     error: [{ line, fix: expect.stringContaining(named) }],
   });
 });
 
-test("a submission without program.yaml gets its starter's commands", (context) => {
-  const folder = solutionWith(context);
+test("a submission without program.yaml gets its starter's commands", () => {
+  const folder = solutionWith();
   rmSync(join(folder, 'program.yaml'));
   expect(loadProgramFile(folder)).toMatchObject({
     value: { peer: { run: ['python3', 'peer.py'] } },
   });
 });
 
-test('a copy is found in spite of new names, comments and layout', (context) => {
+test('a copy is found in spite of new names, comments and layout', () => {
   const folder = solutionWith(
-    context,
     ['peer.py', 'neighbor', 'friend'],
     ['peer.py', 'link', 'c'],
     ['peer.py', ':\n', ':  # mine\n\n'],

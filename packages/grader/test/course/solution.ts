@@ -1,8 +1,7 @@
 /** Copies of the course's solution, and a way to run stages against them. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { testFolder } from '../../src/course/own-folder.js';
 import {
   courseFolder,
@@ -16,9 +15,8 @@ export type Change = readonly [file: string, text: string, by: string];
 
 export const withVotes: Change = ['program.yaml', '.py\n', '.py --votes\n'];
 
-export function solutionWith(context: TestContext, ...changes: readonly Change[]): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay solution '));
-  context.onTestFinished(() => rmSync(folder, { recursive: true }));
+export function solutionWith(...changes: readonly Change[]): string {
+  const folder = scratchFolder('hearsay solution ');
   cpSync(join(courseFolder, 'solution'), folder, { recursive: true });
   for (const [file, text, by] of changes) {
     const source = readFileSync(join(folder, file), 'utf8');

@@ -6,13 +6,12 @@ import { stageLines } from '../../src/course/stage-lines.js';
 import { defects } from './defects.js';
 import { courseOf, failuresOf, play, solutionWith, withVotes } from './solution.js';
 
-test('the solution passes every stage of 2026', async (context) => {
-  expect(failuresOf(await play(solutionWith(context, withVotes), undefined, 2026))).toEqual({});
+test('the solution passes every stage of 2026', async () => {
+  expect(failuresOf(await play(solutionWith(withVotes), undefined, 2026))).toEqual({});
 });
 
-test('literal forms, CRLF, all seeds and the weakest power law pass every stage', async (context) => {
+test('literal forms, CRLF, all seeds and the weakest power law pass every stage', async () => {
   const folder = solutionWith(
-    context,
     ['peer.py', '{ME}:GOSSIP', '127.0.0.1:'],
     ['peer.py', '}:{ME}"', '}:127.0.0.1"'],
     ['node.py', 'text.encode() + b"\\n"', 'text.encode() + b"\\r\\n"'],
@@ -26,10 +25,9 @@ test('literal forms, CRLF, all seeds and the weakest power law pass every stage'
   expect(failuresOf(await play(folder))).toEqual({});
 });
 
-test('only 2024 allows a report without the port, and only 2025 demands a power law', async (context) => {
+test('only 2024 allows a report without the port, and only 2025 demands a power law', async () => {
   const search = 'if "Dead" in line: peers[:] = [peer for peer in peers if probe(peer)]';
   const folder = solutionWith(
-    context,
     ['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1'],
     [
       'seed.py',
@@ -43,15 +41,14 @@ test('only 2024 allows a report without the port, and only 2025 demands a power 
   expect(Object.keys(failuresOf(await play(folder, ids, 2025)))).toEqual(ids);
 });
 
-test('a report without the port fails if the seed cannot find the dead peer', async (context) => {
-  const folder = solutionWith(context, ['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1']);
+test('a report without the port fails if the seed cannot find the dead peer', async () => {
+  const folder = solutionWith(['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1']);
   const [report] = await play(folder, ['three-misses'], 2024);
   expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: 'A12' }]);
 });
 
-test('a peer may be slow, probe before it connects, and log more', async (context) => {
+test('a peer may be slow, probe before it connects, and log more', async () => {
   const folder = solutionWith(
-    context,
     ['program.yaml', 'peer:\n', 'peer:\n  build: python3 -m py_compile *.py\n'],
     [
       'seed.py',
@@ -74,19 +71,15 @@ test('every stage has a defect that it must find', () => {
   );
 });
 
-test.for(defects)(
-  'the stage %s fails a program that %s',
-  async ([id, , rule, ...change], context) => {
-    const hasVotes = rule === 'A16';
-    const folder = solutionWith(context, change, ...(hasVotes ? [withVotes] : []));
-    const [report] = await play(folder, [id], hasVotes ? 2026 : 2025);
-    expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: rule || undefined }]);
-  },
-);
+test.for(defects)('the stage %s fails a program that %s', async ([id, , rule, ...change]) => {
+  const hasVotes = rule === 'A16';
+  const folder = solutionWith(change, ...(hasVotes ? [withVotes] : []));
+  const [report] = await play(folder, [id], hasVotes ? 2026 : 2025);
+  expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: rule || undefined }]);
+});
 
-test('four unrelated mistakes cost their own stages, and no later one', async (context) => {
+test('four unrelated mistakes cost their own stages, and no later one', async () => {
   const folder = solutionWith(
-    context,
     ['seed.py', 'peers.append(peer)', 'peers.insert(0, peer)'],
     ['node.py', 'len(SEEDS) // 2 + 1', '(len(SEEDS) + 1) // 2'],
     ['peer.py', 'background(generate)', ''],
@@ -102,17 +95,13 @@ test('four unrelated mistakes cost their own stages, and no later one', async (c
 test.for([
   ['a missing line end', 'b""', /your seed → A .*no \\n at the end/],
   ['invisible characters', 'b"\\x1b\\0 \\n"', /\\u\{1b\}\\u\{0\}\\u\{20\} +←/],
-] as const)('a failure shows %s', async ([, end, shown], context) => {
-  const folder = solutionWith(context, [
-    'node.py',
-    'text.encode() + b"\\n"',
-    `text.encode() + ${end}`,
-  ]);
+] as const)('a failure shows %s', async ([, end, shown]) => {
+  const folder = solutionWith(['node.py', 'text.encode() + b"\\n"', `text.encode() + ${end}`]);
   expect(failuresOf(await play(folder, ['seed-lists']))['seed-lists']?.join('\n')).toMatch(shown);
 });
 
-test("a failure begins with the program's own error and its place", async (context) => {
-  const reports = await play(solutionWith(context, ['seed.py', 'peers.append', 'pears.append']), [
+test("a failure begins with the program's own error and its place", async () => {
+  const reports = await play(solutionWith(['seed.py', 'peers.append', 'pears.append']), [
     'seed-lists',
   ]);
   const style = terminalStyleOf({}, {});
@@ -120,17 +109,15 @@ test("a failure begins with the program's own error and its place", async (conte
   expect(lines[1]).toMatch(/seed\.py:\d+: NameError/);
 });
 
-test('time in which a program computes does not count against it', async (context) => {
+test('time in which a program computes does not count against it', async () => {
   const work = 'import time\nend = time.time() + 2.5\nwhile time.time() < end: pass\npeers: list';
   expect(
-    failuresOf(
-      await play(solutionWith(context, ['seed.py', 'peers: list', work]), ['seed-listens']),
-    ),
+    failuresOf(await play(solutionWith(['seed.py', 'peers: list', work]), ['seed-listens'])),
   ).toEqual({});
 });
 
-test('a program that floods the tester fails', async (context) => {
-  const folder = solutionWith(context, [
+test('a program that floods the tester fails', async () => {
+  const folder = solutionWith([
     'peer.py',
     '    link.send(line)',
     '    while True: link.send(line)',
@@ -138,24 +125,20 @@ test('a program that floods the tester fails', async (context) => {
   expect(Object.keys(failuresOf(await play(folder, ['forwards'])))).toEqual(['forwards']);
 });
 
-test('a peer that does not build costs no stage of the seed', async (context) => {
-  const folder = solutionWith(context, [
-    'program.yaml',
-    'peer:\n',
-    'peer:\n  build: python3 missing.py\n',
-  ]);
+test('a peer that does not build costs no stage of the seed', async () => {
+  const folder = solutionWith(['program.yaml', 'peer:\n', 'peer:\n  build: python3 missing.py\n']);
   expect(failuresOf(await play(folder, ['seed-listens', 'registers']))).toEqual({
     registers: expect.arrayContaining([expect.stringMatching(/can't open file .*missing\.py/)]),
   });
 });
 
-test('an interpreter that the machine lacks is an error, and no failure', async (context) => {
-  const folder = solutionWith(context, ['program.yaml', 'python3', 'no-such-language']);
+test('an interpreter that the machine lacks is an error, and no failure', async () => {
+  const folder = solutionWith(['program.yaml', 'python3', 'no-such-language']);
   await expect(play(folder)).rejects.toThrow('no-such-language');
 });
 
-test('the random seed decides the messages', async (context) => {
-  const folder = solutionWith(context, ['peer.py', 'link.send(line)', 'pass']);
+test('the random seed decides the messages', async () => {
+  const folder = solutionWith(['peer.py', 'link.send(line)', 'pass']);
   const firstMessage = async (rng: number) =>
     /:\d+:GOSSIP\d/.exec(
       `${failuresOf(await play(folder, ['forwards'], 2025, rng)).forwards?.filter((line) => line.startsWith('A'))}`,

@@ -1,10 +1,10 @@
 /** Corrections find their submissions, and none is ignored silently. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { loadCorrections } from '../../src/grade/corrections.js';
 import type { Rubric } from '../../src/grade/rubric.js';
 import { formatProblem } from '../../src/yaml/problem.js';
-import { folderWith } from '../class/temporary-folder.js';
 
 const rubric: Rubric = {
   title: 'Tiny',

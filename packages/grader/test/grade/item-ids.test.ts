@@ -5,6 +5,7 @@ import type { Result } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { classPage } from '../../src/class/class-page.js';
 import { type ClassShard, mergeClass } from '../../src/class/class-shard.js';
 import { updateGrade } from '../../src/class/grade-submission.js';
@@ -16,7 +17,6 @@ import { gradeOf } from '../../src/grade/grade.js';
 import { loadRubric, type Rubric, withoutIds } from '../../src/grade/rubric.js';
 import { asReleased, withoutAdded } from '../../src/run/scenario/added-expectations.js';
 import { loadVariations } from '../../src/selftest/selftest.js';
-import { folderWith } from '../class/temporary-folder.js';
 import { outcome, report, samplePlayed } from '../report/sample-reports.js';
 
 function shipped(name: string): Rubric {

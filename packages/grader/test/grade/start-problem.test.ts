@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { marksTable, rowOf } from '../../src/class/marks-table.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import type { Rubric } from '../../src/grade/rubric.js';
@@ -16,7 +17,6 @@ import { classroomResults, gradescopeResults } from '../../src/report/platform-r
 import { pointsTable } from '../../src/report/points-table.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
 import { parseScenario } from '../../src/run/scenario/load-scenarios.js';
-import { folderWith } from '../class/temporary-folder.js';
 import { outcome, report } from '../report/sample-reports.js';
 
 const parsedAdapter = parseAdapter(

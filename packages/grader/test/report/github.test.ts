@@ -1,10 +1,10 @@
 /** What GitHub gets: the summary of a job, and the result file of Classroom 50. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import type { Grade } from '../../src/grade/grade.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { jobSummary, writeJobSummary } from '../../src/report/job-summary.js';
@@ -58,12 +58,11 @@ test('the summary of a job has the points, and what was expected and seen', () =
 const done = 'done: 3 seeds and 5 peers were started; peer 1 was killed after 5.0 s';
 
 test('the summary says what was done before a failure', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-summary-'));
+  const folder = scratchFolder();
   const file = join(folder, 'summary.md');
   const step = { GITHUB_STEP_SUMMARY: file };
   expect(writeJobSummary(gradeView(sampleGrade(), samplePlayed()), step)).toBeUndefined();
   expect(readFileSync(file, 'utf8').split('\n')).toContain(done);
-  rmSync(folder, { recursive: true });
 });
 
 test('the summary calls an item with a part of its points partly met', () => {
@@ -85,7 +84,7 @@ test('no text of a submission becomes Markdown', () => {
 });
 
 test('the summary is appended to the file that GitHub names, and only there', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-summary-'));
+  const folder = scratchFolder();
   const file = join(folder, 'summary.md');
   writeFileSync(file, 'before\n');
   expect(writeJobSummary(gradeView(sampleGrade()), {})).toBeUndefined();
@@ -95,7 +94,6 @@ test('the summary is appended to the file that GitHub names, and only there', ()
   expect(writeJobSummary(gradeView(sampleGrade()), { GITHUB_STEP_SUMMARY: gone })).toMatch(
     /ENOENT/,
   );
-  rmSync(folder, { recursive: true });
 });
 
 const runner = {

@@ -1,7 +1,6 @@
 /** The events that the lab writes beside a report, as the page reads them back. */
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { accusationsIn, judge } from '@hearsay/web/model/accusation';
 import { headlineOf } from '@hearsay/web/model/headline';
@@ -10,19 +9,14 @@ import { compareSeeds } from '@hearsay/web/model/seed-lists';
 import { spreadOf } from '@hearsay/web/model/spread';
 import type { Run } from '@hearsay/web/read/events-file';
 import { openFolder } from '@hearsay/web/read/open-folder';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import type { RunEvent, WireMessage } from '../../src/history/run-event.js';
 import { eventTextOf } from '../../src/report/event-text.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { writeGrade, writeRun } from '../../src/report/write-report.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
 import { report, sampleGrade } from './sample-reports.js';
-
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'network-page-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
-}
 
 async function runsIn(folder: string): Promise<readonly Run[]> {
   const opened = await openFolder(folder);
@@ -34,7 +28,7 @@ async function shown(events: readonly RunEvent[], more: Partial<ScenarioReport> 
   const starts = ['seed 1', 'peer 1', 'peer 2', 'peer 3'].map(
     (node): RunEvent => ({ atMs: 0, kind: 'started', node }),
   );
-  const folder = newFolder();
+  const folder = scratchFolder();
   writeRun('one', [report('one', { events: [...starts, ...events], ...more })], folder);
   const [{ recording }] = (await runsIn(folder)) as [Run];
   const network = new Network(recording.overview(false));
@@ -59,7 +53,7 @@ function said(atMs: number, from: string, to: string, message: WireMessage): Run
 const gossip = { kind: 'gossip', id: '1 one' } as const;
 
 test('each link of the report to evidence leads to that very event in the page', async () => {
-  const [folder, grade] = [newFolder(), sampleGrade()];
+  const [folder, grade] = [scratchFolder(), sampleGrade()];
   writeGrade(gradeView(grade), folder);
   const runs = await runsIn(folder);
   const links = [
@@ -91,7 +85,7 @@ test('each link of the report to evidence leads to that very event in the page',
 });
 
 test('the folder of one scenario shows only that scenario', async () => {
-  const folder = newFolder();
+  const folder = scratchFolder();
   writeRun('two', [report('first'), report('second', { folder: 'runs/x/second-again' })], folder);
   mkdirSync(join(folder, 'second-again'));
   expect((await runsIn(join(folder, 'second-again'))).map(({ id }) => id)).toEqual(['second']);

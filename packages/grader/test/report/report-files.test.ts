@@ -1,9 +1,9 @@
 /** The report's files for other programs, and how all files are written. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import type { RunEvent } from '../../src/history/run-event.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { classroomResults, gradescopeResults } from '../../src/report/platform-results.js';
@@ -16,18 +16,6 @@ import {
   samplePlayed,
   sampleReports,
 } from './sample-reports.js';
-
-const folders: string[] = [];
-
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-report-'));
-  folders.push(folder);
-  return folder;
-}
-
-afterEach(() => {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
-});
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
@@ -145,7 +133,7 @@ test('GitHub Classroom gets the same points, and an open item as one that could 
 });
 
 test('a graded run writes all files, and a run without a rubric those that need none', () => {
-  const folder = newFolder();
+  const folder = scratchFolder();
   expect(writeGrade(gradeView(sampleGrade()), folder)).toEqual({
     ok: true,
     value: join(folder, 'report.html'),
@@ -163,7 +151,7 @@ test('a graded run writes all files, and a run without a rubric those that need 
   ]);
   const results = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
   expect(results).toEqual(gradescopeResults(gradeView(sampleGrade())));
-  const other = newFolder();
+  const other = scratchFolder();
   expect(writeRun('hearsay', sampleReports(), other).ok).toBe(true);
   expect(readdirSync(other).sort()).toEqual([
     'events.ndjson',
@@ -175,7 +163,7 @@ test('a graded run writes all files, and a run without a rubric those that need 
 });
 
 test('each file for a platform says what was done before a point was lost', () => {
-  const folder = newFolder();
+  const folder = scratchFolder();
   writeGrade(gradeView(sampleGrade(), samplePlayed()), folder);
   const done = 'done: 3 seeds and 5 peers were started; peer 1 was killed after 5.0 s';
   const expected = 'expected: The seeds remove a peer that was reported dead.';
@@ -188,12 +176,12 @@ test('each file for a platform says what was done before a point was lost', () =
 });
 
 test('a missing folder is an error with its reason', () => {
-  const written = writeRun('hearsay', sampleReports(), join(newFolder(), 'gone'));
+  const written = writeRun('hearsay', sampleReports(), join(scratchFolder(), 'gone'));
   expect(written).toMatchObject({ ok: false, error: expect.stringContaining('ENOENT') });
 });
 
 test('the timeline shows a log line once, though it means two events', () => {
-  const folder = newFolder();
+  const folder = scratchFolder();
   const line = { kind: 'logged', node: 'peer 1', file: 'peer-1/log.txt', line: 3, text: 'got x' };
   const received = { ...line, atMs: 5, event: 'received', from: 'peer 2' } as const;
   const events = [received, { ...line, atMs: 6, event: 'ml-entry' }] as RunEvent[];
@@ -205,7 +193,7 @@ test('the timeline shows a log line once, though it means two events', () => {
 });
 
 test('the timeline has a line for each event, up to its limit', () => {
-  const folder = newFolder();
+  const folder = scratchFolder();
   const reports = [...sampleReports(), report('flood', { events: eventsOfRun({ gossipMs: 5 }) })];
   writeRun('hearsay', reports, folder);
   const text = readFileSync(join(folder, 'timeline.txt'), 'utf8');

@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { jobSummary } from '../../src/report/job-summary.js';
 import { studentText } from '../../src/report/student-text.js';
 import { writeGrade } from '../../src/report/write-report.js';
-import { folderWith } from '../class/temporary-folder.js';
 import { outcome, report } from './sample-reports.js';
 
 test.each([

@@ -2,10 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { runSuite } from '../../src/run/suite-run.js';
-import { folderWith } from '../class/temporary-folder.js';
 
 /** Stands for a compiler: the program is what it makes of the source, and logs each call. */
 const compiler = `const fs = require('node:fs');

@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test, vi } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import type { Outcome, ScenarioReport } from '../../src/run/outcome.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { combineRuns, doubtsIn } from '../../src/run/schedule.js';
 import { runSuite } from '../../src/run/suite-run.js';
-import { folderWith } from '../class/temporary-folder.js';
 
 // The load of the machine that runs the tests must not change a verdict.
 vi.mock('../../src/run/host-load.js', async (importOriginal) => ({

@@ -1,16 +1,18 @@
 /** Scenarios run in namespaces of their own where the machine allows that. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
+import { Program } from '../../../../test/kit/programs.js';
+import { until } from '../../../../test/kit/until.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { runSuite } from '../../src/run/suite-run.js';
-import { folderWith } from '../class/temporary-folder.js';
-import { processesWithVariable, waitUntil } from '../program/sandbox/program-runner.js';
+import { processesWithVariable } from '../program/sandbox/program-runner.js';
 
 const user = process.getuid?.() === 0 ? '' : '--user --map-root-user';
 const probe = `unshare ${user} --net --pid --fork --mount-proc ip link set lo up`;
@@ -102,8 +104,7 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
   });
 
   test('a program sees no process outside', async () => {
-    const other = spawn('sh', ['-c', 'read line']);
-    onTestFinished(() => void other.kill());
+    const other = new Program(['sh', '-c', 'read line']).child;
     const source = `if (!require('node:fs').existsSync('/proc/${other.pid}/cmdline')) up();`;
     expect(await run(source)).toMatchObject([passed('namespace')]);
   });
@@ -136,7 +137,7 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
       require('node:fs').writeFileSync('${file}', process.env.HEARSAY_CONTROL_DIR);`;
     vi.stubEnv('STAGE', file);
     const left = () => processesWithVariable(`STAGE=${file}`);
-    return { source, file, left, started: () => waitUntil(() => existsSync(file)) };
+    return { source, file, left, started: () => until(() => existsSync(file)) };
   }
 
   test('an interruption ends the run, and leaves no process and no control folder', async () => {
@@ -162,13 +163,12 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
     });
     const command = fileURLToPath(new URL('../../../lab/bin/lab.js', import.meta.url));
     const words = ['run', 'long.yaml', '--adapter', 'adapter.yaml', '--submission', '.'];
-    const lab = spawn(process.execPath, [command, ...words, '--runs-dir', folderWith()], {
+    const lab = new Program([process.execPath, command, ...words, '--runs-dir', folderWith()], {
       cwd: folder,
-    });
-    onTestFinished(() => void lab.kill('SIGKILL'));
+    }).child;
     await started();
     lab.kill('SIGKILL');
-    await waitUntil(() => left().length === 0);
+    await until(() => left().length === 0);
   });
 });
 

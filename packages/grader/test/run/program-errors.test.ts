@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { gradeView } from '../../src/report/grade-view.js';
@@ -14,7 +15,6 @@ import { programFaultLines } from '../../src/report/scenario-lines.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { runSuite } from '../../src/run/suite-run.js';
-import { folderWith } from '../class/temporary-folder.js';
 import { outcome, report } from '../report/sample-reports.js';
 
 const seed = `import signal, socket, sys, threading

@@ -1,10 +1,10 @@
 /** Real runs of the reference solution are recorded once, and judged again in many ways. */
-import { appendFileSync, cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import type { Adapter } from '../../src/program/adapters/adapter.js';
 import { loadAdapter } from '../../src/program/adapters/load-adapter.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
@@ -15,7 +15,7 @@ import type { Wait } from '../../src/run/step-runner.js';
 import { runSuite, type SuiteRun } from '../../src/run/suite-run.js';
 import { outcomeOf } from './scenario-runner.js';
 
-const root = mkdtempSync(join(tmpdir(), 'replay-'));
+const root = scratchFolder();
 const submission = join(root, 'submission');
 const loaded = loadAdapter(join(projectFolder, 'packages/lab/reference/adapter.yaml'));
 if (!loaded.ok) throw new Error('the reference has no adapter');
@@ -63,7 +63,6 @@ beforeAll(async () => {
   recording = (await loadRecording(recordingFile(earlier, 'plain'))) as Recording;
   guestRecording = (await loadRecording(recordingFile(earlier, 'guest'))) as Recording;
 });
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 function replay(recorded: Recording, change: Partial<Adapter> = {}) {
   return replayScenario(recorded, { ...recorded, adapter: { ...adapter, ...change }, folder: '' });

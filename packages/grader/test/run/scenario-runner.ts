@@ -1,7 +1,7 @@
 /** Runs a scenario with programs written by the test, and checks that no processes are left. */
-import { mkdirSync, mkdtempSync, readlinkSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
 import { hasProcessTable, processIds } from '../../src/program/sandbox/process-table.js';
@@ -21,7 +21,7 @@ export interface TestScenario {
 
 /** Keeps a folder for submissions and runs. */
 export class ScenarioRunner {
-  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'trial-')));
+  readonly folder = scratchFolder();
   readonly supervisor = new ProcessSupervisor();
   private runCount = 0;
 
@@ -62,7 +62,6 @@ export class ScenarioRunner {
 
   async close(): Promise<void> {
     await this.supervisor.close();
-    rmSync(this.folder, { recursive: true, force: true });
   }
 }
 

@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
+import { scratchFile } from '../../../../test/kit/folders.js';
 import { durationMs, parseDuration } from '../../src/program/adapters/duration.js';
 import {
   loadScenario,
@@ -14,7 +15,6 @@ import { nodeNamesOf, parseNodeSelection } from '../../src/run/scenario/node-sel
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { formatProblem } from '../../src/yaml/problem.js';
 import { parseYaml } from '../../src/yaml/yaml-file.js';
-import { scratchFile } from './scratch-file.js';
 
 const timing = { gossipMs: 5_000, gossipCount: 10, livenessMs: 13_000, strikes: 3 };
 

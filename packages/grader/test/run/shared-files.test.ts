@@ -1,19 +1,19 @@
 /** The files that the lab creates, and how it notices that a file has arrived. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateContent } from '@hearsay/simulator/cluster/generated-content';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { until } from '../../../../test/kit/until.js';
 import type { UntimedEvent } from '../../src/run/event-recorder.js';
 import { SharedFiles } from '../../src/run/guests/shared-files.js';
-import { waitUntil } from './proxy/proxy-harness.js';
 
 let folder: string;
 let events: UntimedEvent[];
 let files: SharedFiles;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'shared-'));
+  folder = scratchFolder();
   events = [];
   const given = [{ name: 'notes.txt', bytes: 2_000, at: ['peer 1'] }];
   files = new SharedFiles(given, { add: (event) => events.push(event) });
@@ -21,7 +21,6 @@ beforeEach(() => {
 
 afterEach(async () => {
   await files.close();
-  rmSync(folder, { recursive: true });
 });
 
 test('the contents of a file depend only on its name', () => {
@@ -41,9 +40,9 @@ test('fetched files are detected when they are complete, even with wrong content
   files.expectFile('peer 2', 'notes.txt');
   const path = join(folder, 'two', 'notes.txt');
   writeFileSync(path, generateContent('notes.txt', 1_000));
-  await waitUntil('something else is there', () => events.length === 3);
+  await until('something else is there', () => events.length === 3);
   writeFileSync(path, generateContent('notes.txt', 2_000));
-  await waitUntil('it is whole', () => events.length === 4);
+  await until('it is whole', () => events.length === 4);
   expect(events.slice(1)).toEqual([
     { kind: 'wants-file', node: 'peer 2', file: 'notes.txt' },
     { ...begun, node: 'peer 2', bytes: 1_000, isRight: false },

@@ -2,10 +2,10 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { failure, success } from '@hearsay/common/result';
 import { afterEach, expect, test, vi } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { MessageCodec } from '../../src/program/adapters/message-codec.js';
 import { ScenarioNetwork } from '../../src/run/scenario-network.js';
-import { folderWith } from '../class/temporary-folder.js';
 
 const starts = vi.hoisted(() => ({
   running: 0,

@@ -1,10 +1,10 @@
 /** Several suites share one schedule, as in the self-tests. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { runSuites, type SuiteRun } from '../../src/run/suite-run.js';
-import { folderWith } from '../class/temporary-folder.js';
 
 /** A seed that exits at once with its last words. */
 function suiteNamed(name: string): SuiteRun {

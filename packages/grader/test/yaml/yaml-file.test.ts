@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { scratchFile } from '../../../../test/kit/folders.js';
 import { formatProblem } from '../../src/yaml/problem.js';
 import { parseYaml, readYamlFile } from '../../src/yaml/yaml-file.js';
-import { scratchFile } from '../run/scratch-file.js';
 
 const schema = z.strictObject({
   title: z.string(),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { failure, success } from '@hearsay/common/result';
 import { runSubmissionSelftest } from '@hearsay/grader/selftest/submission-selftest';
 import { afterEach, expect, test, vi } from 'vitest';
-import { folderWith } from '../../../grader/test/class/temporary-folder.js';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { zipOf } from '../../../grader/test/class/zip.js';
 import { adaptCommand } from '../../src/commands/adapt.js';
 import { loadSubmission } from '../../src/commands/grading.js';

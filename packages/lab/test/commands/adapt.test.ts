@@ -1,8 +1,8 @@
 /** `lab adapt` and `lab check` say what is wrong with what they are given. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { adaptCommand } from '../../src/commands/adapt.js';
 import { checkCommand } from '../../src/commands/check.js';
 
@@ -11,7 +11,7 @@ let folder = '';
 
 beforeEach(() => {
   said = '';
-  folder = mkdtempSync(join(tmpdir(), 'adapt '));
+  folder = scratchFolder('adapt ');
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
     said += text;
     return true;
@@ -20,7 +20,6 @@ beforeEach(() => {
 
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true });
 });
 
 const adapt = (...words: string[]) =>

@@ -8,7 +8,7 @@ import {
 } from '@hearsay/grader/class/class-settings';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { afterEach, expect, test, vi } from 'vitest';
-import { folderWith } from '../../../grader/test/class/temporary-folder.js';
+import { folderWith } from '../../../../test/kit/folders.js';
 import { gradeAllCommand } from '../../src/commands/grade-all.js';
 
 const none = { adapter: undefined, rubric: undefined, corrections: undefined };

@@ -1,6 +1,5 @@
 /** Jobs that several machines do in parts, and `lab merge`, which puts the parts together. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readShards, type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { mergeCommand } from '@hearsay/lab/commands/merge';
@@ -8,14 +7,14 @@ import { itemsOfShard, joinShards, type Shard } from '@hearsay/runtime/cli/shard
 import { fuzzPlans } from '@hearsay/simulator/fuzz/fuzz-plans';
 import type { Plan } from '@hearsay/simulator/plans/plan';
 import fc from 'fast-check';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'hearsay-shards-'));
+  folder = scratchFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const shardsOf = (count: number): Shard[] =>
   Array.from({ length: count }, (_, index) => ({ number: index + 1, count }));

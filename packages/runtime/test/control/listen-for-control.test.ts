@@ -16,9 +16,9 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { listenForControl } from '../../src/control/listen-for-control.js';
 import { searchedFolders, socketsIn } from '../../src/control/socket-files.js';
-import { scratchFolder } from '../scratch.js';
 
 let base: string;
 let folder: string;
@@ -79,8 +79,7 @@ function useDefaultFolders(): void {
   mkdirSync(join(base, 'run'));
 }
 
-const untilRecorded = (count: number) =>
-  expect.poll(() => records, { timeout: 20_000 }).toHaveLength(count);
+const untilRecorded = (count: number) => expect.poll(() => records).toHaveLength(count);
 
 test('the socket has mode 0600 in a folder of mode 0700, whatever the umask', async () => {
   const umask = process.umask(0);
@@ -124,7 +123,7 @@ test('in a default folder, a new peer removes stale sockets, but no live one', a
   useDefaultFolders();
   leaveStale([6001, 6002, 6003]);
   const sockets = [await open('new'), await open('other', '127.0.0.2')];
-  await expect.poll(() => readdirSync(folder), { timeout: 20_000 }).toHaveLength(2);
+  await expect.poll(() => readdirSync(folder)).toHaveLength(2);
   expect(await Promise.all(sockets.map(({ path }) => greetingAt(path)))).toEqual(['new', 'other']);
 });
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { listenForControl } from '../../src/control/listen-for-control.js';
-import { scratchFolder } from '../scratch.js';
 
 vi.mock('../../src/system/system.js', async (importOriginal) => {
   const real = await importOriginal<{ system: object }>();
@@ -41,7 +41,7 @@ test.runIf(process.platform !== 'win32')(
     await once(speaker, 'data');
     const [oldest, second] = [await newClient(), await newClient()];
     for (let silent = 2; silent < 33; silent += 1) await newClient();
-    await expect.poll(() => oldest.closed, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => oldest.closed).toBe(true);
     for (const client of [speaker, second]) {
       client.write('request');
       expect(String(await once(client, 'data'))).toBe('hello');

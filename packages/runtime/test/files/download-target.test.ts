@@ -17,9 +17,9 @@ import { join } from 'node:path';
 import type { DownloadTarget, FileCheck, PartialFile } from '@hearsay/common/node/file-store';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { until } from '../../../../test/kit/until.js';
 import { fileTarget, folderTarget } from '../../src/files/download-target.js';
-import { until } from '../observed-node.js';
-import { scratchFolder } from '../scratch.js';
 
 vi.mock('node:fs', async (load) => {
   const fs = await load<typeof import('node:fs')>();

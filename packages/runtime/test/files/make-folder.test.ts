@@ -1,8 +1,8 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { makeFolder } from '../../src/files/make-folder.js';
-import { scratchFolder } from '../scratch.js';
 
 vi.mock('node:fs', async (load) => {
   const fs = await load<typeof import('node:fs')>();

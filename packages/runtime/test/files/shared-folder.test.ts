@@ -18,10 +18,10 @@ import { join } from 'node:path';
 import type { FileStore } from '@hearsay/common/node/file-store';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { until } from '../../../../test/kit/until.js';
 import { FileDigest } from '../../src/files/file-digest.js';
 import { openSharedFolder } from '../../src/files/shared-folder.js';
-import { until } from '../observed-node.js';
-import { scratchFolder } from '../scratch.js';
 
 const isUnix = process.platform !== 'win32';
 

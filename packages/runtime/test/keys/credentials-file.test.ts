@@ -2,9 +2,9 @@ import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
 import { readCredentials, writeNewFiles } from '../../src/keys/credentials-file.js';
-import { scratchFolder } from '../scratch.js';
 import { createTestCertificate } from './certificates.js';
 
 const mount = vi.hoisted(() => ({ isReadOnly: false }));

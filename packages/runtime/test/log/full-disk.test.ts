@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { truncateSync } from 'node:fs';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test } from 'vitest';
-import { until } from '../observed-node.js';
+import { until } from '../../../../test/kit/until.js';
 import {
   countLines,
   logOf,

@@ -2,9 +2,9 @@
 import { readFileSync, stat, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { until } from '../../../../test/kit/until.js';
 import { LogFile } from '../../src/log/log-file.js';
-import { until } from '../observed-node.js';
-import { scratchFolder } from '../scratch.js';
 
 vi.mock('node:fs', async (original) => ({ ...(await original<object>()), stat: vi.fn() }));
 

@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { rotateAllLogs } from '../../src/log/log-rotation.js';
 import type { NodeLog } from '../../src/log/node-log.js';
-import { scratchFolder } from '../scratch.js';
 import {
   address,
   droppedRecord,

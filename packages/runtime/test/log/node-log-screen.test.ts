@@ -1,9 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { colorsFor } from '../../src/cli/colors.js';
 import { Screen } from '../../src/cli/terminal.js';
 import type { NodeLogOptions } from '../../src/log/node-log.js';
-import { scratchFolder } from '../scratch.js';
 import { droppedRecord, linesOf, openLog } from './open-log.js';
 
 describe('the screen', () => {

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -14,10 +14,11 @@ import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { Program } from '../../../../test/kit/programs.js';
+import { until } from '../../../../test/kit/until.js';
 import { Screen } from '../../src/cli/terminal.js';
 import type { NodeLog } from '../../src/log/node-log.js';
-import { until } from '../observed-node.js';
-import { scratchFolder } from '../scratch.js';
 import {
   address,
   droppedRecord,
@@ -266,14 +267,10 @@ test.runIf(process.platform === 'linux')(
     spawnSync('mkfifo', [path]);
     const log = openLog(dir);
     for (let bytes = 1; bytes <= 10_000; bytes += 1) log.record(droppedRecord(bytes));
-    const reader = spawn('cat', [path], { stdio: ['ignore', 'pipe', 'inherit'] });
-    let read = '';
-    reader.stdout.on('data', (chunk) => {
-      read += chunk;
-    });
-    const ended = new Promise((resolve) => reader.once('close', resolve));
+    const reader = new Program(['cat', path]);
     await log.close();
-    await ended;
+    await reader.ended;
+    const read = reader.stdout;
     expect(read.trimEnd().split('\n')).toHaveLength(10_000);
   },
 );

@@ -4,9 +4,9 @@ import { PassThrough } from 'node:stream';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ReportRefusal } from '@hearsay/common/reasons';
 import { describe, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { colorsFor } from '../../src/cli/colors.js';
 import { Screen } from '../../src/cli/terminal.js';
-import { scratchFolder } from '../scratch.js';
 import { linesOf, openLog } from './open-log.js';
 
 async function outputOf(records: readonly LogRecord[], isTTY = true, hasColors = false) {

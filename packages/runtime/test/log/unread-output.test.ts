@@ -5,8 +5,9 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, test } from 'vitest';
-import { connectClient, listenOnLoopback, until } from '../observed-node.js';
-import { scratchFolder } from '../scratch.js';
+import { scratchFolder } from '../../../../test/kit/folders.js';
+import { until } from '../../../../test/kit/until.js';
+import { connectClient, listenOnLoopback } from '../observed-node.js';
 import {
   canOpenTerminal,
   countLines,

@@ -1,11 +1,12 @@
 import { createSocket, Socket } from 'node:dgram';
 import type { Address } from '@hearsay/common/address';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { freePort } from '../../../../test/ports.js';
+import { freePort } from '../../../../test/kit/ports.js';
+import { until } from '../../../../test/kit/until.js';
 import { DatagramClient } from '../../src/sockets/datagram-client.js';
 import { DatagramSocket } from '../../src/sockets/datagram-socket.js';
 import { type DatagramPort, describeListenErrors, listen } from '../../src/sockets/listen.js';
-import { busyWait, openNode, until } from '../observed-node.js';
+import { busyWait, openNode } from '../observed-node.js';
 
 const loopback = { ip: '127.0.0.1', port: 0 };
 

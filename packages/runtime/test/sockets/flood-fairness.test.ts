@@ -1,6 +1,7 @@
-import { spawn } from 'node:child_process';
-import { expect, onTestFinished, test } from 'vitest';
-import { busyWait, connectClient, openNode, until } from '../observed-node.js';
+import { expect, test } from 'vitest';
+import { Program } from '../../../../test/kit/programs.js';
+import { until } from '../../../../test/kit/until.js';
+import { busyWait, connectClient, openNode } from '../observed-node.js';
 
 /** Starts a process that writes as fast as it can over each connection. */
 function startFlood(port: number, connections: number): void {
@@ -10,8 +11,7 @@ function startFlood(port: number, connections: number): void {
       const pour = () => { while (socket.write(Buffer.alloc(65536, 'x'))); };
       socket.on('connect', pour).on('drain', pour).on('error', () => {});
     }`;
-  const child = spawn(process.execPath, ['-e', script], { stdio: 'ignore' });
-  onTestFinished(() => void child.kill('SIGKILL'));
+  new Program([process.execPath, '-e', script]);
 }
 
 /** Bytes that the system reads from a socket at once. */

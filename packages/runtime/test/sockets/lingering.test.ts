@@ -1,7 +1,8 @@
 import { Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { connectClient, openNode, until } from '../observed-node.js';
+import { until } from '../../../../test/kit/until.js';
+import { connectClient, openNode } from '../observed-node.js';
 
 /** A node that may have two closing connections, and three clients. */
 async function threeConnections() {

@@ -1,8 +1,9 @@
 import { createServer } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../../test/kit/until.js';
 import { describeListenErrors, listen } from '../../src/sockets/listen.js';
 import { dialFailureOf, socketIp, sourceIp } from '../../src/sockets/socket-address.js';
-import { listenOnLoopback, openNode, until } from '../observed-node.js';
+import { listenOnLoopback, openNode } from '../observed-node.js';
 
 describe('listening', () => {
   test('the first available address is used, and port 0 chooses a free one', async () => {

@@ -5,9 +5,10 @@ import { createServer, type Socket } from 'node:net';
 import { connect } from 'node:tls';
 import type { Address } from '@hearsay/common/address';
 import { expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../../test/kit/until.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
 import { PendingHandshakes } from '../../src/sockets/pending-handshakes.js';
-import { busyWait, connectClient, listenOnLoopback, openNode, until } from '../observed-node.js';
+import { busyWait, connectClient, listenOnLoopback, openNode } from '../observed-node.js';
 
 /** A whole record, since a handshake starts only with one. */
 const hello = Buffer.from('160301000101', 'hex');

@@ -2,7 +2,8 @@ import type { Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId, Runtime } from '@hearsay/common/node/runtime';
 import { expect, test } from 'vitest';
-import { busyWait, connectClient, type ObservedNode, openNode, until } from '../observed-node.js';
+import { until } from '../../../../test/kit/until.js';
+import { busyWait, connectClient, type ObservedNode, openNode } from '../observed-node.js';
 
 /** Two slices, so that bytes are still pending after the first turn. */
 const sentBytes = 2 * LIMITS.sliceBytesMax - 1_000;

@@ -1,8 +1,9 @@
 /** Connections with long frames share one read buffer, and no byte changes or moves for that. */
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, test, vi } from 'vitest';
+import { until } from '../../../../test/kit/until.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
-import { busyWait, type ObservedNode, openNode, until } from '../observed-node.js';
+import { busyWait, type ObservedNode, openNode } from '../observed-node.js';
 
 const textOf = (sender: number) =>
   Array.from({ length: 100_000 }, (_, line) => `${sender} ${line}\n`).join('');

@@ -1,7 +1,8 @@
 import { createServer, Socket } from 'node:net';
 import { describe, expect, test, vi } from 'vitest';
+import { until } from '../../../../test/kit/until.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
-import { busyWait, connectClient, listenOnLoopback, openNode, until } from '../observed-node.js';
+import { busyWait, connectClient, listenOnLoopback, openNode } from '../observed-node.js';
 
 const credentials = await makeCredentials();
 

@@ -2,6 +2,7 @@ import { createServer as createPlainServer, type Server, type Socket } from 'nod
 import { connect, createServer, type SecureContextOptions } from 'node:tls';
 import type { Address } from '@hearsay/common/address';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../../test/kit/until.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
 import {
   createForgedCertificate,
@@ -9,7 +10,7 @@ import {
   createTestCertificate,
   type TestCertificate,
 } from '../keys/certificates.js';
-import { connectClient, listenOnLoopback, openNode, until } from '../observed-node.js';
+import { connectClient, listenOnLoopback, openNode } from '../observed-node.js';
 
 const credentials = await makeCredentials();
 const validCertificate = await createTestCertificate('Ed25519');

@@ -2,8 +2,9 @@
 import { connect, createServer } from 'node:net';
 import type { Address } from '@hearsay/common/address';
 import { expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../../test/kit/until.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
-import { openNode, until } from '../observed-node.js';
+import { openNode } from '../observed-node.js';
 
 const credentials = await makeCredentials();
 const secret = 'meet me at noon'.repeat(20);

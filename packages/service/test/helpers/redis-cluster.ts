@@ -3,7 +3,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { Client } from '@hearsay/service/redis/client';
 import { REDIS_LIMITS, type RedisLimits } from '@hearsay/service/redis/limits';
 import { RedisServer } from '@hearsay/service/redis/redis-server';
-import { plain, ReplyReader, request } from '../../../../test/resp.js';
+import { plain, ReplyReader, request } from '../../../../test/kit/resp.js';
 import { Mesh } from './mesh-cluster.js';
 
 export class TestClient {

@@ -2,7 +2,7 @@ import { REDIS_LIMITS } from '@hearsay/service/redis/limits';
 import { RequestParser } from '@hearsay/service/redis/request-parser';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { request } from '../../../../test/resp.js';
+import { request } from '../../../../test/kit/resp.js';
 
 /** Each chunk is overwritten after its turn, as the shared buffer of the sockets is. */
 function parsed(chunks: readonly Buffer[], { isStranger = false, readsMax = Infinity } = {}) {

@@ -2,7 +2,7 @@ import { type Address, formatAddress } from '@hearsay/common/address';
 import type { Node } from '@hearsay/common/node/runtime';
 import { openSocketRuntime, type SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { Simulator } from '@hearsay/simulator/simulator';
-import { freePort } from '../../../../test/ports.js';
+import { freePort } from '../../../../test/kit/ports.js';
 import { describeNetwork, type NetworkHarness, type ProcessHandle } from './network-suite.js';
 import { socketHarness } from './socket-harness.js';
 

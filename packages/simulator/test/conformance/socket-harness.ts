@@ -6,7 +6,7 @@ import type { Address } from '@hearsay/common/address';
 import { type Trust, trustOfSecret } from '@hearsay/runtime/keys/admission';
 import { type Credentials, makeCredentials } from '@hearsay/runtime/keys/credentials';
 import { openSocketRuntime, type SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
-import { freePort } from '../../../../test/ports.js';
+import { freePort } from '../../../../test/kit/ports.js';
 import { ReceivedBytes } from '../../src/network/raw-client.js';
 import type { HarnessSocket, RuntimeHarness } from './runtime-harness.js';
 

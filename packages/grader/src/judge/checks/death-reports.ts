@@ -171,8 +171,7 @@ const reportsOnce = invariantCheck({
 
 const reportsWellFormed = invariantCheck({
   rules: ['A11'],
-  expected:
-    'A dead-node message has the dead node as the seeds list it, the time, and the reporter.',
+  expected: "A dead-node message contains the dead node's address, the time and the reporter.",
   showsHabit: true,
   reads: 'seed',
   takes: {},

@@ -69,7 +69,9 @@ const pingsAnswered = answerCheck(
 const peersListed = answerCheck(
   'getpeerlist',
   {
-    expected: 'A peer that is asked for its peers lists them, without the client itself.',
+    expected:
+      'When a node asks a peer which peers it knows, the answer names them and leaves out the ' +
+      'node that asked.',
     takes: { ...asked, count: 'the least number of peers in the answer (default: 1)' },
   },
   ({ from, to }, answer, { count = 1 }) => {
@@ -191,9 +193,8 @@ function hasProvenAddress(run: Run, answer: SentFileMessage): boolean {
 const largeAnswersRare = invariantCheck({
   rules: [],
   expected:
-    'An address that is not verified gets at most one answer ' +
-    'of more than 1,200 bytes a second, so ' +
-    'that a forged sender address cannot flood a victim.',
+    'A peer sends large answers (over 1,200 bytes) to an unverified address at most once per ' +
+    'second. This prevents floods with a forged sender address.',
   takes: { about: 'the peers that answer (default: all)' },
   inspect(run) {
     const nodes = run.checked('peer');

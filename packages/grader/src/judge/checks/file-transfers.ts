@@ -28,7 +28,7 @@ const fileArrives = requestedFileCheck({
   rules: [],
   expected: 'A requested file arrives complete and unchanged.',
   takes: {
-    count: 'the largest number of answers in which a guest gets it (default: any)',
+    count: 'the largest number of datagrams in which the file may arrive (default: any)',
   },
   judge(run, wanted) {
     const { count = Number.POSITIVE_INFINITY } = run;

@@ -84,8 +84,8 @@ export const knownPeerChecks = {
   'keeps-neighbors': keepsNeighbors,
   'strangers-refused': neighborsLogCheck('stranger', 'has another key', {
     expected:
-      'A node that has another key at a known address is refused by all former neighbors, ' +
-      'which log both keys.',
+      'If a node returns with a different TLS key, its former neighbors refuse it and log the ' +
+      'old and the new key.',
     takes: { about: 'the node with another key' },
   }),
   'moves-logged': neighborsLogCheck('moved', 'has moved', {

@@ -96,7 +96,7 @@ function areNeighborsReal(run: Run, peer: NodeName): boolean {
 const refusalIsNoNeighbor = invariantCheck({
   rules: ['A5'],
   expected:
-    'A peer that has refused a connection is not a neighbor: it gets no gossip and no liveness requests.',
+    "If peer B refuses peer A's request to connect, A sends B no gossip and no liveness requests.",
   takes: { about: 'the peers that were refused (default: all)' },
   inspect(run) {
     const { refusals } = run;

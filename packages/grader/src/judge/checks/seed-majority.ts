@@ -62,7 +62,8 @@ function combine(findings: readonly Finding[], refusal: string, unknownMessage: 
 const newcomersNeedMajority = invariantCheck({
   rules: ['A16'],
   expected:
-    'No seed lists a new peer for others unless a majority of the seeds runs and can reach it.',
+    'A seed tells other peers about a new peer only if a majority of the seeds are running and ' +
+    'can reach the new peer.',
   takes: { about: 'the new peers and guests (default: all)' },
   needsSeedLists: true,
   inspect(run) {

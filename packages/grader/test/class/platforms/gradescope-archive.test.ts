@@ -5,11 +5,11 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../../test/kit/folders.js';
 import { autograderFiles, packagesFor } from '../../../src/class/platforms/gradescope-archive.js';
 import type { ArchiveFile } from '../../../src/class/platforms/package-parts.js';
 import { loadRubric } from '../../../src/grade/rubric.js';
 import { loadAdapter } from '../../../src/program/adapters/load-adapter.js';
-import { folderWith } from '../temporary-folder.js';
 
 const adapterFile = join(projectFolder, 'adapters/asks-for-its-port.yaml');
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../../test/kit/folders.js';
 import { rowOf } from '../../../src/class/marks-table.js';
 import {
   type FilledWorksheet,
@@ -15,7 +16,6 @@ import {
   writeMoodleGrades,
 } from '../../../src/class/platforms/moodle-grades.js';
 import { sampleGrade } from '../../report/sample-reports.js';
-import { folderWith } from '../temporary-folder.js';
 
 const header =
   'Identifier,"Full name","Email address",Status,Grade,"Maximum Grade","Grade can be changed",' +

@@ -1,8 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import { FakePing, type PingCall } from '../../../src/program/sandbox/fake-ping.js';
 
@@ -11,7 +10,7 @@ let calls: PingCall[];
 let ping: FakePing;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ping-'));
+  folder = scratchFolder();
   calls = [];
   ping = new FakePing(join(folder, 'lent'), (call) => calls.push(call));
   ping.setUnreachable(['127.0.0.9']);
@@ -19,7 +18,6 @@ beforeEach(() => {
 
 afterEach(() => {
   ping.close();
-  rmSync(folder, { recursive: true });
 });
 
 function run(...words: string[]): { status: number | null; stdout: string } {

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
 import { resolveInterpreter } from '../../../src/program/sandbox/environment.js';
 
 const executable = 'import sys; print(sys.executable)';
@@ -10,14 +10,13 @@ const python = execFileSync('python3', ['-c', executable], { encoding: 'utf8' })
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'interpreter-'));
+  folder = scratchFolder();
   mkdirSync(join(folder, 'shims'));
   vi.stubEnv('PATH', [join(folder, 'shims'), process.env.PATH].join(delimiter));
 });
 
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
 });
 
 function writeShim(word: string, script: string): void {

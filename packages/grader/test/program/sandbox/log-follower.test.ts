@@ -1,19 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import {
-  appendFileSync,
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
+import { until } from '../../../../../test/kit/until.js';
 import { type LogFileLine, LogFollower } from '../../../src/program/sandbox/log-follower.js';
 import { repeatsReportedMax } from '../../../src/program/sandbox/output-recorder.js';
-import { waitUntil } from './program-runner.js';
 
 let folder: string;
 let lines: LogFileLine[];
@@ -27,22 +19,21 @@ const formatLines = (): string[] =>
   lines.map(({ file, number, text }) => `${file}:${number} ${text}`);
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'log-files-'));
+  folder = scratchFolder();
   lines = [];
 });
 
 afterEach(() => {
   follower.finish();
-  rmSync(folder, { recursive: true });
 });
 
 test('a file that is created late is followed', async () => {
   follow('logs/peer.txt');
   mkdirSync(path('logs'));
   writeFileSync(path('logs/peer.txt'), 'one\ntwo\nhal');
-  await waitUntil(() => lines.length === 2);
+  await until(() => lines.length === 2);
   appendFileSync(path('logs/peer.txt'), 'f\r\n');
-  await waitUntil(() => lines.length === 3);
+  await until(() => lines.length === 3);
   expect(formatLines()).toEqual([
     'logs/peer.txt:1 one',
     'logs/peer.txt:2 two',

@@ -1,8 +1,9 @@
 /** Systems such as macOS have no /proc, so the lab knows a program only by its process group. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { freePort } from '../../../../../test/ports.js';
+import { freePort } from '../../../../../test/kit/ports.js';
+import { until } from '../../../../../test/kit/until.js';
 import { waitUntilListening } from '../../../src/program/sandbox/listening-ports.js';
-import { ProgramRunner, waitUntil } from './program-runner.js';
+import { ProgramRunner } from './program-runner.js';
 
 vi.mock('../../../src/program/sandbox/process-table.js', async (importOriginal) => ({
   ...(await importOriginal<object>()),
@@ -21,7 +22,7 @@ const onLinux = test.runIf(process.platform === 'linux');
 
 onLinux('a program is killed together with its children', async () => {
   const { program, observed } = runner.start(['sh', '-c', 'sleep 99 & echo up; wait']);
-  await waitUntil(() => observed.lines.length > 0);
+  await until(() => observed.lines.length > 0);
   expect(await waitUntilListening(program, [1], 0)).toEqual({ kind: 'silent', at: [] });
   program.kill();
   expect(await program.exited).toMatchObject({ signal: 'SIGKILL' });

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
 import {
   acceptedBytesMax,
   lineBytesMax,
@@ -18,13 +18,11 @@ let received: OutputLine[];
 let recorder: OutputRecorder;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'output-'));
+  folder = scratchFolder();
   path = join(folder, 'output.txt');
   received = [];
   recorder = new OutputRecorder(path, (line) => received.push(line));
 });
-
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const recordedText = (): string => readFileSync(path, 'utf8');
 

@@ -1,7 +1,7 @@
-import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { expect, test } from 'vitest';
+import { Program } from '../../../../../test/kit/programs.js';
 import {
   hasProcessTable,
   lowerPriority,
@@ -10,14 +10,9 @@ import {
 } from '../../../src/program/sandbox/process-table.js';
 
 test.runIf(hasProcessTable)('lowerPriority reduces the priority of a process', () => {
-  const child = spawn('sleep', ['30']);
-  const { pid = 0 } = child;
-  try {
-    lowerPriority(pid);
-    expect(getPriority(pid)).toBeGreaterThan(getPriority());
-  } finally {
-    child.kill();
-  }
+  const { pid = 0 } = new Program(['sleep', '30']).child;
+  lowerPriority(pid);
+  expect(getPriority(pid)).toBeGreaterThan(getPriority());
   // The process does not exist, which must not cause an error.
   lowerPriority(2 ** 22 + 1);
 });

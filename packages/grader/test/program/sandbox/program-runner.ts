@@ -2,10 +2,10 @@
  * Starts small misbehaving programs for tests, and checks after each test that none of their
  * processes are left. It finds them by an environment variable instead of asking the lab.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
 import type { CpuLoad } from '../../../src/history/run-event.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import type { Limits } from '../../../src/program/sandbox/limits.js';
@@ -38,15 +38,6 @@ export function processesWithVariable(word: string): number[] {
     .map(Number);
 }
 
-/** Waits until a condition holds, and fails after a timeout. */
-export async function waitUntil(condition: () => boolean, withinMs = 30_000): Promise<void> {
-  const deadlineMs = performance.now() + withinMs;
-  while (!condition()) {
-    if (performance.now() > deadlineMs) throw new Error(`not within ${withinMs} ms: ${condition}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
-
 /** Records the events of a program. */
 export class ObservedProgram {
   readonly lines: OutputLine[] = [];
@@ -59,7 +50,7 @@ export class ObservedProgram {
 }
 
 export class ProgramRunner {
-  readonly folder = mkdtempSync(join(tmpdir(), 'program-'));
+  readonly folder = scratchFolder();
   readonly outputFile = join(this.folder, 'output.txt');
   readonly supervisor = new ProcessSupervisor();
   private readonly marker = `STAGE=${Math.random()}`;
@@ -105,7 +96,6 @@ export class ProgramRunner {
     await this.supervisor.close();
     const { remainingPids } = this;
     for (const pid of remainingPids) process.kill(pid, 'SIGKILL');
-    rmSync(this.folder, { recursive: true });
     expect(remainingPids).toEqual([]);
   }
 }

@@ -2,10 +2,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'no
 import { availableParallelism, getPriority } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { until } from '../../../../../test/kit/until.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import type { Limits } from '../../../src/program/sandbox/limits.js';
 import { waitUntilListening } from '../../../src/program/sandbox/listening-ports.js';
-import { generousLimits, ProgramRunner, waitUntil } from './program-runner.js';
+import { generousLimits, ProgramRunner } from './program-runner.js';
 
 let runner: ProgramRunner;
 
@@ -62,8 +63,8 @@ test('prompts are answered, and the input stays open', async () => {
     { after: 'name:', type: 'ann' },
   ];
   const { program, observed } = runner.start(python(script), { answers });
-  await waitUntil(() => observed.texts.includes('got 6001 ann'));
-  await waitUntil(() => program.type('hello') && observed.texts.join().includes('heard hello'));
+  await until(() => observed.texts.includes('got 6001 ann'));
+  await until(() => program.type('hello') && observed.texts.join().includes('heard hello'));
   expect(runner.output).toContain('Enter port: \n[typed: 6001]\nEnter name: \n[typed: ann]\n');
   expect(program.exit).toBeUndefined();
 });
@@ -71,13 +72,13 @@ test('prompts are answered, and the input stays open', async () => {
 test('lines arrive when they are printed, even without a terminal', async () => {
   vi.stubEnv('PYTHONUNBUFFERED', undefined);
   const { observed } = runner.start(python('import time; print("now"); time.sleep(60)'));
-  await waitUntil(() => observed.texts.includes('now'));
+  await until(() => observed.texts.includes('now'));
 });
 
 test('end also stops a program that ignores SIGTERM', async () => {
   const ignoring = shell('trap "" TERM; echo ready; while :; do sleep 0.1; done');
   const { program, observed } = runner.start(ignoring);
-  await waitUntil(() => observed.texts.includes('ready'));
+  await until(() => observed.texts.includes('ready'));
   expect(await program.end()).toMatchObject({ signal: 'SIGKILL' });
   expect(runner.remainingPids).toEqual([]);
 });
@@ -87,7 +88,7 @@ test('a program can still print after SIGTERM', async () => {
   const { program, observed } = runner.start(
     node(`${polite} console.log("ready"); setInterval(() => {}, 1000)`),
   );
-  await waitUntil(() => observed.texts.includes('ready'));
+  await until(() => observed.texts.includes('ready'));
   expect(await program.end()).toMatchObject({ code: 0 });
   expect(observed.texts).toEqual(['ready', 'bye']);
 });
@@ -102,9 +103,9 @@ const daemon =
 
 test('a program that continues in the background is still running, and end stops it', async () => {
   const { program, observed } = runner.start(python(daemon));
-  await waitUntil(() => observed.texts.join().includes('daemon'));
+  await until(() => observed.texts.join().includes('daemon'));
   const pid = Number(observed.texts[0]?.split(' ')[1]);
-  await waitUntil(() => program.processes.join() === String(pid));
+  await until(() => program.processes.join() === String(pid));
   expect(program.exit).toBeUndefined();
   await program.end();
   expect(runner.remainingPids).toEqual([]);
@@ -116,7 +117,7 @@ test('a daemon with an empty environment is found by its parent or session', asy
     '  os.execve("/bin/sh", ["sh", "-c", "echo ready; exec sleep 1000"], {})\n' +
     'time.sleep(1000)';
   const { program, observed } = runner.start(python(script));
-  await waitUntil(() => observed.texts.includes('ready') && program.processes.length === 2);
+  await until(() => observed.texts.includes('ready') && program.processes.length === 2);
   const before = program.processes;
   await program.end();
   expect(before.filter((pid) => isAlive(pid))).toEqual([]);
@@ -128,7 +129,7 @@ test('processes that fork and exit repeatedly are all found', async () => {
     'import os, time\nprint("ready")\n' +
     'while True:\n  if os.fork(): os._exit(0)\n  os.setsid(); time.sleep(0.002)';
   const { program, observed } = runner.start(python(forkChain));
-  await waitUntil(() => observed.texts.includes('ready'));
+  await until(() => observed.texts.includes('ready'));
   await program.end();
   expect(runner.remainingPids).toEqual([]);
 });
@@ -139,12 +140,12 @@ test('suspend and resume apply to all processes of a program', async () => {
     'import os, time\nos.fork() or os.setsid()\n' +
     'while True: os.write(1, b"%d\\n" % os.getpid()); time.sleep(0.01)';
   const { program, observed } = runner.start(python(ticks));
-  await waitUntil(() => new Set(observed.texts).size === 2);
+  await until(() => new Set(observed.texts).size === 2);
   program.suspend();
-  await waitUntil(() => program.processes.map(stateOf).join('') === 'TT');
+  await until(() => program.processes.map(stateOf).join('') === 'TT');
   program.resume();
   const before = observed.lines.length;
-  await waitUntil(() => observed.lines.length > before + 50);
+  await until(() => observed.lines.length > before + 50);
   program.suspend();
   await program.end();
   expect(runner.remainingPids).toEqual([]);
@@ -156,7 +157,7 @@ test('a program is ready when it listens, which is checked without connecting', 
     'setTimeout(() => server.listen(0, "127.0.0.1", () => console.log(server.address().port)), 99)';
   const { program, observed } = runner.start(node(listens));
   const ready = await waitUntilListening(program, [], 10_000);
-  await waitUntil(() => observed.lines.length > 0);
+  await until(() => observed.lines.length > 0);
   const port = Number(observed.texts[0]);
   expect(ready).toEqual({ kind: 'listening', at: [{ ip: '127.0.0.1', port }] });
   expect(observed.texts).toEqual([String(port)]);
@@ -165,7 +166,7 @@ test('a program is ready when it listens, which is checked without connecting', 
 test('a program that listens on the wrong port is reported with that port', async () => {
   const listens = 'require("net").createServer().listen(0, "::", () => console.log("listening"))';
   const { program, observed } = runner.start(node(listens));
-  await waitUntil(() => observed.texts.includes('listening'));
+  await until(() => observed.texts.includes('listening'));
   // IPv6 is checked only every half second, and an earlier test may have used that check.
   const ready = await waitUntilListening(program, [1], 600);
   expect(ready).toMatchObject({ kind: 'silent', at: [{ ip: '::' }] });
@@ -188,12 +189,12 @@ test('a spinning program is recognized, however many others spin', async () => {
     python('import time\nprint("looks", flush=True)\nwhile True: time.sleep(0.01)'),
   );
   // Starting Python takes much CPU time, so the measurement begins after that.
-  await waitUntil(() => looking.observed.lines.length > 0);
+  await until(() => looking.observed.lines.length > 0);
   const all = [idle, looking, ...spinning].map(({ observed }) => ({
     observed,
     from: observed.loads.length + 1,
   }));
-  await waitUntil(() => all.every(({ observed, from }) => observed.loads.length >= from + 3));
+  await until(() => all.every(({ observed, from }) => observed.loads.length >= from + 3));
   // The median of three values, because the machine may stall during one of them.
   const middle = (figure: 'share' | 'waitedMs') =>
     all.map(({ observed, from }) => {
@@ -213,9 +214,9 @@ test('the spinning thread of a program gets a low priority, and its other thread
     'idle = threading.Thread(target=time.sleep, args=[99]); idle.start()\n' +
     'print(idle.native_id, threading.get_native_id(), flush=True)\nwhile True: pass';
   const { observed } = runner.start(python(spins));
-  await waitUntil(() => observed.lines.length > 0);
+  await until(() => observed.lines.length > 0);
   const [idle, spinning] = (observed.texts[0] ?? '').split(' ').map(Number);
-  await waitUntil(() => getPriority(spinning) === 15);
+  await until(() => getPriority(spinning) === 15);
   expect(getPriority(idle)).toBe(Math.min(19, getPriority() + 5));
 });
 
@@ -224,7 +225,7 @@ test('a program whose threads take turns in spinning counts as a tenth of a proc
     'import threading\ndef spin():\n  while True: pass\n' +
     'for _ in range(6): threading.Thread(target=spin).start()\nprint("up", flush=True)';
   runner.start(python(spins));
-  await waitUntil(() => runner.supervisor.usage.processors === 0.1);
+  await until(() => runner.supervisor.usage.processors === 0.1);
   expect(runner.supervisor.usage.nodes).toBe(1);
 });
 
@@ -233,12 +234,12 @@ test.runIf(existsSync('/proc/self/autogroup'))(
   async () => {
     const spins = 'trap "exec sleep 99" USR1; echo $$; while :; do :; done';
     const { observed } = runner.start(shell(spins));
-    await waitUntil(() => observed.lines.length > 0);
+    await until(() => observed.lines.length > 0);
     const pid = Number(observed.texts[0]);
     const session = () => readFileSync(`/proc/${pid}/autogroup`, 'latin1');
-    await waitUntil(() => session().endsWith('nice 10\n'));
+    await until(() => session().endsWith('nice 10\n'));
     process.kill(pid, 'SIGUSR1');
-    await waitUntil(() => session().endsWith('nice 0\n'));
+    await until(() => session().endsWith('nice 0\n'));
   },
 );
 
@@ -280,9 +281,9 @@ test('data in a shared folder is divided between its nodes', async () => {
     runner.start(shell(`sleep 1; head -c 6000000 /dev/zero >f${n}; sleep 60`), { limits, folder }),
   );
   // Together they have written 18 MB when the disk is measured again.
-  await waitUntil(() => readdirSync(folder).length === 3);
+  await until(() => readdirSync(folder).length === 3);
   const counts = nodes.map(({ observed }) => observed.loads.length);
-  await waitUntil(() =>
+  await until(() =>
     nodes.every(({ observed }, at) => observed.loads.length > (counts[at] ?? 0) + 2),
   );
   expect(nodes.flatMap(({ observed }) => observed.exceededLimits)).toEqual([]);
@@ -291,7 +292,7 @@ test('data in a shared folder is divided between its nodes', async () => {
 test('frequent events do not delay the supervision', async () => {
   const { program, observed } = runner.start(['sleep', '60']);
   const activity = setInterval(() => program.resume(), 50);
-  await waitUntil(() => observed.loads.length > 0);
+  await until(() => observed.loads.length > 0);
   clearInterval(activity);
 });
 
@@ -321,7 +322,7 @@ test('a hundred megabytes of output fill neither memory nor disk', async () => {
 
 test('endless output is stored in a few lines, and does not delay other programs', async () => {
   const { program, observed } = runner.start(python('while True: print("Invalid choice, again")'));
-  await waitUntil(() => observed.lines.length > 0);
+  await until(() => observed.lines.length > 0);
   const output = join(runner.folder, 'other.txt');
   const other = runner.start(shell('read line; echo "heard $line"'), { output });
   other.program.type('you');

@@ -1,11 +1,11 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { processesWithVariable, waitUntil } from './program-runner.js';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
+import { Program } from '../../../../../test/kit/programs.js';
+import { until } from '../../../../../test/kit/until.js';
+import { processesWithVariable } from './program-runner.js';
 
 const watchdogScript = fileURLToPath(new URL('../../../../lab/bin/watchdog.sh', import.meta.url));
 
@@ -33,18 +33,17 @@ const labScript = (mark: string, group: string, spared: string): string => `
 `;
 
 test('when the lab is killed, the watchdog kills all its processes', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'watchdog-'));
+  const folder = scratchFolder();
   const script = join(folder, 'lab.mjs');
   const [mark, group, spared] = ['mark', 'group', 'spared'].map((word) => word + Math.random());
   writeFileSync(script, labScript(mark as string, group as string, spared as string));
-  const parent = spawn(process.execPath, [script], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const parent = new Program([process.execPath, script]);
   const count = (word = ''): number => processesWithVariable(word).length;
-  await once(parent.stdout, 'data');
-  await waitUntil(() => count(mark) >= 3 && count(group) === 1 && count(spared) === 1);
-  parent.kill('SIGKILL');
-  await waitUntil(() => count(mark) === 0 && count(group) === 0);
+  await parent.printed();
+  await until(() => count(mark) >= 3 && count(group) === 1 && count(spared) === 1);
+  parent.child.kill('SIGKILL');
+  await until(() => count(mark) === 0 && count(group) === 0);
   const left = processesWithVariable(spared as string);
   for (const pid of left) process.kill(pid);
   expect(left).toHaveLength(1);
-  rmSync(folder, { recursive: true });
 });

@@ -1,9 +1,9 @@
 /** An adapter that names a wrong path is recognized before the program runs. */
 import { expect, test } from 'vitest';
+import { folderWith } from '../../../../../test/kit/folders.js';
 import { startProblem } from '../../../src/grade/start-problem.js';
 import { adapterSchema } from '../../../src/program/adapters/adapter.js';
 import { adapterMisfit } from '../../../src/program/submission/program-folder.js';
-import { folderWith } from '../../class/temporary-folder.js';
 
 function misfit(paths: readonly string[], more: object = {}): string | undefined {
   const submission = folderWith(Object.fromEntries(paths.map((path) => [path, 'x'])));

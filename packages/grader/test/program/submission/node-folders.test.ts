@@ -2,7 +2,6 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -10,10 +9,10 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { success } from '@hearsay/common/result';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
 import { type Adapter, adapterSchema } from '../../../src/program/adapters/adapter.js';
 import { setupFailure } from '../../../src/program/adapters/placeholders.js';
 import { createNodeFolder, rosterValues } from '../../../src/program/submission/node-folders.js';
@@ -24,13 +23,11 @@ let submission: string;
 let folder: string;
 
 beforeEach(() => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'folder-')));
+  root = scratchFolder();
   submission = join(root, 'submission');
   folder = join(root, 'node');
   write('peer.py', 'SEED = ("10.0.0.1", 5000)\r\nprint(SEED)\r\n');
 });
-
-afterEach(() => rmSync(root, { recursive: true }));
 
 function write(name: string, text: string): void {
   mkdirSync(dirname(join(submission, name)), { recursive: true });

@@ -1,12 +1,11 @@
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
+import { folderWith, scratchFolder } from '../../../../../test/kit/folders.js';
 import { copySubmission, removeFolder } from '../../../src/program/submission/submission-files.js';
-import { folderWith } from '../../class/temporary-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'remove-'));
+const folder = scratchFolder();
 const owner = process.geteuid?.();
 
 // Root may do everything, so the test runs as another user.
@@ -16,7 +15,6 @@ const switchUser = (user: number | undefined): void => {
 
 afterEach(() => {
   switchUser(owner);
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test('a folder is removed even if a program made parts of it read-only', async () => {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
-import { freePort } from '../../../../../test/ports.js';
+import { freePort } from '../../../../../test/kit/ports.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
 import { MessageWriter } from '../../../src/program/adapters/message-writer.js';

@@ -7,9 +7,10 @@ import {
   type FileMessage,
 } from '@hearsay/common/protocol/file-message';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { until } from '../../../../../test/kit/until.js';
 import type { NodeName, RunEventOf } from '../../../src/history/run-event.js';
 import { FileMessageReader } from '../../../src/run/proxy/datagram-proxy.js';
-import { ProxyHarness, waitUntil } from './proxy-harness.js';
+import { ProxyHarness } from './proxy-harness.js';
 
 const names = ['peer 1', 'peer 2', 'peer 3'];
 const isLinux = process.platform === 'linux';
@@ -55,7 +56,7 @@ const sentEvents = () => harness.events as unknown as RunEventOf<'said'>[];
 test.runIf(isLinux)("a datagram arrives from the sender's common address", async () => {
   await send('peer 1', 'peer 2', { msgtype: 'ping', msgid: 'a' });
   await send('peer 3', 'peer 2', { msgtype: 'ping', msgid: 'b' });
-  await waitUntil('both arrive', () => received.length === 2);
+  await until('both arrive', () => received.length === 2);
   const known = await Promise.all(
     ['peer 1', 'peer 3'].map((name) => harness.proxy.endpointFor('peer 2', name)),
   );
@@ -69,7 +70,7 @@ test.runIf(isLinux)('recorded messages contain node names instead of addresses',
   const atpeer = await harness.proxy.endpointFor('peer 1', 'peer 3');
   await send('peer 1', 'peer 2', { msgtype: 'search', msgid: 'a', filename: 'notes.txt' });
   await send('peer 2', 'peer 1', { msgtype: 'searchresult', replyto: 'a', atpeer });
-  await waitUntil('both arrive', () => received.length === 2);
+  await until('both arrive', () => received.length === 2);
   expect(sentEvents()).toMatchObject([
     { message: { what: 'search', id: 'a', file: 'notes.txt' } },
     { message: { what: 'searchresult', id: 'a', peers: ['peer 3'] } },
@@ -113,12 +114,12 @@ test.runIf(isLinux)(
     for (let number = 1; number <= 100; number += 1) {
       await send('peer 1', 'peer 2', { ...block, offset: number * 1_000 });
     }
-    await waitUntil('all arrive', () => received.length === 101);
+    await until('all arrive', () => received.length === 101);
     expect(sentEvents().length).toBeLessThan(50);
     // Wait until the next message is reported again.
     await new Promise((resolve) => setTimeout(resolve, 150));
     await send('peer 1', 'peer 2', { ...block, offset: 101_000 });
-    await waitUntil('the last arrives', () => received.length === 102);
+    await until('the last arrives', () => received.length === 102);
     const reportedBytes = sentEvents().flatMap(({ message }) =>
       message.kind === 'files' ? [message.contentsBytes ?? 0] : [],
     );

@@ -1,6 +1,7 @@
 /** Programs that never close the connections that they accept do not use up the lab's files. */
 import { expect, test, vi } from 'vitest';
-import { ProxyHarness, type TestConnection, waitUntil } from './proxy-harness.js';
+import { until } from '../../../../../test/kit/until.js';
+import { ProxyHarness, type TestConnection } from './proxy-harness.js';
 
 // A quarter of them is for four half-closed connections, with two files each.
 vi.mock('@hearsay/runtime/sockets/connection-limits', () => ({ openFilesMax: () => 32 }));
@@ -15,12 +16,12 @@ test('all networks together keep few half-closed connections, and close the olde
     for (let count = 0; count < 3; count += 1) {
       const [one, two] = await harness.connect('peer 1', 'peer 2');
       one.socket.end('a message');
-      await waitUntil('the end arrives', () => two.events.includes('end'));
+      await until('the end arrives', () => two.events.includes('end'));
       dialers.push(one);
     }
   }
   const isClosed = () => dialers.map(({ events }) => events.includes('close'));
-  await waitUntil('the oldest are closed', () => isClosed().filter(Boolean).length === 2);
+  await until('the oldest are closed', () => isClosed().filter(Boolean).length === 2);
   expect(isClosed()).toEqual([true, true, false, false, false, false]);
   for (const harness of harnesses) await harness.close();
 });

@@ -1,6 +1,5 @@
 /** Real Hearsay nodes form one network through the proxy. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import { NodeProcess } from '@hearsay/cluster/processes/node-process';
@@ -8,7 +7,9 @@ import { addressOf, formatAddress } from '@hearsay/common/address';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import type { EventName, LogRecord } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
+import { until } from '../../../../../test/kit/until.js';
 import type { WireEvent, WireMessage } from '../../../src/history/run-event.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
@@ -50,10 +51,6 @@ function nameIn(proxy: ProxyNetwork, address: string): string {
   return proxy.nameOf(addressOf(address)) ?? address;
 }
 
-function waitUntil(what: string, condition: () => boolean): Promise<unknown> {
-  return vi.waitFor(() => expect(condition(), what).toBe(true), { timeout: 30_000, interval: 200 });
-}
-
 test('2 seeds and 4 peers of Hearsay form one network through the proxy', async () => {
   const claimed = await RunPorts.claim([...seeds, ...peers], new Random(Date.now() | 0));
   if (!claimed.ok) throw new Error(claimed.error);
@@ -64,8 +61,7 @@ test('2 seeds and 4 peers of Hearsay form one network through the proxy', async 
   const report = (event: WireEvent) => events.push(event);
   const proxy = new ProxyNetwork({ ports, codec, random: new Random(1), report });
   cleanups.push(() => proxy.close());
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-switchboard-'));
-  cleanups.push(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = scratchFolder();
 
   for (const name of seeds) proxy.add(name, ports.addressOf(name));
   for (const name of peers) proxy.add(name, ports.addressOf(name));
@@ -100,7 +96,7 @@ test('2 seeds and 4 peers of Hearsay form one network through the proxy', async 
   };
   const tenthMessagesReceived = (name: string): number =>
     recordsOf(name, 'gossip-received').filter(({ message }) => message.endsWith('P10')).length;
-  await waitUntil('each peer has got the tenth message of each other', () =>
+  await until('each peer has got the tenth message of each other', () =>
     peers.every((name) => tenthMessagesReceived(name) === peers.length - 1),
   );
   for (const seed of seeds) {
@@ -131,7 +127,7 @@ test('2 seeds and 4 peers of Hearsay form one network through the proxy', async 
   expect(proxy.wireComplete).toBe(true);
 
   nodes.get('peer 2')?.kill();
-  await waitUntil('both seeds have removed the dead peer', () =>
+  await until('both seeds have removed the dead peer', () =>
     seeds.every((seed) =>
       recordsOf(seed, 'removed').some(({ peer }) => nameIn(proxy, peer) === 'peer 2'),
     ),

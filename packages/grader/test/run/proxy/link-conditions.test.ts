@@ -1,6 +1,7 @@
 /** Cut, slow and lossy links, as scenarios request them. Other links are not affected. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ProxyHarness, waitUntil } from './proxy-harness.js';
+import { until } from '../../../../../test/kit/until.js';
+import { ProxyHarness } from './proxy-harness.js';
 
 let harness: ProxyHarness;
 
@@ -15,20 +16,18 @@ test('a cut resets connections between two groups and refuses new ones until it 
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   const [kept, three] = await harness.connect('peer 1', 'peer 3');
   await harness.proxy.changeLinks(['peer 2'], ['peer 1'], { cut: true });
-  await waitUntil('both ends break', () =>
-    [one, two].every(({ events }) => events.includes('close')),
-  );
+  await until('both ends break', () => [one, two].every(({ events }) => events.includes('close')));
   expect([one.events[0], two.events[0]]).toEqual(['ECONNRESET', 'ECONNRESET']);
   for (const [from, to] of [
     ['peer 1', 'peer 2'],
     ['peer 2', 'peer 1'],
   ] as const) {
     const refused = await harness.dial(from, to);
-    await waitUntil('it is refused', () => refused.events.includes('close'));
+    await until('it is refused', () => refused.events.includes('close'));
     expect(refused.events[0]).toBe('ECONNREFUSED');
   }
   kept.send('hello');
-  await waitUntil('others do not notice', () => three.receivedText === 'hello');
+  await until('others do not notice', () => three.receivedText === 'hello');
   await harness.proxy.heal();
   await harness.connect('peer 1', 'peer 2');
   // The lab broke the connection, so no node is reported as hanging up.
@@ -42,7 +41,7 @@ test('links can be healed between two groups only, and cut again', async () => {
   await harness.connect('peer 1', 'peer 2');
   const refused = async (to: string) => {
     const one = await harness.dial('peer 1', to);
-    await waitUntil('it is refused', () => one.events.includes('close'));
+    await until('it is refused', () => one.events.includes('close'));
     return one.events[0];
   };
   expect(await refused('peer 3')).toBe('ECONNREFUSED');
@@ -54,7 +53,7 @@ test('a cut also applies to clients identified by their first message', async ()
   await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { cut: true });
   const one = await harness.dial(undefined, 'peer 2');
   one.send(`New Connect Request From:127.0.0.1:${harness.ports.addressOf('peer 1').port}`);
-  await waitUntil('it breaks', () => one.events.includes('close'));
+  await until('it breaks', () => one.events.includes('close'));
   expect(harness.accepted.get('peer 2')?.[0]?.receivedText ?? '').toBe('');
 });
 
@@ -63,10 +62,10 @@ test('a slow link delays data and keeps its order', async () => {
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   const beganMs = performance.now();
   one.send('hello');
-  await waitUntil('it is heard', () => harness.events.length === 2);
+  await until('it is heard', () => harness.events.length === 2);
   await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { delayMs: 1 });
   one.socket.end('you');
-  await waitUntil('it arrives', () => two.events.includes('end'));
+  await until('it arrives', () => two.events.includes('end'));
   expect(performance.now() - beganMs).toBeGreaterThan(145);
   expect(two.receivedText).toBe('helloyou');
 });
@@ -79,8 +78,8 @@ test('a lossy link delays lost data and keeps its order', async () => {
   for (let number = 0; number < 8; number += 1) {
     one.send(`${number}!`);
     text += `${number}!`;
-    await waitUntil('it is heard', () => harness.events.length === number + 2);
+    await until('it is heard', () => harness.events.length === number + 2);
   }
-  await waitUntil('all arrives', () => two.receivedText === text);
+  await until('all arrives', () => two.receivedText === text);
   expect(performance.now() - beganMs).toBeGreaterThan(195);
 });

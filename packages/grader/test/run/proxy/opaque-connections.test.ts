@@ -3,7 +3,8 @@
  * connecting.
  */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ProxyHarness, type TestConnection, waitUntil } from './proxy-harness.js';
+import { until } from '../../../../../test/kit/until.js';
+import { ProxyHarness, type TestConnection } from './proxy-harness.js';
 
 const names = ['peer 1', 'peer 2', 'peer 3'];
 
@@ -42,7 +43,7 @@ test.runIf(process.platform === 'linux')(
     expect(after).not.toEqual(before);
     expect([before, after].map((at) => harness.proxy.nameOf(at))).toEqual([undefined, 'peer 3']);
     const late = harness.dialAt(before, harness.ports.ipOf('peer 1'));
-    await waitUntil('the connection is refused', () => late.events.includes('ECONNREFUSED'));
+    await until('the connection is refused', () => late.events.includes('ECONNREFUSED'));
     await harness.connect('peer 1', 'peer 3');
   },
 );
@@ -52,7 +53,7 @@ test.runIf(process.platform === 'linux')('opaque connections are not translated'
   const text = `New Connect Request From:${ip}:${port}\n\x00\xff`;
   const caller = await dial('peer 1', 'peer 2');
   caller.send(text);
-  await waitUntil('it arrives', () => harness.accepted.get('peer 2')?.[0]?.receivedText === text);
+  await until('it arrives', () => harness.accepted.get('peer 2')?.[0]?.receivedText === text);
   expect(harness.events).toMatchObject([{ kind: 'dialed', from: 'peer 1', to: 'peer 2' }]);
   expect(harness.proxy.wireComplete).toBe(false);
 });
@@ -68,9 +69,9 @@ test.runIf(process.platform === 'linux')(
     const heard = () => harness.accepted.get('peer 2')?.[0]?.receivedText;
     const caller = await dial('peer 1', 'peer 2');
     caller.send(text);
-    await waitUntil('the first arrives', () => heard() === text);
+    await until('the first arrives', () => heard() === text);
     caller.send(text);
-    await waitUntil('the second arrives', () => heard() === text + text);
+    await until('the second arrives', () => heard() === text + text);
     const said = { kind: 'said', from: 'peer 1', message: { kind: 'connect', peer: 'peer 1' } };
     expect(harness.events).toMatchObject([{ kind: 'dialed' }, said, said]);
     expect(harness.proxy.wireComplete).toBe(true);
@@ -79,16 +80,16 @@ test.runIf(process.platform === 'linux')(
 
 test.runIf(process.platform === 'linux')('a cut affects only the given nodes', async () => {
   const [cut, kept] = [await dial('peer 1', 'peer 3'), await dial('peer 2', 'peer 3')];
-  await waitUntil('both are accepted', () => harness.accepted.get('peer 3')?.length === 2);
+  await until('both are accepted', () => harness.accepted.get('peer 3')?.length === 2);
   await harness.proxy.changeLinks(['peer 1'], ['peer 3'], { cut: true });
-  await waitUntil('one breaks', () => cut.events.includes('close'));
+  await until('one breaks', () => cut.events.includes('close'));
   const again = await dial('peer 1', 'peer 3');
-  await waitUntil('it is not accepted again', () => again.events.includes('close'));
+  await until('it is not accepted again', () => again.events.includes('close'));
   kept.send('still here');
   const heard = () => harness.accepted.get('peer 3')?.map((end) => end.receivedText);
-  await waitUntil('the other goes on', () => heard()?.includes('still here') === true);
+  await until('the other goes on', () => heard()?.includes('still here') === true);
   await harness.proxy.heal();
   const healed = await dial('peer 1', 'peer 3');
   healed.send('back');
-  await waitUntil('the link has healed', () => heard()?.includes('back') === true);
+  await until('the link has healed', () => heard()?.includes('back') === true);
 });

@@ -1,14 +1,15 @@
 /** Relayed data arrives unchanged and is recorded. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ProxyHarness, waitUntil } from './proxy-harness.js';
+import { Program } from '../../../../../test/kit/programs.js';
+import { until } from '../../../../../test/kit/until.js';
+import { ProxyHarness } from './proxy-harness.js';
 
 let harness: ProxyHarness;
-const children: ChildProcess[] = [];
 
 beforeEach(async () => {
   harness = await ProxyHarness.open(['seed 1', 'peer 1', 'peer 2', 'peer 3']);
@@ -16,7 +17,6 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  for (const child of children.splice(0)) child.kill('SIGKILL');
   await harness.close();
 });
 
@@ -27,12 +27,12 @@ test('addresses are translated for the reader, and events contain node names', a
   const own = await harness.knownPort('peer 1', 'peer 1');
   peer.send(`127.0.0.1:${own}`);
   const atSeed = await harness.knownPort('seed 1', 'peer 1');
-  await waitUntil('the seed hears', () => seed.receivedText === `127.0.0.1:${atSeed}`);
+  await until('the seed hears', () => seed.receivedText === `127.0.0.1:${atSeed}`);
 
   const other = await harness.knownPort('seed 1', 'peer 2');
   seed.send(`127.0.0.1:${other},127.0.0.1:${atSeed}`);
   const otherAtPeer = await harness.knownPort('peer 1', 'peer 2');
-  await waitUntil(
+  await until(
     'the peer hears',
     () => peer.receivedText === `127.0.0.1:${otherAtPeer},127.0.0.1:${own}`,
   );
@@ -63,13 +63,13 @@ test('gossip is translated too, and arrives in the pieces in which it was sent',
     `1770000000.25:127.0.0.1:${await harness.knownPort(reader, 'peer 1')}:GOSSIP1`;
   const [sent, read] = [await textFor('peer 1'), await textFor('peer 2')];
   one.send(sent);
-  await waitUntil('the first arrives', () => two.receivedText === read);
+  await until('the first arrives', () => two.receivedText === read);
   one.send(sent.slice(0, 19));
-  await waitUntil('a half arrives', () => two.receivedText === read + read.slice(0, 19));
+  await until('a half arrives', () => two.receivedText === read + read.slice(0, 19));
   one.send(sent.slice(19));
-  await waitUntil('the other half arrives', () => two.receivedText === read + read);
+  await until('the other half arrives', () => two.receivedText === read + read);
   one.send(sent + sent);
-  await waitUntil('two in one arrive', () => two.receivedText === read.repeat(4));
+  await until('two in one arrive', () => two.receivedText === read.repeat(4));
   expect(sentEvents().map((event) => event.text)).toEqual([sent, sent, sent, sent]);
 });
 
@@ -79,9 +79,9 @@ test('megabytes are forwarded unchanged in both directions, even to a slow reade
   two.socket.pause();
   one.socket.end(bytes);
   two.socket.end(bytes);
-  await waitUntil('one has all', () => one.events.includes('end'));
+  await until('one has all', () => one.events.includes('end'));
   two.socket.resume();
-  await waitUntil('two has all', () => two.events.includes('end'));
+  await until('two has all', () => two.events.includes('end'));
   expect(Buffer.concat(one.pieces).equals(bytes)).toBe(true);
   expect(Buffer.concat(two.pieces).equals(bytes)).toBe(true);
 });
@@ -89,15 +89,12 @@ test('megabytes are forwarded unchanged in both directions, even to a slow reade
 test('a half-closed connection still receives the answer', async () => {
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   one.socket.end('hello');
-  await waitUntil('the end arrives', () => two.events.includes('end'));
+  await until('the end arrives', () => two.events.includes('end'));
   expect(one.events).toEqual([]);
   two.socket.end('you');
-  await waitUntil('the answer arrives', () => one.events.includes('end'));
+  await until('the answer arrives', () => one.events.includes('end'));
   expect([two.receivedText, one.receivedText]).toEqual(['hello', 'you']);
-  await waitUntil(
-    'all is closed',
-    () => one.events.includes('close') && two.events.includes('close'),
-  );
+  await until('all is closed', () => one.events.includes('close') && two.events.includes('close'));
   const ended = harness.events.filter(({ kind }) => kind === 'hung-up');
   expect(ended).toEqual([{ connection: 1, from: 'peer 1', to: 'peer 2', kind: 'hung-up' }]);
 });
@@ -105,22 +102,22 @@ test('a half-closed connection still receives the answer', async () => {
 test('a reset is forwarded after the data before it', async () => {
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   one.send('hello');
-  await waitUntil('the word arrives', () => two.receivedText === 'hello');
+  await until('the word arrives', () => two.receivedText === 'hello');
   one.socket.resetAndDestroy();
-  await waitUntil('it breaks', () => two.events.includes('close'));
+  await until('it breaks', () => two.events.includes('close'));
   expect(two.events).toEqual(['ECONNRESET', 'close']);
 });
 
 test('connections to a node that does not listen are refused or reset', async () => {
   harness.proxy.add('peer 3', harness.ports.addressOf('peer 3'));
   const unknown = await harness.dial('peer 1', 'peer 3');
-  await waitUntil('it is cut off', () => unknown.events.includes('close'));
+  await until('it is cut off', () => unknown.events.includes('close'));
   expect(unknown.events[0]).toBe('ECONNRESET');
   expect(harness.events.map(({ kind }) => kind)).toEqual(['unreachable']);
 
   await harness.proxy.setListening('peer 3', false);
   const refused = await harness.dial('peer 1', 'peer 3');
-  await waitUntil('it is refused', () => refused.events.includes('close'));
+  await until('it is refused', () => refused.events.includes('close'));
   expect(refused.events[0]).toBe('ECONNREFUSED');
 
   await harness.listen('peer 3');
@@ -130,11 +127,10 @@ test('connections to a node that does not listen are refused or reset', async ()
 
 /** Starts a separate process as `peer 3`. It prints something when it listens. */
 async function startProcess(command: string, ...args: string[]) {
-  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  children.push(child);
-  await once(child.stdout, 'data');
+  const program = new Program([command, ...args], { input: '' });
+  await program.printed();
   harness.proxy.add('peer 3', harness.ports.addressOf('peer 3'));
-  return child;
+  return program.child;
 }
 
 /** Starts a separate process that listens as `peer 3` and echoes what it receives. */
@@ -174,10 +170,10 @@ test('a program that closes connections without an immediate message hears most 
   for (let count = 0; count < 50; count += 1) {
     const one = await harness.dial('peer 1', 'peer 3');
     one.send('word');
-    await waitUntil('it is closed', () => one.events.length > 0);
+    await until('it is closed', () => one.events.length > 0);
   }
   // Some are lost without the lab, too: they arrive after the program has looked for them.
-  await waitUntil('most are heard', () => heard().split('\n').length > 40);
+  await until('most are heard', () => heard().split('\n').length > 40);
 });
 
 test('a program that reads only the beginning of a message hears it once', async () => {
@@ -190,9 +186,9 @@ test('a program that reads only the beginning of a message hears it once', async
   for (const text of ['word and more', 'last']) {
     const one = await harness.dial('peer 1', 'peer 3');
     one.send(text);
-    await waitUntil('it is closed', () => one.events.length > 0);
+    await until('it is closed', () => one.events.length > 0);
   }
-  await waitUntil('the last one is heard', () => heard().includes('last'));
+  await until('the last one is heard', () => heard().includes('last'));
   expect(heard().match(/word|last/g)).toEqual(['word', 'last']);
 });
 
@@ -202,10 +198,10 @@ test('a node that dials can be called back before the lab has seen that it liste
   (await harness.dial('peer 1', 'peer 2')).send('connect');
   const isHeard = () => harness.accepted.get('peer 2')?.[0]?.receivedText === 'connect';
   const noticed = elapsed(50).then(() => harness.proxy.setListening('peer 1', true));
-  await waitUntil('it is heard', isHeard);
+  await until('it is heard', isHeard);
   const back = harness.dialAt(endpoint);
   back.send('accept');
-  await waitUntil(
+  await until(
     'the answer arrives',
     () => harness.accepted.get('peer 1')?.[0]?.receivedText === 'accept',
   );
@@ -222,7 +218,7 @@ test('a message is recorded before its receiver can act on it', async () => {
   harness.proxy.add('peer 3', { ip, port });
   for (let count = 1; count <= 20; count += 1) {
     (await harness.dial('peer 1', 'peer 3')).send('word');
-    await waitUntil('it arrives', () => recorded.length === count);
+    await until('it arrives', () => recorded.length === count);
   }
   expect(recorded).toEqual(recorded.map((_, index) => index + 1));
   server.close();
@@ -232,16 +228,16 @@ test('a suspended process accepts connections, and answers when it is resumed', 
   const child = await startEcho();
   const before = await harness.dial('peer 1', 'peer 3');
   before.send('one');
-  await waitUntil('it echoes', () => before.receivedText === 'one');
+  await until('it echoes', () => before.receivedText === 'one');
   child.kill('SIGSTOP');
   const during = await harness.dial('peer 1', 'peer 3');
   during.send('two');
   before.send('three');
-  await waitUntil('both were heard', () => sentEvents().length === 4);
+  await until('both were heard', () => sentEvents().length === 4);
   expect([before, during].map(({ events }) => events)).toEqual([[], []]);
   expect(during.receivedText).toBe('');
   child.kill('SIGCONT');
-  await waitUntil(
+  await until(
     'it goes on',
     () => during.receivedText === 'two' && before.receivedText === 'onethree',
   );
@@ -253,17 +249,17 @@ test.runIf(existsSync('/proc/net/tcp'))(
     const child = await startEcho();
     const ends = [await harness.dial('peer 1', 'peer 3'), await harness.dial('peer 2', 'peer 3')];
     for (const end of ends) end.send('hello');
-    await waitUntil('both are accepted', () =>
+    await until('both are accepted', () =>
       ends.every(({ receivedText }) => receivedText === 'hello'),
     );
     // One end closes when it sees the other close; the other end stays half open.
     ends[0]?.socket.on('end', () => ends[0]?.socket.end());
     child.kill('SIGKILL');
-    await waitUntil('both hear of it', () => ends.every(({ events }) => events.includes('end')));
+    await until('both hear of it', () => ends.every(({ events }) => events.includes('end')));
     await harness.proxy.setListening('peer 3', false);
     const port = harness.ports.addressOf('peer 3').port.toString(16).toUpperCase();
     const left = () => readFileSync('/proc/net/tcp', 'latin1').includes(`: 0100007F:${port} `);
-    await waitUntil('its port is free', () => !left());
+    await until('its port is free', () => !left());
   },
 );
 
@@ -278,7 +274,7 @@ test('if nodes share a config, clients are identified by their first message', a
   one.send(`127.0.0.1:${await harness.knownPort('peer 2', 'peer 2')}`);
   const [unidentified] = await harness.connect(undefined, 'seed 1');
   unidentified.socket.end('hello');
-  await waitUntil('its end was heard', () => harness.events.length === 5);
+  await until('its end was heard', () => harness.events.length === 5);
   expect(harness.events.map(({ kind, from }) => [kind, from])).toEqual([
     ['dialed', 'peer 2'],
     ['said', 'peer 2'],
@@ -295,11 +291,11 @@ test('a node that chooses its port is known after its registration', async () =>
   const [three, seed] = await harness.connect('peer 3', 'seed 1');
   three.send(`0.0.0.0:${chosen.port}`);
   const atSeed = await harness.knownPort('seed 1', 'peer 3');
-  await waitUntil('the seed hears', () => seed.receivedText === `0.0.0.0:${atSeed}`);
+  await until('the seed hears', () => seed.receivedText === `0.0.0.0:${atSeed}`);
   expect(harness.proxy.nameOf(chosen)).toBe('peer 3');
   const [one, there] = await harness.connect('peer 1', 'peer 3');
   one.send('hello');
-  await waitUntil('it is reached', () => there.receivedText === 'hello');
+  await until('it is reached', () => there.receivedText === 'hello');
 });
 
 test('a registration that comes together with the connection is translated too', async () => {
@@ -309,7 +305,7 @@ test('a registration that comes together with the connection is translated too',
   three.send(`127.0.0.1:${chosen.port}`);
   const atSeed = `127.0.0.1:${await harness.knownPort('seed 1', 'peer 3')}`;
   const connections = harness.accepted.get('seed 1') ?? [];
-  await waitUntil('the seed hears', () => connections[0]?.receivedText.length === atSeed.length);
+  await until('the seed hears', () => connections[0]?.receivedText.length === atSeed.length);
   expect(connections[0]?.receivedText).toBe(atSeed);
 });
 
@@ -321,7 +317,7 @@ test('a registration that no template knows identifies its sender, but a report 
   ] as const) {
     const [one, seed] = await harness.connect(undefined, 'seed 1');
     one.send(`${words} ${await harness.knownPort(peer, peer)}`);
-    await waitUntil('the seed hears', () => seed.receivedText !== '');
+    await until('the seed hears', () => seed.receivedText !== '');
   }
   const unknown = expect.stringMatching(/^127/);
   expect(sentEvents().map(({ from }) => from)).toEqual(['peer 1', unknown, 'peer 2']);
@@ -332,7 +328,7 @@ test('a chosen port is learned from a registration that no template knows', asyn
   harness.proxy.add('peer 3', undefined);
   const [three, seed] = await harness.connect('peer 3', 'seed 1');
   three.send(`JOIN ${port}`);
-  await waitUntil('the seed hears', () => seed.receivedText !== '');
+  await until('the seed hears', () => seed.receivedText !== '');
   expect(seed.receivedText).toBe(`JOIN ${await harness.knownPort('seed 1', 'peer 3')}`);
 });
 
@@ -342,7 +338,7 @@ test('a node that dials from its own port is seen at the port by which the targe
   const { ip: host, port } = await harness.proxy.endpointFor('peer 3', 'seed 1');
   const socket = connect({ host, port, localAddress: own.ip, localPort: own.port });
   socket.on('error', () => {});
-  await waitUntil('the seed accepts', () => harness.accepted.get('seed 1')?.length === 1);
+  await until('the seed accepts', () => harness.accepted.get('seed 1')?.length === 1);
   const seen = harness.accepted.get('seed 1')?.[0]?.socket.remotePort;
   expect(seen).toBe(await harness.knownPort('seed 1', 'peer 3'));
   socket.destroy();
@@ -351,17 +347,17 @@ test('a node that dials from its own port is seen at the port by which the targe
 test('an address that a node was never told counts as a disturbance by the lab', async () => {
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   one.send(`I know 127.0.0.1:${await harness.knownPort('peer 1', 'peer 2')}\n`);
-  await waitUntil('it is heard', () => two.pieces.length === 1);
+  await until('it is heard', () => two.pieces.length === 1);
   expect(harness.proxy.disturbance).toBeUndefined();
   one.send(`I know 127.0.0.1:${await harness.knownPort('seed 1', 'peer 2')}\n`);
-  await waitUntil('it is heard', () => two.pieces.length === 2);
+  await until('it is heard', () => two.pieces.length === 2);
   expect(harness.proxy.disturbance).toMatch(/^peer 1 got an address of peer 2 that the lab/);
 });
 
 test('a node that announces a wrong port is still reachable at its own', async () => {
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   one.send('New Connect Request From:127.0.0.1:9');
-  await waitUntil('it is heard', () => two.receivedText.endsWith(':9'));
+  await until('it is heard', () => two.receivedText.endsWith(':9'));
   expect(harness.proxy.addressOf('peer 1')).toEqual(harness.ports.addressOf('peer 1'));
   expect(sentEvents()[0]).toMatchObject({ message: { kind: 'connect', peer: '127.0.0.1:9' } });
 });
@@ -373,9 +369,9 @@ test.each([
   const [peer, seed] = await harness.connect('peer 1', 'seed 1');
   seed.send('');
   seed.send('welcome');
-  await waitUntil('the peer hears', () => peer.receivedText === 'welcome');
+  await until('the peer hears', () => peer.receivedText === 'welcome');
   expect(harness.proxy.wireComplete).toBe(true);
   seed.send(text);
-  await waitUntil('the peer hears more', () => peer.receivedText === `welcome${text}`);
+  await until('the peer hears more', () => peer.receivedText === `welcome${text}`);
   expect(harness.proxy.wireComplete).toBe(false);
 });

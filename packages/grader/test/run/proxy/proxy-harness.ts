@@ -4,7 +4,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { type PortOptions, RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
-import { expect, vi } from 'vitest';
+import { until } from '../../../../../test/kit/until.js';
 import type { NodeName, WireEvent } from '../../../src/history/run-event.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
@@ -32,12 +32,6 @@ export class TestConnection {
   send(text: string): void {
     this.socket.write(text, 'latin1');
   }
-}
-
-/** Waits until a condition holds, and fails with `what` after a timeout. */
-export function waitUntil(what: string, condition: () => boolean): Promise<unknown> {
-  const check = () => expect(condition(), what).toBe(true);
-  return vi.waitFor(check, { timeout: 10_000, interval: 5 });
 }
 
 /** The nodes of one test. `close` stops them all. */
@@ -118,7 +112,7 @@ export class ProxyHarness {
     const connections = this.accepted.get(target) ?? [];
     const before = connections.length;
     const dialer = await this.dial(client, target);
-    await waitUntil(`${target} accepts`, () => connections.length > before);
+    await until(`${target} accepts`, () => connections.length > before);
     return [dialer, connections[before] as TestConnection];
   }
 

@@ -1,11 +1,11 @@
 /** All mutants of the reference submissions can be created and are valid programs. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
 import { loadRubric } from '../../../src/grade/rubric.js';
 import { loadAdapter } from '../../../src/program/adapters/load-adapter.js';
 import { loadVariations } from '../../../src/selftest/selftest.js';
@@ -34,10 +34,8 @@ function variationsIn(reference: string): Record<'mutants' | 'controls', Variati
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'mutants-'));
+  folder = scratchFolder();
 });
-
-afterEach(() => rmSync(folder, { recursive: true }));
 
 test.each(references)(
   '%s has at least %d mutants, and no two are called the same',

@@ -1,9 +1,10 @@
 /** The reference submission meets the assignment. */
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../../../../../test/kit/until.js';
 import { loadAdapter } from '../../../src/program/adapters/load-adapter.js';
 import { compileTemplate } from '../../../src/program/adapters/template.js';
-import { ReferenceNetwork, referenceFolder, until } from './reference-network.js';
+import { ReferenceNetwork, referenceFolder } from './reference-network.js';
 
 let network: ReferenceNetwork;
 

@@ -3,13 +3,14 @@
  * with short intervals. Their log files show what happened.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import type { ChildProcess } from 'node:child_process';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { vi } from 'vitest';
-import { freePort } from '../../../../../test/ports.js';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
+import { freePort } from '../../../../../test/kit/ports.js';
+import { Program } from '../../../../../test/kit/programs.js';
+import { until } from '../../../../../test/kit/until.js';
 import { resolveInterpreter } from '../../../src/program/sandbox/environment.js';
 
 export const referenceFolder = fileURLToPath(
@@ -25,28 +26,14 @@ const quickFlags = [
   '--gossip-count',
   '0',
 ];
-/** Milliseconds that any step may take, since the machine may be busy. */
-const timeoutMs = 20_000;
-
-/** Waits until a condition holds; fails with `what` after a timeout. */
-export function until(what: string, condition: () => boolean): Promise<void> {
-  const check = (): void => {
-    if (!condition()) throw new Error(`it did not happen that ${what}`);
-  };
-  return vi.waitFor(check, { timeout: timeoutMs, interval: 50 });
-}
-
-interface StartedNode {
-  readonly script: 'seed' | 'peer';
-  child: ChildProcess;
-}
 
 /** Some seeds and peers, identified by their ports. */
 export class ReferenceNetwork {
-  readonly folder = mkdtempSync(join(tmpdir(), 'reference-'));
+  readonly folder = scratchFolder();
   readonly seeds: number[] = [];
   readonly peers: number[] = [];
-  private readonly nodes = new Map<number, StartedNode>();
+  private readonly nodes = new Map<number, Program>();
+  private readonly nodeEnds: (() => unknown)[] = [];
 
   /** Starts all nodes, the peers when the seeds listen. */
   static async start(seeds: number, peers: number): Promise<ReferenceNetwork> {
@@ -65,21 +52,18 @@ export class ReferenceNetwork {
   async run(script: 'seed' | 'peer', port: number): Promise<void> {
     const flags = ['--port', String(port), ...(script === 'peer' ? quickFlags : [])];
     const begun = this.linesOf(port).length;
-    const child = spawn(
-      await resolveInterpreter('python3', referenceFolder),
-      [`${script}.py`, ...flags],
-      {
-        cwd: this.folder,
-        stdio: ['pipe', 'ignore', 'inherit'],
-        env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
-      },
-    );
-    this.nodes.set(port, { script, child });
+    const python = await resolveInterpreter('python3', referenceFolder);
+    const node = new Program([python, `${script}.py`, ...flags], {
+      cwd: this.folder,
+      variables: { PYTHONDONTWRITEBYTECODE: '1' },
+      cleanUp: (end) => this.nodeEnds.push(end),
+    });
+    this.nodes.set(port, node);
     await until(`${port} listens`, () => this.linesOf(port).length > begun);
   }
 
   child(port: number): ChildProcess {
-    return (this.nodes.get(port) as StartedNode).child;
+    return (this.nodes.get(port) as Program).child;
   }
 
   /** The lines of a node's log. */
@@ -96,13 +80,6 @@ export class ReferenceNetwork {
 
   /** Ends all processes, also suspended ones, and resolves when they have exited. */
   async end(): Promise<void> {
-    const children = [...this.nodes.values()].map(({ child }) => child);
-    const running = children.filter(
-      ({ exitCode, signalCode }) => (exitCode ?? signalCode) === null,
-    );
-    const gone = running.map((child) => new Promise((resolve) => child.once('exit', resolve)));
-    for (const child of running) child.kill('SIGKILL');
-    await Promise.all(gone);
-    rmSync(this.folder, { recursive: true });
+    await Promise.all(this.nodeEnds.map((end) => end()));
   }
 }

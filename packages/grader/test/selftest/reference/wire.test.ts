@@ -2,8 +2,9 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '../../../../../test/ports.js';
-import { ReferenceNetwork, until } from './reference-network.js';
+import { freePort } from '../../../../../test/kit/ports.js';
+import { until } from '../../../../../test/kit/until.js';
+import { ReferenceNetwork } from './reference-network.js';
 
 /** A connection to a node, and all that came over it. */
 class TestConnection {

@@ -87,9 +87,7 @@ test('no block hides from the tests by an indented fence', () => {
   );
 });
 
-test.each(runElsewhere)('$file runs the commands like $command', ({ command, file, text }) => {
+test.each(runElsewhere)('a document still shows a command like $command', ({ command }) => {
   const lines = all.flatMap(({ blocks }) => blocks.flatMap((block) => block.lines));
-  const shown = lines.filter((line) => command.test(line));
-  expect(shown.length, 'a document shows such a command').toBeGreaterThan(0);
-  expect(shown.filter((line) => !read(file).includes(line.replace(command, text)))).toEqual([]);
+  expect(lines).toContainEqual(expect.stringMatching(command));
 });

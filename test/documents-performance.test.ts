@@ -1,6 +1,8 @@
 /**
  * The figures in README.md and performance.md, and the pictures, are made from docs/benchmarks.
  * `npm run figures` writes them anew, after a measurement or a change of their wording.
+ *
+ * @module-tag slow
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * simulator.md shows one plan, and links to the schema as the reference of all others.
- * e2e/documents-lab.test.ts runs its commands.
+ * manual/documents-lab.test.ts runs its commands.
  */
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { parsePlan, planSchema } from '@hearsay/simulator/plans/plan';

@@ -67,7 +67,9 @@ test('columns.csv explains every column of every study', async () => {
   await expectTable('columns', [['study', 'column', 'meaning'], rng, ...rows]);
 });
 
-test('the bytes by which digests.csv compares digests are those of real messages', async () => {
+test('the bytes by which digests.csv compares digests are those of real messages', {
+  tags: 'slow',
+}, async () => {
   const rows = [300, 4_000].flatMap((messages) =>
     [0, 1, 50].map((missed) => {
       const ids = idsOfTwo(messages, missed);
@@ -79,7 +81,7 @@ test('the bytes by which digests.csv compares digests are those of real messages
   await expectTable('digests', [['messages', 'messages that one peer lacks', ...costs], ...rows]);
 });
 
-test.each(all)('the figure of %s shows its whole table', async (name, study) => {
+test.each(all)('the figure of %s shows its whole table', { tags: 'slow' }, async (name, study) => {
   const rows = rowsOf(name);
   const varied = Object.entries((study as Study).sweep);
   for (const [column, values] of varied) {

@@ -1,5 +1,5 @@
 /**
- * Compares tables, examples and links of the documents with the code. e2e/documents.test.ts runs
+ * Compares tables, examples and links of the documents with the code. manual/documents.test.ts runs
  * the commands, and e2e/documents-flags.test.ts compares the options.
  */
 import { createHash } from 'node:crypto';

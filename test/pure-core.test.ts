@@ -1,5 +1,7 @@
 /**
  * The compiler refuses what would make the core impure. `npm run types` compiles the core itself.
+ *
+ * @module-tag slow
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
+import { testFiles } from './projects.js';
 
 const skipped = new Set(['node_modules', 'dist', 'api', 'coverage', 'logs', 'runs', '.git']);
 
@@ -26,6 +27,8 @@ interface SourceFile {
 
 const files: SourceFile[] = filesBelow(root)
   .map((path) => relative(root, path).split(sep).join('/'))
+  // The releases have written these files, which must not change.
+  .filter((path) => !path.startsWith('test/released/files/'))
   .filter(
     (path) => /\.(tsx?|js|mjs|cjs|json|md|txt)$|^\.ci\//.test(path) && path !== 'package-lock.json',
   )
@@ -53,6 +56,13 @@ function withoutComments(text: string): string {
     .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))
     .replace(/(^|[\s;,{(])\/\/.*$/gm, '$1');
 }
+
+test('`npm test` has quick tests for every package', () => {
+  const quick = testFiles.filter(({ project, isSlow }) => project === 'core' && !isSlow);
+  const isCovered = (name: string) =>
+    quick.some(({ path }) => path.startsWith(`packages/${name}/`));
+  expect(readdirSync(join(root, 'packages')).filter((name) => !isCovered(name))).toEqual([]);
+});
 
 test('the page makes no markup from text', () => {
   const page = sources.filter(({ path }) => path.startsWith('packages/web/'));

@@ -1,4 +1,9 @@
-/** The page from real processes: a live network, a graded program, and a hostile folder. */
+/**
+ * The page from real processes: a live network, a graded program, and a hostile folder.
+ *
+ * One test needs a lost point, and on a busy machine the lab rightly leaves that point open.
+ * @module-tag alone
+ */
 
 import { hash } from 'node:crypto';
 import { once } from 'node:events';

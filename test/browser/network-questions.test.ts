@@ -1,4 +1,9 @@
-/** Each question that the page answers, its keys and its moving messages, on simulated runs. */
+/**
+ * Each question that the page answers, its keys and its moving messages, on simulated runs.
+ *
+ * Beside other networks, a simulation of 1,000 peers gets too little processor time.
+ * @module-tag alone
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -2,6 +2,8 @@
  * Networks of real processes under two attacks at a time, each of which once harmed a network. The
  * peers must go on gossiping, a new peer must join, and no live peer may be removed. The logs must
  * also show that the attacks took place.
+ *
+ * @module-tag alone
  */
 import { statSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';

@@ -2,6 +2,8 @@
  * One small network of real processes, from the first seed to a killed peer that comes back: each
  * test is a chapter, and its log files are the evidence. The intervals are short, so that all of it
  * takes some ten seconds.
+ *
+ * @module-tag core
  */
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { beforeAll, expect, test } from 'vitest';

@@ -168,10 +168,13 @@ test('npm link puts hearsay on the path, and its hints then need no npx', async 
   expect(stdout).toContain('Examples:\n  hearsay peer');
 });
 
-describe.each([
-  ['the archive', archive, tsc7],
-  ['a git URL', `git+${pathToFileURL(repository)}`, tsc6],
-])('installed from %s', (name, source, tsc) => {
+describe('installed from the archive', () => testInstalled('the archive', archive, tsc7));
+
+describe('installed from a git URL', { tags: 'platforms' }, () =>
+  testInstalled('a git URL', `git+${pathToFileURL(repository)}`, tsc6),
+);
+
+function testInstalled(name: string, source: string, tsc: string): void {
   const project = join(scratch, name);
   const npx = (command: string) => run(`npx --no-install ${command}`, project);
 
@@ -253,52 +256,58 @@ describe.each([
     expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
   });
 
-  test(
-    'Bun 1.5 runs that program',
-    async () => {
-      const name = `@oven/bun-${process.platform}-${process.arch.replace('arm64', 'aarch64')}`;
-      const bun = join(await installTool(name, '1.5.0'), 'bin/bun');
-      const { stdout } = await run(`"${bun}" "${writeProgram(transports)}"`, project);
-      expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
-    },
-    installMs,
-  );
+  if (source === archive)
+    describe('in other runtimes', { tags: 'platforms' }, () => {
+      test(
+        'Bun 1.5 runs that program',
+        async () => {
+          const name = `@oven/bun-${process.platform}-${process.arch.replace('arm64', 'aarch64')}`;
+          const bun = join(await installTool(name, '1.5.0'), 'bin/bun');
+          const { stdout } = await run(`"${bun}" "${writeProgram(transports)}"`, project);
+          expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+        },
+        installMs,
+      );
 
-  test("the machine's Bun runs it without TLS, and refuses TLS if it is older", async (context) => {
-    skipFor(context, whyMissing('bun'));
-    const runWith = (options: object) => run(`bun "${writeProgram([options])}"`, project);
-    expect((await runWith({})).stdout).toBe(`${libraryResult}\n`);
-    const { stdout } = await run(`bun -p "Bun.semver.order(Bun.version, '1.5.0') < 0"`, project);
-    if (stdout.includes('true'))
-      await expect(runWith({ transport: 'tls' })).rejects.toThrow(/ConfigError.*Bun 1\.5/);
-  });
+      test("the machine's Bun runs it without TLS, and refuses TLS if it is older", async (context) => {
+        skipFor(context, whyMissing('bun'));
+        const runWith = (options: object) => run(`bun "${writeProgram([options])}"`, project);
+        expect((await runWith({})).stdout).toBe(`${libraryResult}\n`);
+        const { stdout } = await run(
+          `bun -p "Bun.semver.order(Bun.version, '1.5.0') < 0"`,
+          project,
+        );
+        if (stdout.includes('true'))
+          await expect(runWith({ transport: 'tls' })).rejects.toThrow(/ConfigError.*Bun 1\.5/);
+      });
 
-  test('Deno runs that program, and refuses --ca and a forged certificate', async (context) => {
-    skipFor(context, whyMissing('deno'));
-    const deno = (file: string) => run(`deno run -A "${file}"`, project);
-    const { stdout } = await deno(writeProgram(transports));
-    expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
-    const withCa = writeProgram([{ ca: 'ca.pem', key: 'node.key', cert: 'node.crt' }]);
-    await expect(deno(withCa)).rejects.toThrow(/ConfigError.*not safe in Deno/);
+      test('Deno runs that program, and refuses --ca and a forged certificate', async (context) => {
+        skipFor(context, whyMissing('deno'));
+        const deno = (file: string) => run(`deno run -A "${file}"`, project);
+        const { stdout } = await deno(writeProgram(transports));
+        expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+        const withCa = writeProgram([{ ca: 'ca.pem', key: 'node.key', cert: 'node.crt' }]);
+        await expect(deno(withCa)).rejects.toThrow(/ConfigError.*not safe in Deno/);
 
-    // This server knows the label of the secret, which anyone can see, but not the secret.
-    const [secret, privateKey] = [newSecret(), newKey()];
-    const issuer = { name: trustOfSecret(secret).label, privateKey: newKey() };
-    const chain = `${issueCertificate({ name: 'hearsay', privateKey }, issuer)}`;
-    const onData = vi.fn();
-    const forger = createServer(contextOptions({ privateKey, chain }, []), (socket) =>
-      socket.on('error', () => {}).on('data', onData),
-    );
-    onTestFinished(() => void forger.close());
-    await once(forger.listen(0, '127.0.0.1'), 'listening');
-    const connect = [`127.0.0.1:${(forger.address() as AddressInfo).port}`];
-    const program = `import { createPeer } from 'hearsay';
+        // This server knows the label of the secret, which anyone can see, but not the secret.
+        const [secret, privateKey] = [newSecret(), newKey()];
+        const issuer = { name: trustOfSecret(secret).label, privateKey: newKey() };
+        const chain = `${issueCertificate({ name: 'hearsay', privateKey }, issuer)}`;
+        const onData = vi.fn();
+        const forger = createServer(contextOptions({ privateKey, chain }, []), (socket) =>
+          socket.on('error', () => {}).on('data', onData),
+        );
+        onTestFinished(() => void forger.close());
+        await once(forger.listen(0, '127.0.0.1'), 'listening');
+        const connect = [`127.0.0.1:${(forger.address() as AddressInfo).port}`];
+        const program = `import { createPeer } from 'hearsay';
       const peer = await createPeer(${JSON.stringify({ overlay: 'mesh', secret, connect })});
       peer.on('warning', (text) => /another secret/.test(text) && peer.close());`;
-    writeFileSync(join(project, 'forged.mjs'), program);
-    await deno('forged.mjs');
-    expect(onData).not.toHaveBeenCalled();
-  });
+        writeFileSync(join(project, 'forged.mjs'), program);
+        await deno('forged.mjs');
+        expect(onData).not.toHaveBeenCalled();
+      });
+    });
 
   if (source === archive)
     test(
@@ -417,4 +426,4 @@ describe.each([
       await npx('lab study spread --quick');
       expect(readdirSync(join(project, 'studies'))).toEqual(['spread.csv', 'spread.svg']);
     });
-});
+}

@@ -1,4 +1,8 @@
-/** A network of 33 real processes, which needs the whole machine. */
+/**
+ * A network of 33 real processes, which needs the whole machine.
+ *
+ * @module-tag alone
+ */
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { afterAll, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';

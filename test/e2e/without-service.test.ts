@@ -1,4 +1,8 @@
-/** The assignment needs nothing of packages/service. */
+/**
+ * The assignment needs nothing of packages/service.
+ *
+ * @module-tag alone
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCommand } from '@hearsay/lab/commands/run';

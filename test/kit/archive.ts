@@ -1,4 +1,4 @@
-/** The archive that users install. CI packs it once, and names it in the variable PACKED_ARCHIVE. */
+/** The archive that users install. CI packs it once, and names it in PACKED_ARCHIVE. */
 import { copyFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { version } from '@hearsay/runtime/version';

@@ -1,2 +1,2 @@
-/** How long a test waits for anything. It is long, because other tests may keep the machine busy. */
+/** How long a test waits for anything. It is long, because the machine may be busy. */
 export const patienceMs = 60_000;

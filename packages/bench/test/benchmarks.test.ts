@@ -43,13 +43,17 @@ test.each(all)('no goal of %s is met without figures', (_, benchmark) => {
   }
 });
 
-test.each(all)('the answer of %s has a question mark for each missing figure', (_, benchmark) => {
-  for (const rows of [rowsOf(benchmark, null), []]) {
-    const { answer } = benchmark.conclude(rows);
-    expect(answer).toContain('?');
-    expect(answer).not.toMatch(/NaN|undefined|∞/);
-  }
-});
+test.each(all)(
+  'the answer of %s has a question mark for each missing figure',
+  { tags: 'slow' },
+  (_, benchmark) => {
+    for (const rows of [rowsOf(benchmark, null), []]) {
+      const { answer } = benchmark.conclude(rows);
+      expect(answer).toContain('?');
+      expect(answer).not.toMatch(/NaN|undefined|∞/);
+    }
+  },
+);
 
 test.each(all)('the quick trials of %s vary the same columns as the full ones', (_, benchmark) => {
   const namesIn = (size: 'full' | 'quick') =>

@@ -53,7 +53,9 @@ test('if all datagrams are lost, plain gossip reaches no node', async () => {
   expect(await runWithLoss(plainDatagrams, 1, 1)).toMatchObject({ missed: messages * others });
 });
 
-test('if all datagrams are lost, Hearsay reaches all nodes over connections', async () => {
+test('if all datagrams are lost, Hearsay reaches all nodes over connections', {
+  tags: 'slow',
+}, async () => {
   const { missed, sent } = await runWithLoss(hearsay, 1, 30_000);
   expect(missed).toBe(0);
   expect(sent.linkBytes).toBeGreaterThan(0);

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 
 test.each([false, true])(
   'over encrypted connections all messages reach all nodes, with signatures if enabled: %s',
+  { tags: 'slow' },
   async (isSigned) => {
     const driver = new LoadDriver(classicSixNodes.nodes, { lostMs: 30_000 });
     const texts: string[] = [];

@@ -12,7 +12,9 @@ const graphSizes = fc
     rng,
   }));
 
-test('each node has the requested number of neighbors, and dials half of them', () => {
+test('each node has the requested number of neighbors, and dials half of them', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(graphSizes, ({ nodes, degree, rng }) => {
       const { edges } = regularGraph(nodes, degree, rng);

@@ -29,7 +29,9 @@ test('the signature is that of RFC 8032, 7.1, test 2', () => {
   );
 });
 
-test('after a change of any character a signed message is not valid for the same key', () => {
+test('after a change of any character a signed message is not valid for the same key', {
+  tags: 'slow',
+}, () => {
   const change = fc.tuple(
     fc.nat(signedText.length - 1),
     fc.constantFrom(...'0123456789:_-abcXYZ .'),

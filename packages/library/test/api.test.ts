@@ -1,4 +1,8 @@
-/** The same tests for `hearsay` and `hearsay/testing`. */
+/**
+ * The same tests for `hearsay` and `hearsay/testing`.
+ *
+ * @module-tag core
+ */
 import { getEventListeners, once } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { freePort } from '../../../test/kit/ports.js';

@@ -35,18 +35,22 @@ describe('literal peers that share an IP', () => {
     [2, true],
     [5, true],
     [5, false],
-  ])('A12: of %d, only the killed one is removed (trustReports: %s)', (count, trustReports) => {
-    for (let rng = 1; rng <= 5; rng += 1) {
-      const { cluster, simulator, seeds } = formedNetwork(count, { rng, seed: { trustReports } });
-      const listedAt = seeds.filter(({ node }) => node.listedPeers.includes('127.0.0.1:6002'));
-      cluster.peerAt(6_002).kill();
-      simulator.run({ forMs: 10_000 });
-      const removed = seeds.flatMap((seed) => recordsOf(seed, 'removed')).map(({ peer }) => peer);
-      expect(removed).toEqual(listedAt.map(() => '127.0.0.1:6002'));
-      const [report] = recordsOf(cluster.peerAt(6_001), 'dead-reported');
-      expect(report?.message).toMatch(/^Dead Node:127\.0\.0\.1:\d+\.\d+:127\.0\.0\.1$/);
-    }
-  });
+  ])(
+    'A12: of %d, only the killed one is removed (trustReports: %s)',
+    { tags: 'slow' },
+    (count, trustReports) => {
+      for (let rng = 1; rng <= 5; rng += 1) {
+        const { cluster, simulator, seeds } = formedNetwork(count, { rng, seed: { trustReports } });
+        const listedAt = seeds.filter(({ node }) => node.listedPeers.includes('127.0.0.1:6002'));
+        cluster.peerAt(6_002).kill();
+        simulator.run({ forMs: 10_000 });
+        const removed = seeds.flatMap((seed) => recordsOf(seed, 'removed')).map(({ peer }) => peer);
+        expect(removed).toEqual(listedAt.map(() => '127.0.0.1:6002'));
+        const [report] = recordsOf(cluster.peerAt(6_001), 'dead-reported');
+        expect(report?.message).toMatch(/^Dead Node:127\.0\.0\.1:\d+\.\d+:127\.0\.0\.1$/);
+      }
+    },
+  );
 
   test('A12: are both removed if one dies just after the other was reported', () => {
     const peer = { ...literal, detect: 'fast' } as const;

@@ -1,3 +1,4 @@
+/** @module-tag slow */
 import type { NodeId } from '@hearsay/common/address';
 import { formatLogLine, parseLogLine } from '@hearsay/common/log/log-line';
 import { Random } from '@hearsay/common/random';

@@ -1,3 +1,6 @@
+/**
+ * @module-tag core
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
@@ -81,7 +84,7 @@ describe('a config file', () => {
   test.each([
     ['below', -1],
     ['at', 0],
-  ])('%s configBytesMax is read completely', async (_, more) => {
+  ])('%s configBytesMax is read completely', { tags: 'slow' }, async (_, more) => {
     const whole = '127.0.0.1:5001'.padStart(LIMITS.configBytesMax + more, '\n');
     const seeds = [{ ip: '127.0.0.1', port: 5001 }];
     expect(await read(writeConfigText(whole))).toEqual({

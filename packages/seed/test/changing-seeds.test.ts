@@ -132,7 +132,7 @@ describe.each(protections.flatMap((one) => [[one, 'alone'] as const, [one, 'majo
   (protection, decide) => {
     const allVote = (count: number) => Array(count).fill(decide === 'majority' ? count - 1 : 0);
 
-    test('a seed is added', () => {
+    test('a seed is added', { tags: 'slow' }, () => {
       const net = new Network(protection, decide);
       net.config = ['a', 'b', 'c', 'd'];
       net.startSeed('d', 4);
@@ -145,7 +145,7 @@ describe.each(protections.flatMap((one) => [[one, 'alone'] as const, [one, 'majo
         expect(node.discovery.registeredSeeds).toHaveLength(3);
     });
 
-    test('a seed is removed', () => {
+    test('a seed is removed', { tags: 'slow' }, () => {
       const net = new Network(protection, decide);
       net.config = ['a', 'b'];
       net.restartPeers();

@@ -26,7 +26,9 @@ describe('A13: log records that unknown nodes can cause are limited, and the res
     expect(written.length + (rest?.count ?? 0)).toBe(5_000 * events.length);
   });
 
-  test('of registrations of addresses without a peer, and of their removal', () => {
+  test('of registrations of addresses without a peer, and of their removal', {
+    tags: 'slow',
+  }, () => {
     const harness = new SeedHarness({ limits });
     for (let n = 0; n < 1_000; n += 1) {
       harness.connectAndSend(`127.0.${1 + (n >> 8)}.${n & 255}:7000\n`);

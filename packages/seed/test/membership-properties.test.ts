@@ -2,6 +2,8 @@
  * Random runs of six peers and their seed: peers start, register before they listen, die, are
  * paused, and are reported correctly and falsely; the seed is paused now and then too. A simple
  * record of the times at which each peer was alive determines the list that the seed must have.
+ *
+ * @module-tag slow
  */
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import fc from 'fast-check';

@@ -45,7 +45,9 @@ describe('the groups of a long list', () => {
     );
   });
 
-  test('are nearly as large as a list allows, and all pairs of peers are equally often in one', () => {
+  test('are nearly as large as a list allows, and all pairs of peers are equally often in one', {
+    tags: 'slow',
+  }, () => {
     const rooms = samplerWith(20_000, 1_000);
     const counts = Array.from({ length: 200 }, (_, n) => rooms.sampleFor(idOf(97 * n)).length);
     expect(Math.max(...counts)).toBeLessThan(1_000);

@@ -14,7 +14,7 @@ test('the newest comes first, and a repeated one is the newest again', () => {
   ]);
 });
 
-test('behaves like a stack without duplicates', () => {
+test('behaves like a stack without duplicates', { tags: 'slow' }, () => {
   const step = fc.record({
     act: fc.constantFrom('add', 'add', 'delete', 'take'),
     item: fc.nat(300),

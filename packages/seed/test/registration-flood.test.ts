@@ -1,4 +1,8 @@
-/** An attacker registers addresses that accept connections and never answer. */
+/**
+ * An attacker registers addresses that accept connections and never answer.
+ *
+ * @module-tag slow
+ */
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import { toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';

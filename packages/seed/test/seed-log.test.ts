@@ -82,7 +82,7 @@ describe('A13: a seed logs each connection request and each dead report, as rece
     expectParsableLog(harness);
   });
 
-  test('after any bytes the log stays intact and the next peer is served', () => {
+  test('after any bytes the log stays intact and the next peer is served', { tags: 'slow' }, () => {
     const piece = fc.oneof(
       fc.string({ unit: 'binary' }).map((text) => Buffer.from(text)),
       fc.uint8Array({ maxLength: 40 }),

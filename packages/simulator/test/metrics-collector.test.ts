@@ -17,7 +17,7 @@ function runWithMetrics(input: PlanInput) {
   };
 }
 
-test('deliveries are recorded with their delay, path length and sender', () => {
+test('deliveries are recorded with their delay, path length and sender', { tags: 'slow' }, () => {
   const { outcome, metrics } = runWithMetrics({
     peers: 20,
     forMs: 30_000,

@@ -27,7 +27,7 @@ const allPlans = [
   ),
 ];
 
-test('a random seed always gives the same plan, which survives JSON', () => {
+test('a random seed always gives the same plan, which survives JSON', { tags: 'slow' }, () => {
   expect(randomPlan(12)).toEqual(randomPlan(12));
   for (const plan of allPlans)
     expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);

@@ -1,4 +1,8 @@
-/** The calculated bytes in digests.csv for 16 checksums equal those that two real peers send. */
+/**
+ * The calculated bytes in digests.csv for 16 checksums equal those that two real peers send.
+ *
+ * @module-tag slow
+ */
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
 import { Neighbor } from '@hearsay/peer/neighbors/neighbor';

@@ -64,7 +64,7 @@ test('the tail begins where the law begins, not where the data begin', () => {
   expect(law.exponent).toBeCloseTo(2.5, 0);
 });
 
-test('samples from a power law are plausible', () => {
+test('samples from a power law are plausible', { tags: 'slow' }, () => {
   const values = [1, 2, 3, 4].map((rng) => {
     const numbers = powerLaw(2.5, 4, rng);
     return goodnessOfFit(numbers, fitted(numbers), new Random(1), { samples: 50 });
@@ -73,7 +73,7 @@ test('samples from a power law are plausible', () => {
   expect(values.filter((value) => value > 0.1).length).toBeGreaterThan(1);
 });
 
-test('an exponential sample and a truncated power law are not plausible', () => {
+test('an exponential sample and a truncated power law are not plausible', { tags: 'slow' }, () => {
   const decaying = exponential();
   const law = fitPowerLaw(decaying, 4) as PowerLaw;
   expect(goodnessOfFit(decaying, law, new Random(1), { samples: 50, tailStart: 4 })).toBe(0);

@@ -1,4 +1,8 @@
-/** All studies in one thread, at their smallest size. */
+/**
+ * All studies in one thread, at their smallest size.
+ *
+ * @module-tag slow
+ */
 
 import { MetricsCollector, type RunMetrics } from '@hearsay/simulator/metrics-collector';
 import { type Plan, parsePlan } from '@hearsay/simulator/plans/plan';

@@ -1,4 +1,8 @@
-/** The estimate of clock offsets, against the simulator, which knows the true time of each line. */
+/**
+ * The estimate of clock offsets, against the simulator, which knows the true time of each line.
+ *
+ * @module-tag slow
+ */
 import type { PlanInput } from '@hearsay/simulator/plans/plan';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../test/kit/folders.js';

@@ -119,7 +119,9 @@ test('the old logs of a restarted peer belong to the network, and those of an ea
   ).toEqual([2_000, 3_000, 3_000, 4_000]);
 });
 
-test('however the logs grow, the updates add up to the same network as one reading', async () => {
+test('however the logs grow, the updates add up to the same network as one reading', {
+  tags: 'slow',
+}, async () => {
   const whole = (await open(folderWith(files))).network;
   const sorted = <T>(items: readonly T[]) =>
     items.map((item) => JSON.stringify({ ...item, id: 0 })).sort();
@@ -202,7 +204,9 @@ test('a log that is overwritten is read anew, and no old line shows a new text',
   expect(texts).toEqual(['no longer', 'GOSSIP2', 'GOSSIP3']);
 });
 
-test('stepping forward and back visits each line once, also among lines of one millisecond', async () => {
+test('stepping forward and back visits each line once, also among lines of one millisecond', {
+  tags: 'slow',
+}, async () => {
   const { recording } = await open(folderWith(files));
   const visit = (isForward: boolean): string[] => {
     const ids: string[] = [];

@@ -45,7 +45,9 @@ function play(network: Network, fromMs: number, lengthMs: number, speed = 1) {
   return shown;
 }
 
-test('a death is told step by step amid gossip, and the report stays although the removal follows at once', async () => {
+test('a death is told step by step amid gossip, and the report stays although the removal follows at once', {
+  tags: 'slow',
+}, async () => {
   const gossip = 'peer 6001 sent a message that reached 1 peer in 1 hop';
   const shown = play(await killed(), 5_000, 13_000).slice(1);
   expect(shown.map(({ text, forMs }) => `${text} (${forMs} ms)`)).toEqual([

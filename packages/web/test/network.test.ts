@@ -24,7 +24,7 @@ import {
 const verdictsOf = (network: Network) =>
   accusationsIn(network).map((one) => [one.peer, judge(network, one).verdict]);
 
-test('nodes that log nothing for minutes are idle, not dead', async () => {
+test('nodes that log nothing for minutes are idle, not dead', { tags: 'slow' }, async () => {
   const network = await networkOf({ forMs: 300_000, peer: { gossipCount: 1 } });
   expect(network.overview.silences).toEqual([]);
   expect(headlineAt(network, 200_000)).toBe('3 seeds, 5 peers; all connected');
@@ -35,7 +35,7 @@ test.each([
   ['tls', { transport: 'tls' }, '3 seeds, 5 peers'],
   ['a mesh', { overlay: 'mesh', seeds: 0 }, '5 peers'],
   ['udp', { transport: 'udp', seeds: 0 }, '5 peers'],
-] as const)('a healthy network over %s is whole', async (_, plan, counts) => {
+] as const)('a healthy network over %s is whole', { tags: 'slow' }, async (_, plan, counts) => {
   expect(headlineAt(await networkOf(plan), 15_000)).toBe(`${counts}; all connected`);
 });
 
@@ -179,6 +179,7 @@ test('reports across a cut are false, and make no peer silent', async () => {
 
 test.each([1, 2, 3, 4, 5, 6])(
   'with churn, each running peer is shown so, and each reported one is not (rng %i)',
+  { tags: 'slow' },
   async (rng) => {
     const { files, trueTimes } = simulate({
       rng,

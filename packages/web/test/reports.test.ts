@@ -141,6 +141,7 @@ test.each([
   [5, 'alone'],
 ] as const)(
   'under random faults no honest report looks forged (rng %i, %s)',
+  { tags: 'slow' },
   async (rng, decide) => {
     const peer = { livenessIntervalMs: 1_000, gossipCount: 2 };
     const network = await networkOf({

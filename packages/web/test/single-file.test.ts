@@ -1,4 +1,8 @@
-/** The page as one file: what it holds, and what it leaves out. */
+/**
+ * The page as one file: what it holds, and what it leaves out.
+ *
+ * @module-tag slow
+ */
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../test/kit/folders.js';
 import { type PageData, packedSource } from '../src/model/packed-run.js';

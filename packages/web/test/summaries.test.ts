@@ -53,24 +53,28 @@ test.each([
   ['seeds that decide alone', {}],
   ['seeds that vote', { seed: { decide: 'majority' } }],
   ['a mesh', { overlay: 'mesh' }],
-] as const)('at no moment of a leave does anything look faulty, with %s', async (_, plan) => {
-  const faults = [{ kind: 'leave', atMs: 5_000, forMs: null, node: 'peer 2' } as const];
-  const network = await networkOf({ ...plan, faults, forMs: 8_000 });
-  const states = Array.from({ length: 1_000 }, (_, ms) => network.stateAt(startMs + 5_000 + ms));
-  const headlines = new Set(
-    states.map((state) => headlineOf(network, state).replace('3 seeds, ', '')),
-  );
-  expect([...headlines]).toEqual([
-    '4 peers; all connected; peer 6002 leaving',
-    '4 peers; all connected',
-  ]);
-  expect(states.flatMap(compareSeeds).filter(({ problem }) => problem)).toEqual([]);
-  const ends = [states[0], states.at(-1)].map((state) => state?.get(address(6002)));
-  expect(ends.map((peer) => [peer?.life, peer?.neighbors.size])).toEqual([
-    ['leaving', 0],
-    ['left', 0],
-  ]);
-});
+] as const)(
+  'at no moment of a leave does anything look faulty, with %s',
+  { tags: 'slow' },
+  async (_, plan) => {
+    const faults = [{ kind: 'leave', atMs: 5_000, forMs: null, node: 'peer 2' } as const];
+    const network = await networkOf({ ...plan, faults, forMs: 8_000 });
+    const states = Array.from({ length: 1_000 }, (_, ms) => network.stateAt(startMs + 5_000 + ms));
+    const headlines = new Set(
+      states.map((state) => headlineOf(network, state).replace('3 seeds, ', '')),
+    );
+    expect([...headlines]).toEqual([
+      '4 peers; all connected; peer 6002 leaving',
+      '4 peers; all connected',
+    ]);
+    expect(states.flatMap(compareSeeds).filter(({ problem }) => problem)).toEqual([]);
+    const ends = [states[0], states.at(-1)].map((state) => state?.get(address(6002)));
+    expect(ends.map((peer) => [peer?.life, peer?.neighbors.size])).toEqual([
+      ['leaving', 0],
+      ['left', 0],
+    ]);
+  },
+);
 
 test.each([
   ['seeds that vote', { seed: { decide: 'majority' } }, '3 seeds, '],
@@ -78,6 +82,7 @@ test.each([
   ['udp', { transport: 'udp' }, ''],
 ] as const)(
   'the headline names a killed peer until the network has healed, with %s',
+  { tags: 'slow' },
   async (_, plan, seeds) => {
     const faults = [{ kind: 'crash', atMs: 5_500, forMs: null, node: 'peer 3' } as const];
     const network = await networkOf({ ...plan, faults, forMs: 14_000 });

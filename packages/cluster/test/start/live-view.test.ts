@@ -47,7 +47,7 @@ test.each([60, 40])('%i columns show every peer with its state and its counters'
   for (const row of rows) expect(row).toMatch(/running.* 98765 .* 4/);
 });
 
-test('the output never exceeds the size of the terminal', () => {
+test('the output never exceeds the size of the terminal', { tags: 'slow' }, () => {
   const logged = formedNetwork(12);
   logged.network.recordExit(addressAt(6005), 'killed', startMs + 2_000);
   fc.assert(

@@ -255,7 +255,9 @@ function sizeOf(value: unknown, seen = new Set<unknown>()): number {
   return parts.reduce((sum: number, part) => sum + sizeOf(part, seen), 1);
 }
 
-test('the state stops growing while peers keep joining, gossiping and dying', () => {
+test('the state stops growing while peers keep joining, gossiping and dying', {
+  tags: 'slow',
+}, () => {
   const logged = formedNetwork();
   const sizes: number[] = [];
   for (let round = 1; round <= 2_200; round += 1) {

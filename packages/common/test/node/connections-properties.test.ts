@@ -128,7 +128,9 @@ test('a handler is notified of the end once, or never if it has closed the conne
   );
 });
 
-test('only dialing exceeds the limit, and only if all connections are retained', () => {
+test('only dialing exceeds the limit, and only if all connections are retained', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(anyActions, (steps) => {
       const harness = new RandomHarness();

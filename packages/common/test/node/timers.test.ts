@@ -53,7 +53,9 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('ring' as const), afterMs: fc.nat(4) }) },
 );
 
-test('timers behave like a sorted list for any sequence of set, move, clear and fire', () => {
+test('timers behave like a sorted list for any sequence of set, move, clear and fire', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 100 }), (steps) => {
       const timers = new Timers({ monotonicMs: () => 0 });

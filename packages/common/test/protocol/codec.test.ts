@@ -34,7 +34,7 @@ function kindByFirstField(text: string): Message['kind'] | undefined {
 }
 
 describe('an encoded message decodes to the same message', () => {
-  test.each(Object.entries(messagesOfKind))('%s', (kind, messages) => {
+  test.each(Object.entries(messagesOfKind))('%s', { tags: 'slow' }, (kind, messages) => {
     fc.assert(
       fc.property(messages as fc.Arbitrary<Message>, (message) => {
         expect(message.kind).toBe(kind);
@@ -96,17 +96,21 @@ describe('the codec never throws', () => {
       'long rows of what it splits at',
       fc.constantFrom(':', '[', ']', ',', '[:', ']:[').map((text) => text.repeat(5_000)),
     ],
-  ])('not for %s: it returns an error, or the first field determines the kind', (_, texts) => {
-    fc.assert(
-      fc.property(texts, (text) => {
-        const message = decodeStandard(text);
-        if (message.ok) expect(message.value.kind).toBe(kindByFirstField(text));
-        else expect(message.error).toMatch(/^(unknown message|malformed [a-z ]+)$/);
-        expect(parseNodeIds(text)).not.toEqual([]);
-      }),
-      { numRuns: 3_000 },
-    );
-  });
+  ])(
+    'not for %s: it returns an error, or the first field determines the kind',
+    { tags: 'slow' },
+    (_, texts) => {
+      fc.assert(
+        fc.property(texts, (text) => {
+          const message = decodeStandard(text);
+          if (message.ok) expect(message.value.kind).toBe(kindByFirstField(text));
+          else expect(message.error).toMatch(/^(unknown message|malformed [a-z ]+)$/);
+          expect(parseNodeIds(text)).not.toEqual([]);
+        }),
+        { numRuns: 3_000 },
+      );
+    },
+  );
 
   test.each(['toString', '__proto__', 'constructor', 'hasOwnProperty', ''])(
     'the title %j is unknown, like any other title',

@@ -31,7 +31,7 @@ const lineText = fc.oneof(anyMessage.map(encode), typedText).filter((text) => {
 });
 
 describe('lines', () => {
-  test('are returned complete, in order and once, for any chunks', () => {
+  test('are returned complete, in order and once, for any chunks', { tags: 'slow' }, () => {
     const lines = fc.array(fc.tuple(lineText, fc.constantFrom('\n', '\r\n', '\n\n', '\n\r\n')));
     fc.assert(
       fc.property(lines, fc.array(fc.nat(), { size: 'large', maxLength: 30 }), (some, places) => {

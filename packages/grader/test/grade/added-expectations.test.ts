@@ -15,6 +15,7 @@ test.each([
   ['graph', '680f38a0b943dd79'],
 ])(
   'the lab knows every change of rubrics/%s.yaml and its scenarios since the release',
+  { tags: 'slow' },
   (name, hash) => {
     const rubric = loadRubric(`rubrics/${name}.yaml`);
     if (!rubric.ok) throw new Error(JSON.stringify(rubric.error));

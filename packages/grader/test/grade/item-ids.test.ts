@@ -69,6 +69,7 @@ const splitOff = 'It reports a death once, not again and again';
 
 test.each(Object.entries(released))(
   'each released title of %s takes the points that it had, and its id names the same item',
+  { tags: 'slow' },
   (name, items) => {
     const today = shipped(name);
     expect(today.items.filter(({ id }) => id === undefined)).toEqual([]);
@@ -215,7 +216,9 @@ function partsGradedBy(...rubrics: readonly Rubric[]) {
   return readShards(folders) as Result<FoundShards<ClassShard>, string>;
 }
 
-test('parts of a class from before and after the rewording merge with all corrections', async () => {
+test('parts of a class from before and after the rewording merge with all corrections', {
+  tags: 'slow',
+}, async () => {
   for (const rubrics of [
     [releasedRubric(), rubric],
     [rubric, releasedRubric()],

@@ -315,11 +315,13 @@ describe('A6: degrees', () => {
     return all.filter(isSo).length / networks;
   };
 
-  test('thirty peers that prefer the older ones pass nearly always', () => {
+  test('thirty peers that prefer the older ones pass nearly always', { tags: 'slow' }, () => {
     expect(shareOf(0.5, (degrees) => shareAsUnequal(degrees) < 0.05)).toBeGreaterThan(0.9);
   });
 
-  test('no network of forty peers that prefer those with many neighbors is an ordinary one', () => {
+  test('no network of forty peers that prefer those with many neighbors is an ordinary one', {
+    tags: 'slow',
+  }, () => {
     const random = new Random(2);
     const shares = Array.from({ length: networks }, () =>
       shareAsUnequal(degreesByPreference(40, random)),
@@ -338,7 +340,7 @@ describe('A6: degrees', () => {
     network(builder, 40, [...links.values()]);
   });
 
-  test('thirty peers that pick earlier ones at random seldom pass', () => {
+  test('thirty peers that pick earlier ones at random seldom pass', { tags: 'slow' }, () => {
     expect(shareOf(0, (degrees) => shareAsUnequal(degrees) < 0.05)).toBeLessThan(0.15);
   });
 });

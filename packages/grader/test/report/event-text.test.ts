@@ -54,7 +54,9 @@ test('an event is one line without hidden characters, whatever a program sends',
   );
 });
 
-test('of very many events an even sample is shown, and all that verdicts rest on', () => {
+test('of very many events an even sample is shown, and all that verdicts rest on', {
+  tags: 'slow',
+}, () => {
   const events = eventsOfRun({ killed: 'peer 2', gossipMs: 5 });
   const evidence = events.filter(({ kind }) => kind === 'said').slice(20_000, 20_005);
   const flooded = report('flood', { events, outcomes: [outcome('stays-calm', { evidence })] });

@@ -71,7 +71,7 @@ test('the summary calls an item with a part of its points partly met', () => {
   expect(jobSummary(gradeView(grade))).toContain(`| 2 of 4.2 | partly met | ${item} |`);
 });
 
-test('no text of a submission becomes Markdown', () => {
+test('no text of a submission becomes Markdown', { tags: 'slow' }, () => {
   const parts = partsOf(jobSummary(gradeView(gradeOfTexts('plain'))));
   expect(parts.filter((part) => part === 'block')).toHaveLength(5);
   const markdown = fc.constantFrom('```', '````\n# x', '| a |', '[x](http://y)', '@all', 'www.x.y');

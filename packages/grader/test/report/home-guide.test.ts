@@ -194,7 +194,7 @@ test('two messages arrive in one read if a peer is suspended for two gossip inte
   ]);
 });
 
-test('any text is one word of a command line', () => {
+test('any text is one word of a command line', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii', maxLength: 20 }), (text) => {
       fc.pre(!text.includes('\0'));

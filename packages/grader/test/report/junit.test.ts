@@ -86,7 +86,9 @@ test('a failure that costs no points is skipped, and says so', () => {
   });
 });
 
-test('whatever a program logged, the document is well-formed and has the same elements', () => {
+test('whatever a program logged, the document is well-formed and has the same elements', {
+  tags: 'slow',
+}, () => {
   const shape = shapeOf(parse(junitXml('all', sampleReports())));
   fc.assert(
     fc.property(hostileTexts, (text) => {

@@ -24,7 +24,9 @@ import {
 const empty = ['meta'];
 const bodyOf = (page: string): string => page.replace(/<style>[\s\S]*?<\/style>/, '');
 
-test('no text of a submission becomes markup: the elements of the page stay the same', () => {
+test('no text of a submission becomes markup: the elements of the page stay the same', {
+  tags: 'slow',
+}, () => {
   const structures = (text: string): string[][] =>
     [
       gradePage(gradeView(sampleGrade(text), samplePlayed(text))),
@@ -278,7 +280,7 @@ test('why a scenario did not run is said once', () => {
   expect(page).toContain('Not checked: listed, removed.');
 });
 
-test('very many events do not make a large page', () => {
+test('very many events do not make a large page', { tags: 'slow' }, () => {
   const events = eventsOfRun({ killed: 'peer 2', gossipMs: 5 });
   expect(events.length).toBeGreaterThan(20_000);
   const page = runPage('flood', [report('flood', { events })]);

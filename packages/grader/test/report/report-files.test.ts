@@ -132,7 +132,9 @@ test('GitHub Classroom gets the same points, and an open item as one that could 
   expect(results.tests[3]?.message).toContain('saw: seed 3 still lists peer 1');
 });
 
-test('a graded run writes all files, and a run without a rubric those that need none', () => {
+test('a graded run writes all files, and a run without a rubric those that need none', {
+  tags: 'slow',
+}, () => {
   const folder = scratchFolder();
   expect(writeGrade(gradeView(sampleGrade()), folder)).toEqual({
     ok: true,
@@ -192,7 +194,7 @@ test('the timeline shows a log line once, though it means two events', () => {
   ]);
 });
 
-test('the timeline has a line for each event, up to its limit', () => {
+test('the timeline has a line for each event, up to its limit', { tags: 'slow' }, () => {
   const folder = scratchFolder();
   const reports = [...sampleReports(), report('flood', { events: eventsOfRun({ gossipMs: 5 }) })];
   writeRun('hearsay', reports, folder);

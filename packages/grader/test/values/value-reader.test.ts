@@ -34,7 +34,9 @@ describe.each(Object.entries(notations))('without templates, a program with %s',
   });
 });
 
-test('degree questions, votes, acknowledgments and signs of life to seeds are chatter', () => {
+test('degree questions, votes, acknowledgments and signs of life to seeds are chatter', {
+  tags: 'slow',
+}, () => {
   const talk = talkWith(plainTalk, (piece, kind) => {
     const back = { from: piece.to, to: piece.from, isFromDialer: !piece.isFromDialer };
     if (kind === 'gossip') return [{ ...back, text: 'got it\n' }];
@@ -91,7 +93,9 @@ test('gossip is known in a program that sends no hello, never forwards and never
   expect(new Set(ids).size).toBe(37);
 });
 
-test('gossip is known by its words if each copy has a new time, and copies come in bursts', () => {
+test('gossip is known by its words if each copy has a new time, and copies come in bursts', {
+  tags: 'slow',
+}, () => {
   const pieces = plainTalk.pieces.flatMap((piece, index) =>
     plainTalk.kinds[index] !== 'gossip'
       ? piece

@@ -176,7 +176,7 @@ test('too many levels by indentation or of several kinds are refused', () => {
   expect(problemsOf('- '.repeat(60) + '['.repeat(60))).toEqual(tooDeep);
 });
 
-test('a long file is not a deeply nested one', () => {
+test('a long file is not a deeply nested one', { tags: 'slow' }, () => {
   const steps = Array(5_000).fill('  - { do: start } # - what: [it is - [for').join('\n');
   expect(problemsOf(`title: a\nsteps:\n${steps}\n`)).toEqual([]);
 });

@@ -58,7 +58,7 @@ const program = {
     threads: threadsOption,
     shard: shardOption,
     corpus: file('--corpus DIR', unset(corpusFolder), {
-      help: 'folder for the plans of failed runs; `npm test` repeats those in `corpus`',
+      help: 'folder for the plans of failed runs; `npm run test:all` repeats those in `corpus`',
     }),
     json: jsonOption,
   },

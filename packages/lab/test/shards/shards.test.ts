@@ -1,4 +1,8 @@
-/** Jobs that several machines do in parts, and `lab merge`, which puts the parts together. */
+/**
+ * Jobs that several machines do in parts, and `lab merge`, which puts the parts together.
+ *
+ * @module-tag core
+ */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readShards, type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';

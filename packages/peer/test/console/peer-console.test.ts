@@ -161,7 +161,9 @@ describe('/leave', () => {
     expect(peer.hasExited).toBe(true);
   });
 
-  test('A11: all seeds remove the peer at once, none forwards the report, and the peer connects to no other', () => {
+  test('A11: all seeds remove the peer at once, none forwards the report, and the peer connects to no other', {
+    tags: 'slow',
+  }, () => {
     for (let offsetMs = 0; offsetMs < 1_000; offsetMs += 90) {
       const cluster = new TestCluster().startSeeds();
       const { simulator } = cluster;

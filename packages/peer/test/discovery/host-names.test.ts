@@ -118,6 +118,7 @@ describe.each(['mesh', 'ranked'] as const)(
 
     test.each([1, 2, 3])(
       'merges islands that each have enough neighbors (random seed %d)',
+      { tags: 'slow' },
       (rng) => {
         const { cluster, simulator, start, point, reachedFrom } = hostsOf(overlay, rng);
         const islands = [
@@ -183,7 +184,9 @@ describe.each(['mesh', 'ranked'] as const)(
   },
 );
 
-test('with --profile lan, a former member that no name ever had is dialed for an hour', () => {
+test('with --profile lan, a former member that no name ever had is dialed for an hour', {
+  tags: 'slow',
+}, () => {
   const cluster = new TestCluster({ peer: { preset: 'lan', livenessIntervalMs: 10_000 } });
   const { simulator } = cluster;
   cluster.startInMesh(7000, [7002]);

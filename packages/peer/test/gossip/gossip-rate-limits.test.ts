@@ -236,7 +236,9 @@ test.each([
   },
 );
 
-test('A8: a flood of invented messages over forty connections loses no real message and duplicates none', () => {
+test('A8: a flood of invented messages over forty connections loses no real message and duplicates none', {
+  tags: 'slow',
+}, () => {
   const cluster = startNetwork(10, {
     latencyMs: [1, 30],
     peer: { gossipCount: 0 },

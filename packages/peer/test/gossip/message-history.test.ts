@@ -28,7 +28,9 @@ const arrival = fc.record({
   isLookedAtBefore: fc.boolean(),
 });
 
-test('the history drops its oldest messages when they are too many or too old', () => {
+test('the history drops its oldest messages when they are too many or too old', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(fc.array(arrival, { maxLength: messages.length, size: 'max' }), (arrivals) => {
       const history = new MessageHistory(limits);
@@ -92,7 +94,7 @@ test('messages from one source to the same neighbors share one array of these', 
   expect(hear(1, ['a'])).not.toBe(second);
 });
 
-test('dropped messages are not kept in memory', async () => {
+test('dropped messages are not kept in memory', { tags: 'slow' }, async () => {
   setFlagsFromString('--expose-gc');
   const collectGarbage = runInNewContext('gc') as () => void;
   const history = new MessageHistory(limits);

@@ -176,7 +176,9 @@ describe('no message is accepted twice', () => {
     );
   });
 
-  test('A8: even if a flood evicts digests, except for messages from the future', () => {
+  test('A8: even if a flood evicts digests, except for messages from the future', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(arrivals, stamps, (script, stampsMs) => {
         const receiver = new MessageReceiver();

@@ -178,6 +178,7 @@ test.each([
   ['one half', 8, 4],
 ])(
   'messages that %s sent during a partition reach the others through one new peer',
+  { tags: 'slow' },
   (_, count, neighborsMin) => {
     let tried = 0;
     for (let rng = 1; rng <= 10; rng += 1) {
@@ -211,7 +212,9 @@ test.each([
   },
 );
 
-test('hundreds of messages of a partition get from three nodes to three others, through two new peers', () => {
+test('hundreds of messages of a partition get from three nodes to three others, through two new peers', {
+  tags: 'slow',
+}, () => {
   for (let rng = 1; rng <= 5; rng += 1) {
     const peer = {
       ...quietSettings.peer,

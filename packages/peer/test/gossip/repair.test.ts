@@ -72,7 +72,7 @@ describe('two Hearsay neighbors', () => {
     }
   });
 
-  test('find one missing message among thousands, in both directions', () => {
+  test('find one missing message among thousands, in both directions', { tags: 'slow' }, () => {
     const { simulator, one, other } = peerPair();
     simulator.run({ forMs: 70_000 });
     for (let n = 0; n < 2_000; n += 1) (n % 2 === 0 ? one : other).type(`${n}`);

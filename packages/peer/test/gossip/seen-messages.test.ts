@@ -136,7 +136,9 @@ const steps = fc.array(
   { maxLength: 60 },
 );
 
-test('A8: the digest set behaves like a set in order of arrival, with any collisions, growth, expiry and eviction', () => {
+test('A8: the digest set behaves like a set in order of arrival, with any collisions, growth, expiry and eviction', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(steps, fc.constantFrom(1_024, 2_048, 4_096), (script, entriesMax) => {
       const set = new DigestSet(entriesMax);

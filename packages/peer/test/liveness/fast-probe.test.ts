@@ -97,6 +97,7 @@ test.each([
   ],
 ])(
   'A12: a peer that %s is off every list within 220 ms, with one record each',
+  { tags: 'slow' },
   (_, end, isReported = false) => {
     const cluster = new TestCluster({ peer: fastDetection }).startSeeds();
     const { simulator } = cluster;

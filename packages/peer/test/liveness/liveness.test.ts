@@ -261,7 +261,9 @@ describe('strikes', () => {
 });
 
 describe('a process that was paused', () => {
-  test('A11: counts no strikes against others, and gets its neighbors and seeds back', () => {
+  test('A11: counts no strikes against others, and gets its neighbors and seeds back', {
+    tags: 'slow',
+  }, () => {
     const cluster = new TestCluster({ peer: { gossipCount: 0 } }).startSeeds();
     const { simulator } = cluster;
     const peers = cluster.startPeers(8);

@@ -47,6 +47,7 @@ describe('the rate of connect requests', () => {
     [8, 2],
   ])(
     'connectRequestsMax, connectRequestsPerSecondMax: %d at once, and then %d per second',
+    { tags: 'slow' },
     (connectRequestsMax, connectRequestsPerSecondMax) => {
       const limits = { connectRequestsMax, connectRequestsPerSecondMax };
       const { simulator, dialedAtMs } = peerWithDeadCandidates(2_000, [], { limits });

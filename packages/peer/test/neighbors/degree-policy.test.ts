@@ -57,7 +57,9 @@ describe('replacing a lost neighbor', () => {
     expect(spares.flatMap(requestsAt)).toHaveLength(1);
   });
 
-  test('neighborsMax: a lost neighbor that is retried and its replacement together do not exceed it', () => {
+  test('neighborsMax: a lost neighbor that is retried and its replacement together do not exceed it', {
+    tags: 'slow',
+  }, () => {
     // Candidates accept slowly, so that several requests are pending at once.
     const slowly =
       (cluster: TestCluster, delayedCalls: Later[]) =>

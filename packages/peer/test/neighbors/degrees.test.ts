@@ -1,3 +1,6 @@
+/**
+ * @module-tag slow
+ */
 import { lastRecordOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 

@@ -1,3 +1,6 @@
+/**
+ * @module-tag slow
+ */
 import type { NodeId } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import type { Peer } from '@hearsay/peer/peer';

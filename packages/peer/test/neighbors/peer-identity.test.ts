@@ -74,7 +74,9 @@ describe('a known address with another key', () => {
   });
 });
 
-test('a known key at a new address is the same peer, and its old address is no longer tried', () => {
+test('a known key at a new address is the same peer, and its old address is no longer tried', {
+  tags: 'slow',
+}, () => {
   const mesh = meshOfFour();
   mesh.peerAt(8083).kill('ended');
   mesh.simulator.run({ forMs: 1_500 });
@@ -156,7 +158,7 @@ describe('a relay', () => {
     ]);
   });
 
-  test('cannot replay a message later, not even to a restarted peer', () => {
+  test('cannot replay a message later, not even to a restarted peer', { tags: 'slow' }, () => {
     const { mesh, message } = withRelay();
     mesh.peerAt(8083).kill('ended');
     mesh.simulator.run({ forMs: 1_000 });

@@ -153,7 +153,9 @@ describe('a request in the name of a neighbor that is connected', () => {
   });
 });
 
-test('A5: a new peer in whose name all others got classic requests has its neighbors within seconds', () => {
+test('A5: a new peer in whose name all others got classic requests has its neighbors within seconds', {
+  tags: 'slow',
+}, () => {
   for (let rng = 1; rng <= 5; rng += 1) {
     const cluster = new TestCluster({
       rng,

@@ -86,7 +86,9 @@ describe('unlisted peers', () => {
     expect(seed.received.length - before).toBe(refreshes);
   });
 
-  test('A8: the first peer of a network, which all others connect to, soon accepts all their messages', () => {
+  test('A8: the first peer of a network, which all others connect to, soon accepts all their messages', {
+    tags: 'slow',
+  }, () => {
     // Its list is empty so far, and the next regular one would come after minutes.
     const peer = { gossipIntervalMs: 100, gossipCount: 150, livenessIntervalMs: 60_000 };
     const cluster = new TestCluster({ peer }).startSeeds();

@@ -1,4 +1,8 @@
-/** Peers that accept connections but do not act as neighbors. */
+/**
+ * Peers that accept connections but do not act as neighbors.
+ *
+ * @module-tag slow
+ */
 import type { Peer } from '@hearsay/peer/peer';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';

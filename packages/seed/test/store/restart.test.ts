@@ -8,7 +8,9 @@ import { peerId, VotingHarness } from '../voting/voting-harness.js';
 const [first, second, third] = [peerId(1), peerId(2), peerId(3)];
 
 describe.each(['alone', 'majority'] as const)('a seed that decides %s', (decide) => {
-  test('lists its 1,000 living peers within a second of a restart, in their order', () => {
+  test('lists its 1,000 living peers within a second of a restart, in their order', {
+    tags: 'slow',
+  }, () => {
     const net = new VotingHarness({ seeds: 1, decide });
     for (let number = 1; number <= 1_000; number += 1) net.send(1, `${net.startPeer(number).id}\n`);
     net.run(1_000);
@@ -42,7 +44,9 @@ describe.each(['alone', 'majority'] as const)('a seed that decides %s', (decide)
     expect(new Set(requests.map(({ text }) => text.endsWith('\n')))).toEqual(new Set([false]));
   });
 
-  test('loses no acknowledged registration when the power fails after any event', () => {
+  test('loses no acknowledged registration when the power fails after any event', {
+    tags: 'slow',
+  }, () => {
     let acknowledged = 0;
     for (let events = 1; events < 60; events += 1) {
       const net = new VotingHarness({ seeds: 1, decide });
@@ -130,7 +134,7 @@ test('a known peer that asks for the list and hangs up causes no sync', () => {
   expect(sync).toHaveBeenCalledTimes(1);
 });
 
-test('the file stays short although addresses come and go', () => {
+test('the file stays short although addresses come and go', { tags: 'slow' }, () => {
   const net = new VotingHarness({ seeds: 1, decide: 'alone', limits: { unlistedPeersMax: 5 } });
   net.join(1);
   for (let number = 2; number < 3_000; number += 1) {
@@ -141,7 +145,9 @@ test('the file stays short although addresses come and go', () => {
   expect(net.diskOf(1).text).toContain(`peer ${first} hearsay\n`);
 });
 
-test('a file that is cut off anywhere gives the entries of its whole lines', () => {
+test('a file that is cut off anywhere gives the entries of its whole lines', {
+  tags: 'slow',
+}, () => {
   const net = new VotingHarness({ limits: { removalsMax: 1 } });
   for (const number of [1, 2, 10, 1]) {
     const peer = net.join(number);

@@ -66,7 +66,9 @@ test('a seed without data catches up with a high step, although only one other s
   expect(net.lists()).toEqual([[], []]);
 });
 
-test('five hundred missed certificates arrive in portions, in the order of the list', () => {
+test('five hundred missed certificates arrive in portions, in the order of the list', {
+  tags: 'slow',
+}, () => {
   const net = new VotingHarness({ running: [1, 2] });
   for (let number = 1; number <= 500; number += 1) net.send(1, `${net.startPeer(number).id}\n`);
   net.run(1_000);

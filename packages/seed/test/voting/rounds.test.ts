@@ -24,24 +24,28 @@ describe('a round', () => {
     [4, 3],
     [5, 3],
     [15, 8],
-  ])('A16: of %i seeds, %i list a peer, and one fewer does not', (seeds, needed) => {
-    const running = Array.from({ length: needed - 1 }, (_, index) => index + 1);
-    const net = new VotingHarness({ seeds, running });
-    net.startPeer(1);
-    for (const seed of running) net.send(seed, `${first}\n`);
-    net.run(60_000);
-    expect(net.lists().flat()).toEqual([]);
-    net.start(needed);
-    net.send(needed, `${first}\n`);
-    net.run(1_000);
-    expect(net.lists()).toEqual(Array(needed).fill([first]));
-    // A seed that comes later gets the certificate, however long it is.
-    if (seeds === needed) return;
-    net.start(seeds);
-    net.run(1_000);
-    expect(net.lists(seeds)).toEqual([[first]]);
-    expect(net.records(seeds, 'dropped')).toEqual([]);
-  });
+  ])(
+    'A16: of %i seeds, %i list a peer, and one fewer does not',
+    { tags: 'slow' },
+    (seeds, needed) => {
+      const running = Array.from({ length: needed - 1 }, (_, index) => index + 1);
+      const net = new VotingHarness({ seeds, running });
+      net.startPeer(1);
+      for (const seed of running) net.send(seed, `${first}\n`);
+      net.run(60_000);
+      expect(net.lists().flat()).toEqual([]);
+      net.start(needed);
+      net.send(needed, `${first}\n`);
+      net.run(1_000);
+      expect(net.lists()).toEqual(Array(needed).fill([first]));
+      // A seed that comes later gets the certificate, however long it is.
+      if (seeds === needed) return;
+      net.start(seeds);
+      net.run(1_000);
+      expect(net.lists(seeds)).toEqual([[first]]);
+      expect(net.records(seeds, 'dropped')).toEqual([]);
+    },
+  );
 
   test('A12, A16: a true report to one seed removes the peer from all lists', () => {
     const net = new VotingHarness();

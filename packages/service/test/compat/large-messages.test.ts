@@ -63,7 +63,9 @@ describe.each(['tcp', 'tls', 'udp'] as const)('over %s', (transport) => {
 });
 
 describe('the size of a message', () => {
-  test('decides how a text travels, and every length around the limit arrives', () => {
+  test('decides how a text travels, and every length around the limit arrives', {
+    tags: 'slow',
+  }, () => {
     const cluster = new AgentCluster().line({}, subscriber);
     const { textBytesMax } = cluster.peerAt(1).node.agent;
     const texts = Array.from({ length: 120 }, (_, n) => 'x'.repeat(920 + n));
@@ -77,7 +79,7 @@ describe('the size of a message', () => {
     expect(recordsOf(cluster.peerAt(2), 'gossip-received')).toHaveLength(plainCount);
   });
 
-  test('contentBytesMax: 16 MB arrive, and one byte more is an error', () => {
+  test('contentBytesMax: 16 MB arrive, and one byte more is an error', { tags: 'slow' }, () => {
     const cluster = new AgentCluster().line({}, {});
     const largest = Buffer.alloc(LIMITS.contentBytesMax, content);
     expect(cluster.publish(1, largest).deliveredTo).toBe(1);

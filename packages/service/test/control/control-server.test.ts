@@ -112,7 +112,7 @@ describe('the methods', () => {
     expect(client.last).toMatchObject({ result: { silent: [{ address: '127.0.0.1:6002' }] } });
   });
 
-  test('16 MiB of content fit into a request, and arrive unchanged', () => {
+  test('16 MiB of content fit into a request, and arrive unchanged', { tags: 'slow' }, () => {
     const { connect, run, received } = setUp();
     const content = Buffer.alloc(LIMITS.contentBytesMax, Buffer.from([0, 255, 10, 13, 200]));
     const client = connect().request('publish', { base64: content.toString('base64') });
@@ -323,18 +323,22 @@ describe('a full socket', () => {
   test.each([
     ['tcp', 400, 50],
     ['udp', 160, 20],
-  ])('messages beyond what neighbors accept are refused: %s', (transport, burst, perSecond) => {
-    const { connect, run, received } = setUp({}, transport);
-    const client = connect();
-    for (let count = 0; count < 1_000; count += 1) {
-      if (count === 500) run(1_000);
-      client.request('publish', { text: `message ${count}` });
-    }
-    run(5_000);
-    expect(client.last).toMatchObject(errorOf('TOO_MANY_MESSAGES', `${perSecond} messages a`));
-    expect(client.lines.filter((line) => 'result' in line)).toHaveLength(burst + perSecond);
-    expect(received).toHaveLength(burst + perSecond);
-  });
+  ])(
+    'messages beyond what neighbors accept are refused: %s',
+    { tags: 'slow' },
+    (transport, burst, perSecond) => {
+      const { connect, run, received } = setUp({}, transport);
+      const client = connect();
+      for (let count = 0; count < 1_000; count += 1) {
+        if (count === 500) run(1_000);
+        client.request('publish', { text: `message ${count}` });
+      }
+      run(5_000);
+      expect(client.last).toMatchObject(errorOf('TOO_MANY_MESSAGES', `${perSecond} messages a`));
+      expect(client.lines.filter((line) => 'result' in line)).toHaveLength(burst + perSecond);
+      expect(received).toHaveLength(burst + perSecond);
+    },
+  );
 
   test('typed messages use up the allowance of the socket, but are never held back', () => {
     const { connect, run, received, own } = setUp();

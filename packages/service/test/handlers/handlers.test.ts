@@ -134,7 +134,9 @@ test('handlers beyond the concurrency limit wait, the oldest event first, and bl
   expect(texts()).toEqual(['1', 'load', '2']);
 });
 
-test('4,096 events wait for a handler; of more, the oldest are dropped and counted', () => {
+test('4,096 events wait for a handler; of more, the oldest are dropped and counted', {
+  tags: 'slow',
+}, () => {
   const { publish, started, texts, reasons, server, run } = network(['message=deploy']);
   for (let index = 0; index <= HANDLER_LIMITS.waitingEventsMax + 100; index += 1) {
     publish(`${index}`, undefined, 2);
@@ -147,7 +149,9 @@ test('4,096 events wait for a handler; of more, the oldest are dropped and count
   expect(reasons().at(-1)).toBe(`not run: the peer has ended; nor were ${80 + 4_094} before it`);
 });
 
-test('32 MB of messages wait for a handler; of more, the oldest is dropped', () => {
+test('32 MB of messages wait for a handler; of more, the oldest is dropped', {
+  tags: 'slow',
+}, () => {
   const { run, server, started, reasons } = network(['message=deploy']);
   for (const byte of [1, 2, 3, 4]) {
     server.node.agent.publish(Buffer.alloc(11 * 2 ** 20, 64 + byte), {}, () => {});

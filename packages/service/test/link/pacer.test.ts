@@ -74,14 +74,18 @@ test.each([
   [16, 256, 500],
   [5, 2_000, 0],
   [5, 2_000, 3_000],
-])('%i senders fill %i kbit/s with a short queue if they start %i ms apart', (count, kbits, ms) => {
-  const router = new Router(kbits);
-  for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
-  router.run(30_000);
-  const { share, queueMs } = router.run(300_000);
-  expect(share).toBeGreaterThan(0.75);
-  expect(queueMs).toBeLessThan(LIMITS.dialMs);
-});
+])(
+  '%i senders fill %i kbit/s with a short queue if they start %i ms apart',
+  { tags: 'slow' },
+  (count, kbits, ms) => {
+    const router = new Router(kbits);
+    for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
+    router.run(30_000);
+    const { share, queueMs } = router.run(300_000);
+    expect(share).toBeGreaterThan(0.75);
+    expect(queueMs).toBeLessThan(LIMITS.dialMs);
+  },
+);
 
 test.each([
   [10, 4 * LIMITS.linkDelayMs],

@@ -53,7 +53,9 @@ test('the part of an answer that has arrived does not count as handed over', () 
   expect(cluster.wait(3_000).maps(1).handOver()()).toBe(100);
 });
 
-test('pieces from changing neighbors add up to exactly the state of the last one', () => {
+test('pieces from changing neighbors add up to exactly the state of the last one', {
+  tags: 'slow',
+}, () => {
   for (let seed = 1; seed <= 500; seed += 1) {
     const random = new Random(seed);
     const create = () => new Replica({ ...LIMITS, mapTombstonesMax: 1 + (seed % 2) * 100 });

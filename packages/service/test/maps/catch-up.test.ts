@@ -148,7 +148,9 @@ describe('while members write faster than a peer can ask them all,', () => {
     }
   }
 
-  test('a newcomer is soon ready although it reaches the oldest member last', () => {
+  test('a newcomer is soon ready although it reaches the oldest member last', {
+    tags: 'slow',
+  }, () => {
     const cluster = slowMesh().write(1, ['key 1'], 0).wait(5_000);
     writeFor(cluster, 1_000);
     cluster.start(11, ports, inMesh).wait(300).peerAt(1).suspend();
@@ -157,7 +159,7 @@ describe('while members write faster than a peer can ask them all,', () => {
     expect(cluster.countWhenReady(11, 0)).toBe(ports.length);
   });
 
-  test('the first map of a cluster becomes readable at all of them', () => {
+  test('the first map of a cluster becomes readable at all of them', { tags: 'slow' }, () => {
     const cluster = slowMesh();
     writeFor(cluster, 12_000);
     const problems = ports.flatMap(

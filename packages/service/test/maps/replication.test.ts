@@ -12,7 +12,9 @@ const bytesOf = (frames: readonly { bytes: number }[]) =>
   frames.reduce((sum, { bytes }) => sum + bytes, 0);
 
 describe('traffic', () => {
-  test('a network that uses no map sends no frame for maps, and keeps nothing for them', () => {
+  test('a network that uses no map sends no frame for maps, and keeps nothing for them', {
+    tags: 'slow',
+  }, () => {
     const cluster = new MapCluster();
     const frames = cluster.tapMapFrames();
     cluster.line(subscriber, subscriber, subscriber).burst(1, ['message']).wait(600_000);
@@ -53,7 +55,9 @@ describe('traffic', () => {
     expect(bytesOf(frames())).toBeLessThan(100 * 1_100);
   });
 
-  test('after a partition only the differences travel, in both directions', () => {
+  test('after a partition only the differences travel, in both directions', {
+    tags: 'slow',
+  }, () => {
     const cluster = new MapCluster().line({}, {}).write(1, numbered(1, 5_000), 0).wait(3_000);
     cluster.cut([1], [2]).wait(10_000);
     for (let turn = 1; turn <= 100; turn += 1) cluster.write(1, ['7'], turn).wait(10);
@@ -76,7 +80,9 @@ describe('a slow or silent neighbor', () => {
     expect(cluster.write(1, ['key'], 3).wait(20).entriesAt(4)).toEqual({ key: 3 });
   });
 
-  test('holds up no writer, and later gets the state instead of each step', () => {
+  test('holds up no writer, and later gets the state instead of each step', {
+    tags: 'slow',
+  }, () => {
     const cluster = new MapCluster(patient).start(1).start(2, [1]).start(3, [1]);
     cluster.write(1, ['key'], 0).wait(3_000).peerAt(2).suspend();
     const values = numbered(1, 200, 50_000);
@@ -151,7 +157,9 @@ describe('with mapTombstonesMax at one', () => {
     return cluster.write(1, ['deleted', 'other'], undefined).wait(10_000);
   }
 
-  test('a deleted key does not return from a partition, whose own writes are kept', () => {
+  test('a deleted key does not return from a partition, whose own writes are kept', {
+    tags: 'slow',
+  }, () => {
     const cluster = afterForgottenDeletion()
       .write(3, ['new'], 1)
       .wait(3_600_000 / 2);

@@ -107,7 +107,9 @@ describe('a member behind a firewall that lets it only dial', () => {
     return cluster.line({ name: 'a' }, {}, {}, { name: 'hidden' });
   }
 
-  test('unreachableWarningMs: does not flap at any member, and is warned once', () => {
+  test('unreachableWarningMs: does not flap at any member, and is warned once', {
+    tags: 'slow',
+  }, () => {
     const cluster = lineWithFirewall().wait(LIMITS.unreachableWarningMs - 1_000);
     for (const port of [1, 2, 3]) expect(cluster.changesAt(port, 4)).toEqual(['join']);
     expect(recordsOf(cluster.peerAt(4), 'unreachable')).toMatchObject([{ advertised: idAt(4) }]);

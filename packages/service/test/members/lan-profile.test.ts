@@ -25,16 +25,22 @@ describe.each([{}, { overlay: 'ranked', neighborsMin: 2 }] as const)('with %o', 
     expect(deathsIn(cluster.wait(7_700), others)).toEqual(others.map(() => 'dead m6'));
   });
 
-  test.each(rngs)('a member that is blocked for five seconds causes no death (rng %i)', (rng) => {
-    const cluster = new LanCluster({ rng }).form(6, given);
-    for (let round = 0; round < 5; round += 1) {
-      cluster.peerAt(6).suspend();
-      cluster.wait(5_000).peerAt(6).resume();
-      cluster.wait(3_100);
-    }
-    expect(deathsIn(cluster, [...others, 6])).toEqual([]);
-    expect(others.flatMap((port) => recordsOf(cluster.peerAt(port), 'neighbor-lost'))).toEqual([]);
-  });
+  test.each(rngs)(
+    'a member that is blocked for five seconds causes no death (rng %i)',
+    { tags: 'slow' },
+    (rng) => {
+      const cluster = new LanCluster({ rng }).form(6, given);
+      for (let round = 0; round < 5; round += 1) {
+        cluster.peerAt(6).suspend();
+        cluster.wait(5_000).peerAt(6).resume();
+        cluster.wait(3_100);
+      }
+      expect(deathsIn(cluster, [...others, 6])).toEqual([]);
+      expect(others.flatMap((port) => recordsOf(cluster.peerAt(port), 'neighbor-lost'))).toEqual(
+        [],
+      );
+    },
+  );
 
   test('SIGTERM is a leave', () => {
     const cluster = new LanCluster().form(6, given);

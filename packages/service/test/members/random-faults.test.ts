@@ -1,4 +1,8 @@
-/** Random networks that use the agent while packets are lost and peers crash, stop and split. */
+/**
+ * Random networks that use the agent while packets are lost and peers crash, stop and split.
+ *
+ * @module-tag slow
+ */
 
 import type { AskResult } from '@hearsay/common/api';
 import { Random } from '@hearsay/common/random';

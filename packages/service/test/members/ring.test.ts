@@ -35,7 +35,9 @@ function expectDeaths(cluster: LanCluster, size: number, dead: number[], withinM
 }
 
 describe('the cost', () => {
-  test('at rest is below a kilobyte a second, and about the same with 6 and 30 members', () => {
+  test('at rest is below a kilobyte a second, and about the same with 6 and 30 members', {
+    tags: 'slow',
+  }, () => {
     const [few, many] = [6, 30].map((size) => bytesPerSecond(new LanCluster().form(size), size));
     expect(many).toBeLessThan(1_000);
     expect(many).toBeLessThan(1.25 * (few as number));
@@ -48,12 +50,14 @@ describe('the cost', () => {
     expect(wake.mock.calls.length).toBeLessThanOrEqual(31);
   });
 
-  test('at rest does not grow on a link that is always slow', () => {
+  test('at rest does not grow on a link that is always slow', { tags: 'slow' }, () => {
     const cluster = new LanCluster({ latencyMs: 200 }).form(12).wait(20_000);
     expect(bytesPerSecond(cluster, 12)).toBeLessThan(1_000);
   });
 
-  test('stays low if all members are so busy that some of their answers are late', () => {
+  test('stays low if all members are so busy that some of their answers are late', {
+    tags: 'slow',
+  }, () => {
     const cluster = new LanCluster().form(20);
     const lines = cluster.tapLines();
     for (let turn = 0; turn < 60; turn += 1) {
@@ -66,7 +70,9 @@ describe('the cost', () => {
     expect(requests / 42 / 20).toBeLessThan(3.5);
   });
 
-  test('of a query is a few lines for each member, also if one link is cut', () => {
+  test('of a query is a few lines for each member, also if one link is cut', {
+    tags: 'slow',
+  }, () => {
     const cluster = new LanCluster().form(20).cut([near], [far]);
     const lines = cluster.tapLines();
     cluster.tryAsk(near, 'load');
@@ -75,7 +81,7 @@ describe('the cost', () => {
     expect(lines.filter((line) => line.startsWith('Query:')).length).toBeLessThan(4 * 20);
   });
 
-  test('of a slow newcomer is not a dial from all members at once', () => {
+  test('of a slow newcomer is not a dial from all members at once', { tags: 'slow' }, () => {
     const cluster = new LanCluster().form(24);
     const dials = range(1, 24).map((port) => vi.spyOn(cluster.peerAt(port), 'dial'));
     cluster.join(99, 'slow', [1]);
@@ -87,7 +93,9 @@ describe('the cost', () => {
     expect(cluster.wait(10_000).agent(99).neighbors()).toHaveLength(24);
   });
 
-  test('of a kill is two dials from most members, which then remove the neighbor', () => {
+  test('of a kill is two dials from most members, which then remove the neighbor', {
+    tags: 'slow',
+  }, () => {
     const cluster = new LanCluster().form(40);
     const others = range(1, 40).filter((port) => port !== 5);
     const spies = others.map((port) => vi.spyOn(cluster.peerAt(port), 'dial'));
@@ -99,7 +107,7 @@ describe('the cost', () => {
     expect(dials().length).toBeLessThan(3 * 40);
   });
 
-  test('of a kill is not a probe from all members at once', () => {
+  test('of a kill is not a probe from all members at once', { tags: 'slow' }, () => {
     const cluster = new LanCluster().form(40);
     const dials = range(1, 40).map((port) => vi.spyOn(cluster.peerAt(port), 'dial'));
     // The last member has dialed all others, so none of them tries to restore the connection.
@@ -115,7 +123,7 @@ describe('the cost', () => {
     ['a kill', (cluster) => cluster.peerAt(5).kill('ended')],
     ['a freeze', (cluster) => cluster.peerAt(5).suspend()],
     ['a leave', (cluster) => cluster.peerAt(5).interrupt()],
-  ])('of %s is a few claims for each member', (_, act) => {
+  ])('of %s is a few claims for each member', { tags: 'slow' }, (_, act) => {
     const cluster = new LanCluster().form(20);
     const lines = cluster.tapLines();
     act(cluster);
@@ -123,18 +131,22 @@ describe('the cost', () => {
     expect(lines.filter((line) => line.startsWith('Member:')).length).toBeLessThan(10 * 20);
   });
 
-  test.each(['interrupt', 'kill'] as const)('of former members is one rare dial (%s)', (end) => {
-    const cluster = new LanCluster().form(3);
-    for (const port of range(10, 29)) {
-      cluster.join(port, `job ${port}`, [1]).wait(1_500);
-      if (end === 'kill') cluster.peerAt(port).kill('ended');
-      else cluster.peerAt(port).interrupt();
-    }
-    cluster.wait(20_000);
-    const dial = vi.spyOn(cluster.peerAt(2), 'dial');
-    cluster.wait(100_000);
-    expect(dial.mock.calls.length).toBeLessThanOrEqual(11);
-  });
+  test.each(['interrupt', 'kill'] as const)(
+    'of former members is one rare dial (%s)',
+    { tags: 'slow' },
+    (end) => {
+      const cluster = new LanCluster().form(3);
+      for (const port of range(10, 29)) {
+        cluster.join(port, `job ${port}`, [1]).wait(1_500);
+        if (end === 'kill') cluster.peerAt(port).kill('ended');
+        else cluster.peerAt(port).interrupt();
+      }
+      cluster.wait(20_000);
+      const dial = vi.spyOn(cluster.peerAt(2), 'dial');
+      cluster.wait(100_000);
+      expect(dial.mock.calls.length).toBeLessThanOrEqual(11);
+    },
+  );
 });
 
 test('a first member that returns much later, and knows no other, is found again', () => {
@@ -154,7 +166,7 @@ test('the member that finds a returned one keeps all its other links', () => {
   expect(cluster.agent(2).neighbors()).toHaveLength(7);
 });
 
-test('connectRequestsMax: dials that succeed do not hold up a join', () => {
+test('connectRequestsMax: dials that succeed do not hold up a join', { tags: 'slow' }, () => {
   const cluster = new LanCluster({ limits: { connectRequestsMax: 2 } }).form(12);
   expect(cluster.join(13, 'new', [1]).wait(100).agent(13).neighbors()).toHaveLength(12);
 });
@@ -163,29 +175,41 @@ describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
   const formed = () => new LanCluster({ rng }).form(12).wait(310 * rng);
   const groups = [[5], [4, 5, 6], [2, 3, 4, 5, 6, 7, 8, 9, 10, 11], [1, 3, 5, 7, 9, 11]];
 
-  test.each(groups.map((one) => [one]))('all know within a second that %j were killed', (dead) => {
-    const cluster = formed();
-    for (const port of dead) cluster.peerAt(port).kill('ended');
-    expectDeaths(cluster, 12, dead, 900);
-  });
+  test.each(groups.map((one) => [one]))(
+    'all know within a second that %j were killed',
+    { tags: 'slow' },
+    (dead) => {
+      const cluster = formed();
+      for (const port of dead) cluster.peerAt(port).kill('ended');
+      expectDeaths(cluster, 12, dead, 900);
+    },
+  );
 
-  test.each(groups.map((one) => [one]))('all know within 8 s that %j are frozen', (dead) => {
-    const cluster = formed();
-    for (const port of dead) cluster.peerAt(port).suspend();
-    expectDeaths(cluster, 12, dead, 7_800);
-    expect(dead.filter((port) => isLinked(cluster, 12, port))).toEqual([]);
-  });
+  test.each(groups.map((one) => [one]))(
+    'all know within 8 s that %j are frozen',
+    { tags: 'slow' },
+    (dead) => {
+      const cluster = formed();
+      for (const port of dead) cluster.peerAt(port).suspend();
+      expectDeaths(cluster, 12, dead, 7_800);
+      expect(dead.filter((port) => isLinked(cluster, 12, port))).toEqual([]);
+    },
+  );
 
-  test.each(groups.map((one) => [one]))('a block of %j for five seconds is no death', (some) => {
-    const cluster = formed();
-    for (const port of some) cluster.peerAt(port).suspend();
-    cluster.wait(5_000);
-    for (const port of some) cluster.peerAt(port).resume();
-    expectDeaths(cluster, 12, [], 10_000);
-    expect(cluster.ports.flatMap((at) => recordsOf(cluster.peerAt(at), 'neighbor-lost'))).toEqual(
-      [],
-    );
-  });
+  test.each(groups.map((one) => [one]))(
+    'a block of %j for five seconds is no death',
+    { tags: 'slow' },
+    (some) => {
+      const cluster = formed();
+      for (const port of some) cluster.peerAt(port).suspend();
+      cluster.wait(5_000);
+      for (const port of some) cluster.peerAt(port).resume();
+      expectDeaths(cluster, 12, [], 10_000);
+      expect(cluster.ports.flatMap((at) => recordsOf(cluster.peerAt(at), 'neighbor-lost'))).toEqual(
+        [],
+      );
+    },
+  );
 
   test('a member that freezes after the members next to it is found as soon', () => {
     const cluster = formed();
@@ -205,7 +229,9 @@ describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
     expectDeaths(cluster, 12, others, 10_800);
   });
 
-  test('both sides know of a partition within eight seconds, and meet again after it', () => {
+  test('both sides know of a partition within eight seconds, and meet again after it', {
+    tags: 'slow',
+  }, () => {
     const cluster = formed().cut(range(1, 6), range(7, 12));
     expectDeaths(cluster, 6, range(7, 12), 7_800);
     expect(deathsAt(cluster, 9)).toHaveLength(6);
@@ -248,7 +274,9 @@ describe('a neighbor that others have called dead', () => {
 });
 
 describe('a link that is cut in silence', () => {
-  test('is removed at both ends although it is idle, causes no death, and returns', () => {
+  test('is removed at both ends although it is idle, causes no death, and returns', {
+    tags: 'slow',
+  }, () => {
     const cluster = new LanCluster().form(12).cut([near], [far]);
     cluster.until(() => !isLinked(cluster, near, far) && !isLinked(cluster, far, near), 35_000);
     expectDeaths(cluster, 12, [], 60_000);

@@ -42,23 +42,27 @@ describe.each(['tcp', 'tls', 'udp'] as const)('over %s', (transport) => {
     ['the peer itself', 1, 'a'],
     ['a neighbor', 2, idAt(2)],
     ['a member that is no neighbor', 3, 'c'],
-  ])('a request with the longest text or bytes reaches only %s', (_, port, member) => {
-    const cluster = new AgentCluster({ transport }).line(...named);
-    const queries = [1, 2, 3].map((one) => answering(cluster, one));
-    const text = `${'"\\'.repeat(4_096)}${'\0🙂\n"x'.repeat(1_024)}`;
-    const data = patternBytes(LIMITS.answerBytesMax);
-    expect([request(cluster, member, text), request(cluster, member, data)]).toMatchObject([
-      { value: { address: idAt(port), text: String(text.length) } },
-      { value: { address: idAt(port), text: String(data.length) } },
-    ]);
-    const signer = cluster.signers.get(1)?.fingerprint;
-    expect(queries.flat()).toHaveLength(2);
-    expect(queries[port - 1]).toMatchObject([
-      { text, author: idAt(1), timeoutMs: 3_000 },
-      { data },
-    ]);
-    expect(queries.flat().map((one) => one.signer)).toEqual([signer, signer]);
-  });
+  ])(
+    'a request with the longest text or bytes reaches only %s',
+    { tags: 'slow' },
+    (_, port, member) => {
+      const cluster = new AgentCluster({ transport }).line(...named);
+      const queries = [1, 2, 3].map((one) => answering(cluster, one));
+      const text = `${'"\\'.repeat(4_096)}${'\0🙂\n"x'.repeat(1_024)}`;
+      const data = patternBytes(LIMITS.answerBytesMax);
+      expect([request(cluster, member, text), request(cluster, member, data)]).toMatchObject([
+        { value: { address: idAt(port), text: String(text.length) } },
+        { value: { address: idAt(port), text: String(data.length) } },
+      ]);
+      const signer = cluster.signers.get(1)?.fingerprint;
+      expect(queries.flat()).toHaveLength(2);
+      expect(queries[port - 1]).toMatchObject([
+        { text, author: idAt(1), timeoutMs: 3_000 },
+        { data },
+      ]);
+      expect(queries.flat().map((one) => one.signer)).toEqual([signer, signer]);
+    },
+  );
 });
 
 describe('a request', () => {
@@ -102,11 +106,15 @@ describe('a request', () => {
     expect(cluster.simulator.nowMs - startMs).toBeLessThan(30_000);
   });
 
-  test.each(['b', 'c'])('to %s follows the message rate, not that of queries', (member) => {
-    const cluster = new AgentCluster().line(...named).wait(2_000);
-    const codes = burst(cluster, member, 1_001).map((outcome) => errorOf(outcome)?.code);
-    expect(codes.filter((code) => code !== undefined)).toEqual(['TOO_MANY_MESSAGES']);
-  });
+  test.each(['b', 'c'])(
+    'to %s follows the message rate, not that of queries',
+    { tags: 'slow' },
+    (member) => {
+      const cluster = new AgentCluster().line(...named).wait(2_000);
+      const codes = burst(cluster, member, 1_001).map((outcome) => errorOf(outcome)?.code);
+      expect(codes.filter((code) => code !== undefined)).toEqual(['TOO_MANY_MESSAGES']);
+    },
+  );
 
   test('is dropped if its sender has sent twice the message rate', () => {
     const cluster = new AgentCluster().line({ name: 'a' });

@@ -29,7 +29,9 @@ describe('across members', () => {
     expect(cluster.wait(100).textsAt(3)).toEqual(['a', 'b']);
   });
 
-  test('subscriptions that take several round trips to send count when they are confirmed', () => {
+  test('subscriptions that take several round trips to send count when they are confirmed', {
+    tags: 'slow',
+  }, () => {
     const cluster = new RedisCluster(['']);
     const [channels, publisher] = [numbered(1, 10_000, 60), cluster.client(1)];
     expect(cluster.client(2).call(`subscribe ${channels.join(' ')}`)).toHaveLength(10_000);
@@ -94,7 +96,9 @@ describe('across members', () => {
     expect(cluster.client(1).call('publish y a')).toEqual(['1']);
   });
 
-  test('a partition of 20 seconds under traffic in both directions loses nothing', () => {
+  test('a partition of 20 seconds under traffic in both directions loses nothing', {
+    tags: 'slow',
+  }, () => {
     const cluster = new RedisCluster(['']);
     const subscribers = [cluster.client(2, 'subscribe n1'), cluster.client(1, 'psubscribe *2')];
     const publishers = [cluster.client(1), cluster.client(2)];
@@ -287,7 +291,9 @@ describe('the limits', () => {
     expect(clients.map((one) => one.take()[0]?.length)).toEqual(clients.map(() => 200_010));
   });
 
-  test('topicListsBytesMax: PUBSUB fails instead of counting too few, and messages still arrive', () => {
+  test('topicListsBytesMax: PUBSUB fails instead of counting too few, and messages still arrive', {
+    tags: 'slow',
+  }, () => {
     const cluster = new RedisCluster(['', '', '', '', '', '', '']);
     const subscribers = [2, 3, 4, 5, 6, 7, 8].map((port) => {
       const patterns = numbered(1, 19).map((n) => `${port}:${n}*${'a'.repeat(1_000)}*`);

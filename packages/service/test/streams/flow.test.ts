@@ -18,7 +18,7 @@ function diamond() {
 }
 
 describe('the tree of a stream', () => {
-  test('brings each of twelve well connected peers one copy', () => {
+  test('brings each of twelve well connected peers one copy', { tags: 'slow' }, () => {
     const cluster = new StreamCluster({ latencyMs: 5 });
     for (let port = 1; port <= 12; port += 1) {
       const neighbors = [port - 1, port - 2, port - 5].filter((other) => other > 0);
@@ -117,7 +117,9 @@ describe('backpressure', () => {
     expect(cluster.wait(200).acceptedCount).toBe(5_001);
   });
 
-  test('holdMs: a slow subscriber gets a gap, and does not stall another one', () => {
+  test('holdMs: a slow subscriber gets a gap, and does not stall another one', {
+    tags: 'slow',
+  }, () => {
     const cluster = new StreamCluster({ peer: { ...patient, retentionBytes: 4_000_000 } });
     cluster.line({}, subscriber).start(3, [1], subscriber).wait(500).burst(1, ['0']).wait(500);
     cluster.agent(3).setBusy(true);
@@ -130,7 +132,9 @@ describe('backpressure', () => {
     expect(cluster.messagesAt(3).length + missed).toBe(20_001);
   });
 
-  test('a peer of an open network takes messages only at its own rate, and loses none', () => {
+  test('a peer of an open network takes messages only at its own rate, and loses none', {
+    tags: 'slow',
+  }, () => {
     const cluster = new StreamCluster({ limits: { repairWindowMs: 1_000 } });
     cluster.line({ settings: fast }, subscriber).burst(1, kilobytes(8_000));
     expect(cluster.wait(3_000).messagesAt(2).length).toBeLessThan(5_000);

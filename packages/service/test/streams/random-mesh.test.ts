@@ -1,4 +1,8 @@
-/** The promises of the streams hold in a mesh whose members want different topics. */
+/**
+ * The promises of the streams hold in a mesh whose members want different topics.
+ *
+ * @module-tag slow
+ */
 import { Random } from '@hearsay/common/random';
 import { expect, test } from 'vitest';
 import { Mesh } from '../helpers/mesh-cluster.js';

@@ -19,7 +19,9 @@ test('spareBytesMax: a subscriber retains only the latest messages of an author 
   expect(retainedBytesAt(cluster, 1)).toBeGreaterThan(2 * LIMITS.spareBytesMax);
 });
 
-test('a keeper retains more than that, also while the messages of another author flow', () => {
+test('a keeper retains more than that, also while the messages of another author flow', {
+  tags: 'slow',
+}, () => {
   const cluster = new Mesh(['a', 'ab', 'b']).send('a0').wait(1_500).cut([2], [1, 3, 4]);
   cluster.send(...texts).wait(5_000);
   cluster.burst(4, texts, { topic: 'b' }).wait(5_000).peerAt(1).kill();
@@ -27,7 +29,9 @@ test('a keeper retains more than that, also while the messages of another author
   expect([cluster.gapsAt(2), cluster.messagesAt(2).length]).toEqual([[], texts.length + 1]);
 });
 
-test('the messages of an author that has left outlast those that another author sends', () => {
+test('the messages of an author that has left outlast those that another author sends', {
+  tags: 'slow',
+}, () => {
   const cluster = new Mesh(['ab', 'ab', '']).send('a0').wait(1_500);
   cluster.agent(1).leave();
   cluster.wait(1_000).burst(4, texts, { topic: 'b' }).wait(5_000);

@@ -9,7 +9,9 @@ const only = (letters: string, texts: string[]) =>
   texts.filter((text) => letters.includes(text[0] as string));
 
 describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
-  test('a member gets the bodies of its own topics only, in their order and with their IDs', () => {
+  test('a member gets the bodies of its own topics only, in their order and with their IDs', {
+    tags: 'slow',
+  }, () => {
     const cluster = new Mesh(['ab', 'b', '', 'abc'], { transport });
     const bytesAt = cluster.countBytes();
     const texts = mixed(200).map((text) => text.padEnd(500, '.'));
@@ -38,7 +40,9 @@ describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
   });
 });
 
-test('noteIntervalMs: the members that get no messages exchange no frames among each other', () => {
+test('noteIntervalMs: the members that get no messages exchange no frames among each other', {
+  tags: 'slow',
+}, () => {
   const cluster = new Mesh(['a', '', '', '', '', '']).send('a0').wait(3_000);
   const frames = cluster.tapFrames();
   for (const text of on('a', 100)) cluster.send(text).wait(100);
@@ -71,7 +75,7 @@ describe('a topic counts from the call of subscribe', () => {
     expect(cluster.send('a1', 'b1').wait(4_000).streamAt(2)).toEqual(['a1']);
   });
 
-  test('and a member that subscribes all the time keeps up', () => {
+  test('and a member that subscribes all the time keeps up', { tags: 'slow' }, () => {
     const cluster = new Mesh(['a']);
     const texts = mixed(300);
     for (let at = 0; at < texts.length; at += 3) {
@@ -232,7 +236,7 @@ describe('gaps', () => {
   });
 });
 
-test('a newcomer pays nothing for the members that have left', () => {
+test('a newcomer pays nothing for the members that have left', { tags: 'slow' }, () => {
   const cluster = new Mesh(['a', '']);
   const notesOfJob = (port: number) => {
     const frames = cluster.tapFrames();
@@ -252,7 +256,9 @@ test('a newcomer pays nothing for the members that have left', () => {
   expect(cluster.add(24, 'a', { wantsHistory: true }).wait(5_000).textsAt(24)).toHaveLength(20);
 });
 
-test('sendBufferBytes: the only subscriber slows the publisher, however many other members idle', () => {
+test('sendBufferBytes: the only subscriber slows the publisher, however many other members idle', {
+  tags: 'slow',
+}, () => {
   const cluster = new Mesh(['a', '', ''], { retentionBytes: 4_000_000 }).send('a0').wait(3_000);
   cluster.agent(2).setBusy(true);
   expect(cluster.send(...on('a', 8_000, 900)).wait(1_500).acceptedCount).toBeLessThan(2_000);
@@ -275,7 +281,7 @@ test('with history, a later subscribe brings no earlier messages', () => {
   expect(cluster.wait(100).send('a2').wait(2_000).streamAt(2)).toEqual(['a2']);
 });
 
-test('restarts at one address leave no active streams behind', () => {
+test('restarts at one address leave no active streams behind', { tags: 'slow' }, () => {
   const cluster = new Mesh(['a', '']).add(4, '').wait(500);
   for (let n = 0; n < 6; n += 1) {
     cluster.burst(4, ['a'], { topic: 'a' }).wait(100).agent(4).leave();
@@ -311,6 +317,7 @@ test('a peer that is no member of the mesh gets its messages through a member th
 
 test.each([3, 4, 5])(
   'member %i on a narrow link gets no gap on its rare topic while another member is away',
+  { tags: 'slow' },
   (port) => {
     const cluster = new Mesh(['a', 'b', 'b', 'b', ''], { retentionBytes: 4_000_000 });
     cluster.send('a0', 'b0').wait(3_000).simulator.narrow(cluster.peerAt(port), 50_000);

@@ -78,7 +78,9 @@ describe.each(['tcp', 'tls'] as const)('with %s', (transport) => {
   });
 });
 
-test('in a mesh, a member is not sent the messages that its patterns do not match', () => {
+test('in a mesh, a member is not sent the messages that its patterns do not match', {
+  tags: 'slow',
+}, () => {
   const cluster = subscribed(
     new Mesh(['', '', '']),
     { pattern: 'a*' },
@@ -138,7 +140,9 @@ test.each(['a é', long])(
   },
 );
 
-test('an old node passes such names on, and an empty message is refused while it is there', () => {
+test('an old node passes such names on, and an empty message is refused while it is there', {
+  tags: 'slow',
+}, () => {
   const subscriber = { settings: { patterns: ['*'] } };
   const cluster = new StreamCluster()
     .line({}, { carriers: withoutStreams }, subscriber)
@@ -151,7 +155,9 @@ test('an old node passes such names on, and an empty message is refused while it
   expect(recordsOf(cluster.peerAt(2), 'dropped')).toEqual([]);
 });
 
-test('topicBytesMax, patternBytesMax, patternWeightMax: a subscription beyond a limit is refused', () => {
+test('topicBytesMax, patternBytesMax, patternWeightMax: a subscription beyond a limit is refused', {
+  tags: 'slow',
+}, () => {
   const cluster = new Mesh(['']);
   const agent = cluster.agent(2);
   const refusalOf = (...call: Parameters<typeof agent.subscribe>) =>

@@ -37,7 +37,9 @@ describe('a list of topics', () => {
     expect(cluster.wait(500).changesAt(1, 3)).toEqual(['join', 'update', 'update']);
   });
 
-  test('topicsMax: may have that many topics, which the neighbor knows once the peer has joined', () => {
+  test('topicsMax: may have that many topics, which the neighbor knows once the peer has joined', {
+    tags: 'slow',
+  }, () => {
     const names = namesOf(LIMITS.topicsMax, 'user:', 40);
     const cluster = new TopicCluster().line({}).start(2, [1], { topics: topicsOf(names) });
     cluster.until(() => cluster.agent(2).hasJoined);
@@ -86,24 +88,28 @@ describe('a list of topics', () => {
 });
 
 describe('in a mesh', () => {
-  test.each([1, 2_000])('a change is one short frame to each neighbor, with %i topics', (count) => {
-    const cluster = new TopicCluster().form(5).subscribe(1, namesOf(count, 'user:', 40));
-    const traffic = cluster.wait(500).tapTopics();
-    const changes = 1_500;
-    for (let n = 0; n < changes / 2; n += 1) {
-      cluster.subscribe(1, [`new:${n}`]).wait(1);
-      cluster.agent(1).unsubscribe(`new:${n}`);
-      cluster.wait(1);
-    }
-    const { own } = cluster.wait(20).serviceAt(1).subscriptions;
-    expect(cluster.versionAt(5, 1)).toBe(own.version);
-    expect(traffic.writes / changes / 4).toBeLessThan(1.05);
-    expect(traffic.bytes / changes / 4).toBeLessThan(400);
-    expect(own.log.bytes).toBeLessThan(4_000 + 2.5 * 43 * count);
-    // Updates are limited as the records were that used to carry the topics.
-    const updatesMax = LIMITS.ownClaimsMax + 3 * LIMITS.ownClaimsPerSecondMax;
-    expect(cluster.toldAt(5).length).toBeLessThan(updatesMax);
-  });
+  test.each([1, 2_000])(
+    'a change is one short frame to each neighbor, with %i topics',
+    { tags: 'slow' },
+    (count) => {
+      const cluster = new TopicCluster().form(5).subscribe(1, namesOf(count, 'user:', 40));
+      const traffic = cluster.wait(500).tapTopics();
+      const changes = 1_500;
+      for (let n = 0; n < changes / 2; n += 1) {
+        cluster.subscribe(1, [`new:${n}`]).wait(1);
+        cluster.agent(1).unsubscribe(`new:${n}`);
+        cluster.wait(1);
+      }
+      const { own } = cluster.wait(20).serviceAt(1).subscriptions;
+      expect(cluster.versionAt(5, 1)).toBe(own.version);
+      expect(traffic.writes / changes / 4).toBeLessThan(1.05);
+      expect(traffic.bytes / changes / 4).toBeLessThan(400);
+      expect(own.log.bytes).toBeLessThan(4_000 + 2.5 * 43 * count);
+      // Updates are limited as the records were that used to carry the topics.
+      const updatesMax = LIMITS.ownClaimsMax + 3 * LIMITS.ownClaimsPerSecondMax;
+      expect(cluster.toldAt(5).length).toBeLessThan(updatesMax);
+    },
+  );
 
   test('changes go around a cut link, and stop doing so when it is back', () => {
     const cluster = new TopicCluster().form(4).cut([1], [2]).subscribe(1, ['a:1']);
@@ -171,45 +177,49 @@ test.each([
 });
 
 describe.each(['mesh', 'ring'])('in a %s', (shape) => {
-  test.each([1, 2])('all lists agree after random changes, cuts and restarts (%i)', (rng) => {
-    const limits = { topicPageBytes: 200, topicWindowBytes: 1_000 };
-    const [cluster, random] = [new TopicCluster({ rng, limits }), new Random(rng)];
-    const ports = [1, 2, 3, 4, 5];
-    const names = [...namesOf(150, 'a:', 30), ...namesOf(3, 'b', 2)];
-    const start = (port: number) => {
-      const around = [1 + (port % 5), 1 + ((port + 3) % 5)];
-      if (shape === 'mesh') cluster.join(port, `m${port}`, around);
-      else cluster.start(port, around, { name: `m${port}` });
-    };
-    for (const port of ports) start(port);
-    for (let step = 0; step < 400; step += 1) {
-      const [port, other] = random.shuffle([...ports]) as [number, number];
-      const dice = random.fraction();
-      if (dice < 0.02) cluster.cut([port], [other]);
-      else if (dice < 0.03) cluster.simulator.heal();
-      else if (dice < 0.04) {
-        cluster.peerAt(port).kill();
-        cluster.wait(10);
-        start(port);
+  test.each([1, 2])(
+    'all lists agree after random changes, cuts and restarts (%i)',
+    { tags: 'slow' },
+    (rng) => {
+      const limits = { topicPageBytes: 200, topicWindowBytes: 1_000 };
+      const [cluster, random] = [new TopicCluster({ rng, limits }), new Random(rng)];
+      const ports = [1, 2, 3, 4, 5];
+      const names = [...namesOf(150, 'a:', 30), ...namesOf(3, 'b', 2)];
+      const start = (port: number) => {
+        const around = [1 + (port % 5), 1 + ((port + 3) % 5)];
+        if (shape === 'mesh') cluster.join(port, `m${port}`, around);
+        else cluster.start(port, around, { name: `m${port}` });
+      };
+      for (const port of ports) start(port);
+      for (let step = 0; step < 400; step += 1) {
+        const [port, other] = random.shuffle([...ports]) as [number, number];
+        const dice = random.fraction();
+        if (dice < 0.02) cluster.cut([port], [other]);
+        else if (dice < 0.03) cluster.simulator.heal();
+        else if (dice < 0.04) {
+          cluster.peerAt(port).kill();
+          cluster.wait(10);
+          start(port);
+        }
+        for (const topic of random.shuffle([...names]).slice(0, random.pick([1, 1, 1, 5, 150]))) {
+          if (dice < 0.5) cluster.agent(port).unsubscribe(topic);
+          else cluster.agent(port).subscribe(topic, { rate: random.pick([undefined, 5]) });
+        }
+        cluster.wait(random.pick([0, 1, 3, 300]));
       }
-      for (const topic of random.shuffle([...names]).slice(0, random.pick([1, 1, 1, 5, 150]))) {
-        if (dice < 0.5) cluster.agent(port).unsubscribe(topic);
-        else cluster.agent(port).subscribe(topic, { rate: random.pick([undefined, 5]) });
+      cluster.simulator.heal();
+      cluster.wait(90_000);
+      for (const about of ports) {
+        const { own, local } = cluster.serviceAt(about).subscriptions;
+        for (const port of ports.filter((one) => one !== about)) {
+          const known = cluster.knownAt(port, about, names);
+          expect(known, `${about} at ${port}`).toEqual(names.filter((topic) => local.wants(topic)));
+          if (shape === 'mesh') expect(cluster.versionAt(port, about)).toBe(own.version);
+        }
       }
-      cluster.wait(random.pick([0, 1, 3, 300]));
-    }
-    cluster.simulator.heal();
-    cluster.wait(90_000);
-    for (const about of ports) {
-      const { own, local } = cluster.serviceAt(about).subscriptions;
-      for (const port of ports.filter((one) => one !== about)) {
-        const known = cluster.knownAt(port, about, names);
-        expect(known, `${about} at ${port}`).toEqual(names.filter((topic) => local.wants(topic)));
-        if (shape === 'mesh') expect(cluster.versionAt(port, about)).toBe(own.version);
-      }
-    }
-    expect(droppedIn(cluster, ports)).toEqual([]);
-  });
+      expect(droppedIn(cluster, ports)).toEqual([]);
+    },
+  );
 });
 
 test('the topic of a handler may have colons', () => {

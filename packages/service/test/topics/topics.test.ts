@@ -212,7 +212,9 @@ describe('a validator', () => {
     expect([...cluster.wait(10_000).peerAt(2).node.neighbors.ids()]).toEqual([idAt(3)]);
   });
 
-  test('rejectionMs: ignored messages, and rejected ones far apart, do not count', () => {
+  test('rejectionMs: ignored messages, and rejected ones far apart, do not count', {
+    tags: 'slow',
+  }, () => {
     const cluster = validated();
     for (let n = 0; n < 12; n += 1) {
       cluster.publish(1, 'ignore', { topic });

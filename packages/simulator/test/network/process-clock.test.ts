@@ -3,7 +3,9 @@ import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('at any clock rate, a process is never woken before the time that it asked for', () => {
+test('at any clock rate, a process is never woken before the time that it asked for', {
+  tags: 'slow',
+}, () => {
   const rate = fc.double({ min: 0.5, max: 2, noNaN: true });
   const pause = fc.nat(100_000);
   fc.assert(

@@ -1,4 +1,8 @@
-/** Runs in which users call the agent, and defects of the agent that such runs find. */
+/**
+ * Runs in which users call the agent, and defects of the agent that such runs find.
+ *
+ * @module-tag slow
+ */
 
 import { ListExchange } from '@hearsay/service/members/list-exchange';
 import { MemberList } from '@hearsay/service/members/member-list';

@@ -1,3 +1,4 @@
+/** @module-tag slow */
 import { parsePlan } from '@hearsay/simulator/plans/plan';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,8 @@
-/** Runs with file sharing: all files arrive, and deliberate defects are found. */
+/**
+ * Runs with file sharing: all files arrive, and deliberate defects are found.
+ *
+ * @module-tag slow
+ */
 
 import { type Fault, type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';

@@ -1,4 +1,8 @@
-/** Runs of closed clusters with `--profile lan`, and defects that such runs find. */
+/**
+ * Runs of closed clusters with `--profile lan`, and defects that such runs find.
+ *
+ * @module-tag slow
+ */
 
 import { Liveness } from '@hearsay/peer/liveness/liveness';
 import { Peer } from '@hearsay/peer/peer';

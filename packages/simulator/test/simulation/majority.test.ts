@@ -1,4 +1,8 @@
-/** Seeds that decide by majority keep their properties, and deliberate defects break them (A16). */
+/**
+ * Seeds that decide by majority keep their properties, and deliberate defects break them (A16).
+ *
+ * @module-tag slow
+ */
 import { Ballot } from '@hearsay/seed/voting/ballot';
 import { Certificates } from '@hearsay/seed/voting/certificates';
 import { MajorityMembership } from '@hearsay/seed/voting/majority-membership';

@@ -1,4 +1,8 @@
-/** Runs in which users change shared maps, and defects of the maps that such runs find. */
+/**
+ * Runs in which users change shared maps, and defects of the maps that such runs find.
+ *
+ * @module-tag slow
+ */
 import { CatchUp } from '@hearsay/service/maps/catch-up';
 import { Maps } from '@hearsay/service/maps/maps';
 import { Replica } from '@hearsay/service/maps/replica';

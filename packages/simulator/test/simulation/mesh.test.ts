@@ -1,4 +1,8 @@
-/** Runs with a full mesh or with keys: splits during which both sides grow, and restarts. */
+/**
+ * Runs with a full mesh or with keys: splits during which both sides grow, and restarts.
+ *
+ * @module-tag slow
+ */
 import { LIMITS } from '@hearsay/common/limits';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Peer } from '@hearsay/peer/peer';

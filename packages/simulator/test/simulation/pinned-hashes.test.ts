@@ -21,11 +21,11 @@ test('tcp: seeds and peers in plain text', () => {
   expect(hashOf({})).toMatchInlineSnapshot(`"940c02757c1eee41"`);
 });
 
-test('tls: encrypted connections and signed messages', () => {
+test('tls: encrypted connections and signed messages', { tags: 'slow' }, () => {
   expect(hashOf({ transport: 'tls' })).toMatchInlineSnapshot(`"7eff2461402929f2"`);
 });
 
-test('udp: gossip by datagram on a static graph, with packet loss', () => {
+test('udp: gossip by datagram on a static graph, with packet loss', { tags: 'slow' }, () => {
   expect(hashOf({ transport: 'udp', network: { loss: 0.1 } })).toMatchInlineSnapshot(
     `"bcec0a7e4f7d2e4d"`,
   );
@@ -35,13 +35,13 @@ test('mesh: every peer is a neighbor of all others', () => {
   expect(hashOf({ overlay: 'mesh' })).toMatchInlineSnapshot(`"cfedfa135089ccbc"`);
 });
 
-test('files: peers share files and fetch them', () => {
+test('files: peers share files and fetch them', { tags: 'slow' }, () => {
   expect(hashOf({ files: { count: 2, bytes: 20_000 } })).toMatchInlineSnapshot(
     `"b393dc0de029a067"`,
   );
 });
 
-test('agent: users subscribe, publish and ask', () => {
+test('agent: users subscribe, publish and ask', { tags: 'slow' }, () => {
   expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"7f798c8197b48827"`);
 });
 

@@ -115,7 +115,7 @@ test('never-throws finds a node that throws an error', () => {
   expect(formed.run.isOver).toBe(true);
 });
 
-test('connected and registered do not hold while a network is split', () => {
+test('connected and registered do not hold while a network is split', { tags: 'slow' }, () => {
   const names = (from: number, to: number) =>
     Array.from({ length: to - from + 1 }, (_, n) => `peer ${from + n}`);
   const run = new SimulationRun(
@@ -169,6 +169,7 @@ test.each([
   [true, []],
 ])(
   'nothing-lost finds missed messages, unless the peer repairs them (repairs: %s)',
+  { tags: 'slow' },
   (repairs, broken) => {
     const peer = { livenessIntervalMs: 1_000, gossipIntervalMs: 1_000, gossipCount: 0 };
     const run = new SimulationRun(parsePlan({ peers: 6, forMs: 30_000, peer }));

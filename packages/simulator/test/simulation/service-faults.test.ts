@@ -1,4 +1,8 @@
-/** Runs with closes, deploys, sleep and bad links, and the defects that such runs find. */
+/**
+ * Runs with closes, deploys, sleep and bad links, and the defects that such runs find.
+ *
+ * @module-tag slow
+ */
 
 import { Liveness } from '@hearsay/peer/liveness/liveness';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';

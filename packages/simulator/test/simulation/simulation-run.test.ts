@@ -1,4 +1,8 @@
-/** Complete runs are deterministic, and recover from every kind of fault. */
+/**
+ * Complete runs are deterministic, and recover from every kind of fault.
+ *
+ * @module-tag slow
+ */
 
 import { type Fault, faultKinds, type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines } from '@hearsay/simulator/properties/properties';

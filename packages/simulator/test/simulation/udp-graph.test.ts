@@ -1,4 +1,8 @@
-/** Runs without seeds: peers gossip by datagram on a static graph. */
+/**
+ * Runs without seeds: peers gossip by datagram on a static graph.
+ *
+ * @module-tag slow
+ */
 
 import type { Peer } from '@hearsay/peer/peer';
 import { connectedComponents, randomGraph } from '@hearsay/simulator/cluster/static-graph';

@@ -19,7 +19,7 @@ test('the adapter of the classic program for graphs is valid', () => {
   expect(classicProgram().adapter.transport).toBe('udp');
 });
 
-test('every rubric is valid, with its scenarios', () => {
+test('every rubric is valid, with its scenarios', { tags: 'slow' }, () => {
   const results = readdirSync(rubrics).map((name) => loadRubric(join(rubrics, name)));
   expect(results.length).toBeGreaterThan(0);
   expect(results.filter(({ ok }) => !ok)).toEqual([]);

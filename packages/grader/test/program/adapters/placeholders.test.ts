@@ -16,7 +16,7 @@ function splitByShell(line: string): string[] {
   return printed.split('\0').slice(0, -1);
 }
 
-test('a command line is split like in a shell', () => {
+test('a command line is split like in a shell', { tags: 'slow' }, () => {
   const piece = fc.constantFrom(
     ...[
       'a',

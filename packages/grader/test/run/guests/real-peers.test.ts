@@ -1,4 +1,8 @@
-/** With a drafted adapter, the lab repeats what real peers said, or lets real peers play. */
+/**
+ * With a drafted adapter, the lab repeats what real peers said, or lets real peers play.
+ *
+ * @module-tag slow
+ */
 import { afterAll, expect, test } from 'vitest';
 import { misfitsIn } from '../../../src/adapt/rehearsal.js';
 import type { ScenarioReport } from '../../../src/run/outcome.js';

@@ -104,7 +104,7 @@ describe('long answers to unverified addresses', () => {
     expect(Math.min(...pauses)).toBeGreaterThanOrEqual(LIMITS.unprovenPauseMs);
   });
 
-  test('have a limit per second for all IPs together, and a short queue', () => {
+  test('have a limit per second for all IPs together, and a short queue', { tags: 'slow' }, () => {
     const [cluster] = clusterAndClient();
     const times = longAnswersTo(cluster, '10.1.');
     const request = { msgtype: 'getfile', msgid: 1, filename: 'large.bin' } as const;

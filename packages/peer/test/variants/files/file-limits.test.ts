@@ -208,7 +208,9 @@ test('with fetchesMax downloads in progress a further one is refused with a mess
   ]);
 });
 
-test('searchPauseMs: during a download more providers are searched for, and take part at once', () => {
+test('searchPauseMs: during a download more providers are searched for, and take part at once', {
+  tags: 'slow',
+}, () => {
   const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: 50 });
   const contents = testContent(3_000_000);
   cluster.startSharing(5001).put('a.bin', contents);

@@ -66,7 +66,7 @@ describe('a downloaded file', () => {
   test.each([
     ['as it was, if another still has that', true],
     ['as it is now, if no provider has the old one', false],
-  ])('that changes during the download arrives %s', (_, isKept) => {
+  ])('that changes during the download arrives %s', { tags: 'slow' }, (_, isKept) => {
     const cluster = new TestCluster({
       ipOf: (port) => `10.0.0.${port - 5_000}`,
       latencyMs: 20,
@@ -197,7 +197,9 @@ describe('a provider that is computing the SHA-256 of a file', () => {
   });
 });
 
-test('the console shows the providers of a file, the progress, and which peer shares what', () => {
+test('the console shows the providers of a file, the progress, and which peer shares what', {
+  tags: 'slow',
+}, () => {
   const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: 20 });
   cluster.startSharing(5001).put('a b.bin', testContent(1_200_000));
   cluster.startSharing(5002, [5001]).put('notes.txt', bytesOfText('hello'));

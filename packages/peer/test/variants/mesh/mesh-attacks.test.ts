@@ -25,7 +25,9 @@ function meshOfFour(options = {}) {
   return mesh;
 }
 
-test('silent attackers at each node do not stop the network from healing after a partition', () => {
+test('silent attackers at each node do not stop the network from healing after a partition', {
+  tags: 'slow',
+}, () => {
   const mesh = meshOfFour();
   for (const port of ports) {
     for (const n of [1, 2, 3]) {
@@ -46,7 +48,7 @@ test('silent attackers at each node do not stop the network from healing after a
   }
 });
 
-test('one key gets one place, whatever names it gives', () => {
+test('one key gets one place, whatever names it gives', { tags: 'slow' }, () => {
   const mesh = meshOfFour();
   for (let n = 0; n < 600; n += 1) {
     new ScriptedDialer(
@@ -247,7 +249,7 @@ test('an attacker cannot close the connection to a peer that knows us by another
   expect(recordsOf(mesh.peerAt(8080), 'neighbor-lost')).toEqual([]);
 });
 
-test('new peers find each other, however many peers were known before', () => {
+test('new peers find each other, however many peers were known before', { tags: 'slow' }, () => {
   const mesh = meshOfFour({ limits: { rememberedPeersMax: 10, namedPeersMax: 10 } });
   for (let n = 0; n < 12; n += 1) {
     const [port, fingerprint] = [9_500 + n, keyOf(`key ${n}`)];

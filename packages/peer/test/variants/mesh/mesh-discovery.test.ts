@@ -1,4 +1,8 @@
-/** The full mesh: a peer finds all others through any member, and partitions heal. */
+/**
+ * The full mesh: a peer finds all others through any member, and partitions heal.
+ *
+ * @module-tag slow
+ */
 import { LIMITS } from '@hearsay/common/limits';
 import { addressAt, idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';

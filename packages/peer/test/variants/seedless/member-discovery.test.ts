@@ -14,7 +14,9 @@ const neighborsAt = (graph: TestCluster, port: number) =>
   lastRecordOf(graph.peerAt(port), 'peer-status')?.neighbors ?? [];
 
 describe('--connect', () => {
-  test('thirty nodes that know one node find each other, and receive every message', () => {
+  test('thirty nodes that know one node find each other, and receive every message', {
+    tags: 'slow',
+  }, () => {
     const graph = new TestCluster({ latencyMs: [1, 20] });
     graph.startOnGraph(5000, []);
     const ports = Array.from({ length: 29 }, (_, n) => 5001 + n);

@@ -51,7 +51,9 @@ function delaysAt(graph: TestCluster, port: number, count: number): number[] {
 const meanOf = (values: readonly number[]) => values.reduce((a, b) => a + b, 0) / values.length;
 
 describe('with diffusion', () => {
-  test('a message to a neighbor that we connected to is delayed by an exponential time', () => {
+  test('a message to a neighbor that we connected to is delayed by an exponential time', {
+    tags: 'slow',
+  }, () => {
     const delaysMs = delaysAt(starNetwork(), 5001, 400);
     expect(meanOf(delaysMs) / meanMs).toBeCloseTo(1, 0);
     const longer = (ms: number) => delaysMs.filter((delay) => delay > ms).length / delaysMs.length;
@@ -59,7 +61,9 @@ describe('with diffusion', () => {
     expect(longer(2 * meanMs)).toBeCloseTo(Math.exp(-2), 1);
   });
 
-  test('neighbors that connected to us wait 2.5 times as long, all until the same moment', () => {
+  test('neighbors that connected to us wait 2.5 times as long, all until the same moment', {
+    tags: 'slow',
+  }, () => {
     const graph = starNetwork();
     const delaysMs = delaysAt(graph, 5003, 400);
     expect(meanOf(delaysMs) / meanMs).toBeGreaterThan(2.1);
@@ -155,7 +159,9 @@ describe('the stem relay', () => {
     return { graph, told };
   }
 
-  test('is the only neighbor that gets the messages of a peer from it; all others get them from elsewhere', () => {
+  test('is the only neighbor that gets the messages of a peer from it; all others get them from elsewhere', {
+    tags: 'slow',
+  }, () => {
     const { graph, told } = circle();
     const first = new Set<string>();
     for (let n = 0; n < 20; n += 1) {

@@ -39,7 +39,9 @@ describe('a forged datagram', () => {
     return { graph, keys, send };
   }
 
-  test('in the name of a Hearsay neighbor counts as one of an unlisted peer, which has no key', () => {
+  test('in the name of a Hearsay neighbor counts as one of an unlisted peer, which has no key', {
+    tags: 'slow',
+  }, () => {
     const { graph, send } = formed();
     const text = datedText(graph, 'trust me');
     for (let n = 0; n < 5_000; n += 1) {
@@ -137,7 +139,9 @@ describe('a spammer', () => {
     return { graph, honest, spamMs: graph.simulator.nowMs - begunMs };
   }
 
-  test('is slowed down, then banned by its neighbors, and costs no other peer a message', () => {
+  test('is slowed down, then banned by its neighbors, and costs no other peer a message', {
+    tags: 'slow',
+  }, () => {
     const { graph, honest } = spamCount();
     for (const port of [5000, 5050]) {
       expect(recordsOf(graph.peerAt(port), 'shut-out')).toMatchObject([
@@ -157,7 +161,7 @@ describe('a spammer', () => {
     }
   });
 
-  test('cannot return before its ban ends, and can send afterwards', () => {
+  test('cannot return before its ban ends, and can send afterwards', { tags: 'slow' }, () => {
     const { graph } = spamCount();
     graph.peerAt(5020).kill('ended');
     graph.startOnGraph(5020, sixNodeGraph[5020] ?? []);

@@ -125,7 +125,7 @@ describe('diffusion', () => {
     expect(new Set(seals)).toEqual(new Set(['']));
   });
 
-  test('keeps nothing for a former neighbor', () => {
+  test('keeps nothing for a former neighbor', { tags: 'slow' }, () => {
     const graph = new TestCluster({ peer: { diffusionMs: 20_000 } }).startGraph();
     graph.type(5000, 'hello');
     graph.peerAt(5020).kill('ended');
@@ -168,7 +168,9 @@ test('the sender of the same text several times within a second is told when it 
   expect(graph.receivedAt(5030)).toHaveLength(60);
 });
 
-test('a node that sends a thousand unavailable addresses does not keep others from being found', () => {
+test('a node that sends a thousand unavailable addresses does not keep others from being found', {
+  tags: 'slow',
+}, () => {
   const graph = new TestCluster({ limits: { namedPeersMax: 20 } });
   const attacker = Array.from({ length: 20 }, (_, n) => `127.0.0.7:${7_000 + n}`).join(',');
   let calls = 0;

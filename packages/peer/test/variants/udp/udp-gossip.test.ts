@@ -63,7 +63,7 @@ describe('the six nodes', () => {
     expect(recordsOf(graph.peerAt(5000), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
   });
 
-  test('a node that returns is found again, also after a long time', () => {
+  test('a node that returns is found again, also after a long time', { tags: 'slow' }, () => {
     const graph = new TestCluster().startGraph();
     graph.peerAt(5010).kill('ended');
     graph.simulator.run({ forMs: 2 * 3_600_000 });
@@ -165,7 +165,9 @@ test('without packet loss no message is sent twice or requested, however fast th
 });
 
 describe('over a bad network', () => {
-  test('with a fifth of all packets lost, ten nodes in a row receive every message within 10 s', () => {
+  test('with a fifth of all packets lost, ten nodes in a row receive every message within 10 s', {
+    tags: 'slow',
+  }, () => {
     const row = Array.from({ length: 10 }, (_, n) => 5_000 + n);
     const graph = new TestCluster({
       rng: 2,
@@ -194,24 +196,28 @@ describe('over a bad network', () => {
       { duplication: 0.3, reordering: 0.3, lateMs: 90 },
     ],
     ['all of that happens', { loss: 0.2, duplication: 0.2, reordering: 0.3, lateMs: 90 }],
-  ])('if %s, every message reaches every node once, within 10 s', (_, conditions) => {
-    const graph = new TestCluster({
-      rng: 5,
-      latencyMs: [1, 30],
-      peer: { livenessIntervalMs: 13_000 },
-    });
-    graph.startGraph();
-    Object.assign(graph.simulator.options, conditions);
-    const texts = Array.from({ length: 200 }, (_text, n) => `message ${n}`);
-    texts.forEach((text, n) => {
-      graph.simulator.run({ forMs: 500 });
-      graph.type(ports[n % ports.length] ?? 0, text);
-      if (n >= 20) expect(graph.portsReached(texts[n - 20] ?? '')).toHaveLength(ports.length - 1);
-    });
-    graph.simulator.run({ forMs: 10_000 });
-    for (const text of texts) expect(graph.portsReached(text)).toHaveLength(ports.length - 1);
-    for (const port of ports)
-      expect(new Set(graph.receivedAt(port)).size).toBe(graph.receivedAt(port).length);
-    for (const port of ports) expect(recordsOf(graph.peerAt(port), 'neighbor-lost')).toEqual([]);
-  });
+  ])(
+    'if %s, every message reaches every node once, within 10 s',
+    { tags: 'slow' },
+    (_, conditions) => {
+      const graph = new TestCluster({
+        rng: 5,
+        latencyMs: [1, 30],
+        peer: { livenessIntervalMs: 13_000 },
+      });
+      graph.startGraph();
+      Object.assign(graph.simulator.options, conditions);
+      const texts = Array.from({ length: 200 }, (_text, n) => `message ${n}`);
+      texts.forEach((text, n) => {
+        graph.simulator.run({ forMs: 500 });
+        graph.type(ports[n % ports.length] ?? 0, text);
+        if (n >= 20) expect(graph.portsReached(texts[n - 20] ?? '')).toHaveLength(ports.length - 1);
+      });
+      graph.simulator.run({ forMs: 10_000 });
+      for (const text of texts) expect(graph.portsReached(text)).toHaveLength(ports.length - 1);
+      for (const port of ports)
+        expect(new Set(graph.receivedAt(port)).size).toBe(graph.receivedAt(port).length);
+      for (const port of ports) expect(recordsOf(graph.peerAt(port), 'neighbor-lost')).toEqual([]);
+    },
+  );
 });

@@ -7,8 +7,8 @@ import { basename, join } from 'node:path';
 import { validateWorkflow } from '@action-validator/core';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
+import type { Session } from '../e2e/documents-harness.js';
 import { root } from '../kit/folders.js';
-import type { Session } from './documents-harness.js';
 
 /** The version of Node that all recipes name. */
 export const recipeNode = 26;

@@ -5,9 +5,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { Session } from '../e2e/documents-harness.js';
 import { root } from '../kit/folders.js';
 import { type Block, Markdown } from '../markdown.js';
-import { Session } from './documents-harness.js';
 
 const { blocks } = new Markdown('docs/learn/getting-started.md');
 /** Lets a node print to its pipe what it prints to a wide terminal. */

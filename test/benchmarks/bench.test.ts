@@ -9,10 +9,10 @@ import type { BenchmarkResults } from '@hearsay/bench/run-benchmark';
 import { rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Session } from '../e2e/documents-harness.js';
 import { root, scratchFolder } from '../kit/folders.js';
 import { skipFor } from '../kit/missing-tools.js';
 import { until } from '../kit/until.js';
-import { Session } from './documents-harness.js';
 
 const bench = `node ${join(root, 'packages/bench/bin/bench.js')}`;
 const all = Object.entries(benchmarks);

@@ -15,9 +15,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { platformScripts } from '../document-blocks.js';
+import { Session } from '../e2e/documents-harness.js';
 import { Markdown } from '../markdown.js';
 import { handIn, setUpCourse } from './documents-course.js';
-import { Session } from './documents-harness.js';
 import { recipeNode, runWorkflow } from './documents-workflow.js';
 
 const { blocks } = new Markdown('docs/guides/learning-platforms.md');

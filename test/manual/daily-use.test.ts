@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { DailySession } from '../e2e/control-harness.js';
 import { type Block, Markdown } from '../markdown.js';
-import { DailySession } from './control-harness.js';
 
 const document = new Markdown('docs/guides/members-topics-queries.md');
 const usedBlocks = new Set<Block>();

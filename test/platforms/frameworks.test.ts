@@ -1,17 +1,20 @@
 /**
  * The service of library.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing` under
  * Jest. These tools are too large for the devDependencies, so the tests need the registry.
+ *
+ * Beside other networks, the installation and the builds get too little processor time.
+ * @module-tag alone
  */
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { type Host, hearsay, Lan, whyNoHosts } from '../e2e/hosts.js';
 import { archiveName, putArchiveInto } from '../kit/archive.js';
 import { root, scratchFolder } from '../kit/folders.js';
 import { skipFor } from '../kit/missing-tools.js';
 import { runWell } from '../kit/programs.js';
 import { Markdown } from '../markdown.js';
-import { type Host, hearsay, Lan, whyNoHosts } from './hosts.js';
 
 const tools = ['pm2@7.0.4', 'jest@30.5.2', 'next@16.5.3', 'react@19', 'react-dom@19'];
 const project = scratchFolder();
@@ -88,7 +91,7 @@ function missingAt(beforeMs: number): string[] {
 
 test('two hosts with three workers each lose no message or key in a reload by pm2', async (context) => {
   skipFor(context, whyNoHosts());
-  cpSync(join(root, 'test/e2e/pm2-server.js'), join(project, 'server.mjs'));
+  cpSync(join(root, 'test/platforms/pm2-server.js'), join(project, 'server.mjs'));
   mkdirSync(join(project, 'notes'));
   const [start = '', reload = '', stop = ''] = linesOf('sh pm2');
   const lan = await Lan.create();

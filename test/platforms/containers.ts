@@ -5,8 +5,8 @@
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Host } from '../e2e/hosts.js';
 import type { Program } from '../kit/programs.js';
-import type { Host } from './hosts.js';
 
 interface Settings {
   /** The folder that becomes /usr/local. */

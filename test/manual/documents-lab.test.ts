@@ -7,10 +7,10 @@ import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandsOf, startsOwnNode } from '../document-blocks.js';
+import { Session } from '../e2e/documents-harness.js';
 import { root } from '../kit/folders.js';
 import { type Block, documents, type Markdown } from '../markdown.js';
 import { handIn, setUpCourse } from './documents-course.js';
-import { Session } from './documents-harness.js';
 
 const documentMs = 900_000;
 

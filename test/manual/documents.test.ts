@@ -2,8 +2,7 @@
  * Types the commands that the documents show, and checks what they do. The word after `sh` at a
  * block's fence says how; document-blocks.ts lists these words.
  *
- * `npm test` types those of README.md, `npm run test:all` also all others. Ports,
- * config file and log folder are replaced by the test's own, and networks end after 8 seconds.
+ * Ports, config file and log folder are replaced by the test's own, and networks end after 8 s.
  * Commands within a sentence are not run; documents-flags.test.ts checks their options.
  */
 import { spawnSync } from 'node:child_process';
@@ -13,8 +12,8 @@ import { parseLogLine } from '@hearsay/common/log/log-line';
 import { isWindows } from '@hearsay/runtime/system/system';
 import { describe, expect, test } from 'vitest';
 import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js';
+import { DocumentNetwork, Session } from '../e2e/documents-harness.js';
 import { documents } from '../markdown.js';
-import { DocumentNetwork, Session } from './documents-harness.js';
 
 /** What a long-running command prints when it works, and when Ctrl-C has ended it. */
 const node = { ends: / stopped reason=SIGINT$/, seeds: false };
@@ -41,9 +40,6 @@ const shown = fenced.map((block) => ({
   commands: commandsOf(block).map((line) => line.replace(/--for \d+s/, '--for 8s')),
 }));
 
-/** The documents whose commands are typed, by the beginnings of their paths. */
-const tried = new RegExp(`^(${process.env.DOCUMENTS ?? ''})`);
-
 /** The blocks that are run in one way, each with a name for its test. */
 function blocksThat(how: string): [string, (typeof shown)[number]][] {
   const ofKind = shown.filter(({ info, commands }) => info === `sh ${how}` && commands.length > 0);
@@ -52,7 +48,7 @@ function blocksThat(how: string): [string, (typeof shown)[number]][] {
     how === 'watch' &&
     ofKind.find(({ commands }) => `${commands}` === `${block.commands}`) !== block;
   return ofKind
-    .filter((block) => tried.test(block.place) && !isRepeated(block))
+    .filter((block) => !isRepeated(block))
     .map((block) => [`${block.place}: ${block.commands[0]}`, block]);
 }
 
@@ -117,27 +113,25 @@ describe('the commands', () => {
     const output = fenced[fenced.findIndex((block) => block.place === place) + 1];
     return commands.map((command) => ({ command, shapes: output?.lines.map(shapeOf) ?? [] }));
   });
-  if (searches.length > 0)
-    test('those for logs print what is shown below them', async (context) => {
-      const network = new DocumentNetwork();
-      await network.begin();
-      await network.killOnePeer();
-      for (const { command, shapes } of searches) {
-        const needsJson = command.startsWith('jq ');
-        const folder = needsJson ? network.jsonFolder() : network.folder;
-        const { exit, stdout, transcript } = await network.run(command, folder);
-        context.skip(needsJson && exit === 127, 'jq is not installed');
-        expect(exit, transcript).toBe(0);
-        const lines = stdout.trim().split('\n');
-        const odd = lines.filter(
-          (line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)),
-        );
-        expect(odd, transcript).toEqual([]);
-      }
-    });
+  test('those for logs print what is shown below them', async (context) => {
+    expect(searches).not.toEqual([]);
+    const network = new DocumentNetwork();
+    await network.begin();
+    await network.killOnePeer();
+    for (const { command, shapes } of searches) {
+      const needsJson = command.startsWith('jq ');
+      const folder = needsJson ? network.jsonFolder() : network.folder;
+      const { exit, stdout, transcript } = await network.run(command, folder);
+      context.skip(needsJson && exit === 127, 'jq is not installed');
+      expect(exit, transcript).toBe(0);
+      const lines = stdout.trim().split('\n');
+      const odd = lines.filter((line) => !parseLogLine(line).ok && !shapes.includes(shapeOf(line)));
+      expect(odd, transcript).toEqual([]);
+    }
+  });
 
   const hasLogrotate = spawnSync('sh', ['-c', 'command -v logrotate']).status === 0;
-  const rotations = fenced.filter((block) => isForLogrotate(block) && tried.test(block.place));
+  const rotations = fenced.filter(isForLogrotate);
   test.runIf(hasLogrotate).each(rotations)('logrotate works with $place', async ({ lines }) => {
     const network = new DocumentNetwork();
     await network.begin();
@@ -167,17 +161,15 @@ describe('the commands', () => {
     });
   });
 
-  const sharesFiles = tried.test('docs/guides/file-sharing.md');
-  if (sharesFiles)
-    test('the client in guides/file-sharing.md gets a file whole', async () => {
-      await withSharingPeer(async (session) => {
-        const { exit, stdout, stderr } = await session.run(
-          'node examples/fetch-file.js numbers.txt 6001',
-        );
-        expect(exit, stderr).toBe(0);
-        expect(stdout).toBe(readFileSync(join(session.folder, 'my-files/numbers.txt'), 'utf8'));
-      });
+  test('the client in guides/file-sharing.md gets a file whole', async () => {
+    await withSharingPeer(async (session) => {
+      const { exit, stdout, stderr } = await session.run(
+        'node examples/fetch-file.js numbers.txt 6001',
+      );
+      expect(exit, stderr).toBe(0);
+      expect(stdout).toBe(readFileSync(join(session.folder, 'my-files/numbers.txt'), 'utf8'));
     });
+  });
 
   test.each(blocksThat('nc'))('%s is refused as a false report', async (_, block) => {
     const network = new DocumentNetwork();

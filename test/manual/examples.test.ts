@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { Job } from 'kubernetes-models/batch/v1';
 import { beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { Session } from '../e2e/documents-harness.js';
 import { root } from '../kit/folders.js';
-import { Session } from './documents-harness.js';
 import { runWorkflow } from './documents-workflow.js';
 
 const exampleOf = (name: string): string => readFileSync(join(root, 'examples', name), 'utf8');

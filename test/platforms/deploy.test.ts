@@ -12,13 +12,13 @@ import { StatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
 import { Service } from 'kubernetes-models/v1/Service';
 import { expect, type TestContext, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import { type Family, type Host, ipAt, ipv6At, Lan, whyNoHosts } from '../e2e/hosts.js';
 import { putArchiveInto } from '../kit/archive.js';
 import { root, scratchFolder } from '../kit/folders.js';
 import { skipFor, whyMissing } from '../kit/missing-tools.js';
 import type { Program } from '../kit/programs.js';
 import { Markdown } from '../markdown.js';
 import { Container, stop } from './containers.js';
-import { type Family, type Host, ipAt, ipv6At, Lan, whyNoHosts } from './hosts.js';
 
 interface Replica {
   readonly container: Container;

@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { studies } from '@hearsay/studies/studies';
 import { beforeEach, expect, test } from 'vitest';
+import { Session } from '../e2e/documents-harness.js';
 import { root, scratchFolder } from '../kit/folders.js';
-import { Session } from './documents-harness.js';
 
 const lab = `node ${join(root, 'packages/lab/bin/lab.js')}`;
 let folder: string;

@@ -1,59 +1,186 @@
-/** CI never says "all good" after a skip. Its scripts run here with stand-ins for all tools. */
-import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/**
+ * CI never says "all good" after a skip, and leaves out only suites that have passed with the same
+ * inputs. Its scripts run here in a small repository, with stand-ins for all tools.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { runElsewhere } from './document-blocks.js';
 import { root, scratchFolder } from './kit/folders.js';
+import { documents } from './markdown.js';
+import { testFiles } from './projects.js';
 
 /**
  * Logs its call. The first FAILURES calls that contain the text FAILING fail. A call that contains
- * the text SLOW lasts as long as the tests, and no call fails before that one has begun.
+ * the text SLOW lasts as long as the tests, and no call fails before that one has begun. The call
+ * `npm test` changes the file EDITED.
  */
 const standIn = `#!/bin/bash
-call="\${0##*/} $*"
-echo "$call" >> calls
+call="\${0##*/} $*" calls=$HOME/calls
+echo "$call" >> "$calls"
 if [[ -n $SLOW && $call == *"$SLOW"* ]]; then exec tail -f /dev/null --pid ${process.pid}; fi
-if [[ -n $FAILING && $call == *"$FAILING"* ]] && (($(grep -cFx "$call" calls) <= FAILURES)); then
-  until grep -qF "$SLOW" calls; do :; done
+if [[ -n $FAILING && $call == *"$FAILING"* ]] && (($(grep -cFx "$call" "$calls") <= FAILURES)); then
+  until grep -qF "$SLOW" "$calls"; do :; done
   echo 'the cause' >&2
   exit 1
 fi
 case $call in
   micromamba*) mkdir -p "$4/bin" && cp "$0" "$4/bin/node" && cp "$0" "$4/bin/actionlint" ;;
-  'npm run test:all') printf %s "$SKIPPED_TEST" >> "\${SKIPPED_TESTS_FILE:-/dev/null}" ;;
+  'node --version') echo "$NODE_VERSION" ;;
+  'npm test') echo edited >> "\${EDITED:-/dev/null}" ;;
+  node*vitest*) printf %s "$SKIPPED_TEST" >> "$SKIPPED_TESTS_FILE" ;;
   'git rev-parse --is-shallow-repository') echo true ;;
+  'git rev-parse HEAD') echo "$COMMIT" ;;
+  git*ls-files*) PATH=\${PATH#*:} exec git "$@" ;;
 esac
 `;
 const tools = 'apt-get dpkg-query git ln micromamba node npm sleep unshare'.split(' ');
+const suites = ['gate', 'fuzz', 'assisted', 'platforms', 'manual', 'browser', 'benchmarks'];
 
-function run(variables: Record<string, string> = {}, script = '.ci/run') {
-  const cwd = scratchFolder();
-  cpSync(join(root, '.ci'), join(cwd, '.ci'), { recursive: true });
-  for (const path of [...tools, '.ci/wine'])
-    writeFileSync(join(cwd, path), standIn, { mode: 0o755 });
-  writeFileSync(join(cwd, 'calls'), '');
-  const env = { PATH: `${cwd}:${process.env.PATH}`, FAILURES: '99', ...variables };
-  // Each program inherits the fourth pipe, so the call returns when the last of them has ended.
-  const { status, stdout, error } = spawnSync('bash', [script], {
-    cwd,
-    env,
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-    timeout: 50_000,
-  });
-  if (error !== undefined) throw error;
-  const calls = readFileSync(join(cwd, 'calls'), 'utf8');
-  return { status, stdout, calls, lastLine: stdout.trim().split('\n').at(-1) };
+const someTests = ['e2e', 'released', 'platforms', 'manual', 'browser', 'benchmarks']
+  .map((folder) => `test/${folder}/some.test.ts`)
+  .concat('packages/grader/test/run/some.test.ts');
+
+/** A home folder with the stand-ins, and a clone with empty test files. */
+class Machine {
+  private readonly home = scratchFolder();
+  readonly clone = join(this.home, 'clone');
+
+  constructor(tests: readonly string[] = someTests) {
+    cpSync(join(root, '.ci'), join(this.clone, '.ci'), { recursive: true });
+    for (const path of [...tools, 'clone/.ci/wine'])
+      writeFileSync(join(this.home, path), standIn, { mode: 0o755 });
+    for (const path of tests) this.write(path, '');
+    execFileSync('git', ['init', '-q'], { cwd: this.clone });
+  }
+
+  write(path: string, text: string): void {
+    mkdirSync(dirname(join(this.clone, path)), { recursive: true });
+    writeFileSync(join(this.clone, path), text);
+  }
+
+  run(variables: Record<string, string> = {}, command = '.ci/run') {
+    const { home: HOME } = this;
+    writeFileSync(join(HOME, 'calls'), '');
+    const PATH = `${HOME}:${process.env.PATH}`;
+    // Each program inherits the fourth pipe, so the call returns when the last of them has ended.
+    const { status, stdout, error } = spawnSync('bash', command.split(' '), {
+      cwd: this.clone,
+      env: { PATH, HOME, FAILURES: '99', COMMIT: '0000001', ...variables },
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      timeout: 50_000,
+    });
+    if (error !== undefined) throw error;
+    const calls = readFileSync(join(HOME, 'calls'), 'utf8');
+    const rows = stdout.matchAll(/^ +\d+ +\d+ +(passed|FAILED) +(\w+) +(.+)$/gm);
+    const steps = [...rows].map(([, result, suite, name]) => ({ result, suite, name }));
+    const ran = suites.filter((name) => steps.some(({ suite }) => suite === name));
+    return { status, stdout, calls, steps, ran, lastLine: stdout.trim().split('\n').at(-1) };
+  }
 }
 
+const run: Machine['run'] = (...args) => new Machine().run(...args);
+
 describe.runIf(process.platform === 'linux')('CI', () => {
-  test('says "all good" after the steps of `npm run check` and its own', () => {
-    const { status, lastLine, calls } = run();
-    expect([status, lastLine]).toEqual([0, expect.stringContaining('all good')]);
-    const checksIn = (text: string) => text.match(/^(npm run|node scripts\/lab).*/gm)?.sort();
-    expect(checksIn(calls)).toEqual(checksIn(run({}, '.ci/check').calls));
-    expect(calls.match(/^(wine|actionlint|node .*vitest)/gm)).toHaveLength(10);
+  test('says "all good" after every suite, with the checks of `npm run check`', () => {
+    const { status, lastLine, calls, ran } = run();
+    expect([status, lastLine, ran]).toEqual([0, expect.stringContaining('all good'), suites]);
+    const checks = run({}, '.ci/check').calls.trim().split('\n');
+    const missing = checks.filter((call) => !calls.split('\n').includes(call));
+    expect(missing).toEqual(['npm run test:all']);
     expect(calls).toContain('git fetch -q --unshallow');
+    expect(calls.match(/^npm pack/gm)).toHaveLength(1);
+  });
+
+  test('gives each test file to exactly one suite', () => {
+    const paths = testFiles.map(({ path }) => path);
+    const given = new Machine(paths).run().calls.match(/\S+\.test\.ts/g);
+    expect(given?.sort()).toEqual(paths.sort());
+  });
+
+  test('makes the calls that the tests of the documents leave to it', () => {
+    const { calls } = run();
+    const lines = documents().flatMap(({ blocks }) => blocks.flatMap((block) => block.lines));
+    for (const { command, call } of runElsewhere)
+      for (const line of lines.filter((one) => call !== undefined && command.test(one)))
+        expect(calls).toContain(`\n${line.replace(command, `${call}`)}`);
+  });
+
+  test('grades the correct program and three of its mutants', () => {
+    const file = readFileSync(join(root, 'packages/lab/reference/mutants.yaml'), 'utf8');
+    const mutants = parse(file).mutants.map(({ name }: { name: string }) => name);
+    const graded = run().calls.match(/(?<=selftest -- --markdown --only ).+/g) ?? [];
+    expect(graded).toContain('reference');
+    expect(graded.filter((name) => mutants.includes(name))).toHaveLength(3);
+  });
+
+  test('takes the seed of the long fuzzing from the commit and shows it, but not in the gate', () => {
+    const machine = new Machine();
+    const seedsIn = (text: string) => new Set(text.match(/(?<=--rng )\d+/g));
+    const COMMIT = '0000100abcdef';
+    const { calls, stdout } = machine.run({ COMMIT }, '.ci/run fuzz');
+    expect([seedsIn(calls), seedsIn(stdout)]).toEqual([new Set(['256']), new Set(['256'])]);
+    expect(seedsIn(machine.run({ COMMIT }, '.ci/run gate').calls)).toEqual(new Set(['1']));
+  });
+
+  test('runs only a named suite with its tools, and does not say "all good" then', () => {
+    const { status, ran, calls, stdout } = run({}, '.ci/run browser');
+    expect([status, ran]).toEqual([0, ['browser']]);
+    expect(calls.match(/^(apt-get install|micromamba).*/gm)).toEqual([
+      expect.stringMatching(/ chromium$/),
+    ]);
+    expect(stdout).not.toContain('all good');
+  });
+
+  test('leaves out and names the suites that have passed, unless it is asked for them', () => {
+    const machine = new Machine();
+    machine.run();
+    const { ran, calls, lastLine } = machine.run({ COMMIT: '0000002' });
+    expect(ran).toEqual(['gate']);
+    expect(calls).toContain('\nnpm test\n');
+    for (const suite of suites.slice(1)) expect(lastLine).toContain(suite);
+    expect(machine.run({}, '.ci/run manual').ran).toEqual(['manual']);
+    expect(machine.run({}, '.ci/run all').ran).toEqual(suites);
+  });
+
+  test.each([
+    ['packages/peer/src/peer.ts', suites],
+    ['package-lock.json', suites],
+    ['docs/guides/library.md', ['gate', 'platforms', 'manual', 'benchmarks']],
+    ['test/browser/pages.test.ts', ['gate', 'browser']],
+    ['test/e2e/package.test.ts', ['gate', 'platforms']],
+    ['packages/peer/test/network.test.ts', ['gate']],
+  ])('runs the suites that depend on %s after its change and its removal', (path, expected) => {
+    const machine = new Machine();
+    machine.write(path, 'old');
+    machine.run();
+    machine.write(path, 'new');
+    expect(machine.run().ran).toEqual(expected);
+    rmSync(join(machine.clone, path));
+    expect(machine.run().ran).toEqual(expected);
+  });
+
+  test.each([{ NODE_VERSION: 'v99' }, { CI_SKIP: 'wine' }, { EDITED: 'packages/peer/new.ts' }])(
+    'does not count a run with %o as a pass for other runs',
+    (variables) => {
+      const machine = new Machine();
+      machine.run(variables);
+      rmSync(join(machine.clone, 'packages/peer/new.ts'), { force: true });
+      expect(machine.run().ran).toEqual(suites);
+    },
+  );
+
+  test.each([
+    ['manual', 'test/manual'],
+    ['fuzz', 'fuzz-parsers'],
+  ])('runs %s again after it has failed, although it had passed before', (suite, FAILING) => {
+    const machine = new Machine();
+    machine.run();
+    expect(machine.run({ FAILING }, `.ci/run ${suite}`).status).toBe(1);
+    expect(machine.run().ran).toEqual(['gate', suite]);
   });
 
   test.each(['serf', 'nodejs=24'])('retries the installation of %s', (FAILING) => {
@@ -74,27 +201,36 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['node-26', 'nodejs=26'],
   ])('fails early without %s (%s), unless that skip was asked for', (part, FAILING) => {
     const failed = run({ FAILING });
-    expect([failed.status, failed.lastLine]).toEqual([1, expect.stringContaining(part)]);
-    expect(failed.stdout).toContain('the cause');
-    expect(failed.calls).not.toContain('npm run');
+    expect([failed.status, failed.ran]).toEqual([1, []]);
+    expect(failed.stdout).toMatch(new RegExp(`the cause\\s+=== failed: .*${part}`));
     const asked = run({ FAILING, CI_SKIP: part });
     expect([asked.status, asked.lastLine]).toEqual([0, expect.stringContaining(part)]);
     expect(failed.stdout + asked.stdout).not.toContain('all good');
   });
 
   test.each([
-    'run lint',
-    'profile lan',
-    'json-lines',
-    'the archive',
-    'wine /',
-    'assignment',
-    'black-box',
-  ])('fails if the step with "%s" fails', (FAILING) => expect(run({ FAILING }).status).toBe(1));
+    ['run lint', 'gate'],
+    ['assignment.yaml', 'gate'],
+    ['black-box.js', 'gate'],
+    ['npm test', 'gate'],
+    ['test/released', 'gate'],
+    ['--runs 90', 'fuzz'],
+    ['fuzz-parsers', 'fuzz'],
+    ['json-lines', 'assisted'],
+    ['no-forwarding', 'assisted'],
+    ['e2e/package read-buffer', 'platforms'],
+    ['wine /', 'platforms'],
+    ['test/benchmarks/', 'benchmarks'],
+  ])('fails if the call with "%s" fails, and marks a step of %s in the table', (FAILING, suite) => {
+    const { status, steps, stdout } = run({ FAILING });
+    expect(status).toBe(1);
+    expect(steps.filter(({ result }) => result === 'FAILED')).toMatchObject([{ suite }]);
+    expect(stdout).not.toContain('all good');
+  });
 
   test('ends the programs in the background if a step fails', () => {
-    const { status, calls } = run({ FAILING: 'scenarios:mesh', SLOW: 'profile lan' });
-    expect([status, calls]).toEqual([1, expect.stringContaining('profile lan')]);
+    const { status, calls } = run({ FAILING: 'scenarios:mesh', SLOW: 'runs 90' });
+    expect([status, calls]).toEqual([1, expect.stringContaining('--runs 90')]);
   });
 
   test.each([
@@ -109,8 +245,9 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     expect(stdout).not.toContain('all good');
   });
 
-  test('refuses to skip a part that does not exist', () => {
-    expect(run({ CI_SKIP: 'vine' })).toMatchObject({ status: 1, calls: '' });
+  test('refuses a part or a suite that does not exist', () => {
+    expect(run({ CI_SKIP: 'vine' })).toMatchObject({ status: 1, steps: [] });
+    expect(run({}, '.ci/run manuel')).toMatchObject({ status: 1, steps: [] });
   });
 
   test('fails its step for Wine without Node for Windows', () => {
@@ -121,21 +258,28 @@ describe.runIf(process.platform === 'linux')('CI', () => {
 test('every kind of skipped test is listed, and so is a filter that matches no test', () => {
   const cwd = scratchFolder();
   const config = `import { SkippedTests } from ${JSON.stringify(join(root, 'test/skipped-tests'))};
-    export default { test: { globals: true, reporters: [new SkippedTests('list')] } };`;
+    export default { test: {
+      globals: true, tags: [{ name: 'slow' }], reporters: [new SkippedTests('list')] } };`;
   const tests = `test('chosen 1', () => {});
     test('chosen 2', ({ skip }) => skip('no tool'));
     test.runIf(false)('chosen 3', () => {});
     describe.skipIf(true)('chosen', () => test('4', () => {}));
+    test('chosen 5', { tags: 'slow' }, ({ skip }) => skip('left out'));
     test('another', () => {});`;
   writeFileSync(join(cwd, 'vitest.config.mjs'), config);
   writeFileSync(join(cwd, 'a.test.js'), tests);
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-  for (const filter of ['chosen \\d', 'absent'])
-    spawnSync(process.execPath, [vitest, 'run', '-t', filter], { cwd });
+  for (const [name, tag] of [
+    ['chosen \\d', '!slow'],
+    ['absent', '!slow'],
+    ['chosen', 'slow'],
+  ])
+    spawnSync(process.execPath, [vitest, 'run', `-t=${name}`, `--tags-filter=${tag}`], { cwd });
   expect(readFileSync(join(cwd, 'list'), 'utf8').trim().split('\n')).toEqual([
     'a.test.js > chosen 2: no tool',
     expect.stringContaining('chosen 3'),
     expect.stringContaining('chosen > 4'),
     expect.stringContaining('absent'),
+    'a.test.js > chosen 5: left out',
   ]);
 });

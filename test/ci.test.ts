@@ -22,7 +22,7 @@ call="\${0##*/} $*" calls=$HOME/calls
 echo "$call" >> "$calls"
 if [[ -n $SLOW && $call == *"$SLOW"* ]]; then exec tail -f /dev/null --pid ${process.pid}; fi
 if [[ -n $FAILING && $call == *"$FAILING"* ]] && (($(grep -cFx "$call" "$calls") <= FAILURES)); then
-  until grep -qF "$SLOW" "$calls"; do :; done
+  while [[ -e $calls && $(< "$calls") != *"$SLOW"* ]]; do :; done
   echo 'the cause' >&2
   exit 1
 fi

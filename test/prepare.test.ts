@@ -151,7 +151,7 @@ test('`npm start` installs and builds, and then runs the lab without a shell bet
 test('cmd on Windows understands every command of package.json, with exec.cmd for `exec`', () => {
   expect(readFileSync(new URL('../exec.cmd', import.meta.url), 'utf8')).toMatch(/^@%\*$/m);
   for (const command of Object.values(scripts)) {
-    expect(command).toMatch(/^(exec )?[\w ./:-]+( && (?!exec )[\w ./:-]+)*$/);
+    expect(command).toMatch(/^(exec )?[\w ./:!-]+( && (?!exec )[\w ./:!-]+)*$/);
   }
 });
 

@@ -186,7 +186,7 @@ async function moveEveryMember(cluster: Cluster, secret: string): Promise<void> 
     // Without its cable, the machine cannot even close its connections.
     if (how === 'host gone') cluster.lan.hub.sh(`ip link delete host${old.number}`);
     const exitCode = await old.program.end(how === 'SIGTERM' ? how : 'SIGKILL');
-    expect(exitCode).toBe(how === 'SIGTERM' ? 0 : null);
+    expect(exitCode).toBe(how === 'SIGTERM' ? 0 : 'SIGKILL');
     const witnesses = isNoticed ? cluster.members.filter((run) => run !== old) : [];
     await cluster.until(() => {
       for (const run of witnesses) {

@@ -1,4 +1,8 @@
-/** The stand-ins for peers on real sockets. They listen until their process exits. */
+/**
+ * The stand-ins for peers on real sockets. They listen until their process exits.
+ *
+ * @module-tag slow
+ */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from 'vitest';

@@ -1,4 +1,8 @@
-/** The process of a trial returns an answer, or the reason why it has none. */
+/**
+ * The process of a trial returns an answer, or the reason why it has none.
+ *
+ * @module-tag slow
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

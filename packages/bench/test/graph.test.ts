@@ -29,7 +29,9 @@ test('each node has the requested number of neighbors, and dials half of them', 
   );
 });
 
-test('no node is connected to itself, and no two nodes are connected twice', () => {
+test('no node is connected to itself, and no two nodes are connected twice', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(graphSizes, ({ nodes, degree, rng }) => {
       const { edges } = regularGraph(nodes, degree, rng);

@@ -97,7 +97,7 @@ test.each<[Row, Row, string[]]>([
   expect(missed.map(({ name }) => name)).toEqual(names.map((one) => expect.stringContaining(one)));
 });
 
-test('the answer says so if Hearsay has lost messages', () => {
+test('the answer says so if Hearsay has lost messages', { tags: 'slow' }, () => {
   const answerWith = (lost: number) => pubsub.conclude(rowsAfter(network, { lost })).answer;
   expect(answerWith(1)).toContain('Hearsay lost or reordered messages');
   expect(answerWith(0)).not.toContain('lost');

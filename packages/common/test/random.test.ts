@@ -70,7 +70,7 @@ describe('a random number', () => {
 });
 
 describe('a shuffle', () => {
-  test('is a permutation, and does not change the original', () => {
+  test('is a permutation, and does not change the original', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(anyRng, fc.array(fc.integer(), { size: 'large' }), (rng, items) => {
         const before = [...items];

@@ -156,7 +156,7 @@ describe.each(protections.flatMap((one) => [[one, 'alone'] as const, [one, 'majo
       expect(net.voters()).toEqual(allVote(2));
     });
 
-    test('each seed in turn moves to a new IP under its name', () => {
+    test('each seed in turn moves to a new IP under its name', { tags: 'slow' }, () => {
       const net = new Network(protection, decide);
       for (const [index, name] of net.config.entries()) {
         net.startSeed(name, 11 + index);

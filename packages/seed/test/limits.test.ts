@@ -226,7 +226,9 @@ describe('a flood leaves a real peer registered and served', () => {
     expect(harness.removals).toEqual([]);
   });
 
-  test('of more false registrations than seedLinksMax, held open and repeated', () => {
+  test('of more false registrations than seedLinksMax, held open and repeated', {
+    tags: 'slow',
+  }, () => {
     const harness = new SeedHarness({ limits: { seedLinksMax: 40 } });
     const peer = harness.join(one);
     harness.run(10_000);

@@ -42,7 +42,9 @@ describe('A13: log records that unknown nodes can cause are limited, and the res
     expect(status).toMatchObject({ registrations: 1_000, removals: 1_000 });
   });
 
-  test('removals of peers that never answered are limited like refusals, to twenty per second', () => {
+  test('removals of peers that never answered are limited like refusals, to twenty per second', {
+    tags: 'slow',
+  }, () => {
     const harness = new SeedHarness();
     for (let n = 0; n < 800; n += 1)
       harness.connectAndSend(`127.0.${1 + (n >> 8)}.${n & 255}:7000\n`);

@@ -203,20 +203,24 @@ describe('a paused seed counts no missed answers against peers', () => {
     expect(harness.removals).toEqual([`${one} reported`]);
   });
 
-  test.each(['line', 'bare'] as const)('for any time, at any moment of a probe: %s', (framing) => {
-    for (let stillMs = 100; stillMs <= 2_000; stillMs += 100) {
-      for (let afterMs = 0; afterMs <= 10; afterMs += 1) {
-        const harness = new SeedHarness();
-        harness.join(one, framing);
-        harness.run(1_000);
-        harness.report(one);
-        harness.run(afterMs);
-        harness.seed.suspend();
-        harness.run(stillMs);
-        harness.seed.resume();
-        harness.run(3_000);
-        expect(harness.removals, `${afterMs} ms after the report, for ${stillMs} ms`).toEqual([]);
+  test.each(['line', 'bare'] as const)(
+    'for any time, at any moment of a probe: %s',
+    { tags: 'slow' },
+    (framing) => {
+      for (let stillMs = 100; stillMs <= 2_000; stillMs += 100) {
+        for (let afterMs = 0; afterMs <= 10; afterMs += 1) {
+          const harness = new SeedHarness();
+          harness.join(one, framing);
+          harness.run(1_000);
+          harness.report(one);
+          harness.run(afterMs);
+          harness.seed.suspend();
+          harness.run(stillMs);
+          harness.seed.resume();
+          harness.run(3_000);
+          expect(harness.removals, `${afterMs} ms after the report, for ${stillMs} ms`).toEqual([]);
+        }
       }
-    }
-  });
+    },
+  );
 });

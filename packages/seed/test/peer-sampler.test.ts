@@ -58,7 +58,9 @@ describe('the groups of a long list', () => {
     expect(share).toBeCloseTo(0.5, 1);
   });
 
-  test('A6: keep the network connected, and are different with another secret', () => {
+  test('A6: keep the network connected, and are different with another secret', {
+    tags: 'slow',
+  }, () => {
     const rooms = samplerWith(5_000, 100);
     const reached = new Set([idOf(0)]);
     for (const id of reached) for (const other of rooms.sampleFor(id)) reached.add(other);

@@ -1,4 +1,8 @@
-/** The metrics that studies use agree with the run. */
+/**
+ * The metrics that studies use agree with the run.
+ *
+ * @module-tag slow
+ */
 
 import { MetricsCollector } from '@hearsay/simulator/metrics-collector';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
@@ -17,7 +21,7 @@ function runWithMetrics(input: PlanInput) {
   };
 }
 
-test('deliveries are recorded with their delay, path length and sender', { tags: 'slow' }, () => {
+test('deliveries are recorded with their delay, path length and sender', () => {
   const { outcome, metrics } = runWithMetrics({
     peers: 20,
     forMs: 30_000,

@@ -64,7 +64,9 @@ test('more than a third of the plans use the agent, in networks of every shape',
   expect(new Set(shapes).size).toBe(5);
 });
 
-test('the plans for streams have every shape, every kind of connection, and every lie', () => {
+test('the plans for streams have every shape, every kind of connection, and every lie', {
+  tags: 'slow',
+}, () => {
   const some = Array.from({ length: 300 }, (_, rng) => randomStreamsPlan(rng));
   const kinds = some.map(({ lan, graph, overlay, transport, isClosed }) =>
     lan ? `lan ${overlay}` : `${isClosed ? 'closed' : transport} ${graph ?? overlay}`,

@@ -11,6 +11,7 @@ const folder = join(import.meta.dirname, 'transcripts');
 
 test.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))(
   '%s happens as it is written; if the change is intended, run `npm run transcripts`',
+  { tags: 'slow' },
   async (name) => {
     const path = join(folder, name);
     await expect(await playStory(readFileSync(path, 'utf8'), name)).toMatchFileSnapshot(path);

@@ -1,4 +1,8 @@
-/** Simulated nodes write the same log lines as real ones, so the live view can read them. */
+/**
+ * Simulated nodes write the same log lines as real ones, so the live view can read them.
+ *
+ * @module-tag slow
+ */
 
 import { NetworkState } from '@hearsay/cluster/state/network-state';
 import { parseLogLine } from '@hearsay/common/log/log-line';

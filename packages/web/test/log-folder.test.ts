@@ -257,7 +257,9 @@ test.each([
   expect(eventOfLogLine(line.replace('-02-01', '-13-01'))).toBeUndefined();
 });
 
-test('giant lines and broken bytes are gaps, and the lines after them keep their numbers', async () => {
+test('giant lines and broken bytes are gaps, and the lines after them keep their numbers', {
+  tags: 'slow',
+}, async () => {
   const damaged = Buffer.concat([
     Buffer.from(`${started(6001)}${'x'.repeat(20_000_000)}\n`),
     Buffer.from([0xff, 0xfe, 0x00, 0xc3, 0x1b, 0x0a]),

@@ -90,12 +90,16 @@ test.each([
     { kind: 'cut', atMs: 6_000, forMs: 6_000, from: ['peer 1'], to: ['peer 4'], isOneWay: true },
     'kept peer 6004, because it answered a probe',
   ],
-] as const)('%j is told, and no peer is said to report itself', async (fault, sentence) => {
-  const network = await networkOf({ joinMs: 2_000, faults: [JSON.parse(JSON.stringify(fault))] });
-  const texts = episodesIn(network).map((one) => sentenceOf(network, one, Infinity).text);
-  expect(texts).toContainEqual(expect.stringContaining(sentence));
-  expect(texts.filter((text) => /^$|peer (\d+) .*(reported|from).* \1/.test(text))).toEqual([]);
-});
+] as const)(
+  '%j is told, and no peer is said to report itself',
+  { tags: 'slow' },
+  async (fault, sentence) => {
+    const network = await networkOf({ joinMs: 2_000, faults: [JSON.parse(JSON.stringify(fault))] });
+    const texts = episodesIn(network).map((one) => sentenceOf(network, one, Infinity).text);
+    expect(texts).toContainEqual(expect.stringContaining(sentence));
+    expect(texts.filter((text) => /^$|peer (\d+) .*(reported|from).* \1/.test(text))).toEqual([]);
+  },
+);
 
 test('a sentence names only the nodes that have acted until the moment', async () => {
   const removed = (port: number, afterMs: number) =>

@@ -44,6 +44,7 @@ test.each([
   ['idle', { ...quickPeers, gossipCount: 1 }],
 ])(
   'a peer that is %s when it is killed is silent from at most one liveness interval earlier (A11)',
+  { tags: 'slow' },
   async (_, peer) => {
     const network = await networkOf({
       peer,
@@ -61,7 +62,9 @@ test.each([
   },
 );
 
-test('an idle seed that is killed is silent from when its peers lose it until it restarts', async () => {
+test('an idle seed that is killed is silent from when its peers lose it until it restarts', {
+  tags: 'slow',
+}, async () => {
   const network = await networkOf({
     faults: [{ kind: 'crash', atMs: 12_000, node: 'seed 2', forMs: 5_000 }],
   });
@@ -74,7 +77,9 @@ test('an idle seed that is killed is silent from when its peers lose it until it
   expect(new Set(entries)).toEqual(new Set(['absent']));
 });
 
-test('a peer that is suspended twice has two accusations, and both are right', async () => {
+test('a peer that is suspended twice has two accusations, and both are right', {
+  tags: 'slow',
+}, async () => {
   const stop = (atMs: number) => ({ kind: 'stop', atMs, forMs: 6_000, node: 'peer 2' }) as const;
   const network = await networkOf({ forMs: 40_000, faults: [stop(5_000), stop(25_000)] });
   expect(headlineAt(network, 9_000)).toMatch(/peer 6002 suspended since [56]\.\d s/);
@@ -130,7 +135,7 @@ test('a logged liveness reply is the last answer before a strike, and ends the s
   ]);
 });
 
-test('strikes from before its restart do not cut a peer off', async () => {
+test('strikes from before its restart do not cut a peer off', { tags: 'slow' }, async () => {
   const network = await networkOf({
     peer: {},
     forMs: 60_000,
@@ -166,7 +171,7 @@ test.each([
   expect(headlineAt(network, 900).split(',')[0]).toBe(count);
 });
 
-test('reports across a cut are false, and make no peer silent', async () => {
+test('reports across a cut are false, and make no peer silent', { tags: 'slow' }, async () => {
   const network = await networkOf({
     faults: [{ kind: 'cut', atMs: 5_000, forMs: 8_000, from: ['peer 1'], to: ['peer 4'] }],
   });

@@ -46,6 +46,7 @@ describe.each<[string, number, TestClusterOptions]>([
 
   test.each([[[6002]], [[6002, 6003]]])(
     'the killed %j are rightly reported, and no other',
+    { tags: 'slow' },
     async (ports) => {
       const network = await networkAfter((cluster) => {
         for (const port of ports) cluster.peerAt(port).kill();

@@ -177,6 +177,7 @@ test.each([
   ['leave', { decide: 'majority' }, ['removed it', 'removed it', 'removed it']],
 ] as const)(
   'no seed seems to refuse the true report of a %s (%o)',
+  { tags: 'slow' },
   async (kind, seed, decisions) => {
     const faults = [{ kind, atMs: 5_000, forMs: null, node: 'peer 2' }];
     const network = await networkOf({ seed, faults, forMs: 12_000 });

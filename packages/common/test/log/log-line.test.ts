@@ -175,7 +175,9 @@ describe('the parser', () => {
       return line;
     });
 
-  test('never throws, and accepted lines can be formatted and parsed again', () => {
+  test('never throws, and accepted lines can be formatted and parsed again', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(fc.oneof(fc.string({ unit: 'binary' }), mutated), (line) => {
         const entry = parseLogLine(line);

@@ -112,7 +112,9 @@ const anyActions = fc.array(
   { size: 'max', maxLength: 150 },
 );
 
-test('a handler is notified of the end once, or never if it has closed the connection itself', () => {
+test('a handler is notified of the end once, or never if it has closed the connection itself', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(anyActions, (steps) => {
       const harness = new RandomHarness();

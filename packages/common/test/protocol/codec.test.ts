@@ -55,7 +55,7 @@ describe('an encoded message decodes to the same message', () => {
     );
   });
 
-  test('an accepted text has the same meaning after encoding it again', () => {
+  test('an accepted text has the same meaning after encoding it again', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(mutatedText, (text) => {
         const message = decodeStandard(text);
@@ -139,7 +139,7 @@ test('addresses are decoded to their canonical form', () => {
   expect(decodeStandard('[2001:DB8:0:0::1]:6001')).toEqual({ ok: true, value });
 });
 
-test('A4: the node IDs of a list are its formatted addresses', () => {
+test('A4: the node IDs of a list are its formatted addresses', { tags: 'slow' }, () => {
   const part = fc.oneof(fc.nat(300).map(String), fc.constantFrom('', '0', '00', '01', ' 1'));
   const odd = fc.tuple(part, part, part, part, fc.oneof(fc.nat(70_000).map(String), part));
   const item = fc.oneof(

@@ -17,15 +17,19 @@ describe.each([LIMITS.messageBytesMax, LIMITS.classicListBytesMax, 1, 2])(
   'with a limit of %i bytes',
   (bytesMax) => {
     describe.each(chunkings)('%s', (_, chunksOf) => {
-      test.each(['\n', '\r\n'])('a line that ends with %j is accepted up to the limit', (end) => {
-        for (const length of [Math.max(bytesMax - 1, 1), bytesMax]) {
-          const decoder = new FrameDecoder(bytesMax);
-          const text = 'x'.repeat(length);
-          expect(pushAll(decoder, chunksOf(Buffer.from(text + end)))).toEqual([
-            { kind: 'message', text },
-          ]);
-        }
-      });
+      test.each(['\n', '\r\n'])(
+        'a line that ends with %j is accepted up to the limit',
+        { tags: 'slow' },
+        (end) => {
+          for (const length of [Math.max(bytesMax - 1, 1), bytesMax]) {
+            const decoder = new FrameDecoder(bytesMax);
+            const text = 'x'.repeat(length);
+            expect(pushAll(decoder, chunksOf(Buffer.from(text + end)))).toEqual([
+              { kind: 'message', text },
+            ]);
+          }
+        },
+      );
 
       test.each(['\n', '\r\n'])(
         'a longer line is refused, and the next one is accepted (%j)',
@@ -94,7 +98,7 @@ function bufferBytesOf(decoder: FrameDecoder): number {
   return Math.max(buffer.length, bufferedBytes);
 }
 
-test('the buffer never exceeds the limit', () => {
+test('the buffer never exceeds the limit', { tags: 'slow' }, () => {
   const piece = fc.oneof(
     fc.uint8Array({ maxLength: 40 }),
     fc

@@ -231,25 +231,31 @@ test('parts of a class from before and after the rewording merge with all correc
   }
 });
 
-test('parts of a class that were graded with other points do not merge', () => {
+test('parts of a class that were graded with other points do not merge', { tags: 'slow' }, () => {
   const items = rubric.items.map((item) => ({ ...item, points: item.points * 2 }));
   expect(partsGradedBy(rubric, { ...rubric, items })).toMatchObject({
     error: expect.stringContaining('each has another rubric'),
   });
 });
 
-test.each([true, false])('corrections find the items of a stored part (ids: %s)', (hasIds) => {
-  const before = releasedRubric();
-  const items = before.items.map((one, index) => ({ ...one, id: rubric.items[index]?.id }));
-  const parts = partsGradedBy(hasIds ? { ...before, items } : before, rubric);
-  if (!parts.ok) throw new Error(parts.error);
-  const stored = parts.value[0].job.rubric;
-  for (const name of ['takes-the-union', 'It takes the union of their lists', union])
-    expect(decided(stored, { [name]: 1 })).toEqual({ points: { 'takes-the-union': 1 } });
-  expect(decided(stored, { [split]: 3 })).toEqual(decided(rubric, { [split]: 3 }));
-});
+test.each([true, false])(
+  'corrections find the items of a stored part (ids: %s)',
+  { tags: 'slow' },
+  (hasIds) => {
+    const before = releasedRubric();
+    const items = before.items.map((one, index) => ({ ...one, id: rubric.items[index]?.id }));
+    const parts = partsGradedBy(hasIds ? { ...before, items } : before, rubric);
+    if (!parts.ok) throw new Error(parts.error);
+    const stored = parts.value[0].job.rubric;
+    for (const name of ['takes-the-union', 'It takes the union of their lists', union])
+      expect(decided(stored, { [name]: 1 })).toEqual({ points: { 'takes-the-union': 1 } });
+    expect(decided(stored, { [split]: 3 })).toEqual(decided(rubric, { [split]: 3 }));
+  },
+);
 
-test("today's mutants work with a released rubric, and released mutants with today's", () => {
+test("today's mutants work with a released rubric, and released mutants with today's", {
+  tags: 'slow',
+}, () => {
   const [former, today] = [releasedRubric(), rubric].map(({ items }) => items[2]?.item);
   const losesOf = (name: string | undefined, by: Rubric) => {
     const replace = [{ in: 'peer.py', find: 'a', with: 'b' }];

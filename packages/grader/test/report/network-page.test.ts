@@ -52,7 +52,9 @@ function said(atMs: number, from: string, to: string, message: WireMessage): Run
 }
 const gossip = { kind: 'gossip', id: '1 one' } as const;
 
-test('each link of the report to evidence leads to that very event in the page', async () => {
+test('each link of the report to evidence leads to that very event in the page', {
+  tags: 'slow',
+}, async () => {
   const [folder, grade] = [scratchFolder(), sampleGrade()];
   writeGrade(gradeView(grade), folder);
   const runs = await runsIn(folder);
@@ -84,7 +86,7 @@ test('each link of the report to evidence leads to that very event in the page',
   }
 });
 
-test('the folder of one scenario shows only that scenario', async () => {
+test('the folder of one scenario shows only that scenario', { tags: 'slow' }, async () => {
   const folder = scratchFolder();
   writeRun('two', [report('first'), report('second', { folder: 'runs/x/second-again' })], folder);
   mkdirSync(join(folder, 'second-again'));

@@ -176,7 +176,7 @@ test('a scenario on which no points depend is advice, whatever it found', () => 
   expect(page).toContain('<span class="sign advice">advice</span><h3>A peer that is killed');
 });
 
-test('a lost point says what was done, and how to reproduce it', () => {
+test('a lost point says what was done, and how to reproduce it', { tags: 'slow' }, () => {
   const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
   const [, item = ''] = page.split('<details class="fail">');
   expect(item).toContain('<dt>done</dt><dd>3 seeds and 5 peers were started; peer 1 was killed');

@@ -164,7 +164,9 @@ test('a graded run writes all files, and a run without a rubric those that need 
   ]);
 });
 
-test('each file for a platform says what was done before a point was lost', () => {
+test('each file for a platform says what was done before a point was lost', {
+  tags: 'slow',
+}, () => {
   const folder = scratchFolder();
   writeGrade(gradeView(sampleGrade(), samplePlayed()), folder);
   const done = 'done: 3 seeds and 5 peers were started; peer 1 was killed after 5.0 s';

@@ -57,7 +57,7 @@ test('degree questions, votes, acknowledgments and signs of life to seeds are ch
   expect(recordTalk(talk).kinds).toEqual(talk.kinds);
 });
 
-test('a question whether a suspect is alive is no liveness request', () => {
+test('a question whether a suspect is alive is no liveness request', { tags: 'slow' }, () => {
   const silent = without(plainTalk, (index) => /^liveness/.test(plainTalk.kinds[index] ?? ''));
   const question = `suspect ${portOf('peer 1')} alive?\n`;
   const talk = talkWith(silent, ({ from, to }, kind) =>
@@ -67,7 +67,9 @@ test('a question whether a suspect is alive is no liveness request', () => {
   expect(recordTalk(talk).kinds).toEqual(talk.kinds);
 });
 
-test('a report without a telling word is known by naming the peer that is down', () => {
+test('a report without a telling word is known by naming the peer that is down', {
+  tags: 'slow',
+}, () => {
   const talk = talkIn({ ...plain, dead: ({ port }) => `weg ${port}` });
   const { said, kinds } = recordTalk(talk);
   expect(kinds).toEqual(talk.kinds);
@@ -108,7 +110,7 @@ test('gossip is known by its words if each copy has a new time, and copies come 
   expect(recordTalk({ ...plainTalk, pieces, kinds }).kinds).toEqual(kinds);
 });
 
-test('two messages that arrived as one stay unread', () => {
+test('two messages that arrived as one stay unread', { tags: 'slow' }, () => {
   const talk = talkWith(plainTalk, (piece, kind) =>
     kind === 'gossip' && piece.text.endsWith(':3\n')
       ? [{ text: `${piece.text.trim()}|${piece.text}`, kind: 'other' }]
@@ -117,7 +119,7 @@ test('two messages that arrived as one stay unread', () => {
   expect(recordTalk(talk).kinds).toEqual(talk.kinds);
 });
 
-test('what a guest makes up stays unread, even if peers pass it on', () => {
+test('what a guest makes up stays unread, even if peers pass it on', { tags: 'slow' }, () => {
   const text = '1770027631.125:10.0.0.1:garbage\n';
   const talk = talkWith(plainTalk, (piece, kind) =>
     kind === 'accepted' && piece.to === 'peer 4' && piece.from === 'peer 3'
@@ -219,7 +221,9 @@ describe('if a template skips the part in which messages differ', () => {
   });
 });
 
-test('beside gossip that templates read, other news that peers pass on is no gossip', () => {
+test('beside gossip that templates read, other news that peers pass on is no gossip', {
+  tags: 'slow',
+}, () => {
   const talk = talkWith(plainTalk, (piece, kind) => {
     const text = `NEW 1770027000.125 127.0.0.1:${portOf('peer 1')}\n`;
     const isPassed = kind === 'liveness-request' && piece.atMs < 14_000;

@@ -60,7 +60,7 @@ test.each([
     (step: string) => step.replace(/^/gm, ' '),
     '5:4: remove 1 space before the dash and in the 3 lines below',
   ],
-] as const)('%s is corrected', (_, part, mistake, problem) => {
+] as const)('%s is corrected', { tags: 'slow' }, (_, part, mistake, problem) => {
   expect(problemsOf(valid)).toEqual([]);
   const problems = problemsOf(valid.replace(part, mistake as string));
   expect(problems).toEqual([expect.stringContaining(`a.yaml:${problem}`)]);

@@ -161,6 +161,7 @@ const tooDeep = ['a.yaml:1:1: has too many nested levels'];
 
 test.each(['a: ', '<<: ', '? ', '- ', '[', '{', '{a: ', '[\n', ': ', '["]", ', '[ # ]\n '])(
   'thousands of levels of %j are refused without being read',
+  { tags: 'slow' },
   (level) => {
     for (let levels = 101; levels < 20_000; levels = Math.ceil(1.3 * levels)) {
       expect(problemsOf(level.repeat(levels))).toEqual(tooDeep);

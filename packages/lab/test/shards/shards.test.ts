@@ -76,7 +76,9 @@ test('a missing part, a part given twice and a part of another job are named', (
   expect(errorOf([a])).toBe('a/shard.json is damaged: copy it again, or repeat this part');
 });
 
-test('the merged plans of failed runs are those of one run, byte for byte', async () => {
+test('the merged plans of failed runs are those of one run, byte for byte', {
+  tags: 'slow',
+}, async () => {
   // A defect that appears in some of the random networks.
   const breach = { property: 'connected' as const, atMs: 1, nodes: [], found: 'two halves' };
   const run = async ({ plan }: { readonly plan: Plan }) =>

@@ -12,7 +12,7 @@ test('with no seed available it logs it once, and keeps trying', () => {
   expect(lastRecordOf(peer, 'majority-lacking')?.registered).toBe(0);
 });
 
-test('once one seed has answered, the peer soon tries the others again', () => {
+test('once one seed has answered, the peer soon tries the others again', { tags: 'slow' }, () => {
   for (let rng = 0; rng < 8; rng += 1) {
     const { cluster, simulator } = clusterWithSeeds(3, () => undefined, { rng });
     const peer = cluster.startPeer();

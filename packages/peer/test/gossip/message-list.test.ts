@@ -196,7 +196,9 @@ describe('no message is accepted twice', () => {
     );
   });
 
-  test('a flood of messages from the future does not block messages of the present', () => {
+  test('a flood of messages from the future does not block messages of the present', {
+    tags: 'slow',
+  }, () => {
     const harness = new MessageListHarness(limits);
     for (let n = 0; n < 3_000; n += 1) {
       harness.nowMs += 2;

@@ -91,7 +91,7 @@ describe('two Hearsay neighbors', () => {
   test.each([
     ['handed over', 20_000, 1],
     ['let go', -20_000, 0],
-  ])('repairWindowMs: a missing message inside it is %s', (_, spareMs, count) => {
+  ])('repairWindowMs: a missing message inside it is %s', { tags: 'slow' }, (_, spareMs, count) => {
     const limits = { repairWindowMs: 100_000 };
     const longInterval = { livenessIntervalMs: 5_000, strikesMax: 100 };
     const { simulator, one, other } = peerPair({ limits, peer: longInterval });

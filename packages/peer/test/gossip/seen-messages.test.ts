@@ -8,7 +8,9 @@ import {
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('recentTextsMin: at least so many of the newest are found, and none older than twice as many', () => {
+test('recentTextsMin: at least so many of the newest are found, and none older than twice as many', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 50 }), fc.nat(500), (min, count) => {
       const identities = new MessageHashCache(min);

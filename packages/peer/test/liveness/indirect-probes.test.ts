@@ -279,14 +279,18 @@ describe('among real peers', () => {
     ['on', 5_000, 0],
     ['off', 5_000, 2],
     ['on', 30_000, 2],
-  ] as const)('A16: probes %s, a path that breaks for %d ms gives %d reports', (mode, forMs, n) => {
-    const { simulator, suspect, others, reports } = network({ indirectProbes: mode });
-    simulator.cut([suspect], others.slice(0, 1));
-    simulator.run({ forMs });
-    simulator.heal();
-    simulator.run({ forMs: 10_000 });
-    expect(reports()).toHaveLength(n);
-  });
+  ] as const)(
+    'A16: probes %s, a path that breaks for %d ms gives %d reports',
+    { tags: 'slow' },
+    (mode, forMs, n) => {
+      const { simulator, suspect, others, reports } = network({ indirectProbes: mode });
+      simulator.cut([suspect], others.slice(0, 1));
+      simulator.run({ forMs });
+      simulator.heal();
+      simulator.run({ forMs: 10_000 });
+      expect(reports()).toHaveLength(n);
+    },
+  );
 
   test('A16: a peer that is cut off from all others for a moment reports none of them', () => {
     const { simulator, suspect, others } = network(on);

@@ -233,6 +233,7 @@ describe('strikes', () => {
 
   test.each(Object.keys(deaths) as (keyof typeof deaths)[])(
     'A11: a neighbor that is %s is detected within strikes + 1 intervals of its last answer, and not before strikes intervals',
+    { tags: 'slow' },
     (death) => {
       for (const strikesMax of [1, 3]) {
         for (let offsetMs = 50; offsetMs < intervalMs; offsetMs += 190) {

@@ -42,6 +42,7 @@ describe('choosing neighbors by rank', () => {
 
   test.each([0.5, 1, 2])(
     'A6: with α = %d the j-th oldest is chosen in proportion to j^-α',
+    { tags: 'slow' },
     (alpha) => {
       const counts = countsOf(alpha, 20_000);
       expect(chiSquare(alpha, counts)).toBeLessThan(chiSquareMax);

@@ -62,7 +62,7 @@ describe('a known address with another key', () => {
     });
   });
 
-  test('is accepted once its old key is forgotten', () => {
+  test('is accepted once its old key is forgotten', { tags: 'slow' }, () => {
     const mesh = meshOfFour();
     mesh.peerAt(8083).kill('ended');
     mesh.simulator.run({ forMs: 10_000 });

@@ -75,7 +75,10 @@ describe('a node that prints into a pipe that is not read (`peer | less`)', () =
     expect(await node.ended).toBe(0);
     // Timers may fire a millisecond early.
     expect(performance.now() - startMs).toBeGreaterThanOrEqual(LIMITS.lastLinesMs - 1);
-    expect(node.out()).toBe('');
+    // Node reads the rest of a child's pipe when the child has ended.
+    await until(() => node.child.stdout.readableEnded);
+    expect(node.out()).not.toContain('stopped reason=SIGTERM');
+    expect(logOf(node)).toContain('stopped reason=SIGTERM');
   });
 
   test('still prints the stack of a bug, and exits with 70', async () => {

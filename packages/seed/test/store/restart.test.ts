@@ -88,7 +88,9 @@ describe.each(['alone', 'majority'] as const)('a seed that decides %s', (decide)
   });
 });
 
-test('a disk without room for a second file still takes registrations, also after it was full', () => {
+test('a disk without room for a second file still takes registrations, also after it was full', {
+  tags: 'slow',
+}, () => {
   const net = new VotingHarness({ seeds: 1, decide: 'alone', limits: { unlistedPeersMax: 5 } });
   Object.assign(net.diskOf(1), { isNearlyFull: true, isFull: true });
   net.join(1);

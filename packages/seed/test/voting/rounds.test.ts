@@ -276,7 +276,7 @@ describe('a seed that finds most peers silent', () => {
     expect(net.seed(1).node.status().links - otherLinks).toBe(LIMITS.controlProbesMax);
   });
 
-  test('votes after two minutes, since most peers may really be gone', () => {
+  test('votes after two minutes, since most peers may really be gone', { tags: 'slow' }, () => {
     const { net, peers } = fivePeers();
     for (const peer of peers.slice(0, 3)) peer.pause();
     net.report(1, first);

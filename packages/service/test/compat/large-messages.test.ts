@@ -104,7 +104,7 @@ describe('the size of a message', () => {
 });
 
 describe('the way of the content', () => {
-  test('each of twelve well connected peers gets each block once', () => {
+  test('each of twelve well connected peers gets each block once', { tags: 'slow' }, () => {
     const cluster = new OlderCluster({ latencyMs: 5 });
     for (let port = 1; port <= 12; port += 1) {
       cluster.start(

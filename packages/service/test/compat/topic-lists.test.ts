@@ -83,7 +83,9 @@ describe('an older version', () => {
     expect(lines.filter((line) => line.startsWith('Topics:'))).toEqual([]);
   });
 
-  test('learns the changes of a member two hops away, which writes records only meanwhile', () => {
+  test('learns the changes of a member two hops away, which writes records only meanwhile', {
+    tags: 'slow',
+  }, () => {
     const cluster = new TopicCluster().line({ name: 'a' }, {}).subscribe(2, many).wait(100);
     const old = joinOld(cluster);
     cluster.wait(100);

@@ -90,15 +90,19 @@ test.each([
 test.each([
   [10, 4 * LIMITS.linkDelayMs],
   [160, 2 * LIMITS.dialMs],
-])('senders whose handshakes have met a queue do not drive it up (%i ms)', (ms, queueMsMax) => {
-  const router = new Router(128, ms);
-  for (let sender = 0; sender < 8; sender += 1) {
-    router.connect();
-    router.run(2_000);
-  }
-  const queuesMs = Array.from({ length: 100 }, () => router.run(5_000).queueMs);
-  expect(queuesMs.filter((queueMs) => queueMs < queueMsMax).length).toBeGreaterThan(80);
-});
+])(
+  'senders whose handshakes have met a queue do not drive it up (%i ms)',
+  { tags: 'slow' },
+  (ms, queueMsMax) => {
+    const router = new Router(128, ms);
+    for (let sender = 0; sender < 8; sender += 1) {
+      router.connect();
+      router.run(2_000);
+    }
+    const queuesMs = Array.from({ length: 100 }, () => router.run(5_000).queueMs);
+    expect(queuesMs.filter((queueMs) => queueMs < queueMsMax).length).toBeGreaterThan(80);
+  },
+);
 
 test.each([
   [600, 0.75],

@@ -38,13 +38,17 @@ test('an answer that makes progress causes no timeout and no warning', () => {
   expect(recordsOf(cluster.peerAt(3), 'not-ready')).toEqual([]);
 });
 
-test.each([[[1]], [[1, 2]]])('the maps of %j arrive over links that keep breaking', (sources) => {
-  const { cluster, sentBytes, maps } = slowTransfer(sources);
-  for (let breaks = 0; breaks < 5 && cluster.wait(4_000) && maps.replica.count === 0; breaks += 1)
-    for (const channel of [...maps.replication.links.keys()]) channel.close();
-  expect(cluster.entriesAt(3)).toEqual(cluster.entriesAt(1));
-  expect(sentBytes()).toBeLessThan(1.4 * mapBytes);
-});
+test.each([[[1]], [[1, 2]]])(
+  'the maps of %j arrive over links that keep breaking',
+  { tags: 'slow' },
+  (sources) => {
+    const { cluster, sentBytes, maps } = slowTransfer(sources);
+    for (let breaks = 0; breaks < 5 && cluster.wait(4_000) && maps.replica.count === 0; breaks += 1)
+      for (const channel of [...maps.replication.links.keys()]) channel.close();
+    expect(cluster.entriesAt(3)).toEqual(cluster.entriesAt(1));
+    expect(sentBytes()).toBeLessThan(1.4 * mapBytes);
+  },
+);
 
 test('the part of an answer that has arrived does not count as handed over', () => {
   const { cluster, maps } = slowTransfer([1]);

@@ -118,7 +118,9 @@ test("a neighbor that uses up a peer's numbers does not stop that peer's writes"
   expect(cluster.write(1, ['c'], 1).wait(100).entriesAt(2)).toEqual({ a: 1, b: 1, c: 1 });
 });
 
-test('a neighbor that never reads its answer cannot keep replaced values in memory', () => {
+test('a neighbor that never reads its answer cannot keep replaced values in memory', {
+  tags: 'slow',
+}, () => {
   const { cluster, script } = withScript({ mapBytesMax: 2_000_000 });
   const rewrite = (value: string) =>
     cluster.write(1, numbered(1, 30), value.repeat(50_000)).wait(100);

@@ -23,14 +23,14 @@ describe('traffic', () => {
     expect(cluster.ports.filter((port) => cluster.serviceAt(port).maps)).toEqual([]);
   });
 
-  test('maps that do not change send nothing', () => {
+  test('maps that do not change send nothing', { tags: 'slow' }, () => {
     const cluster = new MapCluster().line({}, {}, {}).write(1, ['key'], 1).wait(10_000);
     const frames = cluster.tapMapFrames();
     expect(cluster.wait(600_000).entriesAt(3)).toEqual({ key: 1 });
     expect(frames()).toEqual([]);
   });
 
-  test('each of twelve well connected peers gets one copy of a change', () => {
+  test('each of twelve well connected peers gets one copy of a change', { tags: 'slow' }, () => {
     const cluster = new MapCluster({ latencyMs: 5 });
     for (let port = 1; port <= 12; port += 1)
       cluster.start(
@@ -46,7 +46,9 @@ describe('traffic', () => {
     expect(frames().filter(({ kind }) => kind !== 'note')).toHaveLength(11 * 20);
   });
 
-  test('a newcomer with three neighbors gets the state once, and none of the history', () => {
+  test('a newcomer with three neighbors gets the state once, and none of the history', {
+    tags: 'slow',
+  }, () => {
     const cluster = new MapCluster().line({}, {}, {});
     for (const turn of numbered(1, 10, 1_000)) cluster.write(1, numbered(1, 100), turn).wait(2_000);
     const frames = cluster.tapMapFrames();

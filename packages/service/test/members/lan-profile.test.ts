@@ -57,7 +57,9 @@ test('suspectStrikes: a member that is blocked for two seconds does not become a
   expect(cluster.wait(1_600).toldAt(1)).toEqual(['suspect m3']);
 });
 
-test('neighborProbeIntervals: an idle member of a mesh opens one connection in two minutes', () => {
+test('neighborProbeIntervals: an idle member of a mesh opens one connection in two minutes', {
+  tags: 'slow',
+}, () => {
   const cluster = new LanCluster().form(4);
   const dial = vi.spyOn(cluster.peerAt(1), 'dial');
   cluster.wait(360_000);

@@ -131,7 +131,9 @@ describe('status', () => {
     expect(cluster.memberAt(1, 9)?.status).toBe('suspect');
   });
 
-  test('formerMemberMs: a peer that leaves has left, is never dead, and is forgotten', () => {
+  test('formerMemberMs: a peer that leaves has left, is never dead, and is forgotten', {
+    tags: 'slow',
+  }, () => {
     const cluster = new AgentCluster({ peer: { livenessIntervalMs: 60_000 } }).line({}, {}, web);
     cluster.peerAt(3).type('/leave');
     expect(cluster.wait(LIMITS.formerMemberMs - 1_000).changesAt(1, 3)).toEqual(['join', 'left']);
@@ -164,7 +166,9 @@ describe('status', () => {
     expect(cluster.wait(10_000).changesAt(1, 3)).toEqual(['join', 'suspect', 'update']);
   });
 
-  test('after a partition all members return, and none of the own side was ever dead', () => {
+  test('after a partition all members return, and none of the own side was ever dead', {
+    tags: 'slow',
+  }, () => {
     const cluster = new AgentCluster().line(web, {}, {}, {}, {}, {});
     cluster.cut([1, 2, 3], [4, 5, 6]).wait(30_000);
     expect(cluster.memberAt(1, 6)?.status).toBe('dead');
@@ -186,7 +190,9 @@ describe('status', () => {
     expect(cluster.wait(100).memberAt(1, 8)?.status).toBe('suspect');
   });
 
-  test('roundTripMs, roundTripProbesMax: silent members delay the list by a second at most', () => {
+  test('roundTripMs, roundTripProbesMax: silent members delay the list by a second at most', {
+    tags: 'slow',
+  }, () => {
     const cluster = new AgentCluster({ peer: { livenessIntervalMs: 60_000 } });
     cluster.line(web, ...Array.from({ length: 20 }, () => ({})));
     for (let port = 2; port <= 21; port += 1) cluster.peerAt(port).suspend();

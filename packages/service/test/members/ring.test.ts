@@ -43,7 +43,7 @@ describe('the cost', () => {
     expect(many).toBeLessThan(1.25 * (few as number));
   });
 
-  test('at rest is one wake in each interval', () => {
+  test('at rest is one wake in each interval', { tags: 'slow' }, () => {
     const cluster = new LanCluster().form(8).wait(10_000);
     const wake = vi.spyOn(cluster.peerAt(3).node, 'wake');
     cluster.wait(30_000);
@@ -157,7 +157,7 @@ test('a first member that returns much later, and knows no other, is found again
   expect(cluster.listAt(1)).toEqual(['first alive', 'third alive']);
 });
 
-test('the member that finds a returned one keeps all its other links', () => {
+test('the member that finds a returned one keeps all its other links', { tags: 'slow' }, () => {
   const cluster = new LanCluster().form(8);
   cluster.peerAt(2).interrupt();
   cluster.wait(60_000).join(2, 'm2', []).wait(20_000);
@@ -211,14 +211,18 @@ describe.each([1, 2])('among twelve members (rng %i)', (rng) => {
     },
   );
 
-  test('a member that freezes after the members next to it is found as soon', () => {
+  test('a member that freezes after the members next to it is found as soon', {
+    tags: 'slow',
+  }, () => {
     const cluster = formed();
     for (const port of [4, 6]) cluster.peerAt(port).suspend();
     cluster.wait(2_500).peerAt(5).suspend();
     expectDeaths(cluster, 12, [4, 5, 6], 7_800);
   });
 
-  test('after a false alarm, members that freeze together are found within three more seconds', () => {
+  test('after a false alarm, members that freeze together are found within three more seconds', {
+    tags: 'slow',
+  }, () => {
     const cluster = formed();
     const others = range(2, 12);
     for (const port of others) cluster.peerAt(port).suspend();
@@ -258,15 +262,17 @@ describe('a neighbor that others have called dead', () => {
     return Math.max(...recordsOf(cluster.peerAt(near), 'strike').map(({ strikes }) => strikes));
   }
 
-  test('is removed after one refusal', () => {
+  test('is removed after one refusal', { tags: 'slow' }, () => {
     expect(strikesUntilRemoval(accused())).toBe(1);
   });
 
-  test('gets all its strikes if it has answered since', () => {
+  test('gets all its strikes if it has answered since', { tags: 'slow' }, () => {
     expect(strikesUntilRemoval(accused().wait(40_000))).toBeGreaterThanOrEqual(3);
   });
 
-  test('gets all its strikes if a proxy hangs up, which is less certain than a refusal', () => {
+  test('gets all its strikes if a proxy hangs up, which is less certain than a refusal', {
+    tags: 'slow',
+  }, () => {
     const cluster = accused();
     cluster.simulator.listen(addressAt(far), { onAccept: (client) => client.end() });
     expect(strikesUntilRemoval(cluster)).toBeGreaterThanOrEqual(3);
@@ -284,21 +290,23 @@ describe('a link that is cut in silence', () => {
     cluster.until(() => isLinked(cluster, near, far), 10_000);
   });
 
-  test('is asked within an interval when it carries a message', () => {
+  test('is asked within an interval when it carries a message', { tags: 'slow' }, () => {
     const cluster = new LanCluster({ limits: { idleLinkIntervals: 1e6 } }).form(12);
     cluster.cut([near], [far]).agent(near).setTags({ role: 'db' });
     cluster.until(() => !isLinked(cluster, near, far), 7_100);
     cluster.until(() => !isLinked(cluster, far, near), 4_000);
   });
 
-  test('does not hold up news of members', () => {
+  test('does not hold up news of members', { tags: 'slow' }, () => {
     const cluster = new LanCluster().form(12).cut([near], [far]);
     cluster.agent(near).setTags({ role: 'db' });
     expect(cluster.wait(50).memberAt(far, near)?.tags).toEqual({ role: 'db' });
   });
 });
 
-test('members that cannot dial each other hear of each other, and are watched', () => {
+test('members that cannot dial each other hear of each other, and are watched', {
+  tags: 'slow',
+}, () => {
   const cluster = new LanCluster({ limits: { idleLinkIntervals: 1e6 } });
   for (const port of range(2, 7)) cluster.blockDialsTo(port);
   cluster.form(7).agent(4).setTags({ role: 'db' });

@@ -128,7 +128,7 @@ describe('a burst of long requests', () => {
   test.each([
     ['on a link that works', false],
     ['around a cut link', true],
-  ])('is answered completely %s, and each request runs once', (_, isCut) => {
+  ])('is answered completely %s, and each request runs once', { tags: 'slow' }, (_, isCut) => {
     const { cluster, asked, exchange } = mesh(3);
     if (isCut) cluster.cut([1], [2]);
     expect(exchange(texts, 20_000).filter((text, n) => text !== texts[n])).toEqual([]);

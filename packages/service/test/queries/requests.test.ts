@@ -116,7 +116,7 @@ describe('a request', () => {
     },
   );
 
-  test('is dropped if its sender has sent twice the message rate', () => {
+  test('is dropped if its sender has sent twice the message rate', { tags: 'slow' }, () => {
     const cluster = new AgentCluster().line({ name: 'a' });
     const queries = answering(cluster, 1);
     const line = `Request:${'0'.repeat(16)}:${idAt(9)}:{"text":"q"}`;

@@ -38,7 +38,9 @@ describe('across members', () => {
     expect(publisher.call(`publish ${channels.at(-1)} a`)).toEqual(['1']);
   });
 
-  test('a member that joins later knows the counts and the long names, and a dead one has none', () => {
+  test('a member that joins later knows the counts and the long names, and a dead one has none', {
+    tags: 'slow',
+  }, () => {
     const cluster = new RedisCluster(['']);
     const long = 'é'.repeat(300);
     for (const _ of [1, 2]) cluster.client(2, `subscribe ${long}`, `psubscribe ${long}*`);
@@ -150,7 +152,9 @@ describe('across members', () => {
 });
 
 describe('a client', () => {
-  test('waits for the rate limit without being read, and gets its replies in order', () => {
+  test('waits for the rate limit without being read, and gets its replies in order', {
+    tags: 'slow',
+  }, () => {
     const cluster = new RedisCluster(['n']);
     cluster.agent(1).limitRate({ publishRate: 100 });
     const texts = numbered(1, 600);
@@ -277,7 +281,7 @@ describe('the limits', () => {
     expect([slow.state, server.memory.bytes]).toEqual(['open', 0]);
   });
 
-  test('unreadBytesMax, totalBytesMax: too large a backlog ends at once', () => {
+  test('unreadBytesMax, totalBytesMax: too large a backlog ends at once', { tags: 'slow' }, () => {
     expect(backlogOf(1_200).slow.state).toBe('destroyed');
     expect(backlogOf(400, { totalBytesMax: 200_000 }).slow.state).toBe('destroyed');
   });
@@ -318,7 +322,9 @@ describe('the limits', () => {
     expect(client.call('pubsub channels *x*')).toEqual(['']);
   });
 
-  test('topicBytesMax: the longest channel works, and no longer one is taken for it', () => {
+  test('topicBytesMax: the longest channel works, and no longer one is taken for it', {
+    tags: 'slow',
+  }, () => {
     const cluster = new RedisCluster([]);
     const longest = '\xff'.repeat(LIMITS.topicBytesMax);
     cluster.client(1, `subscribe ${longest}`);

@@ -69,7 +69,9 @@ describe('the tree of a stream', () => {
   });
 });
 
-test('batchMessagesMax, batchBytesMax, framePartBytesMax, fastPartBytesMax: messages share frames of a bounded size', () => {
+test('batchMessagesMax, batchBytesMax, framePartBytesMax, fastPartBytesMax: messages share frames of a bounded size', {
+  tags: 'slow',
+}, () => {
   const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).burst(1, ['0']).wait(500);
   const frames = cluster.tapFrames();
   cluster.burst(1, numbered(1, 2 * LIMITS.batchMessagesMax)).wait(100);
@@ -89,7 +91,9 @@ test('batchMessagesMax, batchBytesMax, framePartBytesMax, fastPartBytesMax: mess
 });
 
 describe('backpressure', () => {
-  test('streamWindowBytes, sendBufferBytes: a busy subscriber makes the publisher wait, and loses nothing', () => {
+  test('streamWindowBytes, sendBufferBytes: a busy subscriber makes the publisher wait, and loses nothing', {
+    tags: 'slow',
+  }, () => {
     const cluster = new StreamCluster({ peer: patient }).line({}, subscriber);
     cluster.burst(1, ['0']).wait(500).agent(2).setBusy(true);
     cluster.burst(1, kilobytes(5_000)).wait(1_000);

@@ -11,7 +11,9 @@ const meetAgain = (cluster: StreamCluster, port: number) =>
   cluster.heal().until(() => cluster.agent(port).neighbors().length > 0);
 
 describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
-  test('plain texts, topics, bytes and large messages keep their common order', () => {
+  test('plain texts, topics, bytes and large messages keep their common order', {
+    tags: 'slow',
+  }, () => {
     const cluster = new StreamCluster({ transport, latencyMs: 20 }).line({}, {}, subscriber);
     const texts = numbered(1, 60).map((text, n) =>
       text.padEnd([0, 0, 0, 2_000, 200_000][n % 5] ?? 0, '.'),
@@ -22,7 +24,9 @@ describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
     expect(new Set(cluster.messagesAt(3).map(({ id }) => id)).size).toBe(60);
   });
 
-  test('a peer is complete within a second of reconnecting, beyond what repair could bring', () => {
+  test('a peer is complete within a second of reconnecting, beyond what repair could bring', {
+    tags: 'slow',
+  }, () => {
     const cluster = new StreamCluster({ transport, peer: fast }).line({}, {}, subscriber);
     const texts = numbered(1, 2 * LIMITS.recentMessagesMax);
     cluster.wait(3_000).cut([1, 2], [3]).burst(1, texts).wait(20_000);

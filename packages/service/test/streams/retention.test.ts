@@ -1,4 +1,8 @@
-/** What the members of a mesh retain, and that reused memory never changes a message. */
+/**
+ * What the members of a mesh retain, and that reused memory never changes a message.
+ *
+ * @module-tag slow
+ */
 import { LIMITS } from '@hearsay/common/limits';
 import { expect, test } from 'vitest';
 import { patternBytes } from '../helpers/agent-cluster.js';
@@ -19,9 +23,7 @@ test('spareBytesMax: a subscriber retains only the latest messages of an author 
   expect(retainedBytesAt(cluster, 1)).toBeGreaterThan(2 * LIMITS.spareBytesMax);
 });
 
-test('a keeper retains more than that, also while the messages of another author flow', {
-  tags: 'slow',
-}, () => {
+test('a keeper retains more than that, also while the messages of another author flow', () => {
   const cluster = new Mesh(['a', 'ab', 'b']).send('a0').wait(1_500).cut([2], [1, 3, 4]);
   cluster.send(...texts).wait(5_000);
   cluster.burst(4, texts, { topic: 'b' }).wait(5_000).peerAt(1).kill();
@@ -29,9 +31,7 @@ test('a keeper retains more than that, also while the messages of another author
   expect([cluster.gapsAt(2), cluster.messagesAt(2).length]).toEqual([[], texts.length + 1]);
 });
 
-test('the messages of an author that has left outlast those that another author sends', {
-  tags: 'slow',
-}, () => {
+test('the messages of an author that has left outlast those that another author sends', () => {
   const cluster = new Mesh(['ab', 'ab', '']).send('a0').wait(1_500);
   cluster.agent(1).leave();
   cluster.wait(1_000).burst(4, texts, { topic: 'b' }).wait(5_000);

@@ -26,7 +26,9 @@ describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
     expect(bytesAt(4)).toBeLessThan(bytesAt(5) / 30);
   });
 
-  test('a subscriber that was cut off gets its messages from a keeper after the author has crashed', () => {
+  test('a subscriber that was cut off gets its messages from a keeper after the author has crashed', {
+    tags: 'slow',
+  }, () => {
     const cluster = new Mesh(['a', 'b', '', ''], { transport }).send('a0', 'b0').wait(1_500);
     cluster
       .cut([2], [1, 3, 4, 5])
@@ -181,7 +183,9 @@ describe('keepers', () => {
     },
   );
 
-  test('get each message once while a member is away, however rare the messages are', () => {
+  test('get each message once while a member is away, however rare the messages are', {
+    tags: 'slow',
+  }, () => {
     const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500).cut([2], [1, 3, 4, 5]);
     const frames = cluster.wait(10_000).send('a1').wait(5_000).tapFrames();
     for (const text of on('b', 10)) cluster.send(text).wait(5_000);
@@ -305,7 +309,9 @@ test('an author that joined during a partition gives out copies', () => {
   expect(cluster.wait(5_000).heal().wait(40_000).streamAt(2)).toEqual(['a0', 'a1']);
 });
 
-test('a peer that is no member of the mesh gets its messages through a member that does not want them', () => {
+test('a peer that is no member of the mesh gets its messages through a member that does not want them', {
+  tags: 'slow',
+}, () => {
   const cluster = new Mesh(['', 'a', '']).send('a0').wait(1_500);
   cluster.start(5, [2], { topics: { a: {} }, settings: { messageRate: 10_000_000 } }).wait(5_000);
   for (const text of mixed(10)) cluster.send(text).wait(700);
@@ -327,7 +333,7 @@ test.each([3, 4, 5])(
   },
 );
 
-test('a flush during a partition makes no member pay after the partition', () => {
+test('a flush during a partition makes no member pay after the partition', { tags: 'slow' }, () => {
   const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500);
   cluster.cut([5], [1, 2, 3, 4]).wait(15_000);
   cluster.send('a1').finish((done) => cluster.agent(1).flush(done));

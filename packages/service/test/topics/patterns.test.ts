@@ -42,7 +42,7 @@ test('the longest patterns end even if they would make a regular expression back
   }
 });
 
-test('a map finds exactly the patterns that match, after any changes', () => {
+test('a map finds exactly the patterns that match, after any changes', { tags: 'slow' }, () => {
   const changes = fc.array(fc.tuple(textsOf('ab*?[\\'), fc.boolean(), textsOf('ab')), {
     maxLength: 40,
   });
@@ -62,7 +62,9 @@ test('a map finds exactly the patterns that match, after any changes', () => {
   fc.assert(property, seeded);
 });
 
-test('any bytes are a valid name of their own, and well-formed text is its UTF-8', () => {
+test('any bytes are a valid name of their own, and well-formed text is its UTF-8', {
+  tags: 'slow',
+}, () => {
   const bytes = fc.oneof(
     fc.uint8Array().map((one) => Buffer.from(one)),
     fc.string({ unit: 'binary' }).map((one) => Buffer.from(one)),

@@ -51,7 +51,9 @@ describe('a list of topics', () => {
     expect(errorOf(cluster.agent(1).subscribe('x'.repeat(4_097)))?.message).toMatch(/1 to 4096/);
   });
 
-  test('topicPageBytes, topicWindowBytes: reaches each peer once, and not again with a refutation or a tag', () => {
+  test('topicPageBytes, topicWindowBytes: reaches each peer once, and not again with a refutation or a tag', {
+    tags: 'slow',
+  }, () => {
     const cluster = new TopicCluster().start(1, [], { name: 'a' }).start(2, [1]).start(3, [1, 2]);
     const traffic = cluster.wait(500).tapTopics();
     cluster.start(4, [1, 2, 3], { topics: topicsOf(many) }).wait(500);

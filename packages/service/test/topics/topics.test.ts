@@ -37,7 +37,9 @@ test('with TLS a plain message is signed once, as without the agent', () => {
 });
 
 describe('a message on a topic', () => {
-  test('arrives once in a network with cycles, and counts as no gossip (A8)', () => {
+  test('arrives once in a network with cycles, and counts as no gossip (A8)', {
+    tags: 'slow',
+  }, () => {
     const cluster = new AgentCluster().line(subscriber, subscriber);
     cluster.start(3, [1, 2], subscriber).start(4, [1, 2, 3], subscriber).wait(500);
     cluster.publish(1, 'once', { topic });
@@ -185,7 +187,9 @@ describe('a validator', () => {
     return cluster;
   }
 
-  test('lets only accepted messages be delivered and forwarded, also by repair', () => {
+  test('lets only accepted messages be delivered and forwarded, also by repair', {
+    tags: 'slow',
+  }, () => {
     const cluster = validated();
     for (const text of ['reject', 'ignore', 'accept']) cluster.publish(1, text, { topic });
     cluster.wait(120_000);

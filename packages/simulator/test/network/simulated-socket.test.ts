@@ -122,7 +122,9 @@ class RandomScript {
 
 type StepOf<A> = A extends fc.Arbitrary<infer T> ? T : never;
 
-test('whatever happens, a connection opens or fails first, ends at most once, and delivers what was sent', () => {
+test('whatever happens, a connection opens or fails first, ends at most once, and delivers what was sent', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), fc.nat(), (steps, rng) => {
       const coalescesWrites = rng % 2 === 0;

@@ -2,6 +2,8 @@
  * Short runs with fixed log hashes: they show when a refactoring changes what nodes do or log.
  * A hash may change only with an intended change of behavior, log lines or random draws. Then run
  * `npx vitest run pinned-hashes --update`, and say why in the commit.
+ *
+ * @module-tag slow
  */
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { runOutcomeOf } from '@hearsay/simulator/run-outcome';
@@ -21,11 +23,11 @@ test('tcp: seeds and peers in plain text', () => {
   expect(hashOf({})).toMatchInlineSnapshot(`"940c02757c1eee41"`);
 });
 
-test('tls: encrypted connections and signed messages', { tags: 'slow' }, () => {
+test('tls: encrypted connections and signed messages', () => {
   expect(hashOf({ transport: 'tls' })).toMatchInlineSnapshot(`"7eff2461402929f2"`);
 });
 
-test('udp: gossip by datagram on a static graph, with packet loss', { tags: 'slow' }, () => {
+test('udp: gossip by datagram on a static graph, with packet loss', () => {
   expect(hashOf({ transport: 'udp', network: { loss: 0.1 } })).toMatchInlineSnapshot(
     `"bcec0a7e4f7d2e4d"`,
   );
@@ -35,13 +37,13 @@ test('mesh: every peer is a neighbor of all others', () => {
   expect(hashOf({ overlay: 'mesh' })).toMatchInlineSnapshot(`"cfedfa135089ccbc"`);
 });
 
-test('files: peers share files and fetch them', { tags: 'slow' }, () => {
+test('files: peers share files and fetch them', () => {
   expect(hashOf({ files: { count: 2, bytes: 20_000 } })).toMatchInlineSnapshot(
     `"b393dc0de029a067"`,
   );
 });
 
-test('agent: users subscribe, publish and ask', { tags: 'slow' }, () => {
+test('agent: users subscribe, publish and ask', () => {
   expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"7f798c8197b48827"`);
 });
 

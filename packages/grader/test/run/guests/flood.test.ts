@@ -1,4 +1,8 @@
-/** A flood must not overload the lab, which carries the liveness requests of all peers too. */
+/**
+ * A flood must not overload the lab, which carries the liveness requests of all peers too.
+ *
+ * @module-tag slow
+ */
 import { Random } from '@hearsay/common/random';
 import { expect, test } from 'vitest';
 import { AdversarialClient } from '../../../src/run/guests/adversarial-client.js';

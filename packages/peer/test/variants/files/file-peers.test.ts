@@ -76,7 +76,9 @@ test('neighbors get a place on a list that is full of other peers', () => {
   expect(list).toEqual(expect.arrayContaining(['10.0.0.1:6001', '10.0.0.2:6001']));
 });
 
-test('with very many neighbors each node asks different ones, so that the newest is known too', () => {
+test('with very many neighbors each node asks different ones, so that the newest is known too', {
+  tags: 'slow',
+}, () => {
   const neighbors = Array.from({ length: 60 }, (_, n) => addressAt(n + 1));
   const receiving = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k', 'l'].filter(
     (secret) => {

@@ -65,7 +65,9 @@ test('a node answers from its own memory of earlier answers for a minute', () =>
   expect(searches).toHaveLength(3);
 });
 
-test('a search uses each connection once, however dense the network, and ends', () => {
+test('a search uses each connection once, however dense the network, and ends', {
+  tags: 'slow',
+}, () => {
   const cluster = ringOfPeers(8);
   const searches = recordSearches(cluster);
   const client = new RawFileClient(cluster, clientAddress);

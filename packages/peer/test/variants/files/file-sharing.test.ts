@@ -33,7 +33,7 @@ describe('a downloaded file', () => {
     ['of no bytes', 0],
     ['of some', 700],
     ['of several blocks', 300_000],
-  ])('%s arrives unchanged, and is then shared by both', (_, length) => {
+  ])('%s arrives unchanged, and is then shared by both', { tags: 'slow' }, (_, length) => {
     const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}` });
     const contents = testContent(length);
     cluster.startSharing(5001).put('a.bin', contents);
@@ -49,7 +49,7 @@ describe('a downloaded file', () => {
     );
   });
 
-  test('arrives once, although it is requested again during the download', () => {
+  test('arrives once, although it is requested again during the download', { tags: 'slow' }, () => {
     const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}` });
     cluster.startSharing(5001).put('a.bin', testContent(300_000));
     cluster.startSharing(5002, [5001]);
@@ -90,7 +90,9 @@ describe('a downloaded file', () => {
     );
   });
 
-  test('arrives although a fifth of all datagrams are lost, duplicated or late', () => {
+  test('arrives although a fifth of all datagrams are lost, duplicated or late', {
+    tags: 'slow',
+  }, () => {
     const cluster = new TestCluster({
       ipOf: (port) => `10.0.0.${port - 5_000}`,
       latencyMs: [5, 30],
@@ -140,7 +142,9 @@ test('answers over 1,200 bytes are sent once per second to an unverified address
   expect(LIMITS.unprovenPauseMs).toBe(1_000);
 });
 
-test('the console shows that a provider has a file and is still computing its SHA-256', () => {
+test('the console shows that a provider has a file and is still computing its SHA-256', {
+  tags: 'slow',
+}, () => {
   const cluster = new TestCluster();
   const store = cluster.startSharing(5001);
   cluster.startSharing(5002, [5001]);

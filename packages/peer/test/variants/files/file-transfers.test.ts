@@ -48,7 +48,9 @@ function blocksTo(cluster: TestCluster, port: number): Map<string, number> {
 }
 
 describe('several providers', () => {
-  test('send parts of a file in parallel, with hardly any duplicate block', () => {
+  test('send parts of a file in parallel, with hardly any duplicate block', {
+    tags: 'slow',
+  }, () => {
     const cluster = clusterWithProviders([5001, 5002, 5003]);
     const blocks = blocksTo(cluster, 5009);
     cluster.peerAt(5009).type('/get a.bin');
@@ -140,7 +142,7 @@ describe('a provider that answers first with wrong data does not prevent the dow
       'has one of a petabyte, and sends none of it',
       ({ offset = 0 }) => ({ offset, size: 2 ** 50, sha256: '0'.repeat(64) }),
     ],
-  ])('if it %s', (_, give) => {
+  ])('if it %s', { tags: 'slow' }, (_, give) => {
     const cluster = new TestCluster(remote);
     cluster.startSharing(5009);
     liarIn(cluster, give);

@@ -62,7 +62,9 @@ test('one key gets one place, whatever names it gives', { tags: 'slow' }, () => 
   expect(mesh.neighborsOf(8080)).toHaveLength(4);
 });
 
-test('many keys without a reachable address take at most half of the places', () => {
+test('many keys without a reachable address take at most half of the places', {
+  tags: 'slow',
+}, () => {
   const mesh = meshOfFour({ peer: { neighborsMax: 20 } });
   for (let n = 0; n < 40; n += 1) {
     new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), `10.9.0.${n}:80`, keyOf(`key ${n}`));
@@ -140,7 +142,9 @@ test('a signed message without a port is dropped, because its key cannot be look
   expect(recordsOf(mesh.peerAt(8080), 'gossip-received')).toEqual([]);
 });
 
-test('a flood of invalid messages does not hide that a peer has another key', () => {
+test('a flood of invalid messages does not hide that a peer has another key', {
+  tags: 'slow',
+}, () => {
   const mesh = meshOfFour();
   mesh.peerAt(8083).kill('ended');
   mesh.simulator.run({ forMs: 5_000 });

@@ -178,7 +178,7 @@ describe('indirect probes', () => {
     expect(recordsOf(graph.peerAt(5000), 'neighbor-lost')).toEqual([]);
   });
 
-  test('also if the connection to it is broken and cannot be restored', () => {
+  test('also if the connection to it is broken and cannot be restored', { tags: 'slow' }, () => {
     const graph = four();
     graph.peerAt(5001).disconnect(graph.peerAt(5000), true);
     graph.simulator.cut([graph.peerAt(5000)], [graph.peerAt(5001)]);

@@ -133,7 +133,9 @@ test('a line end after a message, as a pipe adds it, is part of the message at e
   }
 });
 
-test('a classic neighbor is active once it sends, and gone after three unanswered messages and three intervals', () => {
+test('a classic neighbor is active once it sends, and gone after three unanswered messages and three intervals', {
+  tags: 'slow',
+}, () => {
   const { graph, first } = mixedNetwork([5010]);
   const leaf = graph.peerAt(5030);
   const neighbors = () => lastRecordOf(leaf, 'peer-status')?.neighbors;

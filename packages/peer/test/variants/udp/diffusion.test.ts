@@ -91,7 +91,7 @@ describe('with diffusion', () => {
     for (const seal of seals) expect(seal).toMatch(/^[0-9a-f]{16}:$/);
   });
 
-  test('a neighbor that sends a copy in the meantime gets none', () => {
+  test('a neighbor that sends a copy in the meantime gets none', { tags: 'slow' }, () => {
     const graph = new TestCluster({ peer: { diffusionMs: meanMs } }).startGraph();
     const routes: string[] = [];
     graph.simulator.tapDatagrams((from, to) => routes.push([from, to].sort().join(' ')));

@@ -139,7 +139,9 @@ describe('diffusion', () => {
   });
 });
 
-test('a message that a neighbor refuses is not sent to it again and again', () => {
+test('a message that a neighbor refuses is not sent to it again and again', {
+  tags: 'slow',
+}, () => {
   const graph = new TestCluster({ latencyMs: 1 });
   graph.startOnGraph(5000, [5010]);
   const peer = graph.startOnGraph(5010, [5000]);

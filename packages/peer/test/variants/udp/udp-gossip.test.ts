@@ -145,7 +145,9 @@ test('a message that one node has never received uses each connection at most on
   expect(routes.length).toBeLessThanOrEqual(12);
 });
 
-test('without packet loss no message is sent twice or requested, however fast they follow each other', () => {
+test('without packet loss no message is sent twice or requested, however fast they follow each other', {
+  tags: 'slow',
+}, () => {
   const graph = new TestCluster({ latencyMs: [40, 60] }).startGraph();
   let said = '';
   graph.simulator.tapStreams((_, bytes) => {

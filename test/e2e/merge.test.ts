@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { root, scratchFolder } from '../kit/folders.js';
+import { skipFor, whyMissing } from '../kit/missing-tools.js';
+import { runWell } from '../kit/programs.js';
 import { Session } from './documents-harness.js';
 
 const lab = `node ${join(root, 'packages/lab/bin/lab.js')}`;
@@ -49,3 +51,11 @@ test('parts of a fuzzing run are added up, and nothing is merged while one is mi
   const onto = await session.run(`${lab} merge runs/fuzz-* --out runs/fuzz-1-of-2`, folder);
   expect([onto.exit, onto.stderr]).toEqual([2, expect.stringContaining('has one of the parts')]);
 });
+
+if (process.platform === 'linux')
+  test('in a terminal, a part of a fuzzing run counts only its own runs', async (context) => {
+    skipFor(context, whyMissing('script'));
+    const fuzz = `stty cols 80; ${lab} fuzz --runs 5 --rng 50 --shard 2/2`;
+    const { stdout } = await runWell(['script', '-qec', fuzz, '/dev/null'], { cwd: folder });
+    expect(stdout).toMatch(/\b2 of 2 runs/);
+  });

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { folderWith } from '../../../test/kit/folders.js';
 import { headlineOf } from '../src/model/headline.js';
 import { agreementOf, compareSeeds } from '../src/model/seed-lists.js';
+import { eventsFormat } from '../src/read/events-file.js';
 import { address, headlineAt, logLine, networkOf, open, started, startMs } from './sample-logs.js';
 
 /** @param logs by port: the lines after the start. */
@@ -90,6 +91,21 @@ test.each([
     expect(headlineAt(network, 13_000)).toBe(`${seeds}4 peers; all connected`);
   },
 );
+
+test.each([
+  ['kill', 'killed'],
+  ['stop', 'stopped'],
+  ['suspend', 'suspended'],
+])("after the event %s in a scenario's run, a peer is shown as %s", async (kind, life) => {
+  const texts = { run: 'one', title: '', subject: '', folder: '' };
+  const header = { ...eventsFormat, ...texts, endMs: 3_000, notes: [], verdicts: [] };
+  const peer = { node: 'peer 1', role: 'peer', place: '' };
+  const lines = [header, { ...peer, atMs: 0, kind: 'start' }, { ...peer, atMs: 1_000, kind }];
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+  const { network } = await open(folderWith({ 'events.ndjson': text }));
+  const lives = [500, 2_000].map((atMs) => network.stateAt(atMs).get('peer 1')?.life);
+  expect(lives).toEqual(['running', life]);
+});
 
 const listed = (seed: number) => logLine(seed, 10, { event: 'listed', peer: address(6001) });
 const removed = (seed: number) =>

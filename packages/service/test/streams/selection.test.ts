@@ -143,6 +143,15 @@ test('a subscription that follows another after a pause gets no messages from th
   expect(cluster.send('a2').wait(2_000).streamAt(2)).toEqual(['a0', 'a2']);
 });
 
+test('a busy member gets no messages from the pause between two subscriptions either', () => {
+  const cluster = new Mesh(['a']).send('a0').wait(1_500);
+  cluster.agent(2).unsubscribe('a');
+  cluster.wait(1_500).peerAt(2).suspend();
+  cluster.send('a1').wait(100).agent(2).subscribe('a');
+  cluster.peerAt(2).resume();
+  expect(cluster.send('a2').wait(3_000).streamAt(2)).toEqual(['a0', 'a2']);
+});
+
 test('a validator sees its topic without a subscription', () => {
   const cluster = new Mesh(['a', '']);
   const seen: string[] = [];

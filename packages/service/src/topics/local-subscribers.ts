@@ -36,6 +36,21 @@ export const subscriberCountOf = ({ ofProgram, clients, leaving }: LocalSubscrip
 
 const startMsOf = (since: Moment | undefined) => since?.monotonicMs ?? Number.NEGATIVE_INFINITY;
 
+/** Each ended pattern is compared with all subscriptions, so their number needs a bound. */
+const endedPatternsMax = 8;
+
+/**
+ * More patterns count as one that matches every topic. That loses no message, but a subscription
+ * that has just begun may get some from the moment before it.
+ */
+function withFewPatterns(ended: LocalSubscription[]): LocalSubscription[] {
+  const patterns = ended.filter(({ selector }) => typeof selector !== 'string');
+  if (patterns.length <= endedPatternsMax) return ended;
+  const oldest = patterns.reduce((a, b) => (startMsOf(b.since) < startMsOf(a.since) ? b : a));
+  const topics = ended.filter(({ selector }) => typeof selector === 'string');
+  return [...topics, { ...oldest, selector: { pattern: '*' } }];
+}
+
 export class LocalSubscribers {
   /** The subscriptions of all clients together. */
   clientCount = 0;
@@ -84,7 +99,8 @@ export class LocalSubscribers {
    * So each ended subscription passes its beginning on to the younger ones that share its topics.
    */
   passOnBeginnings(): void {
-    for (const { selector, since } of this.ended.splice(0)) {
+    if (this.ended.length === 0) return;
+    for (const { selector, since } of withFewPatterns(this.ended.splice(0))) {
       const isTopic = typeof selector === 'string';
       for (const one of isTopic ? this.matching(selector) : this.byKey.values()) {
         const isYounger = startMsOf(one.since) > startMsOf(since);

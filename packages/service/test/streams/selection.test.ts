@@ -122,6 +122,15 @@ describe('a subscription that replaces another in one tick', () => {
     });
   });
 
+  test('gets the messages on their way, if many younger patterns end with the old one', () => {
+    const many = on('x', 100).flatMap((pattern): Step[] => [
+      ['subscribe', { pattern }],
+      ['unsubscribe', { pattern }],
+    ]);
+    const heard = heardAfter(any, ...many, ['unsubscribe', any], ...many, ['subscribe', 'a']);
+    expect(heard).toEqual(['a0', ...on('a', 11)]);
+  });
+
   test.each(['a', any])('gets the messages on their way to the same %j', (same) => {
     const heard = heardAfter(same, ['unsubscribe', same], ['subscribe', same]);
     expect(heard).toEqual(['a0', ...on('a', 11)]);

@@ -114,6 +114,7 @@ const extensionFigures = [
   bytes(LIMITS.streamWindowBytes),
   time(LIMITS.holeMs),
   time(LIMITS.wholeBatchesMs),
+  time(LIMITS.holderWaitMs),
   time(LIMITS.keepCheckMs),
   `${LIMITS.topicListBytesMax / 1_000} kB`,
   count(LIMITS.topicsMax),

@@ -669,6 +669,11 @@ export const LIMITS = {
   /** Milliseconds for a source to catch up with another neighbor; doubled up to the next value. */
   sourcePatienceMs: 500,
   sourcePatienceMsMax: 8_000,
+  /**
+   * Milliseconds for which the gap of an author that has ended waits for a silent member, which may
+   * hold the messages. This outlasts a false death and the new connection after it.
+   */
+  holderWaitMs: 20_000,
   /** Milliseconds for repair to bring a numbered line that an older version has not forwarded. */
   holeMs: 35_000,
   /** Numbered lines of one stream that wait for an earlier one: as many as repair can bring. */

@@ -183,6 +183,11 @@ export class Channel {
     this.pacer?.confirmed(read);
   }
 
+  /** Whether the neighbor has answered a probe since then. An older one only has to be alive. */
+  probe(sinceMs: number): boolean {
+    return this.pacer?.probe(sinceMs) ?? (this.startMs !== undefined && this.neighbor.isAnswering);
+  }
+
   get isClosed(): boolean {
     return this.connection.isClosed;
   }

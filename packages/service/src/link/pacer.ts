@@ -139,6 +139,12 @@ export class Pacer {
     return true;
   }
 
+  /** Whether the neighbor has read a piece that was sent since then. The first call sends one. */
+  probe(sinceMs: number): boolean {
+    if (this.pieceMs < sinceMs) this.sendPiece();
+    return (this.flights.at(0)?.sinceMs ?? this.pieceMs) >= sinceMs;
+  }
+
   confirmed({ pieces, blockedMs }: Read): void {
     this.neighborBlockedMs = blockedMs;
     while (this.readPieces < Math.min(pieces, this.sentPieces)) {

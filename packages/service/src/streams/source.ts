@@ -40,6 +40,9 @@ export interface SourceHost {
   readonly transfers: Transfers;
 
   changed(stream: Stream): void;
+  hasAuthorEnded(stream: Stream): boolean;
+  /** Whether every member that may still run has answered a probe since then. */
+  probeMembers(stream: Stream, sinceMs: number): boolean;
 }
 
 const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, lackedMs: -Infinity };
@@ -64,8 +67,10 @@ export class Source {
   /** The state when the source was given some time to catch up. */
   private watched = { last: 0, bytes: 0, heardBytes: 0, ms: 0 };
   private slow: { sinceMs: number; forMs: number } | undefined;
-  /** The author has left. What no other neighbor has up to this message is lost. */
+  /** The author has left. What no other member has up to this message is lost. */
   private end: { last: number; giveUp: () => void } | undefined;
+  /** Since when no neighbor has had the next message of an author that has ended. */
+  private missingSinceMs: number | undefined;
   private readonly context: HostContext;
   private readonly patience: Backoff;
   private readonly timer: Timer;
@@ -175,12 +180,28 @@ export class Source {
       (cause === 'missing' || Math.max(one.lackedMs, one.failedMs) < sinceMs);
     if (
       state.kind === 'skipping' &&
-      (state.at === stream.nextToReceive || !this.ranked().some(mayHave))
+      (state.at === stream.nextToReceive || !this.ranked().some(mayHave)) &&
+      (cause === 'refused' || this.mayGiveUp())
     )
       return true;
     this.seek(channel);
     this.lacked(channel);
     return false;
+  }
+
+  /**
+   * An author that ends may have handed its messages to a single member, which this peer has not
+   * met yet, or which is frozen or cut off. So each member gets the chance to say that it has them.
+   * Outside of a mesh, a neighbor that is ahead has had all messages, and its word is enough.
+   */
+  private mayGiveUp(): boolean {
+    const { host, stream, nowMs } = this;
+    const { settings, limits } = this.context;
+    const isMesh = settings.overlay === 'mesh';
+    if (this.end === undefined && !(isMesh && host.hasAuthorEnded(stream))) return true;
+    this.missingSinceMs ??= nowMs;
+    const isLate = nowMs >= this.missingSinceMs + limits.holderWaitMs;
+    return isLate || host.probeMembers(stream, this.missingSinceMs);
   }
 
   // Backfilling
@@ -302,6 +323,7 @@ export class Source {
     const { isBackfilling } = this;
     if (!isBackfilling && (last === 0 || last < this.stream.nextToReceive)) {
       this.slow = undefined;
+      this.missingSinceMs = undefined;
       return this.patience.reset();
     }
     const ms = isBackfilling ? this.context.limits.stallMs : this.patience.pauseMs;
@@ -332,10 +354,15 @@ export class Source {
         current.failedMs = this.nowMs;
       }
       const best = isKept ? current : this.choose();
-      if (best === undefined) this.end?.giveUp();
-      else this.take(best);
+      if (best !== undefined && this.isWorthAsking(best)) this.take(best);
+      else if (best === undefined && this.end !== undefined && this.mayGiveUp()) this.end.giveUp();
     }
     this.watch();
+  }
+
+  /** While this peer waits for a silent member, it would only refuse the same loss again. */
+  private isWorthAsking(supplier: Supplier): boolean {
+    return !this.lacksNext(supplier) || this.missingSinceMs === undefined || this.mayGiveUp();
   }
 
   /** The author has all that others have heard of, even if its last note is older. */

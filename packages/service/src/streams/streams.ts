@@ -35,7 +35,8 @@
  * 7. If that source has merely joined late, it first tries to backfill: it fetches the older
  *    messages into a second log, and joins the logs when they meet.
  * 8. Notes are also the acknowledgements for which `Handover` waits. An author that stops sends
- *    `end` to the neighbors that are behind. They report a gap for what no other neighbor has.
+ *    `end` to the neighbors that are behind. Any member may hold the rest, so they report a gap
+ *    only when all members have answered a probe, or after `holderWaitMs` (`Source`).
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
  *    the messages before it, and after `holeMs` the hole becomes a gap.
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
@@ -254,6 +255,19 @@ export class Streams {
     if (log.before !== 'passed' || this.service.isClosing) return false;
     const isRetained = runtime.monotonicMs() - log.evictedMs < settings.retentionMs;
     return isRetained && this.options.members.mayStillRun(author, authorRun);
+  }
+
+  hasAuthorEnded({ author, authorRun = this.runAt(author) }: Stream): boolean {
+    return !this.options.members.mayStillRun(author, authorRun);
+  }
+
+  probeMembers({ author }: Stream, sinceMs: number): boolean {
+    const { members } = this.options;
+    const silent = [...this.senders.values()].filter(({ channel }) => !channel.probe(sinceMs));
+    const absent = [...members.list.entries.keys()]
+      .filter((id) => id !== author && id !== this.context.selfId && !this.senderTo(id))
+      .filter((id) => members.mayStillRun(id, members.runAt(id)));
+    return silent.length + absent.length === 0;
   }
 
   runAt(address: NodeId): number | undefined {

@@ -1,5 +1,13 @@
 /** A class that a release has graded by stages keeps its marks, and a course's files still work. */
-import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
@@ -74,6 +82,55 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     const { json } = await gradeAll(folder, strict, '--again', 'all');
     expect(json()).toMatchObject([{ earned: 2 }, { earned: 3.5 }, { earned: 0 }]);
     expect((await gradeAll(folder, strict)).stderr).not.toContain('another version');
+  });
+
+  describe('if staff has edited its own stage before the upgrade', () => {
+    const passing = 'export default () => {};';
+
+    /** A copy has arbitrary file times, so this writes the files in their real order. */
+    async function withEditedStage(): Promise<string> {
+      const folder = copyOf(release, 'stages');
+      const timeOfWriting = (path: string, text = read(folder, path)) => {
+        writeFileSync(join(folder, path), text);
+        return statSync(join(folder, path)).mtimeMs;
+      };
+      const writeLater = (path: string, text?: string) => {
+        const beforeMs = timeOfWriting(path, text);
+        return expect.poll(() => timeOfWriting(path)).toBeGreaterThan(beforeMs);
+      };
+      for (const student of ['student-a', 'student-b'])
+        await writeLater(`${out}/reports/${student}/memory.json`);
+      await writeLater('emoji.mjs', passing);
+      return folder;
+    }
+
+    test('keeps its marks, and says so each time', async () => {
+      const folder = await withEditedStage();
+      expect(await expectSameMarks(folder)).toContain(notice);
+      expect(await expectSameMarks(folder)).toContain(notice);
+    });
+
+    test('runs a second attempt again, even if its files have old times', async () => {
+      const folder = await withEditedStage();
+      appendFileSync(join(folder, 'class/student-b/seed.py'), '# A second attempt.\n');
+      utimesSync(join(folder, 'class/student-b/seed.py'), 1, 1);
+      await gradeAll(
+        folder,
+        labWithStages(() => passing),
+      );
+      expect(studentsRunAgain(folder)).toEqual(['student-b']);
+    });
+
+    test('runs again for a further stage', async () => {
+      const folder = await withEditedStage();
+      const stage = '  - { id: more, file: emoji.mjs, points: 1, title: More, about: More. }\n';
+      appendFileSync(join(folder, 'course.yaml'), stage);
+      await gradeAll(
+        folder,
+        labWithStages(() => passing),
+      );
+      expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
+    });
   });
 
   test('runs a changed submission again, and no other', async () => {

@@ -24,7 +24,7 @@ import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import type { ClassRow } from './marks-table.js';
 import type { StartFailure } from './start-check.js';
 
-const gradingFile = 'memory.json';
+export const gradingFile = 'memory.json';
 
 /** The saved results. */
 export interface SavedGrading {

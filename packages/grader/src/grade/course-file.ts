@@ -67,6 +67,8 @@ export interface Course {
   /** The random seed for grades. */
   readonly rng: number | undefined;
   readonly stages: readonly Stage[];
+  /** The paths of the stages that staff has written. */
+  readonly ownStageFiles: readonly string[];
 }
 
 /** Whether a file is meant as a course file, even if it has mistakes. A rubric has `items`. */
@@ -89,8 +91,11 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
   const all = catalog.value.value
     .filter((stage) => (stage.edition ?? year) === year)
     .map((stage) => ({ ...stage, code: textOf(join(projectFolder, stageModule(stage.id))) }));
+  const ownStageFiles: string[] = [];
   for (const [index, stage] of (value.stages ?? []).entries()) {
-    const code = attempt(() => textOf(resolve(dirname(file), stage.file)));
+    const path = resolve(dirname(file), stage.file);
+    ownStageFiles.push(path);
+    const code = attempt(() => textOf(path));
     if (code === undefined) {
       const fix = `${stage.file} cannot be read: write its path from the folder of this file`;
       problems.push(problemAt(['stages', index, 'file'], fix));
@@ -119,7 +124,7 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
     .sort((a, b) => Number(a.isHidden) - Number(b.isHidden))
     .map((stage, index) => ({ ...stage, number: index + 1 }));
   if (problems.length > 0) return failure(problems);
-  return success({ title: value.title, edition: year, rng: value.rng, stages });
+  return success({ title: value.title, edition: year, rng: value.rng, stages, ownStageFiles });
 }
 
 function textOf(file: string): string {

@@ -123,7 +123,9 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     const COMMIT = '0000100abcdef';
     const { calls, stdout } = machine.run({ COMMIT }, '.ci/run fuzz');
     expect([seedsIn(calls), seedsIn(stdout)]).toEqual([new Set(['256']), new Set(['256'])]);
-    expect(seedsIn(machine.run({ COMMIT }, '.ci/run gate').calls)).toEqual(new Set(['1']));
+    const gate = machine.run({ COMMIT }, '.ci/run gate').calls;
+    expect(seedsIn(gate)).toEqual(new Set(['1']));
+    for (const text of [calls, gate]) expect(text).toMatch(/black-box\.js .*--rng/);
   });
 
   test('runs only a named suite with its tools, and does not say "all good" then', () => {
@@ -149,6 +151,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   test.each([
     ['packages/peer/src/peer.ts', suites],
     ['package-lock.json', suites],
+    ['test/black-box/schedule.ts', suites],
     ['docs/guides/library.md', ['gate', 'platforms', 'manual', 'benchmarks']],
     ['test/browser/pages.test.ts', ['gate', 'browser']],
     ['test/e2e/package.test.ts', ['gate', 'platforms']],

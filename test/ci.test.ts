@@ -37,11 +37,20 @@ case $call in
 esac
 `;
 const tools = 'apt-get dpkg-query git ln micromamba node npm sleep unshare'.split(' ');
-const suites = ['gate', 'fuzz', 'assisted', 'platforms', 'manual', 'browser', 'benchmarks'];
+const suites = [
+  'gate',
+  'fuzz',
+  'tools',
+  'assisted',
+  'platforms',
+  'manual',
+  'browser',
+  'benchmarks',
+];
 
 const someTests = ['e2e', 'released', 'platforms', 'manual', 'browser', 'benchmarks']
   .map((folder) => `test/${folder}/some.test.ts`)
-  .concat('packages/grader/test/run/some.test.ts');
+  .concat('packages/grader/test/run/some.test.ts', 'packages/grader/test/course/some.test.ts');
 
 /** A home folder with the stand-ins, and a clone with empty test files. */
 class Machine {
@@ -152,7 +161,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['packages/peer/src/peer.ts', suites],
     ['package-lock.json', suites],
     ['test/black-box/schedule.ts', suites],
-    ['docs/guides/library.md', ['gate', 'platforms', 'manual', 'benchmarks']],
+    ['docs/guides/library.md', ['gate', 'tools', 'platforms', 'manual', 'benchmarks']],
     ['test/browser/pages.test.ts', ['gate', 'browser']],
     ['test/e2e/package.test.ts', ['gate', 'platforms']],
     ['packages/peer/test/network.test.ts', ['gate']],
@@ -219,6 +228,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['test/released', 'gate'],
     ['--runs 90', 'fuzz'],
     ['fuzz-parsers', 'fuzz'],
+    ['test/course/', 'tools'],
     ['json-lines', 'assisted'],
     ['no-forwarding', 'assisted'],
     ['e2e/package read-buffer', 'platforms'],

@@ -126,6 +126,15 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     expect(graded.filter((name) => mutants.includes(name))).toHaveLength(3);
   });
 
+  test.each(['no-forwarding', 'json-lines', 'reference-files'])(
+    'starts neither the long fuzzing nor another step beside the self-test with %s',
+    (FAILING) => {
+      const { calls } = run({ FAILING });
+      expect(calls.trim().split('\n').at(-1)).toContain(FAILING);
+      expect(calls).not.toContain('--runs 300');
+    },
+  );
+
   test('takes the seed of the long fuzzing from the commit and shows it, but not in the gate', () => {
     const machine = new Machine();
     const seedsIn = (text: string) => new Set(text.match(/(?<=--rng )\d+/g));
@@ -242,7 +251,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   });
 
   test('ends the programs in the background if a step fails', () => {
-    const { status, calls } = run({ FAILING: 'scenarios:mesh', SLOW: 'runs 90' });
+    const { status, calls } = run({ FAILING: 'test/course/', SLOW: 'runs 90' });
     expect([status, calls]).toEqual([1, expect.stringContaining('--runs 90')]);
   });
 

@@ -41,6 +41,9 @@ function labWithStages(change: (code: string) => string): string[] {
   return ['node', join(copy, readJson(root, 'package.json').bin.lab)];
 }
 
+const passingStage = 'export default () => {};';
+const lenientLab = () => labWithStages(() => passingStage);
+
 describe.each(releasesWith('stages'))('the class that %s graded by stages', (release) => {
   const released = join(files, release, 'stages');
   const gradeAll = (folder: string, lab = ['lab'], ...flags: string[]) =>
@@ -76,7 +79,7 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     const folder = copyOf(release, 'stages');
     const strict = labWithStages(() => "export default (t) => t.fail('A new demand.');");
     expect(await expectSameMarks(folder, strict)).toContain(notice);
-    writeFileSync(join(folder, 'emoji.mjs'), 'export default () => {};');
+    writeFileSync(join(folder, 'emoji.mjs'), passingStage);
     expect(await expectSameMarks(folder, strict)).toContain(notice);
 
     const { json } = await gradeAll(folder, strict, '--again', 'all');
@@ -85,11 +88,8 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
   });
 
   describe('if staff has edited its own stage before the upgrade', () => {
-    const passing = 'export default () => {};';
-
     /** A copy has arbitrary file times, so this writes the files in their real order. */
-    async function withEditedStage(): Promise<string> {
-      const folder = copyOf(release, 'stages');
+    async function withEditedStage(folder = copyOf(release, 'stages'), code = passingStage) {
       const timeOfWriting = (path: string, text = read(folder, path)) => {
         writeFileSync(join(folder, path), text);
         return statSync(join(folder, path)).mtimeMs;
@@ -100,7 +100,7 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
       };
       for (const student of ['student-a', 'student-b'])
         await writeLater(`${out}/reports/${student}/memory.json`);
-      await writeLater('emoji.mjs', passing);
+      await writeLater('emoji.mjs', code);
       return folder;
     }
 
@@ -110,14 +110,58 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
       expect(await expectSameMarks(folder)).toContain(notice);
     });
 
+    test('names the marks that rest on file times, until they are graded again', async () => {
+      const folder = await withEditedStage();
+      const lab = lenientLab();
+      const namedIn = (said: string) =>
+        /file times.*\n((?: {2}.*\n)+)/.exec(said)?.[1]?.match(/\S+/g);
+      expect(namedIn(await expectSameMarks(folder, lab))).toEqual(['student-a', 'student-b']);
+      const { stderr } = await gradeAll(folder, lab, '--again', 'student-b');
+      expect(namedIn(stderr)).toEqual(['student-a']);
+    });
+
+    test('gets new marks from the stored results if the points have changed too', async () => {
+      const folder = await withEditedStage();
+      const course = read(folder, 'course.yaml').replace('seed-listens: 3', 'seed-listens: 5');
+      writeFileSync(join(folder, 'course.yaml'), course);
+      const { json } = await gradeAll(folder);
+      expect(json()).toMatchObject([{ earned: 106 }, { earned: 20.5 }, { earned: 0 }]);
+      expect(studentsRunAgain(folder)).toEqual([]);
+    });
+
+    test('runs again if the edition has changed too', async () => {
+      const folder = await withEditedStage();
+      writeFileSync(
+        join(folder, 'course.yaml'),
+        read(folder, 'course.yaml').replace('2025', '2024'),
+      );
+      await gradeAll(folder, lenientLab());
+      expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
+    });
+
+    test('runs a second attempt again if a copy only makes the stage look edited', async () => {
+      const folder = copyOf(release, 'stages');
+      appendFileSync(join(folder, 'class/student-b/seed.py'), '# A second attempt.\n');
+      await withEditedStage(folder, read(folder, 'emoji.mjs'));
+      await gradeAll(folder, lenientLab());
+      expect(studentsRunAgain(folder)).toEqual(['student-b']);
+    });
+
+    test("runs everybody's second attempt again if the stage is older than the results", async () => {
+      const folder = copyOf(release, 'stages');
+      for (const student of ['student-a', 'student-b'])
+        appendFileSync(join(folder, 'class', student, 'seed.py'), '# A second attempt.\n');
+      await withEditedStage(folder, read(folder, 'emoji.mjs'));
+      utimesSync(join(folder, 'emoji.mjs'), 1, 1);
+      await gradeAll(folder, lenientLab());
+      expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
+    });
+
     test('runs a second attempt again, even if its files have old times', async () => {
       const folder = await withEditedStage();
       appendFileSync(join(folder, 'class/student-b/seed.py'), '# A second attempt.\n');
       utimesSync(join(folder, 'class/student-b/seed.py'), 1, 1);
-      await gradeAll(
-        folder,
-        labWithStages(() => passing),
-      );
+      await gradeAll(folder, lenientLab());
       expect(studentsRunAgain(folder)).toEqual(['student-b']);
     });
 
@@ -125,10 +169,7 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
       const folder = await withEditedStage();
       const stage = '  - { id: more, file: emoji.mjs, points: 1, title: More, about: More. }\n';
       appendFileSync(join(folder, 'course.yaml'), stage);
-      await gradeAll(
-        folder,
-        labWithStages(() => passing),
-      );
+      await gradeAll(folder, lenientLab());
       expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
     });
   });
@@ -136,20 +177,14 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
   test('runs a changed submission again, and no other', async () => {
     const folder = copyOf(release, 'stages');
     appendFileSync(join(folder, 'class/student-b/seed.py'), '# A second attempt.\n');
-    await gradeAll(
-      folder,
-      labWithStages(() => 'export default () => {};'),
-    );
+    await gradeAll(folder, lenientLab());
     expect(studentsRunAgain(folder)).toEqual(['student-b']);
   });
 
   test('runs again for another edition', async () => {
     const folder = copyOf(release, 'stages');
     writeFileSync(join(folder, 'course.yaml'), read(folder, 'course.yaml').replace('2025', '2024'));
-    await gradeAll(
-      folder,
-      labWithStages(() => 'export default () => {};'),
-    );
+    await gradeAll(folder, lenientLab());
     expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
   });
 
@@ -190,7 +225,7 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     writeFileSync(join(folder, 'course.yaml'), stringify({ edition: 2026, stages }));
     const program = join(folder, 'class/student-a/program.yaml');
     writeFileSync(program, read(program).replace(/\.py$/gm, '.py --votes'));
-    const passing = labWithStages(() => 'export default () => {};');
+    const passing = lenientLab();
     const hearsay = passing.map((word) => word.replace(/lab\.js$/, 'hearsay.js'));
     const words = [...hearsay, 'course', 'test', 'class/student-a', '--all', '--json'];
     const passed = (await run(words, folder))

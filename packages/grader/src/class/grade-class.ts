@@ -14,6 +14,7 @@ import { removeFolder } from '../program/submission/submission-files.js';
 import type { ScheduleCallbacks } from '../run/schedule.js';
 import { rowFor, writeOverview } from './class-overview.js';
 import { type ClassPart, writeClassShard } from './class-shard.js';
+import { keepResultsOfEditedStage } from './compat/edited-stage.js';
 import {
   DurationEstimator,
   estimateConfirmationMs,
@@ -60,6 +61,7 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   const submissions = await prepareAll(prepareOptions, crashed);
   // Keep the complete table of an earlier run instead of writing half of one.
   if (signal.aborted) return [];
+  await keepResultsOfEditedStage(submissions, setup);
   const rows = () => submissions.map((one) => rowFor(one, setup));
 
   const writeAll = (): void => {

@@ -175,8 +175,7 @@ async function makeRunnable(
       const program = loadProgramFile(submission);
       if (!program.ok) return unreadable(program.error.map(formatProblem).join('\n'));
       const content = await contentHash(submission);
-      const reportFolder = reportFolderOf(submitted, out);
-      await migrateStageResults({ reportFolder, uploads: submitted.uploads, content }, course);
+      migrateStageResults(reportFolderOf(submitted, out), content, course);
       const hashes = courseHashes(content, course);
       return success({ submission, adapter: undefined, ...hashes, earlierRunHashes: [] });
     }

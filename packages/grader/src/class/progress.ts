@@ -13,6 +13,7 @@ import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { formatPoints, hasGrade } from '../grade/grade.js';
 import { classFiles } from './class-overview.js';
+import { restsOnFileTimes } from './compat/edited-stage.js';
 import { formatRoughly } from './duration-estimator.js';
 import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
@@ -112,6 +113,7 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
   );
   const done = submissions.length - pending.length - withoutAdapter.length - unreadable.length;
   const repeated = submissions.filter(({ otherAttempts }) => otherAttempts > 0);
+  const unverified = submissions.filter((one) => restsOnFileTimes(one) && !pending.includes(one));
   const block = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : ['', colors.yellow(title), ...lines];
   const older = submissions.filter(
@@ -145,6 +147,10 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
           uploads.map(({ path }) => basename(path)),
         ),
       ),
+    ),
+    ...block(
+      'only file times show that these are unchanged: grade a newer attempt with --again NAME',
+      unverified.map(({ student }) => `  ${escapeControlCharacters(student)}`),
     ),
     '',
     ...(done > 0 ? [`graded before: ${done}`] : []),

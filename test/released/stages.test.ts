@@ -165,6 +165,13 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
       expect(studentsRunAgain(folder)).toEqual(['student-b']);
     });
 
+    test('runs a submission again if its report is damaged', async () => {
+      const folder = await withEditedStage();
+      writeFileSync(join(folder, out, 'reports/student-b/results.json'), '{"score":');
+      await gradeAll(folder, lenientLab());
+      expect(studentsRunAgain(folder)).toEqual(['student-b']);
+    });
+
     test('runs again for a further stage', async () => {
       const folder = await withEditedStage();
       const stage = '  - { id: more, file: emoji.mjs, points: 1, title: More, about: More. }\n';

@@ -12,6 +12,8 @@ const knownCertificate = 'reads a certificate that the node has made or has alre
 const exceptions: Readonly<Record<string, string>> = {
   'common/src/options/node-options.ts parseNetworkName': oneValue,
   'grader/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
+  'grader/src/class/compat/edited-stage.ts gradedEdition':
+    'after any error, the submission runs again',
   'grader/src/class/compat/stages-of-0.2.0.ts migrateStageResults':
     'reads a file that comes with the lab',
   'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',

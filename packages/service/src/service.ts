@@ -224,9 +224,9 @@ export class MessagingService implements Service {
       case 'left':
         return this.members.neighborGone(neighbor.id, change);
       case 'removed':
-        this.members.clocks.neighborRemoved(neighbor);
         this.streams.neighborRemoved(neighbor);
-        return this.removePartner(neighbor);
+        this.removePartner(neighbor);
+        return this.members.clocks.neighborRemoved(neighbor);
     }
   }
 

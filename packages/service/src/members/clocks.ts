@@ -42,10 +42,16 @@ export class Clocks {
   private areAllClose = false;
   private readonly warningTimer: Timer;
 
-  constructor(private readonly context: ServiceContext) {
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly liveMemberCount: () => number,
+  ) {
     const { timers, runtime } = context.peer;
     this.warningTimer = timers.create(() => {
       if (this.problem) runtime.record({ event: 'not-ready', reason: this.problem });
+    });
+    context.listeners.add((event) => {
+      if ('member' in event && this.refused.size > 0) this.decide();
     });
   }
 
@@ -117,10 +123,19 @@ export class Clocks {
     if (ours.length !== theirs.length) return ours.length < theirs.length;
     if (other.agreedOffsetMs !== undefined)
       return Math.abs(this.offsetMs - other.agreedOffsetMs) > Math.abs(other.aheadMs) / 2 - errorMs;
+    if (this.hasDistantSupporter(other)) return true;
     const ageOf = ({ neighbor }: Reading) =>
       neighbor ? (this.olderMs.get(neighbor) ?? -Infinity) : 0;
     const oldest = (side: Reading[]) => Math.max(...side.map(ageOf));
     return oldest(theirs) >= oldest(ours);
+  }
+
+  /**
+   * A peer with one neighbor reads no third clock. But that neighbor passes on no record from its
+   * future, so if it is behind, each further member on the list is behind too.
+   */
+  private hasDistantSupporter({ aheadMs }: Reading): boolean {
+    return aheadMs < 0 && this.context.partners.size === 1 && this.liveMemberCount() > 2;
   }
 
   private agree(a: Reading, b: Reading): boolean {

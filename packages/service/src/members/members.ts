@@ -40,7 +40,7 @@ export class Members {
   ) {
     const { runtime, limits, timers, settings } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
-    this.clocks = new Clocks(context);
+    this.clocks = new Clocks(context, () => this.list.live.size);
     this.list = new MemberList(context, profile, {
       activated: () => {
         onActivated();

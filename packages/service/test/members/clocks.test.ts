@@ -36,3 +36,29 @@ test.each(cases)('one of $size clocks is off by $byMs ms $when, and is corrected
     wrong,
   ]);
 });
+
+/** Peer 1 is the oldest, and has only peer 2 as its neighbor. */
+function lineWithClockAhead(wrong: number, size = 3) {
+  const cluster = new AgentCluster({ latencyMs: 20 });
+  const ports = numbered(1, size).map(Number);
+  for (const port of ports) cluster.wait(1_000).start(port, port === 1 ? [] : [port - 1]);
+  cluster.peerAt(wrong).clock.jump(600_000);
+  cluster.agent(1).watchMembers();
+  const unreadyOf = (some: number[]) => some.filter((port) => cluster.agent(port).whyNotCaughtUp());
+  return { cluster: cluster.wait(5_000), unreadyOf };
+}
+
+test.each([1, 2])(
+  'in a line, the oldest peer steps back only for its own clock (%i is ahead)',
+  (wrong) => {
+    for (const size of [3, 4])
+      expect(lineWithClockAhead(wrong, size).unreadyOf([1, 2])).toEqual([wrong]);
+  },
+);
+
+test('the older of two clocks counts again when the third member of a line has died', () => {
+  const { cluster, unreadyOf } = lineWithClockAhead(1);
+  cluster.peerAt(3).kill();
+  cluster.wait(30_000);
+  expect(unreadyOf([1, 2])).toEqual([2]);
+});

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
-import type { Shard } from '@hearsay/runtime/cli/shard';
+import { type Shard, shardCountMax } from '@hearsay/runtime/cli/shard';
 import * as z from 'zod';
 import { type Rubric, stableName } from '../grade/rubric.js';
 import { withShippedNames } from '../grade/shipped-names.js';
@@ -20,7 +20,7 @@ const fileName = 'shard.json';
 
 const fileSchema = z.object({
   command: z.enum(['grade-all', 'study', 'fuzz']),
-  shard: z.object({ number: z.int().min(1), count: z.int().min(1) }),
+  shard: z.object({ number: z.int().min(1), count: z.int().min(1).max(shardCountMax) }),
   job: z.record(z.string(), z.unknown()),
   results: z.unknown(),
 });

@@ -47,13 +47,14 @@ function part(name: string, shard: Shard, job: Partial<ShardFile> = {}): string 
   return path;
 }
 
+function errorOf(folders: readonly string[]): string | undefined {
+  const read = readShards(folders);
+  return read.ok ? undefined : read.error.replaceAll(`${folder}/`, '');
+}
+
 test('a missing part, a part given twice and a part of another job are named', () => {
   const [one, , three] = shardsOf(3) as [Shard, Shard, Shard];
   const [a, b] = [part('a', one), part('b', three)];
-  const errorOf = (folders: readonly string[]) => {
-    const read = readShards(folders);
-    return read.ok ? undefined : read.error.replaceAll(`${folder}/`, '');
-  };
   expect(errorOf([a, b])).toBe('of 3 parts, these are missing: 2');
   expect(errorOf([a, part('c', one), b])).toBe(
     'part 1 is given twice: a and c; of 3 parts, these are missing: 2',
@@ -74,6 +75,12 @@ test('a missing part, a part given twice and a part of another job are named', (
   expect(errorOf([folder])).toContain('has no shard.json: name folders that were written with');
   writeFileSync(join(a, 'shard.json'), readFileSync(join(b, 'shard.json')).subarray(0, 40));
   expect(errorOf([a])).toBe('a/shard.json is damaged: copy it again, or repeat this part');
+});
+
+test('a file with more parts than --shard allows counts as damaged', () => {
+  const errorFor = (count: number) => errorOf([part('a', { number: 1, count })]);
+  expect(errorFor(10_000)).toContain('missing');
+  for (const count of [10_001, 2 ** 31, 2 ** 40]) expect(errorFor(count)).toContain('damaged');
 });
 
 test('the merged plans of failed runs are those of one run, byte for byte', {

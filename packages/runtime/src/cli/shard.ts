@@ -13,7 +13,7 @@ export interface Shard {
   readonly count: number;
 }
 
-const countMax = 10_000;
+export const shardCountMax = 10_000;
 
 export const shardOption = option('--shard K/N', unset('everything'), parseShard, {
   help: 'do only part K of N; `lab merge` puts the parts together',
@@ -21,7 +21,7 @@ export const shardOption = option('--shard K/N', unset('everything'), parseShard
 
 function parseShard(text: string): Result<Shard, string> {
   const [, number = 0, count = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
-  if (number >= 1 && number <= count && count <= countMax) return success({ number, count });
+  if (number >= 1 && number <= count && count <= shardCountMax) return success({ number, count });
   const range =
     number === 0 && count > 0 ? `Parts count from 1: use 1/${count} to ${count}/${count}` : '';
   return failure(`${range || 'Use a part and the number of parts, like 3/20'}.`);

@@ -1,5 +1,5 @@
 /**
- * The figures in README.md and performance.md, and the pictures, are made from docs/benchmarks.
+ * The figures in performance.md and its pictures are made from docs/benchmarks.
  * `npm run figures` writes them anew, after a measurement or a change of their wording.
  *
  * @module-tag slow
@@ -10,7 +10,7 @@ import { namesIn } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { evaluateGoal } from '@hearsay/bench/goals';
 import { type ShapeName, shapes } from '@hearsay/bench/measuring/shapes';
-import { pubsub, rankedShapes, speedText } from '@hearsay/bench/questions/pubsub';
+import { pubsub, speedText } from '@hearsay/bench/questions/pubsub';
 import { boundOf, measuredText, verdictOf } from '@hearsay/bench/report';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -60,18 +60,6 @@ function cellsOf(shape: ShapeName, ...others: string[]): string[] {
   const speeds = systems.map((system) => speedText(pubsubRows, shape, system));
   return [shapes[shape].title, ...figures, ...speeds];
 }
-
-test('README.md has the figures of the benchmark pubsub: npm run figures', async () => {
-  const readme = join(root, 'README.md');
-  const ranked = rankedShapes(pubsubRows);
-  expect(ranked, 'measure pubsub again').toHaveLength(namesIn(shapes).length);
-  const ends = Object.entries({ best: ranked[0], worst: ranked.at(-1) }).map(([end, shape]) => {
-    const [title, ...cells] = cellsOf(shape as ShapeName);
-    return [`${end}: ${title}`, ...cells];
-  });
-  const page = withRows(readFileSync(readme, 'utf8'), 'shape', ends);
-  await expect(page).toMatchFileSnapshot(readme);
-});
 
 test('performance.md has the headline and the origin of each benchmark: npm run figures', async () => {
   const shared = all[0]?.machine.filter(isShared).join(', ');

@@ -209,7 +209,7 @@ export function speedText(rows: readonly Row[], shape: string | undefined, syste
 }
 
 /** The measured shapes from Hearsay's best to its worst, by the slower of its two variants. */
-export function rankedShapes(rows: readonly Row[]): ShapeName[] {
+function rankedShapes(rows: readonly Row[]): ShapeName[] {
   const table = withSpeeds(rows);
   const speedOf = (shape: ShapeName) =>
     Math.min(...ownSystems.map((system) => medianAt(table, 'speed', at(shape, system))));

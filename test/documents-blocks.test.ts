@@ -20,6 +20,7 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/guides/course.md': ['sh course', 'yaml course.yaml', 'yaml +course.yaml', 'js emoji.mjs'],
   'README.md': ['sh installed', 'sh terminals', 'sh course', 'js hello.mjs'],
   'docs/guides/library.md': [
+    'sh installed',
     'ts',
     'js receiver.mjs',
     'js sender.mjs',

@@ -39,9 +39,10 @@ function project(program: string): string {
 
 test('the first two programs of library.md exchange a message', async () => {
   const [folder, port] = [project(''), await freePort()];
-  const [receiver = '', sender = '', output = ''] = new Markdown(
-    'docs/guides/library.md',
-  ).blocks.map(({ lines }) => `${lines.join('\n')}\n`.replaceAll('6001', `${port}`));
+  const { blocks } = new Markdown('docs/guides/library.md');
+  const [receiver = '', sender = '', output = ''] = blocks
+    .filter(({ section }) => section === '## Send a message between two processes')
+    .map(({ lines }) => `${lines.join('\n')}\n`.replaceAll('6001', `${port}`));
   writeFileSync(join(folder, 'receiver.mjs'), receiver);
   writeFileSync(join(folder, 'sender.mjs'), sender);
   const program = start(join(folder, 'receiver.mjs'));

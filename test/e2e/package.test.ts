@@ -33,8 +33,9 @@ import { documents, Markdown } from '../markdown.js';
 
 const scratch = scratchFolder();
 const archive = join(scratch, 'hearsay', archiveName);
-const [readmeInstall, readmeStart, ...otherCommands] = new Markdown('README.md').blocks.flatMap(
-  ({ info, lines }) => (info === 'sh installed' ? lines : []),
+const guide = new Markdown('docs/guides/library.md');
+const [guideInstall, guideStart, ...otherCommands] = guide.blocks.flatMap(({ info, lines }) =>
+  info === 'sh installed' ? lines : [],
 );
 const repository = join(scratch, 'repository');
 const tsc6 = join(root, 'node_modules/typescript/bin/tsc');
@@ -156,7 +157,7 @@ const libraryUser = `
 const libraryResult = 'hello true true';
 const transports = [{}, { transport: 'tls' }, { secret: randomBytes(32).toString('hex') }];
 
-test('README.md shows no other commands for an installed package than the two that run here', () => {
+test('library.md shows no other commands for an installed package than the two that run here', () => {
   expect(otherCommands).toEqual([]);
 });
 
@@ -185,7 +186,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
       join(project, 'package.json'),
       '{ "name": "user", "version": "1.0.0", "type": "module" }',
     );
-    const install = source === archive ? readmeInstall : `npm install "${source}"`;
+    const install = source === archive ? guideInstall : `npm install "${source}"`;
     await run(`${install} --prefer-offline --no-audit`, project);
   });
 
@@ -328,7 +329,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
 
   test('hearsay start runs a network without a config.txt, and writes only logs/', async () => {
     const before = readdirSync(project);
-    const { stdout, stderr } = await run(`npm_config_yes=false ${readmeStart} --for 3s`, project);
+    const { stdout, stderr } = await run(`npm_config_yes=false ${guideStart} --for 3s`, project);
     expect(stderr).toContain('no config.txt here: using the three default seeds');
     expect(stdout).toMatch(/^messages +[1-9]\d* made/m);
     expect(readdirSync(project).filter((one) => !before.includes(one))).toEqual(['logs']);

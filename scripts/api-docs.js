@@ -1,5 +1,6 @@
 // Writes the API reference to docs/api with TypeDoc, unless it is up to date. It reads the shipped
 // declarations, because only they spell out the options that follow from the commands' flags.
+// `npm run api-docs`, `npm ci` and `npm pack` run this script.
 import { hash } from 'node:crypto';
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

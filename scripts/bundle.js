@@ -1,5 +1,14 @@
 // Builds dist/ from the TypeScript sources: the library, the commands with all that they use, and
-// the notices of the bundled packages. CONTRIBUTING.md gives the reasons.
+// the notices of the bundled packages.
+//
+// - The root of the repository is the npm package, so that a git URL installs it.
+// - The library contains no other package, and the build fails if its imports differ from the
+//   root's `dependencies`. build/library.js explains the library's two forms.
+// - The commands are bundled with their dependencies, so that the course kit and the autograder
+//   need no other package. A clone runs the same bundles.
+//
+// TypeScript 7 (`typescript-native`) compiles the code, because it is faster. TypeScript 6 is
+// installed for the tools that need its API.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {

@@ -1,6 +1,15 @@
 /**
  * Sorts the test files into Vitest's four projects. A file's folder decides, unless the file mocks
  * a module, or its opening comment names a project as in `@module-tag alone`.
+ *
+ * - `core`: tests that only compute, and share their threads. A file outside `coreFolders` gets
+ *   here with `@module-tag core`.
+ * - `mocked`: tests that replace a module with `vi.mock`.
+ * - `processes`: tests with real sockets, files and processes. This is the default.
+ * - `alone`: tests that need the whole machine.
+ *
+ * `npm test` runs `core` without its slow tests. If a test there takes more than about 300 ms, give
+ * it the option `{ tags: 'slow' }`, or give its file `@module-tag slow`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

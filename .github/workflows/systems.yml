@@ -1,4 +1,5 @@
 # Runs the two commands of the README, and then the installed package, on each system and shell.
+# .ci/run checks this file with actionlint, but the workflow has not run on GitHub yet.
 name: Systems
 on: [push, pull_request]
 permissions:

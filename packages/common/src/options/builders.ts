@@ -4,6 +4,17 @@
  *
  * A builder takes the flag as the help shows it, such as `--strikes N`, and the default as a user
  * would type it, such as `'13s'`. So the help cannot name another default than the program uses.
+ *
+ * To add a flag:
+ *
+ * 1. Add a row such as `strikesMax: count('--strikes N', '3', [1, 100], { help: '…' })`. The help
+ *    lists the flags in the order of the rows. If there is no default, pass `unset('none')`.
+ * 2. For free text, use `option` with the parser `success<string>`. Also set `isNeverGuessed`, or
+ *    else the error for any stray argument would suggest your flag.
+ * 3. Read the value from `context.settings` in a peer, or from `this.settings` in a seed. Read a
+ *    file or resolve a host in peer/src/cli/basic-setup.ts or seed/src/cli/setup.ts.
+ * 4. If the flag excludes another flag of the peer, add that rule to `conflictIn` in
+ *    peer/src/settings/options.ts.
  */
 import { failure, success } from '../result.js';
 import * as parsers from './parsers.js';

@@ -1,4 +1,19 @@
-/** All checks, by the names that scenarios use. */
+/**
+ * All checks, by the names that scenarios use.
+ *
+ * A check is a pure function of the events of a run (../history/run-event.ts). To add one:
+ *
+ * 1. Copy a check from checks/process-health.ts into the file that fits your topic: `keepsRunning`
+ *    for a condition that must always hold, or `listens` for one with a deadline. check.ts and
+ *    check-kinds.ts explain the fields, and run.ts lists what a check can ask. review.ts handles
+ *    crashes, and contradictions between the wire and the logs, for all checks.
+ * 2. Add the check to the table at the end of its file. Add the table of a new file here.
+ * 3. Add a row to docs/reference/scenario-files.md, in the order of the code, and a second row if
+ *    the check takes the key `count`. `npm run tidy` prints the cells that it expects.
+ * 4. Add a passing and a failing case in grader/test/judge, where history-builder.ts builds events
+ *    without starting a process.
+ * 5. Run `npm run test:only -- test/judge`, which also applies every check to a correct network.
+ */
 import type { Check } from './check.js';
 import { deathReportChecks } from './checks/death-reports.js';
 import { degreeChecks } from './checks/degrees.js';

@@ -1,6 +1,10 @@
 /**
  * Grades the reference submission and its variations, and compares the items that each lost with
  * those that it had to lose. This shows that the grader finds every defect and reports no other.
+ *
+ * The references share no code with Hearsay. They are in packages/lab: `reference` for seeds and
+ * peers, `reference-graph` for UDP gossip, and `reference-files` for file sharing. Each number in
+ * the assignment's rules has a mutant that is off by one.
  */
 
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,19 @@
 /**
  * Grades programs in the manner of real students, whose defects are known, with adapters that the
  * lab drafts itself. This shows how fair a grade is for a program that the lab has never seen.
+ *
+ * The test fails if a correct item loses points, or if one of the `fairnessGoals` is missed.
+ *
+ * The manual's figures come from public submissions, which do not enter this repository. To measure
+ * such programs:
+ *
+ * 1. Read each program before it is graded, and put it into a folder `NAME`.
+ * 2. Write its defects into `NAME.yaml`, as in packages/lab/submissions. The key `doubtful` lists
+ *    the items on which teachers could differ, and `never-arises` those whose situation cannot
+ *    occur.
+ * 3. Give the common folder to `hearsay lab selftest --programs`.
+ *
+ * A program counts only once. After you have learned from it, measure on other programs.
  */
 
 import { readdirSync } from 'node:fs';

@@ -2,6 +2,10 @@
  * In a mesh, only the author has all of its messages. While another member is behind or away, the
  * author therefore gives a copy to a few neighbors. These *keepers* can bring the messages around a
  * cut link, and they still have them if the author crashes.
+ *
+ * If an author crashes before its keepers have their copies, a subscriber that was cut off for less
+ * than a second, or slow for less than three, can get a gap. If that author has used over 32 topics
+ * a second (`passedTopicsMax`), any member can get a gap with `exact: false`.
  */
 
 import type { NodeId } from '@hearsay/common/address';

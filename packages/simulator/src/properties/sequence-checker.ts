@@ -4,6 +4,19 @@
  *
  * It sees only what users see. A gap names an address, at which several processes may have run, so
  * the checker follows every reading of the events until a later event rules that reading out.
+ *
+ * The checks have these exceptions:
+ *
+ * - A subscriber may get messages from two seconds before its start. It may get older ones if a
+ *   fault delays frames or changes a clock.
+ * - If a peer's wall clock and monotonic clock both stand still in its first three seconds, the
+ *   peer may miss the messages of that time. It may also miss those that a drifting clock dates
+ *   before its start.
+ * - Peers of a version without streams acknowledge nothing. If a plan has such peers, the handover
+ *   of a closing peer's messages is not checked. A subscriber that started after an author may then
+ *   also miss the first messages without a gap, or get them late.
+ * - In random plans, a neighbor lies about where a stream begins only in an open network with TLS,
+ *   because the peers of other networks believe their neighbors.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Tags } from '@hearsay/common/api';

@@ -1,4 +1,11 @@
-/** Real seeds and peers in one simulated network, for tests. Peers are named by their ports. */
+/**
+ * Real seeds and peers in one simulated network, for tests. Peers are named by their ports.
+ *
+ *     const cluster = new TestCluster({ peer: { strikesMax: 5 } });
+ *     const peer = cluster.startSeeds().startPeer();
+ *     cluster.simulator.run({ forMs: 5_000 }); // five virtual seconds
+ *     const records = recordsOf(peer, 'registered'); // the peer's log records of that event
+ */
 
 import { type Address, formatAddress, type NodeId, parseAddress } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';

@@ -1,6 +1,14 @@
 /**
  * What a stage works with. The tester starts one program of the student, and plays all other nodes.
  * Its common openings demand as little as they can, so that a mistake costs only its own stage.
+ *
+ * The stages are in ../stages. The repository's folder `course` has their list, the handout, the
+ * starters and a solution. When you write a stage:
+ *
+ * - Import only types, because each stage is bundled alone.
+ * - Demand only what the handout says.
+ * - Skip a check whose precondition belongs to another stage.
+ * - Give each new check a defect in grader/test/course/defects.ts.
  */
 
 import type { NodeRole } from '@hearsay/common/address';

@@ -1,4 +1,9 @@
-/** Tests the drafted templates on the messages from which they were learned. */
+/**
+ * Tests the drafted templates on the messages from which they were learned.
+ *
+ * A draft leaves out a template that matches almost any text, matches messages of another kind,
+ * or misses more than a fifth of its own. A comment in the draft then says so.
+ */
 import { roleOf } from '../history/run-event.js';
 import { dialectSchema, type MessageKind, messageKinds } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';

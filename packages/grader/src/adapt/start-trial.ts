@@ -1,4 +1,8 @@
-/** Tries a guessed start in a small network, and names its worst flaw. */
+/**
+ * Tries a guessed start in a small network, and names its worst flaw.
+ *
+ * A start works if three seeds listen, and a peer runs alone in its process and connects to a seed.
+ */
 import { mkdir, mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';

@@ -2,6 +2,17 @@
  * Finds the kind of each wording by what its messages do: gossip is passed on, a liveness request
  * is repeated and answered, a dead-node message names a peer that is down. Words decide only where
  * values cannot. Both the drafts of adapters and graded runs read messages by these rules.
+ *
+ * - Gossip has values that a peer got from another peer. If peers never forward, it is what they
+ *   send again and again with new values.
+ * - A liveness request repeats on each link and is answered, or has a word such as `ping`.
+ * - A connection request is sent once, and names its sender or has a word such as `hello`. Its
+ *   answer accepts, unless it has a word such as `full`.
+ * - A registration is a peer's first message to a seed that names only that peer.
+ * - A list is a seed's message that names peers, or an empty message in its place.
+ * - A dead-node message names a killed or frozen peer to a seed, or has a word such as `dead`.
+ * - Chatter is a question for a degree, an acknowledgment, a vote, or a message between seeds.
+ * Checks ignore chatter. Any other message stays unread, and verdicts that need it stay open.
  */
 import { groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '../history/run-event.js';

@@ -47,7 +47,7 @@ const texts = z.union([text, z.array(text).min(1)]).transform((one) => [one].fla
 
 const answer = z.strictObject({
   after: z.string().describe('part of the prompt, or empty if there is no prompt'),
-  type: z.string().describe('the line that the lab types'),
+  type: z.string().describe('the line that the grader types'),
 });
 
 const program = z.strictObject({
@@ -123,7 +123,7 @@ export const adapterSchema = z.strictObject({
   relayed: z
     .boolean()
     .default(true)
-    .describe('whether connections pass through the lab. If not, only logs are judged'),
+    .describe('whether connections pass through the grader. If not, only logs are judged'),
   'own-ips': z
     .boolean()
     .default(false)
@@ -136,7 +136,7 @@ export const adapterSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'whether peers send each other hashes of gossip. If so, the lab leaves the addresses in ' +
+      'whether peers send each other hashes of gossip. If so, the grader leaves the addresses in ' +
         'gossip unchanged',
     ),
   'port-digits': z
@@ -154,7 +154,7 @@ export const adapterSchema = z.strictObject({
         .array(text)
         .optional()
         .describe(
-          "the submission's own config files, in which the lab changes only the seeds' " +
+          "the submission's own config files, in which the grader changes only the seeds' " +
             'addresses and the number of rows. The next three keys then have no effect',
         ),
       line: text.default('{ip}:{port}').describe("format of each seed's line"),
@@ -168,7 +168,7 @@ export const adapterSchema = z.strictObject({
   replace: z
     .array(
       z.strictObject({
-        in: text.describe('a source file that the lab changes in its copy of the submission'),
+        in: text.describe('a source file that the grader changes in its copy of the submission'),
         find: text.describe('the exact text to replace'),
         with: z
           .string()
@@ -213,7 +213,7 @@ export const adapterSchema = z.strictObject({
     .partialRecord(z.enum(messageKinds), text)
     .default({})
     .describe(
-      'a real example of each message in `dialect`. The lab imitates the examples when it ' +
+      'a real example of each message in `dialect`. The grader imitates the examples when it ' +
         'plays a node',
     ),
   lines: z

@@ -2,6 +2,13 @@
  * Finds events in the log lines of a program, using the templates of its adapter. A line may
  * contain several. Addresses and sockets are replaced by node names. A line that no template knows
  * is an event too, which the judge reads by its values.
+ *
+ * Without a template, these lines count:
+ * - `received`: it has the message, or a part that identifies it. The time and the sender must be
+ *   in the rest of the line.
+ * - `ml-entry`: it has a hash.
+ * - `registered` and `list`: it names the peer that registered, or the listed peers.
+ * - `reported` and `dead-heard`: it names the dead peer, with a word such as "dead" or "removed".
  */
 
 import type { NodeRole } from '@hearsay/common/address';

@@ -1,6 +1,15 @@
 /**
  * The nodes of a run that the lab plays itself: guest peers, guest seeds, and a client that asks
  * the seeds for their lists. The proxy treats them like any other node.
+ *
+ * If the adapter has `examples`, as a draft does, the steps use the program's own nodes:
+ * - `invite`: the guest repeats a real peer's first messages, and forwards no gossip.
+ * - `ask`: the client repeats a real peer's request. If no seed sends a list, one more real peer
+ *   starts, which is not judged.
+ * - `send: glued`: the proxy writes two gossip messages of a real peer together, once.
+ * - `send: dead-report`: without an example, the guest tries the assignment's format, and no
+ *   failure counts.
+ * - `guest-seeds`: real seeds run. In the messages of seed N, guest N replaces every other peer.
  */
 
 import type { Socket } from 'node:net';

@@ -41,7 +41,7 @@ export const provocations = {
   halved: 'one gossip message in two writes',
   garbage: 'random bytes',
   silence: 'nothing, on an open connection',
-  flood: 'many gossip messages, as fast as the lab can pass them on',
+  flood: 'many gossip messages, as fast as the grader can pass them on',
   'dead-report': 'a dead-node message about the peer in `about`',
   'hang-up': 'a registration, followed by a disconnect',
   ping: 'a file-sharing ping',
@@ -265,7 +265,7 @@ export const scenarioSchema = z.strictObject({
       'guest-seeds': z
         .boolean()
         .default(false)
-        .describe('whether the lab plays the seeds itself, to test how peers merge their lists'),
+        .describe('whether the grader plays the seeds itself, to test how peers merge their lists'),
     })
     .check(({ value: network, issues }) => {
       const problem = graphProblem(network);

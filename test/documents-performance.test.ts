@@ -6,18 +6,17 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { namesIn } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
-import { evaluateGoal } from '@hearsay/bench/goals';
-import { type ShapeName, shapes } from '@hearsay/bench/measuring/shapes';
-import { pubsub, speedText } from '@hearsay/bench/questions/pubsub';
-import { boundOf, measuredText, verdictOf } from '@hearsay/bench/report';
+import { roundColumn } from '@hearsay/bench/goals';
+import { shapes } from '@hearsay/bench/measuring/shapes';
+import { comparableShapes, highestOf } from '@hearsay/bench/questions/pubsub';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
+import { formatNumber } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { numberAt, roughlyAt } from '@hearsay/studies/rows';
+import { groupsOf, medianAt, numberAt, roughlyAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
-import { withSection } from './measured-sections.js';
 
 const path = join(root, 'docs/reference/performance.md');
 
@@ -39,57 +38,155 @@ const all = Object.entries(benchmarks)
 /** Whether all benchmarks share this fact about the machine, which the page then states once. */
 const isShared = (fact: string) => all.every(({ machine }) => machine.includes(fact));
 
-const pubsubRows = all.find(({ name }) => name === 'pubsub')?.saved.rows ?? [];
+const rowsOf = (benchmark: string) => all.find(({ name }) => name === benchmark)?.saved.rows ?? [];
+const [pubsub, redis] = [rowsOf('pubsub'), rowsOf('redis')];
+const [maps, rest] = [rowsOf('maps'), rowsOf('rest')];
 
-/** Replaces the rows of the table whose first heading is given. */
-function withRows(page: string, heading: string, rows: readonly (readonly string[])[]): string {
-  const table = new RegExp(`(^\\| ${heading} \\|.*\\n.*\\n)(\\|.*\\n)*`, 'm');
+type Table = readonly (readonly string[])[];
+
+/**
+ * The figures of two systems and their ratio, all from the round with the median ratio. The medians
+ * of the two figures could come from different rounds, and would then not give that ratio.
+ */
+function comparison(rows: readonly Row[], point: Row, systems: [rival: string, own: string]) {
+  const isDelay = point.shape === 'delay';
+  const rounds = groupsOf(rowsWith(rows, { setup: 'shapes', ...point }), [roundColumn]).map(
+    (round) => {
+      const [rival = NaN, own = NaN] = systems.map((system) =>
+        medianAt(round, isDelay ? 'delayMs' : 'perS', { system }),
+      );
+      return { round, ratio: isDelay ? rival / own : own / rival };
+    },
+  );
+  rounds.sort((one, other) => one.ratio - other.ratio);
+  const { round = [], ratio = NaN } = rounds[Math.floor((rounds.length - 1) / 2)] ?? {};
+  const figures = systems.map((system) =>
+    isDelay
+      ? `${numberAt(round, 'delayMs', { system }, 3)} ms`
+      : `${roughlyAt(round, 'perS', { system })}/s`,
+  );
+  return [...figures, `${formatNumber(ratio, 2)}×`];
+}
+
+function natsTable(): Table {
+  return comparableShapes.map((shape) => [
+    shapes[shape].title,
+    ...comparison(pubsub, { shape }, ['nats', 'hearsay']),
+    ...comparison(pubsub, { shape }, ['nats with TLS', 'hearsay with secret']).slice(-1),
+  ]);
+}
+
+function gossipsubTable(): Table {
+  const both = (column: string) =>
+    ['gossipsub', 'hearsay'].map((system) =>
+      roughlyAt(pubsub, column, { setup: 'network', system }),
+    );
+  return [
+    ['deliveries per CPU second', ...both('perCpuS')],
+    ['milliseconds to spread 1 MB', ...both('largeMs')],
+  ];
+}
+
+function memoryTable(): Table {
+  const peak = (setup: string) => formatNumber(highestOf(pubsub, setup, ['peakMb']));
+  const frozen = (column: string, decimals = 1) =>
+    numberAt(pubsub, column, { setup: 'frozen' }, decimals);
+  const retention = `a \`retentionSize\` of ${frozen('retentionMb', 0)} MB`;
+  return [
+    ['highest of all rounds, with the heap limits of a 256 MB container', peak('container')],
+    ['highest of all rounds, without heap limits', peak('shapes')],
+    [`growth of heap and buffers, with a frozen subscriber and ${retention}`, frozen('liveMb')],
+    ['growth of resident memory in that case', frozen('residentMb')],
+  ];
+}
+
+function redisTable(): Table {
+  return (['text', 'burst', 'large', 'delay'] as const).flatMap((shape) =>
+    [1, 4].map((subscribers) => [
+      shapes[shape].title,
+      `${subscribers}`,
+      ...comparison(redis, { shape, subscribers }, ['redis', 'redis-port']),
+    ]),
+  );
+}
+
+function mapTable(): Table {
+  const at = (setup: string, column: string) => numberAt(maps, column, { setup });
+  return [
+    ['a change reaches 50 members of a full mesh', `${at('mesh', 'changeMs')} ms`],
+    ['a change reaches 50 members that use seeds', `${at('seeds', 'changeMs')} ms`],
+    [
+      'a new member fetches 100,000 keys',
+      `${at('state', 'joinMs')} ms, ${at('state', 'joinKb')} kB`,
+    ],
+    ['a member catches up on 100 changed keys after a partition', `${at('state', 'returnKb')} kB`],
+  ];
+}
+
+function idleTable(): Table {
+  const node = (column: string) =>
+    ['serf', 'peer'].map((program) => numberAt(rest, column, { program }));
+  const cluster = (members: number, column: string, factor = 1, decimals = 0) =>
+    ['serf cluster', 'lan mesh with a secret'].map((program) =>
+      formatNumber(factor * medianAt(rest, column, { program, members }), decimals),
+    );
+  const emptyMb = numberAt(rest, 'mb', { program: 'empty' });
+  return [
+    [`MB of memory (an empty Node program takes ${emptyMb})`, ...node('mb')],
+    ['milliseconds from the start to the first message', ...node('firstMessageMs')],
+    ['bytes per second for each of 60 members', ...cluster(60, 'bytesPerS')],
+    ['percent of a core for each of 60 members', ...cluster(60, 'cpu', 100, 2)],
+    ['seconds until 100 members know of a killed one', ...cluster(100, 'killedMs', 0.001, 1)],
+    ['seconds until 100 members know of a frozen one', ...cluster(100, 'frozenMs', 0.001, 1)],
+  ];
+}
+
+/** The tables of the page, by their first headings. */
+const tables = {
+  'workload | NATS': natsTable,
+  '50 processes': gossipsubTable,
+  'memory of a member': memoryTable,
+  'workload | subscribers': redisTable,
+  operation: mapTable,
+  measurement: idleTable,
+};
+
+function withRows(page: string, headings: string, rows: Table): string {
+  const start = `| ${headings} |`.replaceAll('|', '\\|');
+  const table = new RegExp(`(^${start}.*\\n.*\\n)(\\|.*\\n)*`, 'm');
   expect(page).toMatch(table);
+  expect(rows.join(), 'a figure is missing: measure again').not.toContain('?');
   const lines = rows.map((cells) => `| ${cells.join(' | ')} |\n`);
   return page.replace(table, (_, head: string) => head + lines.join(''));
 }
 
-/** The title of a shape, the figures of NATS and Hearsay, and the speeds of some systems. */
-function cellsOf(shape: ShapeName, ...others: string[]): string[] {
-  const figures = ['nats', 'hearsay'].map((system) => {
-    const point = { setup: 'shapes', shape, system };
-    if (shape === 'delay') return `${numberAt(pubsubRows, 'delayMs', point, 2)} ms`;
-    return `${roughlyAt(pubsubRows, 'perS', point)}/s`;
-  });
-  const systems = ['hearsay', 'hearsay with secret', ...others];
-  const speeds = systems.map((system) => speedText(pubsubRows, shape, system));
-  return [shapes[shape].title, ...figures, ...speeds];
+/** Replaces the rest of the line that has this start. */
+function withLine(page: string, start: string, end: string): string {
+  expect(page).toContain(`\n${start}`);
+  return page.replace(/^.+/gm, (line) => (line.startsWith(start) ? start + end : line));
 }
 
-test('performance.md has the headline and the origin of each benchmark: npm run figures', async () => {
+test('performance.md has the figures and the origin of each benchmark: npm run figures', async () => {
   const shared = all[0]?.machine.filter(isShared).join(', ');
-  let page = readFileSync(path, 'utf8');
-  expect(page).toMatch(/^Machine: /m);
-  page = page.replace(/^Machine: .*/m, `Machine: ${shared}.`);
-  for (const { name, benchmark, saved, machine } of all) {
+  let page = withLine(readFileSync(path, 'utf8'), 'Machine: ', `${shared}.`);
+  for (const { name, saved, machine } of all) {
     const own = machine.filter((fact) => !isShared(fact));
     const leftOut = saved.leftOut.map((text) => `without ${text}`);
-    page = withSection(page, {
-      question: benchmark.question,
-      answer: benchmark.conclude(saved.rows).answer,
-      picture: `../benchmarks/${name}.svg`,
-      data: `../benchmarks/${name}.json`,
-      code: `../../packages/bench/src/questions/${name}.ts`,
-      origin: [pluralize(saved.rounds, 'round'), saved.date, ...own, ...leftOut].join(', '),
-    });
+    const origin = [pluralize(saved.rounds, 'round'), ...own, ...leftOut].join(', ');
+    const data = `[data](../benchmarks/${name}.json)`;
+    const code = `[code](../../packages/bench/src/questions/${name}.ts)`;
+    page = withLine(page, `[Chart](../benchmarks/${name}.svg)`, `, ${data}, ${code}: ${origin}.`);
   }
-  const shapeRows = namesIn(shapes).map((name) => [
-    ...cellsOf(name, 'sockets'),
-    `${shapes[name].goal}×`,
-  ]);
-  page = withRows(page, 'shape', shapeRows);
-  // The table of shapes has shown their goals.
-  const others = pubsub.goals.filter(({ name }) => !name.endsWith('against NATS'));
-  const goals = others.map((goal) => {
-    const result = evaluateGoal(goal, pubsubRows);
-    return [goal.name, boundOf(goal), measuredText(result), verdictOf(result).toLowerCase()];
-  });
-  await expect(withRows(page, 'goal', goals)).toMatchFileSnapshot(path);
+  for (const [headings, table] of Object.entries(tables)) page = withRows(page, headings, table());
+  await expect(page).toMatchFileSnapshot(path);
+});
+
+test('no speed on the page comes from a run in which Hearsay lost or reordered messages', () => {
+  const own = [...pubsub, ...redis].filter(
+    ({ setup, system }) => setup !== 'frozen' && /^(hearsay|redis-port)/.test(`${system}`),
+  );
+  expect(own).not.toEqual([]);
+  expect(own.filter((row) => row.lost || row.inGaps || row.disordered)).toEqual([]);
 });
 
 test.each(all)(

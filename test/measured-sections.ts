@@ -1,4 +1,4 @@
-/** The generated part of each section of performance.md and studies.md. */
+/** The generated part of each section of studies.md. */
 import { wrap } from '@hearsay/runtime/cli/wrap';
 
 const lineCharacters = 118;

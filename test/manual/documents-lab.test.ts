@@ -5,6 +5,7 @@
  */
 import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { numberAt } from '@hearsay/studies/rows';
 import { expect, test } from 'vitest';
 import { commandsOf, startsOwnNode } from '../document-blocks.js';
 import { Session } from '../e2e/documents-harness.js';
@@ -100,8 +101,10 @@ const recipes: readonly Recipe[] = [
     command: /^npm run figures$/,
     prepare: (project) => replaceIn(join(project, 'docs/benchmarks/maps.json'), 'quick', 'full'),
     check: (read) => {
-      const { date } = JSON.parse(read('docs/benchmarks/maps.json'));
-      expect(read('docs/reference/performance.md')).toContain(`maps.ts): 1 round, ${date}`);
+      const { rows } = JSON.parse(read('docs/benchmarks/maps.json'));
+      const page = read('docs/reference/performance.md');
+      expect(page).toContain('maps.ts): 1 round');
+      expect(page).toContain(`100,000 keys | ${numberAt(rows, 'joinMs', {})} ms`);
     },
   },
 ];

@@ -4,6 +4,10 @@
  *
  * To compare another system, wrap it as a `System` in systems/, and add it to the table of systems
  * in the benchmark's file. If it must be installed, also name it in installed.ts.
+ *
+ * Within a round, the systems are measured one after another, each in a new process. All processes
+ * inherit Node's flags, so `node --cpu-prof packages/bench/bin/bench.js pubsub` writes a CPU
+ * profile for each of them.
  */
 
 import type { Benchmark } from './benchmark.js';

@@ -77,13 +77,13 @@ export function verdictOf({ figure, isMet, isTie }: GoalResult): string {
   return isTie ? 'TIE' : isMet ? 'MET' : 'MISSED';
 }
 
-export function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
+function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
   const bound =
     'atLeast' in must ? `≥ ${formatDigits(must.atLeast)}` : `≤ ${formatDigits(must.atMost)}`;
   return bound + unit + (wanted === undefined ? '' : ` (${formatDigits(wanted)}${unit})`);
 }
 
-export function measuredText({ goal, figure }: GoalResult): string {
+function measuredText({ goal, figure }: GoalResult): string {
   return figure === undefined ? 'not measured' : formatDigits(figure.median) + goal.unit;
 }
 

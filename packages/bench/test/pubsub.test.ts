@@ -108,9 +108,14 @@ test('the answer names the worst shape beside the best, also if only the secret 
     (row) => (row.shape === 'turns' && row.perS === 200 ? { ...row, perS: 450 } : row),
   );
   expect(pubsub.conclude(rows).answer).toContain(
-    'best shape (one message in each turn) it is 4.50×, and with a secret 4.50×. ' +
+    'best workload (one text per event-loop turn) it is 4.50×, and with a secret 4.50×. ' +
       'In the worst (16 kB messages) it is 2.00×, and with a secret 0.30×.',
   );
+});
+
+test('the answer and the chart leave out the requests, whose comparison is unfair', () => {
+  const { answer, panels } = pubsub.conclude(rowsAfter({ shape: 'requests' }, { perS: 1 }));
+  expect(answer + JSON.stringify(panels)).not.toContain('request');
 });
 
 test('the goals of the 50 processes need no second round', () => {

@@ -32,7 +32,7 @@ function shape(title: string, goal: number, members: number, rest: Partial<Shape
 export const shapes = {
   text: shape('200 texts at a time', 2, 5, { atOnce: 200 }),
   bytes: shape('200 buffers at a time', 2, 5, { atOnce: 200, isText: false }),
-  turns: shape('one message in each turn', 1, 5, { pace: 'turns' }),
+  turns: shape('one text per event-loop turn', 1, 5, { pace: 'turns' }),
   delay: shape('delay of a single message', 1, 5, { pace: 'singly' }),
   burst: shape('a burst of 50,000', 1, 5, { pace: 'burst', atOnce: 50_000 }),
   large: shape('16 kB messages', 1, 5, { bytes: 16_000, isText: false }),

@@ -1,4 +1,10 @@
-/** Shared maps among real processes, through the public API. */
+/**
+ * Shared maps among real processes, through the public API.
+ *
+ * - `mesh` and `seeds`: a time ends when the listener of the last of 50 processes is called.
+ * - `state`: the newcomer's time runs from `createPeer` until `ready()` has resolved. The bytes
+ *   after the partition are all that the three members read, including their new TLS handshakes.
+ */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { medianOf } from '@hearsay/common/averages';

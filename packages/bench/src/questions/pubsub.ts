@@ -1,6 +1,32 @@
 /**
  * Messages and requests as users get them: only public APIs, and a process for each node.
- * docs/reference/performance.md states the method, and systems/pubsub-trials.ts carries it out.
+ * systems/pubsub-trials.ts carries out the method, and measuring/shapes.ts lists the workloads.
+ *
+ * Each message begins with its author and number, so every subscriber checks the order and count.
+ * There are four setups:
+ * - `shapes`: each workload lasts 1.6 s after a warm-up of 1 s, and its time ends when the last
+ *   subscriber has all messages. The delay is the median of 300 single messages, each at its
+ *   slowest subscriber. Requests go to the other members in turn, which echo them.
+ * - `container`: the workloads that need the most memory run again with `containerFlags`.
+ * - `network`: Hearsay's 50 peers find each other through seeds, and gossipsub gets a random graph.
+ *   Four authors take turns sending 200 messages, for 4 s after a warm-up of at least 40 s. Copies
+ *   are all bytes read, with headers and control messages, divided by the bytes delivered. CPU time
+ *   leaves out the seeds. Then each author sends 1 MB.
+ * - `frozen`: one of four subscribers is stopped for 4 s. The publisher's memory is read once a
+ *   second after a garbage collection, and the highest value counts. When the subscriber continues,
+ *   its messages and gaps must add up to what was published.
+ *
+ * The systems do not all do the same work:
+ * - Hearsay awaits its own peer's acceptance. It checks, orders and retains each batch in
+ *   JavaScript, while a broker's client leaves such work to its server. Only Hearsay retains
+ *   messages for a subscriber that reconnects. With Bun, Deno or a Node above 26, each read of a
+ *   socket also makes garbage.
+ * - A broker is one more process on the same cores, and adds a hop. NATS runs without JetStream,
+ *   and its client awaits one `flush` for each group of messages. The Redis client awaits the
+ *   replies, and its server never disconnects a slow subscriber.
+ * - gossipsub has its default settings, awaits its own node's acceptance, and promises no order.
+ *   Like Hearsay without a secret, it neither encrypts nor signs.
+ * - Bare sockets await only their writes, and show the upper limit.
  */
 import { randomBytes } from 'node:crypto';
 import { formatNumber } from '@hearsay/common/number-format';
@@ -32,11 +58,18 @@ const lan = { profile: 'lan', host: '127.0.0.1' } as const;
 const among = (system: string) => ({ setup: 'network', system });
 const oneFrozen = { setup: 'frozen', system: 'hearsay' };
 
+/**
+ * The answer and the chart leave out the requests. The NATS client runs without `noAsyncTraces`, so
+ * it records a stack trace for each request. The speeds and goals of requests thus favor Hearsay.
+ */
+export const comparableShapes = namesIn(shapes).filter((name) => shapes[name].pace !== 'requests');
+
 export const pubsub: Benchmark<Point> = {
   question: 'Publish and subscribe',
   setting:
-    'Public APIs and a process for each node, on loopback. Unless a shape says otherwise, one ' +
-    'publisher sends 100 bytes to four subscribers. The 50 processes run only once.',
+    'Public APIs and a process for each node, on loopback. Unless a workload says otherwise, one ' +
+    'publisher sends 100 bytes to four subscribers. The 50 processes run only once. ' +
+    'Requests are not comparable, because the NATS client records a stack trace for each.',
   varied: ['setup', 'members', 'shape', 'system'],
   derived: ['speed'],
   runsOnce: ({ setup }) => setup === 'network',
@@ -107,14 +140,14 @@ export const pubsub: Benchmark<Point> = {
       ['shapes', 'container', 'network'].every((setup) => isFaultless(rows, { setup, system })),
     );
     const dots = [...ownSystems, 'sockets'].flatMap((system) =>
-      namesIn(shapes).flatMap((shape) =>
+      comparableShapes.flatMap((shape) =>
         rowsWith(table, at(shape, system)).map((row) => ({ ...row, name: shapes[shape].title })),
       ),
     );
     return {
       answer:
         `Hearsay's speed is given as a multiple of NATS's. ` +
-        `In the best shape ${describe(ranked[0])}. In the worst ${describe(ranked.at(-1))}. ` +
+        `In the best workload ${describe(ranked[0])}. In the worst ${describe(ranked.at(-1))}. ` +
         `No member took more than ${peakMb('container')} MB with the heap of a 256 MB container, ` +
         `and ${peakMb('shapes')} MB without a limit. ` +
         `Among 50 processes, the number of deliveries per CPU second is ${perCpuS('hearsay')} ` +
@@ -204,7 +237,7 @@ function withSpeeds(rows: readonly Row[]): Row[] {
 }
 
 /** The median of a system's speed against NATS, such as `1.52×`. */
-export function speedText(rows: readonly Row[], shape: string | undefined, system: string): string {
+function speedText(rows: readonly Row[], shape: string | undefined, system: string): string {
   return `${formatNumber(medianAt(withSpeeds(rows), 'speed', at(shape ?? '', system)), 2)}×`;
 }
 
@@ -213,13 +246,13 @@ function rankedShapes(rows: readonly Row[]): ShapeName[] {
   const table = withSpeeds(rows);
   const speedOf = (shape: ShapeName) =>
     Math.min(...ownSystems.map((system) => medianAt(table, 'speed', at(shape, system))));
-  return namesIn(shapes)
+  return comparableShapes
     .filter((shape) => !Number.isNaN(speedOf(shape)))
     .toSorted((one, other) => speedOf(other) - speedOf(one));
 }
 
 /** The highest of some figures of Hearsay in any shape; NaN if one is missing. */
-function highestOf(rows: readonly Row[], setup: string, columns: readonly string[]): number {
+export function highestOf(rows: readonly Row[], setup: string, columns: readonly string[]): number {
   const own = ownSystems.flatMap((system) => rowsWith(rows, { setup, system }));
   const figures = own.flatMap((row) => columns.map((column) => Number(row[column] ?? Number.NaN)));
   return figures.length === 0 ? Number.NaN : Math.max(...figures);

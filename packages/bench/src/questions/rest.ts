@@ -5,6 +5,10 @@
  *
  * Clusters of three sizes show whether that cost grows. No other program may use the loopback
  * interface meanwhile, because its bytes are counted.
+ *
+ * Members join one at a time, and bytes include all headers. All members share the machine's
+ * processors, which delays the news of a kill in a large cluster. The newest member is killed. The
+ * death of an old one can take longer to detect, because the others dial it again at once.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';

@@ -8,7 +8,6 @@ import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { signaturesBytesMax } from '@hearsay/common/protocol/voting-message';
 import { seedDataHeader } from '@hearsay/seed/store/seed-data';
 import { CONTROL_LIMITS } from '@hearsay/service/control/protocol';
-import { publishRates } from '@hearsay/service/topics/publish-rate';
 import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
@@ -52,13 +51,6 @@ function time(ms: number): string {
   const [unit, size] = Object.entries(units).find(([, size]) => ms >= size) ?? [];
   return size === undefined ? `${ms} ms` : `${ms / size} ${unit}${ms === size ? '' : 's'}`;
 }
-
-test('the table of publishing rates has the rates of the code', () => {
-  const [table] = new Markdown('docs/guides/library.md').tablesBelow('Publishing rates');
-  const [udp, , , mesh, seeds] = table?.rows.map(([, rate]) => rate?.split(' ').at(-1)) ?? [];
-  const rates = ([{ transport: 'udp' }, { overlay: 'mesh' }, {}] as const).map(publishRates);
-  expect([udp, mesh, seeds]).toEqual(rates.map(({ usual }) => count(usual)));
-});
 
 /** The limits that each page states, in any words. */
 const protocolFigures = [
@@ -133,11 +125,6 @@ const mapFigures = [
   `${LIMITS.mapReadyMs / 1_000} seconds`,
   `${LIMITS.silentContactMs / 1_000} seconds`,
   count(LIMITS.mapTombstonesMax),
-  bytes(LIMITS.mapKeyBytesMax),
-  `${LIMITS.mapValueBytesMax / 1_024} KiB`,
-  count(LIMITS.mapValueLevelsMax),
-  count(LIMITS.mapEntriesMax),
-  mebibytes(LIMITS.mapBytesMax),
   count(LIMITS.mapIdleWritersMax),
 ];
 

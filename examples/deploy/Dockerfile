@@ -11,6 +11,7 @@ COPY hearsay-*.tgz /tmp/
 RUN npm install --global --legacy-peer-deps --ignore-scripts /tmp/hearsay-*.tgz
 
 # This is the user "node". Kubernetes needs the number to verify that the user is not root.
+# The file system can be read-only, if /tmp is writable.
 USER 1000:1000
 EXPOSE 7000 9100
 

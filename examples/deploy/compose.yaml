@@ -8,6 +8,8 @@
 #
 # Compose mounts the secret's file with its owner and mode unchanged. The mode 644 lets the
 # container's user read the file, and the folder's mode keeps other users of this machine out.
+# To replace the secret, change the file in place. The containers do not notice an editor that
+# replaces the file.
 services:
   # Docker resolves the name "web" to all replicas. The image's command connects to web:7000.
   web:

@@ -4,6 +4,8 @@
 #   hearsay secret | kubectl create secret generic hearsay --from-file=hearsay=/dev/stdin
 #   kubectl apply --filename kubernetes.yaml
 #   kubectl exec web-0 -- hearsay members
+#
+# Kubernetes can take a minute or more to pass a changed Secret to the pods.
 apiVersion: v1
 kind: Service
 metadata:

@@ -57,6 +57,9 @@ export interface Gap {
   /**
    * An unknown number of messages of any authors may be lost, because the members have forgotten
    * those authors. `author` is then empty, `missed` is 0, and `exact` is false.
+   *
+   * That can happen if thousands of authors, or all other members, have come and gone during a
+   * partition.
    */
   readonly unknown?: true;
   /** The number for each topic, where `''` stands for no topic. It is empty unless `exact`. */
@@ -78,7 +81,7 @@ export interface Loss {
 }
 
 /**
- * A peer neither delivers nor forwards a message after `ignore` or `reject`. After 5 rejected
+ * A peer does not deliver a message to its program after `ignore` or `reject`. After 5 rejected
  * messages it slows their author, and after 10 it disconnects the author if that is a neighbor.
  */
 export type Verdict = 'accept' | 'ignore' | 'reject';
@@ -139,7 +142,7 @@ export interface PublishOptions {
   readonly topic?: string | undefined;
   /**
    * Whether to wait until the recipients confirm the message. Default: only for a large message,
-   * and never in an embedded peer with `profile: 'lan'`.
+   * and never in an embedded peer with `profile: 'lan'`, so that a dead member cannot hold it up.
    */
   readonly receipts?: boolean | undefined;
   /** The longest wait for receipts. Default: 30 s. */

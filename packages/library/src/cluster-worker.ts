@@ -2,6 +2,8 @@
  * A peer with a fixed port in a worker of `node:cluster` or pm2. Whatever only one process can have
  * moves with the worker's port: its name, its other ports and its files. A worker that does not
  * have the given port waits for it to become free, and then keeps it open as an entrance.
+ *
+ * In a shared `dataDir`, a new worker merges the files of ended workers into its own.
  */
 import { hash } from 'node:crypto';
 import type { Server } from 'node:net';

@@ -100,6 +100,9 @@ interface PeerSettings extends NodeSettings {
   /**
    * Running peers to join through, as local ports or `HOST:port`. A host name stands for all of its
    * IPs, and the list may name this peer itself. This peer then registers with no seed.
+   *
+   * A lone peer is not ready if these names have only IPs of the other family (IPv4 or IPv6). The
+   * command then moves to that family unless it has `--host`, but a library peer needs a restart.
    */
   connect: readonly (string | number)[];
   /** Tags in the member list, like `{ role: 'web' }`. Default: none. */
@@ -130,6 +133,8 @@ interface PeerSettings extends NodeSettings {
    * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Default:
    * 1,024. Beyond this number, the oldest is dropped, with a `gap` event. The same happens if all
    * unread messages and the published ones that wait take more than 64 MiB together.
+   *
+   * A full queue drops nothing while the program reads at least 2,000 messages per second.
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
@@ -232,6 +237,9 @@ export interface SharedMap<T = unknown> extends EventEmitter<MapEvents<T>>, Iter
   /**
    * Resolves when this peer has caught up with the other members, or is the first member. Rejects
    * with a `TimeoutError` that gives the reason after 30 seconds without progress.
+   *
+   * A peer with a data file is also ready while no process listens at any of its seeds or at any
+   * address in `connect`.
    */
   ready(): Promise<void>;
   get(key: string): T | undefined;
@@ -287,6 +295,9 @@ export interface ConnectedPeer
  * no loop runs, a message that a listener or handler gets is not queued. Several loops share the
  * messages, so each message goes to one loop. `break` leaves the peer running, and `close` ends a
  * loop after the queued messages.
+ *
+ * Handlers and listeners inherit no `AsyncLocalStorage` context. With `node --enable-source-maps`,
+ * stack traces show the library's TypeScript lines.
  */
 export interface Peer
   extends Node,
@@ -305,6 +316,11 @@ export interface Peer
   /**
    * Subscribes to a topic, or with `{ pattern: 'user:*' }` to all that match. Subscribing again
    * replaces the limits, which a pattern cannot have. Throws a `ConfigError`.
+   *
+   * In a mesh, a message is sent only to subscribers and to members that keep a copy. With seeds,
+   * every peer forwards it. A subscription that replaces another without a pause gets the messages
+   * that were on their way. A peer that is catching up may also get earlier messages, or their gap.
+   * If a topic with a long name loses messages, every pattern gets a gap with `exact: false`.
    */
   subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;
   /**
@@ -318,6 +334,9 @@ export interface Peer
    * Checks each message of another peer on a topic before it is delivered or forwarded. The message
    * is ignored if the validator throws, or takes more than 5 seconds. Undefined removes the
    * validator.
+   *
+   * The peer keeps a refused message, and can forward it marked as refused. A subscriber that has
+   * no other source then gets a gap.
    */
   validate(topic: string, validator: api.Validator | undefined): void;
   /** Sets the one function that answers queries. Undefined removes it, and a second one warns. */
@@ -353,11 +372,19 @@ export interface Peer
   /**
    * Resolves when a member that stays has acknowledged this peer's messages and all changes of the
    * maps so far. Rejects with a `TimeoutError` that counts the rest, or with `CLOSED`.
+   *
+   * For the maps of the only member, its `dataDir` is enough. The call does not wait for programs
+   * that give no acknowledgements, such as versions before 0.1.2, or for short texts without a
+   * topic over UDP.
    */
   flush(options?: HandoverOptions): Promise<void>;
   /**
    * Waits like `flush`, and then closes in any case. If something could not be handed over, the
    * peer emits a `warning`, and the call resolves with the loss.
+   *
+   * The peer also hands over the messages that it holds for others, and rejects the calls of
+   * `publish` that still wait for the rate limit. In a partition, it warns with `HANDOVER_DOUBTFUL`
+   * if it must rely on members that it cannot reach.
    */
   close(options: HandoverOptions): Promise<api.Loss | undefined>;
   close(): Promise<void>;

@@ -1,6 +1,8 @@
 /**
  * Runs the commands of `--on`. A handler gets its events one at a time and in order. Only queries
  * run side by side. They have a limit of their own, so that a slow deployment delays no answer.
+ *
+ * Entries that a peer restores from its data file do not trigger a handler for `change`.
  */
 
 import type { NamedMember, Query, Tags } from '@hearsay/common/api';

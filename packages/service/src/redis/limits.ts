@@ -1,4 +1,4 @@
-/** The limits of the Redis port. docs/guides/redis.md states them for users. */
+/** The limits of the Redis port. docs/guides/production.md states the main ones for users. */
 
 import { LIMITS } from '@hearsay/common/limits';
 

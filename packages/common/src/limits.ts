@@ -602,7 +602,7 @@ export const LIMITS = {
   syncMs: 1_000,
   /** Such round trips with one neighbor that wait for its messages. */
   syncsMax: 1_024,
-  /** Bytes of the list that a node of 29134f90 reads at once. It fits into a connection's queue. */
+  /** Bytes of the list that a node of 0.1.2 reads at once. It fits into a connection's queue. */
   topicListBytesMax: 400_000,
   /** Bytes of memory for the topics of all other members: 300,000 names of 40 characters. */
   topicListsBytesMax: 50_331_648,

@@ -1,5 +1,5 @@
 /**
- * Topic lists as nodes of 29134f90 exchange them. If a list does not fit into a member's record,
+ * Topic lists as nodes of 0.1.2 exchange them. If a list does not fit into a member's record,
  * the record has its hash. Newer members write such records only while an old node is a member. A
  * peer fetches each list once: from the neighbor that sent the record, or else from the member.
  */

@@ -349,7 +349,7 @@ export class Sender {
     return firstBase(this.host.context.runtime, stream, sinceMs, neighbor);
   }
 
-  /** A node of 29134f90 ignores `vague` and `offset`. */
+  /** A node of 0.1.2 ignores `vague` and `offset`. */
   private get isRecent(): boolean {
     return this.channel.understands('forgot');
   }

@@ -59,7 +59,7 @@ const receiptFlag = 2;
 const sameTopicFlag = 4;
 /** This byte alone stands for a message that is left out of an excerpt. */
 const omittedFlag = 8;
-/** A relay of 29134f90 drops a batch with an empty content, so a space stands in for that. */
+/** A relay of 0.1.2 drops a batch with an empty content, so a space stands in for that. */
 const emptyFlag = 16;
 /** The flags, the length of the topic, and the length of the content. */
 const entryBytesMax = 6;

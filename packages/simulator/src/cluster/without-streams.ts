@@ -1,5 +1,5 @@
 /**
- * Makes a simulated peer act like a node of e2d085bd, which floods each message as a line without a
+ * Makes a simulated peer act like a node of 0.1.1, which floods each message as a line without a
  * number. The tests in test/released run the real program of that commit.
  */
 import { Bridge } from '@hearsay/service/compat/bridge';

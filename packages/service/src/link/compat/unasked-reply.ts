@@ -1,5 +1,5 @@
 /**
- * A node of 29134f90 takes only a liveness reply for a sign of life, but does not check whether it
+ * A node of 0.1.2 takes only a liveness reply for a sign of life, but does not check whether it
  * has asked for it. So it gets further replies while its requests or the true replies may wait
  * behind data.
  */

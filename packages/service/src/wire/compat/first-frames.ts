@@ -1,5 +1,5 @@
 /**
- * The frames that every node with the extension `streams` knows. A node of 29134f90 knows no
+ * The frames that every node with the extension `streams` knows. A node of 0.1.2 knows no
  * others, names none in its `hello`, and bans a neighbor that sends any. Never add to this list.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Member records for nodes of e2d085bd, which report a change of any field as an update of the
+ * Member records for nodes of 0.1.1, which report a change of any field as an update of the
  * member. So the newer fields are the value of a first key `version`, which the real one replaces
  * in a parser.
  */
@@ -33,7 +33,7 @@ export function hiddenFieldsIn(json: string): HiddenFields {
 
 /**
  * Whether a member may be sent `Member Probe`, `Member Unreached`, `Request` and `Topics`. It says
- * so by naming its run, which nodes of e2d085bd do not.
+ * so by naming its run, which nodes of 0.1.1 do not.
  */
 export function knowsDirectLines(
   profile: Profile | undefined,

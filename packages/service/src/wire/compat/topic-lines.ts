@@ -1,5 +1,5 @@
 /**
- * The lines in which nodes of e2d085bd get published messages: `Topic` has a text, and `Large`
+ * The lines in which nodes of 0.1.1 get published messages: `Topic` has a text, and `Large`
  * announces a content that travels in blocks. Newer nodes use streams among themselves.
  */
 

@@ -15,6 +15,7 @@ import { codeIn, Markdown, plain } from './markdown.js';
 
 const protocol = new Markdown('docs/reference/protocol.md');
 const extensions = new Markdown('docs/reference/protocol-extensions.md');
+const wire = new Markdown('packages/service/src/wire/README.md');
 const events = new Markdown('docs/reference/log-events.md');
 const security = new Markdown('docs/reference/security.md');
 
@@ -96,8 +97,18 @@ const extensionFigures = [
   count(LIMITS.ownMessagesMax),
   count(LIMITS.ownMessagesPerSecondMax),
   time(LIMITS.shutOutMs),
+  time(LIMITS.shutOutMsMax),
   bytes(LIMITS.wholeFileBytesMax),
   bytes(LIMITS.unprovenReplyBytesMax),
+  count(CONTROL_LIMITS.clientsMax),
+  mebibytes(CONTROL_LIMITS.requestBytesMax),
+  mebibytes(CONTROL_LIMITS.unfinishedBytesMax),
+  count(CONTROL_LIMITS.unreadLinesMax),
+  mebibytes(CONTROL_LIMITS.unreadBytesMax),
+  count(CONTROL_LIMITS.requestsMax),
+];
+
+const wireFigures = [
   mebibytes(LIMITS.contentBytesMax),
   `${LIMITS.contentBytesMax / 2 ** 20} MB`,
   bytes(LIMITS.contentBlockBytes),
@@ -111,15 +122,15 @@ const extensionFigures = [
   `${LIMITS.topicListBytesMax / 1_000} kB`,
   count(LIMITS.topicsMax),
   bytes(LIMITS.profileBytesMax),
-  count(CONTROL_LIMITS.clientsMax),
-  mebibytes(CONTROL_LIMITS.requestBytesMax),
-  mebibytes(CONTROL_LIMITS.unfinishedBytesMax),
-  count(CONTROL_LIMITS.unreadLinesMax),
-  mebibytes(CONTROL_LIMITS.unreadBytesMax),
-  count(CONTROL_LIMITS.requestsMax),
+  count(LIMITS.toldFormerMembersMax),
 ];
 
-const securityFigures = [count(2 * LIMITS.mapTombstonesMax), mebibytes(2 * LIMITS.mapBytesMax)];
+const securityFigures = [
+  count(2 * LIMITS.mapTombstonesMax),
+  `${LIMITS.mapOverfillMax} times`,
+  mebibytes((LIMITS.mapOverfillMax + 1) * LIMITS.mapBytesMax),
+  count(3 * LIMITS.probesMax),
+];
 
 const mapFigures = [
   `${LIMITS.mapReadyMs / 1_000} seconds`,
@@ -129,12 +140,13 @@ const mapFigures = [
 ];
 
 /** The lengths of some fields belong to the format, and are not among the limits. */
-const fieldLengths = ['64 bytes', '88 bytes'];
+const fieldLengths = ['64 bytes'];
 const timeOrSize = /\d[\d,.]* (ms|seconds?|minutes?|hours?|bytes|[kM]i?B)\b/g;
 
 test.each([
   { page: protocol, figures: protocolFigures },
   { page: extensions, figures: extensionFigures },
+  { page: wire, figures: wireFigures },
   { page: events, figures: [] },
   { page: security, figures: securityFigures },
   { page: new Markdown('docs/guides/shared-state.md'), figures: mapFigures },
@@ -158,9 +170,9 @@ test("protocol.md's examples are messages", () => {
   expect(messages.filter((text) => !decodeStandard(text).ok)).toEqual([]);
 });
 
-test("protocol-extensions.md's examples of members and broadcasts are messages", () => {
-  const messages = extensions.blocks
-    .filter(({ section }) => /^### (Members|Broadcasts)$/.test(section))
+test("the examples of the service's lines are messages", () => {
+  const messages = wire.blocks
+    .filter(({ section }) => section !== '## Topic lists')
     .flatMap(({ lines }) => lines)
     .map((line) =>
       line
@@ -170,7 +182,7 @@ test("protocol-extensions.md's examples of members and broadcasts are messages",
         .replace(':id:', `:${'0'.repeat(16)}:`)
         .replace('…', '0'.repeat(64)),
     );
-  expect(messages).toHaveLength(6);
+  expect(messages).toHaveLength(9);
   expect(messages.filter((text) => decodeAgentMessage(text) === undefined)).toEqual([]);
 });
 

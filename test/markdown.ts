@@ -108,6 +108,7 @@ export function documents(): Markdown[] {
   const inDocs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.md'))
     .map((path) => `docs/${path.replaceAll('\\', '/')}`);
-  const paths = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...inDocs.toSorted()];
+  const besideCode = 'packages/service/src/wire/README.md';
+  const paths = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...inDocs.toSorted(), besideCode];
   return paths.map((path) => new Markdown(path));
 }

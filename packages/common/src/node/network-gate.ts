@@ -1,7 +1,8 @@
 /**
  * Keeps networks apart by their names, before a connection carries any message. A node with a name
  * begins each connection that it dials with the greeting `Network:NAME`, and waits for the same
- * line. A node without a name sends no greeting, and answers one with `Network:`.
+ * line. A node without a name sends no greeting, and answers one with `Network:`. A node with a
+ * name that gets no greeting sends its own, and closes the connection.
  *
  * A seed without a name serves the peers of any network. So it repeats any greeting, and its peers
  * answer its liveness requests although it does not greet them.

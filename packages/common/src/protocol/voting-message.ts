@@ -2,6 +2,19 @@
  * The messages between seeds that decide by majority. Each seed dials each other one. It sends
  * votes, certificates and digests over that connection, and gets the answers there. So unsigned
  * messages that need trust come only from an address of config.txt.
+ *
+ * - The greeting `Dead Node:0.0.0.0:1:timestamp:ip:port:Hearsay/1` comes first, without a line end.
+ *   The answer is `Voter Key:fingerprint`, or `Voter Key Refused` if TLS shows a changed key.
+ * - `Vote:ip:port:kind:step:round` ends with a signature, and gets no answer. The round must be
+ *   within `clockSkewMs` of the receiver's clock.
+ * - `Certificate:ip:port:kind:step:round` ends with the signature of each vote. The receiver
+ *   acknowledges a valid removal with `Removal Held:ip:port:step`. It asks for new votes with
+ *   `Renewal Request:ip:port` if too few signatures are from keys that it accepts, for example
+ *   because seeds have restarted with new keys.
+ * - `Digest:sums` has one hexadecimal checksum for each bucket of listed peers. The answer
+ *   `Differences:buckets` requests the certificates in those buckets. Let H be the first 32 bits of
+ *   a text's SHA-256. A peer belongs to the bucket H(`ip:port`) modulo `digestBuckets`, and a
+ *   bucket's checksum is the XOR of H(`ip:port:step`) over its peers.
  */
 import { type Address, type NodeId, parseNodeId } from '../address.js';
 import { type Fingerprint, isFingerprint } from '../fingerprint.js';

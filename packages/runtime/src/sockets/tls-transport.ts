@@ -5,7 +5,11 @@
  *
  * A node may have several secrets, but can show only one certificate. So a client lists the labels
  * of its secrets in the server name, and shows the certificate for the first. The server shows its
- * certificate for the first label that it knows. If the two differ, the client dials once more.
+ * certificate for the first label that it knows. If the two differ, the client dials once more,
+ * with the server's label first. A server name has the form `LABEL.LABEL.hearsay.invalid`.
+ *
+ * A node that refuses a certificate sends `Certificate Refused:REASON`, if both nodes use the ALPN
+ * name `hearsay/1`.
  *
  * Each secret has a TLS server of its own. One server that changed its certificate for each client
  * would keep its first one too, and show whichever type of key the client prefers.

@@ -1,7 +1,8 @@
 /**
  * The format of a peer's data file (`--data-dir`). It begins with one delta that has all lasting
  * entries, and grows by further deltas. A delta counts only with its `end` line, so a crash never
- * leaves half of one.
+ * leaves half of one. That line is `["end",HORIZON]`, and wire/map-delta.ts has the others. Lines
+ * that begin with `#` hold a running checksum and the number of saved changes.
  */
 import type { Limits } from '@hearsay/common/limits';
 import { formatProblem, type Journal, type ParsedJournal } from '@hearsay/common/node/journal';

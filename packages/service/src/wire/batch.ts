@@ -2,6 +2,11 @@
  * A batch holds consecutive messages of one stream. Its bytes are a header line and a body. With
  * TLS the author signs the header, which then has the hash of the body.
  *
+ * The header is `Batch:timestamp:ip:port:run:first:count:sha256`, with an empty hash without TLS.
+ * In the body, each message has a byte of flags, a byte with the topic's length, the topic, a
+ * 32-bit length and the content. A message's ID is the SHA-256 of the stream's name, with the
+ * message's number in the hexadecimal digits 7 to 16.
+ *
  * A message that older versions must get travels in one of their lines: gossip, `Topic` or `Large`.
  * Such a *numbered line* also names its stream and its number, so it is the header of a batch of
  * one message. An *excerpt* is a batch from which the author has left out some messages. It keeps

@@ -1,6 +1,11 @@
 /**
  * A delta is a piece of the shared maps, on the wire and in the data file. Each of its lines is a
- * JSON array. docs/reference/protocol-extensions.md describes them. Reading never throws.
+ * JSON array. Reading never throws.
+ *
+ * - `["writer",NAME,AFTER,LAST,FORGOTTEN]` begins a {@link Part}.
+ * - `[NUMBER,STAMP,MAP,KEY,VALUE]` is a {@link Write}. A deletion has no value, and bytes have
+ *   `"base64"` as a sixth item.
+ * - `["outdated",FIRST,LAST]` says that these earlier writes are replaced or deleted.
  */
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';

@@ -1,6 +1,8 @@
 /**
  * The messages of the extension `streams`. Each is a binary frame that holds one line of JSON. In a
  * `data` frame, a part of a batch follows that line. Decoding never throws.
+ *
+ * A frame begins with the byte 255 and the length of the rest, as a 32-bit big-endian number.
  */
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
@@ -14,12 +16,13 @@ import { type TopicsFrame, topicsFrameChecks } from './topics-frame.js';
 
 export const streamsExtension = 'streams';
 
-/** `ip:port/run` names the stream of one run of one author. */
+/** `ip:port/run` names the stream of one run of one author. `run` has up to six digits. */
 export type StreamKey = string;
 
 /**
- * The sender has the messages from `first` to `last`. If it seeks, it has no source for more. If it
- * has passed, the author has left out messages before `first`, so its earlier notes no longer hold.
+ * The sender has the messages from `first` to `last`. If it seeks, it has no source for more: the
+ * receiver stops sending that stream, and writes a note as soon as it has more. If the sender has
+ * passed, the author has left out messages before `first`, so its earlier notes no longer hold.
  */
 export type Note = readonly [
   stream: StreamKey,
@@ -32,9 +35,13 @@ export type Note = readonly [
 /** The number of messages on each topic, where `''` stands for no topic. */
 export type TopicTotals = readonly (readonly [topic: string, count: number])[];
 
-/** The sender will not name this stream. It is owed if it has grown since the receiver's start. */
+/**
+ * The sender will not name this stream. It is owed if it has grown since the receiver's start. A
+ * receiver that lacks an owed stream reports a gap of unknown size.
+ */
 export type Sample = readonly [stream: StreamKey, last: number, ageMs: number, isOwed: boolean];
 
+/** The first frame on a connection. Of the starts that its fields imply, the earliest counts. */
 export interface Hello {
   readonly type: 'hello';
   /** The time since the sender's start, with and without the time that it may have slept. */
@@ -49,10 +56,11 @@ export interface Hello {
   readonly awaited?: readonly (readonly [NodeId, number])[] | undefined;
   /** The sender asks for no messages from before its start. */
   readonly noHistory?: true | undefined;
-  /** The names of the frames that the sender understands. */
+  /** The names of the frames that the sender understands, such as `data` and `map/push`. */
   readonly frames?: readonly string[];
 }
 
+/** The receiver becomes the sender's source for this stream. */
 export interface Want {
   readonly type: 'want';
   readonly stream: StreamKey;
@@ -77,7 +85,7 @@ export interface Base {
   /** The age of the message before `next`, and that of the stream's first message, if known. */
   readonly ageMs?: number | undefined;
   readonly streamAgeMs?: number | undefined;
-  /** These count the messages before `next`, if the sender knows them all. */
+  /** These count the messages before `next`, if the sender knows them all. They size a gap. */
   readonly totals?: TopicTotals | undefined;
   /** The header of a batch, which proves that the author has come this far. */
   readonly proof?: string | undefined;
@@ -163,9 +171,24 @@ export interface Synced extends Omit<Sync, 'type' | 'version'> {
   readonly next?: number | undefined;
 }
 
-const mapKinds = ['note', 'push', 'missed', 'fetch', 'audit', 'answer', 'unfollow'] as const;
+const mapKinds = [
+  // The checksum, the level, and the last numbers of the writers that have changed.
+  'note',
+  // New writes of one writer.
+  'push',
+  // The sender has left out frames, so the receiver fetches. If the frame names numbers that the
+  // receiver has, it confirms them with a note instead.
+  'missed',
+  // Both requests give the sender's last number of each writer.
+  'fetch',
+  'audit',
+  // All later writes, with the checksum, the level and the horizon.
+  'answer',
+  // The sender gets the pushes of these writers from another neighbor.
+  'unfollow',
+] as const;
 
-/** The lines of a delta of the shared maps follow it. */
+/** The lines of a delta follow it. A peer sends none until its user or a neighbor uses a map. */
 export interface MapFrame {
   readonly type: 'map';
   readonly kind: (typeof mapKinds)[number];
@@ -180,7 +203,7 @@ export interface MapFrame {
 
 export interface Ack {
   readonly type: 'ack';
-  /** The sender has read this many bytes of `base`, `data`, `pass` and `map` frames. */
+  /** Bytes read of `base`, `data`, `pass` and `map` frames, without the first five of each. */
   readonly bytes: number;
   /** So many of those bytes belong to `map` frames. */
   readonly mapBytes?: number | undefined;
@@ -192,7 +215,7 @@ export interface Piece {
   readonly more?: true | undefined;
 }
 
-/** Bytes reach the sender of this frame, which has read so many pieces. */
+/** The sender has read so many pieces. This paces its neighbor, and counts as a sign of life. */
 export interface Read {
   readonly type: 'read';
   readonly pieces: number;
@@ -209,7 +232,10 @@ export interface Intent {
   readonly others?: readonly NodeId[];
 }
 
-/** Requests, answers and receipts follow it, as lines. It has crossed `hops` links. */
+/**
+ * Members relay this frame around a cut link, and it has crossed `hops` links. Requests, answers
+ * and receipts follow it as lines, which their author signs with TLS.
+ */
 export interface Detour {
   readonly type: 'detour';
   readonly from: NodeId;
@@ -225,7 +251,7 @@ export type StreamMessage =
   | { readonly type: 'notes'; readonly notes: readonly Note[] }
   | { readonly type: 'forgot'; readonly streams: readonly Sample[] }
   | Want
-  /** The sender cannot serve a `want` without loss. */
+  /** The sender cannot serve a `want` without loss. It goes on after one with `acceptsLoss`. */
   | { readonly type: 'lacks'; readonly stream: StreamKey }
   | Base
   | End

@@ -2,10 +2,11 @@
  * Frames and lists name a topic by its *key*, which has at most 128 plain characters, because
  * older versions accept no others. So those versions still pass on the messages of all topics.
  *
- * - A plain name is its own key.
- * - The key of another short name holds it in Base64url: `hearsay:t:dXNlckBob21l`.
- * - The key of a long name holds its hash, after `hearsay:T:`. The name itself then begins the
- *   content of each message, and stands beside the key in a list of topics.
+ * - A plain name is its own key, unless it looks like one of the following keys. It begins with a
+ *   letter or digit, and has only those and `. _ : / -`.
+ * - The key of another name of up to 88 bytes holds it in Base64url: `hearsay:t:dXNlckBob21l`.
+ * - The key of a longer name is `hearsay:T:` and the SHA-256 of that Base64url text. The text and a
+ *   space then begin the content of each message. The text also stands beside the key in a list.
  * - A subscription by pattern has such a key too, with `p` or `P` in place of `t` or `T`.
  */
 

@@ -149,7 +149,7 @@ export class AgentCluster extends TestCluster {
     return dialer;
   }
 
-  /** A broadcast as docs/reference/protocol-extensions.md describes it. */
+  /** A broadcast as src/wire/README.md describes it. */
   broadcast(title: string, author: number, number: number, body: object): string {
     const stamp = (this.simulator.wallMs / 1_000).toFixed(3);
     return `${title}:${stamp}:${idAt(author)}:${number}:${JSON.stringify(body)}`;

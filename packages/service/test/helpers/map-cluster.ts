@@ -52,7 +52,7 @@ export class MapCluster extends StreamCluster {
   }
 }
 
-/** The first line of a writer's part, as docs/reference/protocol-extensions.md describes it. */
+/** The first line of a writer's part, as src/wire/map-delta.ts describes it. */
 export function writerRow(
   nonce: string | number,
   after: number,

@@ -1,4 +1,4 @@
-/** The texts of the extension `agent`, as docs/reference/protocol-extensions.md gives them. */
+/** The texts of the extension `agent`, as src/wire/README.md gives them. */
 
 import { decode } from '@hearsay/common/protocol/codec';
 import { expect, test } from 'vitest';

@@ -3,10 +3,11 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { LIMITS } from '@hearsay/common/limits';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
 import { root, scratchFolder } from '../kit/folders.js';
 import { Program } from '../kit/programs.js';
+import { until } from '../kit/until.js';
 import { Markdown } from '../markdown.js';
 import { DailySession } from './control-harness.js';
 
@@ -21,7 +22,7 @@ describe('the peers of the guide', () => {
   async function startPeer(command: string) {
     const running = session.start(command);
     const socket = session.socketOf(Number(/600\d/.exec(command)?.[0]));
-    await vi.waitUntil(() => existsSync(socket));
+    await until(() => existsSync(socket));
     return running;
   }
 

@@ -1,7 +1,7 @@
 /**
  * How a node's log lines look on its standard output. A program that reads a pipe gets the lines of
  * the file. A person at a terminal gets short lines with the local time, typed messages first, and
- * plain words for normal events.
+ * plain words for normal events, and sees a failure only once.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { EventName, LogRecord } from '@hearsay/common/log/records';
@@ -10,6 +10,7 @@ import type { Colors } from '../cli/colors.js';
 import { widthOf } from '../cli/printable.js';
 import type { Screen } from '../cli/terminal.js';
 import type { LogLine } from './line-transport.js';
+import { RepeatFilter } from './repeat-filter.js';
 import { withoutSignature, wordsOf } from './screen-words.js';
 
 const colorNames = { death: 'red', warning: 'yellow', normal: 'cyan' } as const;
@@ -29,6 +30,7 @@ interface ViewOptions {
 export class ScreenView {
   /** The note of the last line, not counting dead reports. */
   private lastNote: string | undefined;
+  private readonly repeats = new RepeatFilter();
 
   constructor(
     private readonly out: Screen['out'],
@@ -40,7 +42,8 @@ export class ScreenView {
     // The Message List that a peer logs at its end would push all other lines off the screen.
     const hidesList = path !== '' && batch.some(({ record }) => record.event === 'stopped');
     return batch.flatMap((line) => {
-      const { record, text } = line;
+      const { record, text, wallMs } = line;
+      if (this.out.isTTY && this.repeats.isRepeat(record, wallMs)) return [];
       const rows = this.out.isTTY
         ? this.forPerson(line, hidesList)
         : [text.replace(`] ${record.event}`, `] ${this.paint(record, record.event)}`)];

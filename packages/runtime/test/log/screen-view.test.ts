@@ -206,3 +206,50 @@ describe('deaths and leaves', () => {
     expect(file[0]).not.toContain('note=');
   });
 });
+
+describe('retries', () => {
+  const lost = { event: 'seed-lost', seed: peer, reason: 'refused', retryMs: 1 } as const;
+  const failed = { event: 'connect-failed', neighbor: peer, reason: 'refused' } as const;
+
+  test.each<[string, (attempt: number) => LogRecord]>([
+    ['a seed that is down', (retryMs) => ({ ...lost, retryMs })],
+    ['a dead address', () => failed],
+    [
+      'a full peer',
+      () => ({ event: 'neighbor-refused', neighbor: peer, reason: 'full', by: peer }),
+    ],
+    [
+      'a peer without TLS',
+      (port) => ({ event: 'handshake-failed', reason: 'no-tls', from: `127.0.0.1:${port}` }),
+    ],
+    ['a repeated vote', (round) => ({ event: 'voted', peer, found: 'alive', step: 1, round })],
+  ])('a terminal shows %s once, but a pipe and the file get each line', async (_, attempt) => {
+    const records = [attempt(1), attempt(2), received(header), attempt(3)];
+    const { screen, file } = await outputOf(records);
+    expect([screen.length, file.length]).toEqual([2, 4]);
+    expect((await outputOf(records, false)).screen).toEqual(file);
+  });
+
+  test('another node, another reason and a failure after a recovery are shown', async () => {
+    const records: LogRecord[] = [
+      lost,
+      { ...lost, seed: from },
+      { ...lost, reason: 'closed' },
+      { event: 'registered', seed: peer, kind: 'hearsay', message: '', from },
+      lost,
+      failed,
+      { event: 'neighbor', neighbor: peer, kind: 'hearsay', dialedBy: 'us', from },
+      failed,
+    ];
+    expect((await outputOf(records)).screen).toHaveLength(records.length);
+  });
+
+  test.each<LogRecord>([
+    { event: 'strike', neighbor: peer, strikes: 1 },
+    { event: 'list', peers: [peer], from },
+    { event: 'registered', peer, kind: 'classic', message: peer, from },
+    { event: 'dead-reported', peer, message: `Dead Node:${peer}:1:${from}`, from },
+  ])('A13, A14: each $event line is shown', async (record) => {
+    expect((await outputOf([record, record])).screen).toHaveLength(2);
+  });
+});

@@ -1,5 +1,5 @@
 // `npm run picture`: draws docs/pictures/network.svg. It runs `npm start` in a terminal, kills a
-// peer, and turns the screen on which a new one joins into SVG. Each text has its own place and
+// peer, and turns a screen with its replacement into SVG. Each text has its own place and
 // length, so that columns stay aligned in any font. Needs `script` (util-linux).
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -27,10 +27,11 @@ const { stdout, stderr, error } = spawnSync('script', ['-qc', terminal, '/dev/nu
   maxBuffer: 2 ** 28,
   env: { ...process.env, TERM: 'xterm-256color' },
 });
-// The first screen with the new peer still has the last words about the dead one. Each screen
-// begins with the cursor's way home.
+// Each screen begins with the cursor's way home.
 const screens = stdout?.split('\x1b[H').map((text) => text.replace('\x1b[J', ''));
-const screen = screens?.find((text) => text.includes(' in place of '));
+const screen = screens?.findLast(
+  (text) => / removed .* connected to /s.test(text) && !text.includes('\x1b[?1049l'),
+);
 if (screen === undefined) {
   process.stderr.write(`picture: no peer was replaced in ${seconds} s\n${error ?? stderr}`);
   process.exit(1);

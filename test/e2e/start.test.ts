@@ -75,6 +75,15 @@ test('with --kill-one a peer dies, is reported, removed and replaced', async () 
   expect(await seedsAreGone()).toBe(true);
 });
 
+test('five peers dial fewer neighbors than they have pairs, and routes are shown', async () => {
+  const run = startLab('--json');
+  await expect.poll(() => run.stderr).toMatch(/ 5 peers · .* took \d hops: \S+ → \S+ → /s);
+  run.child.kill('SIGINT');
+  expect(await run.ended).toBe(0);
+  const logs = JSON.parse(run.stdout).logs.map((log: string) => readFileSync(join(folder, log)));
+  expect(logs.join().match(/(?<=neighborsMin=)\d+/g)).toEqual(['1', '2', '2', '2', '2']);
+});
+
 test('with --transport tls all connections are encrypted, and the network forms', async () => {
   const run = startLab('--transport', 'tls', '--peers', '2', '--json');
   await expect.poll(() => run.stderr).toMatch(/ 2 peers · messages [1-9]/);

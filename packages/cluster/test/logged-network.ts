@@ -38,7 +38,7 @@ export class LoggedNetwork {
     const role = port < 6_000 ? 'seed' : 'peer';
     const entry: LogEntry = { wallMs: startMs + ms, role, address: addressAt(port), record };
     this.network.apply(entry);
-    const notice = noticeFor(entry);
+    const notice = noticeFor(entry, this.network.isMesh);
     if (notice !== undefined) this.notices.push(notice);
   }
 

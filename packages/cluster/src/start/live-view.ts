@@ -7,8 +7,9 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable } from '@hearsay/runtime/cli/printable';
 import type { LineStream } from '@hearsay/runtime/cli/progress-line';
-import type { NetworkState } from '../state/network-state.js';
+import type { LocalNode, NetworkState } from '../state/network-state.js';
 import type { Notice } from './notice.js';
+import { NoticeBoard } from './notice-board.js';
 import { formatRatio } from './summary.js';
 import { NodeTables, sortByPort } from './tables.js';
 
@@ -18,6 +19,8 @@ export interface LiveSnapshot {
   readonly nowMs: number;
   readonly startedMs: number;
   readonly logDir: string;
+  /** Recent routes of messages, the oldest first. */
+  readonly routes?: readonly Notice[];
   /** The last lines of the screen, which say for example how to end the network. */
   readonly hint?: string;
 }
@@ -31,9 +34,10 @@ export interface LiveView {
   close?(): void;
 }
 
-/** This many events are shown even if that costs rows of peers. */
-const noticesMin = 2;
-const noticesMax = 8;
+/** The title of the table and five peers. Blank lines give way to these rows. */
+const peerRowsMin = 6;
+/** A lower terminal shows only the newest route. */
+const allRoutesRows = 30;
 /** On narrower terminals, events omit the IP that all nodes share. */
 const fullAddressesWidth = 110;
 /** The size of a terminal that does not report one. */
@@ -48,7 +52,7 @@ const clearBelow = '\x1b[J';
 
 /** Uses the alternate screen, so that the previous contents come back at the end. */
 export class TerminalView implements LiveView {
-  private readonly notices: Notice[] = [];
+  private readonly notices = new NoticeBoard();
   private isOnScreen = false;
   private isClosed = false;
 
@@ -58,10 +62,7 @@ export class TerminalView implements LiveView {
   ) {}
 
   addNotice(notice: Notice): void {
-    this.notices.push(notice);
-    // Log lines arrive slightly later than this program's own notices.
-    this.notices.sort((a, b) => a.wallMs - b.wallMs);
-    if (this.notices.length > noticesMax) this.notices.shift();
+    this.notices.add(notice);
   }
 
   refresh(snapshot: LiveSnapshot): void {
@@ -93,6 +94,7 @@ export class TerminalView implements LiveView {
 const summaryIntervalMs = 5_000;
 
 export class PlainTextView implements LiveView {
+  private lastRoute: Notice | undefined;
   private lastSummaryMs: number | undefined;
 
   constructor(private readonly out: Pick<LineStream, 'write'>) {}
@@ -101,9 +103,12 @@ export class PlainTextView implements LiveView {
     this.out.write(`${formatTimeOfDay(notice.wallMs)} ${printable(notice.text)}\n`);
   }
 
-  refresh({ network, nowMs, startedMs }: LiveSnapshot): void {
+  refresh({ network, nowMs, startedMs, routes }: LiveSnapshot): void {
     this.lastSummaryMs ??= startedMs;
     if (nowMs - this.lastSummaryMs < summaryIntervalMs) return;
+    const route = routes?.at(-1);
+    if (route !== undefined && route !== this.lastRoute) this.addNotice(route);
+    this.lastRoute = route;
     this.lastSummaryMs = nowMs;
     const peers = network.runningPeers();
     const lists = peers.map((peer) => peer.counters.messageList);
@@ -118,12 +123,13 @@ export class PlainTextView implements LiveView {
 }
 
 /**
- * Renders one screen: totals, seeds, peers, recent events and hints. No line is wider than the
- * terminal, and there are no more lines than it has rows. The rows of peers are cut last.
+ * Renders one screen: totals, seeds, peers, routes, events and hints. No line is wider than the
+ * terminal, and there are no more lines than it has rows. If rows are scarce, older events go
+ * first, then removed peers, then all but a few peers, then blank lines, and at last the hints.
  */
 export function renderLiveView(
   snapshot: LiveSnapshot,
-  notices: readonly Notice[],
+  notices: NoticeBoard,
   style: TerminalStyle,
   rows: number,
 ): string[] {
@@ -132,19 +138,31 @@ export function renderLiveView(
   const footer = footLines(snapshot, columns, tables).map((line) =>
     colors.dim(clip(line, columns)),
   );
-  const freeRows = rows - above.length - footer.length - 2;
-  const peerRows = Math.max(2, freeRows - Math.min(noticesMin, notices.length));
-  const hidden = peerLines.length - peerRows + 1;
-  if (hidden > 1)
-    peerLines.splice(-hidden, hidden, clip(`… and ${pluralize(hidden, 'more peer')}`, columns));
-  const noticeRows = Math.min(noticesMax, notices.length, Math.max(0, freeRows - peerLines.length));
-  const noticeLines = notices.slice(notices.length - noticeRows).map(({ wallMs, tone, text }) => {
+  const lineOf = ({ wallMs, tone, text }: Notice) => {
     const said =
       columns < fullAddressesWidth ? text.replaceAll(/\S+:\d+/g, tables.shortName) : text;
     const line = clip(`${formatTimeOfDay(wallMs)} ${said}`, columns);
     return tone === 'plain' ? line : tone === 'bad' ? colors.yellow(line) : colors.green(line);
-  });
-  return [...above, ...peerLines, '', ...noticeLines, '', ...footer].slice(0, rows);
+  };
+  const { network, routes = [] } = snapshot;
+  const routeLines =
+    rows < allRoutesRows || routes.length === 0
+      ? routes.slice(-1).map(lineOf)
+      : [...routes.map(lineOf), ''];
+  const freeRows = rows - above.length - routeLines.length - footer.length - 2;
+  const peerRows = Math.max(peerRowsMin, freeRows - notices.rowsWanted);
+  const isPresent = (peer: LocalNode) => network.stateOf(peer) !== 'removed';
+  const table =
+    peerLines.length <= peerRows
+      ? peerLines
+      : tables.peerLines([...network.peers.values()].filter(isPresent));
+  const hidden = table.length - peerRows + 1;
+  if (hidden > 1)
+    table.splice(-hidden, hidden, clip(`… and ${pluralize(hidden, 'more peer')}`, columns));
+  const events = notices.select(Math.max(notices.rowsWanted, freeRows - table.length));
+  const lines = [...above, ...table, '', ...routeLines, ...events.map(lineOf), '', ...footer];
+  while (lines.length > rows && lines.includes('')) lines.splice(lines.indexOf(''), 1);
+  return lines.slice(0, rows);
 }
 
 /** Renders the table of peers, and what stands above it: the title, the totals and the seeds. */

@@ -13,10 +13,17 @@ export interface Notice {
   /** The tone is `bad` if a node or connection is missing, and `good` if one has been added. */
   readonly tone: 'good' | 'bad' | 'plain';
   readonly text: string;
+  /** The step in the handling of a death, with the dead peer. Several nodes take the same step. */
+  readonly deathStep?: `${'report' | 'removal'} of ${string}`;
+  /** Whether a retry has failed in the same way as before. A terminal leaves it out. */
+  readonly isRepeat?: boolean;
 }
 
 /** Returns undefined for entries that are not shown. */
-export function noticeFor({ role, address, record, wallMs }: LogEntry): Notice | undefined {
+export function noticeFor(
+  { role, address, record, wallMs }: LogEntry,
+  isMesh: boolean,
+): Notice | undefined {
   const node = `${role} ${address}`;
   const said = (tone: Notice['tone']) => (act: string) => ({
     wallMs,
@@ -47,16 +54,25 @@ export function noticeFor({ role, address, record, wallMs }: LogEntry): Notice |
     case 'neighbor':
       // Both ends log it; only the dialing end's entry is shown.
       return record.dialedBy === 'us' ? good(`connected to ${record.neighbor}`) : undefined;
-    case 'neighbor-lost':
-      return bad(`lost neighbor ${record.neighbor} (${record.reason})`);
+    case 'neighbor-lost': {
+      const lost = bad(`lost neighbor ${record.neighbor} (${record.reason})`);
+      // A mesh has no seeds, so its peers remove a dead peer themselves.
+      return isMesh ? { ...lost, deathStep: `removal of ${record.neighbor}` } : lost;
+    }
     case 'strike':
       // Later strikes only repeat the first, and a report follows them.
       return record.strikes === 1 ? bad(`got no answer from ${record.neighbor}`) : undefined;
     case 'dead-reported':
       if (role === 'seed') return undefined;
-      return bad(`reported ${record.peer} as dead to ${(record.seeds ?? []).join(' ')}`);
+      return {
+        ...bad(`reported ${record.peer} as dead to ${(record.seeds ?? []).join(' ')}`),
+        deathStep: `report of ${record.peer}`,
+      };
     case 'removed':
-      return bad(`removed ${record.peer} (${record.reason})`);
+      return {
+        ...bad(`removed ${record.peer} (${record.reason})`),
+        deathStep: `removal of ${record.peer}`,
+      };
     case 'report-refused':
       return bad(`rejected a report about ${record.peer} (${record.reason})`);
     case 'own-key-refused':

@@ -9,7 +9,8 @@
 
 import { once } from 'node:events';
 import { relative, resolve } from 'node:path';
-import { portMax } from '@hearsay/common/address';
+import { type NodeId, portMax } from '@hearsay/common/address';
+import type { LogEntry } from '@hearsay/common/log/log-line';
 import {
   choice,
   count,
@@ -26,15 +27,19 @@ import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { RepeatFilter } from '@hearsay/runtime/log/repeat-filter';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { webOptions } from '@hearsay/web/web-options';
 import { portState } from '../ports/port-state.js';
 import { LocalCluster, loopbackIp, type StartError } from '../processes/local-cluster.js';
+import type { NodeProcess } from '../processes/node-process.js';
 import type { LocalNode, NetworkState } from '../state/network-state.js';
 import { type LiveView, PlainTextView, renderTables, TerminalView } from './live-view.js';
 import { type Notice, noticeFor } from './notice.js';
 import { type PreflightResult, portTakenMessage, preflight } from './preflight.js';
+import { Routes } from './routes.js';
+import { neighborsMinFor } from './sparse-graph.js';
 import { formatSummary, summarizeNetwork } from './summary.js';
 
 export const startOptions = {
@@ -127,6 +132,10 @@ class LiveNetwork {
   /** This is undefined until all nodes have started. */
   private endsMs: number | undefined;
   private readonly replacedPeers = new WeakSet<LocalNode>();
+  private readonly routes = new Routes();
+  private readonly repeats = new WeakMap<NodeProcess, RepeatFilter>();
+  /** The first peer, or the peer that has taken its place. */
+  private firstPeer: NodeId | undefined;
   private isReplacing = false;
   /** Whether the mesh was complete at the last tick. */
   private wasComplete = false;
@@ -149,7 +158,7 @@ class LiveNetwork {
     this.cluster = new LocalCluster(
       { config: checked.config, logDir, peers, overlay },
       {
-        onEntry: (entry) => this.show(noticeFor(entry)),
+        onEntry: (entry, node) => this.showEntry(entry, node),
         onStderr: (line) => this.notify('bad', line),
         onExit: ({ role, address, exit }) => {
           const how = exit?.signal
@@ -219,12 +228,11 @@ class LiveNetwork {
     const seedFlags = [...this.commonFlags, '--decide', decide];
     const error = await this.cluster.startSeeds(this.checked.seeds, seedFlags);
     if (error !== undefined) return error;
-    // The first peer of a mesh starts alone, since the others join through it.
-    for (const count of this.network.isMesh ? [1, peers - 1] : [peers]) {
-      const started = await this.startPeers(count);
-      if (!started.ok) return started.error;
-    }
-    return undefined;
+    if (peers === 0) return undefined;
+    // The first peer starts alone. It may have other flags, and a mesh is joined through it.
+    const first = await this.startPeers(1, true);
+    const started = first.ok ? await this.startPeers(peers - 1, false) : first;
+    return started.ok ? undefined : started.error;
   }
 
   /** Literal messages name no ports. Linux and Windows have all loopback IPs, but macOS has one. */
@@ -241,7 +249,7 @@ class LiveNetwork {
     return ['--quiet', '--status-interval', '1s', ...wireFlags];
   }
 
-  private startPeers(count: number) {
+  private async startPeers(count: number, isFirst: boolean) {
     const [gossip, messages, liveness] = timings[this.options.timing];
     const [member] = this.network.runningPeers();
     const flags = [
@@ -259,7 +267,11 @@ class LiveNetwork {
     const portFrom =
       port + (port + 2 * peerPortOffset > portMax ? -peerPortOffset : peerPortOffset);
     flags.push('--liveness-interval', liveness);
-    return this.cluster.startPeers(count, { ip, portFrom, hasOwnIps }, flags);
+    const neighborsMin = neighborsMinFor(this.options.peers, isFirst);
+    if (neighborsMin !== undefined) flags.push('--neighbors-min', `${neighborsMin}`);
+    const started = await this.cluster.startPeers(count, { ip, portFrom, hasOwnIps }, flags);
+    if (isFirst && started.ok) this.firstPeer = started.value[0]?.address;
+    return started;
   }
 
   private tick(): void {
@@ -270,7 +282,8 @@ class LiveNetwork {
     if (!this.isReplacing) void this.replaceDeadPeer(nowMs);
     const lines = [...defaultSeedLines(this.checked, options), ...this.pageLines];
     const hint = [...lines, this.hint(nowMs)].join('\n');
-    this.view.refresh({ network, nowMs, startedMs, logDir, hint });
+    this.routes.sample(nowMs);
+    this.view.refresh({ network, nowMs, startedMs, logDir, hint, routes: this.routes.latest });
   }
 
   /** Announces it when the mesh first forms, and again after each death. */
@@ -313,11 +326,21 @@ class LiveNetwork {
     if (dead === undefined) return;
     this.replacedPeers.add(dead);
     this.isReplacing = true;
-    const started = await this.startPeers(1);
+    const started = await this.startPeers(1, dead.name === this.firstPeer);
     this.isReplacing = false;
     const place = `in place of ${dead.name}`;
     if (started.ok) this.notify('good', `started peer ${started.value[0]?.address} ${place}`);
     else this.notify('bad', `could not start a peer ${place} (${started.error.code})`);
+  }
+
+  private showEntry(entry: LogEntry, node: NodeProcess): void {
+    const { isMesh } = this.network;
+    if (!isMesh) this.routes.add(entry);
+    const repeats = this.repeats.get(node) ?? new RepeatFilter();
+    this.repeats.set(node, repeats);
+    const isRepeat = repeats.isRepeat(entry.record, entry.wallMs);
+    const notice = noticeFor(entry, isMesh);
+    if (notice !== undefined) this.show({ ...notice, isRepeat });
   }
 
   private notify(tone: Notice['tone'], text: string): void {
@@ -325,8 +348,8 @@ class LiveNetwork {
   }
 
   /** What happens during the shutdown is not shown. */
-  private show(notice: Notice | undefined): void {
-    if (notice !== undefined && !this.cluster.isEnding) this.view.addNotice(notice);
+  private show(notice: Notice): void {
+    if (!this.cluster.isEnding) this.view.addNotice(notice);
   }
 
   private printStartError({ code, node, stderr }: StartError): number {

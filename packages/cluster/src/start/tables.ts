@@ -36,7 +36,7 @@ export class NodeTables {
     node.startsWith(this.sharedPrefix) ? node.slice(this.sharedPrefix.length) : node;
 
   seedLines(): string[] {
-    return this.format('seed', shrinkOrders.seeds, {
+    return this.format('seed', this.network.seeds.values(), shrinkOrders.seeds, {
       peers: this.nodeList('registered peers', 'peers', ({ open }) => [...open.listed.keys()]),
       registrations: [counter('registrations'), undefined],
       reports: [counter('reports'), undefined],
@@ -45,11 +45,11 @@ export class NodeTables {
     });
   }
 
-  peerLines(): string[] {
+  peerLines(peers: Iterable<LocalNode> = this.network.peers.values()): string[] {
     const { isMesh } = this.network;
     const strikesOf = ({ open }: LocalNode) =>
       [...open.strike].map(([name, { count = 1 }]) => `${this.shortName(name)}:${count}`).join(' ');
-    return this.format('peer', isMesh ? shrinkOrders.mesh : shrinkOrders.peers, {
+    return this.format('peer', peers, isMesh ? shrinkOrders.mesh : shrinkOrders.peers, {
       ...(isMesh ? this.meshColumns() : this.rankedColumns()),
       made: [counter('made'), undefined],
       received: [counter('received'), counter('received', 'recv')],
@@ -100,10 +100,15 @@ export class NodeTables {
   }
 
   /** Puts the columns that both tables have around those of one role. */
-  private format(role: 'seed' | 'peer', shrinkOrder: string, own: Columns<LocalNode>): string[] {
+  private format(
+    role: 'seed' | 'peer',
+    shown: Iterable<LocalNode>,
+    shrinkOrder: string,
+    own: Columns<LocalNode>,
+  ): string[] {
     const { network, logDir } = this;
     const { columns: width, colors } = this.style;
-    const nodes = sortByPort((role === 'seed' ? network.seeds : network.peers).values());
+    const nodes = sortByPort(shown);
     const states = nodes.map((node) => network.stateOf(node));
     const columns: Columns<LocalNode> = {
       node: [

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
 import { PlainTextView, renderLiveView, TerminalView } from '../../src/start/live-view.js';
+import { NoticeBoard } from '../../src/start/notice-board.js';
 import { formatSummary, summarizeNetwork } from '../../src/start/summary.js';
 import { addressAt, LoggedNetwork, startMs } from '../logged-network.js';
 
@@ -19,10 +20,16 @@ function formedNetwork(peerCount = 5): LoggedNetwork {
 }
 
 function render(logged: LoggedNetwork, columns: number, rows = 24, colors = noColors): string[] {
-  const { network, notices } = logged;
+  const { network } = logged;
   const times = { nowMs: startMs + 65_000, startedMs: startMs };
   const snapshot = { network, ...times, logDir: 'logs', hint: 'Ctrl-C ends it' };
-  return renderLiveView(snapshot, notices, { columns, colors }, rows);
+  return renderLiveView(snapshot, boardOf(logged), { columns, colors }, rows);
+}
+
+function boardOf({ notices }: LoggedNetwork): NoticeBoard {
+  const board = new NoticeBoard();
+  for (const notice of notices) board.add(notice);
+  return board;
 }
 
 test('a wide terminal shows registrations, neighbors, counters and log files', () => {
@@ -240,4 +247,49 @@ test('without a terminal, each event is a line, followed by regular summaries', 
   expect(lines).toHaveLength(3);
   expect(lines[1]).toMatch(/5 peers · messages 6170 · received 493825 .* seen 4 · strikes 0/);
   expect(fake.text).not.toContain('\x1b');
+});
+
+test.each([
+  [5, 24],
+  [5, 40],
+  [30, 24],
+])('with %i peers in %i rows, the report and the removal outlast later events', (peers, rows) => {
+  const logged = formedNetwork(peers);
+  const routes = [{ wallMs: startMs, tone: 'plain', text: 'a route' }] as const;
+  for (let port = 6002; port < 6008; port += 1) {
+    const [peer, ms] = [addressAt(port), port * 100];
+    logged.network.recordExit(peer, 'killed', startMs + ms);
+    logged.write(ms, 6001, { event: 'dead-reported', peer, message: '', seeds: [] });
+    for (const seed of [5001, 5002, 5003])
+      logged.write(ms, seed, { event: 'removed', peer, reason: 'reported', listed: 4 });
+    logged.startPeer(port + peers - 1);
+    for (let count = 0; count < 50; count += 1) logged.connect(ms + 1, port + peers - 1, 6001);
+  }
+  const snapshot = {
+    ...snapshotOf(logged, 0),
+    routes,
+    hint: 'no config\nto join\nbrowser\nCtrl-C',
+  };
+  const lines = renderLiveView(snapshot, boardOf(logged), { columns: 80, colors: noColors }, rows);
+  const text = lines.join('\n');
+  expect(text).toMatch(/a route.*removed 6006.*reported 6007.*removed 6007.*connected.*Ctrl-C$/s);
+  expect(text.includes('more peers')).toBe(peers > 5);
+  expect(lines).toHaveLength(rows);
+});
+
+test('in a mesh, the loss of a dead neighbor outlasts later events', () => {
+  const logged = new LoggedNetwork([], [6001, 6002]);
+  logged.loseNeighbor(0, 6001, 6002);
+  for (let ms = 0; ms < 50; ms += 1) logged.connect(ms, 6003, 6001);
+  expect(render(logged, 80).join('\n')).toContain('lost neighbor');
+});
+
+test('a repeated failure reaches a pipe, but not a terminal', () => {
+  const [terminal, pipe] = [createTerminal(80, 24), createTerminal(80, 24)];
+  for (const view of [new TerminalView(terminal, noColors), new PlainTextView(pipe)]) {
+    view.addNotice({ wallMs: startMs, tone: 'bad', text: 'lost seed', isRepeat: true });
+    view.refresh(snapshotOf(formedNetwork(), 0));
+  }
+  expect(terminal.text).not.toContain('lost seed');
+  expect(pipe.text).toContain('lost seed');
 });

@@ -16,17 +16,15 @@ export const helpLines: readonly string[] = [
   'any text         sends it to the network (// for a text that begins with /)',
   '/peers           neighbors with their strikes, and other known peers',
   '/seeds           seeds, and whether this peer is registered there',
-  '/ml              message list: hash, message, sender, receivers (also in the log)',
+  '/ml              Message List: hash, message, sender, receivers',
   '/search NAME     finds the peers that have a file',
   '/get NAME        fetches a file into the folder that this peer shares',
   '/files           shared files, and other peers that share',
   '/log             path of the log file',
-  '/forget IP:PORT  forgets the key known for an address, so that a new one is accepted',
-  '/leave           says goodbye to the seeds and the neighbors, and ends',
+  '/forget IP:PORT  forgets the key of an address, so that a new one is accepted',
+  '/leave           says goodbye to the network, and ends',
   '/quit            ends at once, like Ctrl-C: other peers see a crash',
 ];
-
-const commandNames = ['/help', ...helpLines.flatMap((line) => /^\/\w+/.exec(line) ?? [])];
 
 /** Joiners, soft hyphens and the like do not count as visible. */
 const visibleCharacter = /[^\s\p{Default_Ignorable_Code_Point}]/u;
@@ -34,8 +32,10 @@ const visibleCharacter = /[^\s\p{Default_Ignorable_Code_Point}]/u;
 /**
  * Bidirectional control characters are removed, and other control characters become spaces. Never
  * throws.
+ *
+ * @param help the lines of the commands that may be suggested for an unknown one.
  */
-export function parseCommand(line: string): ConsoleCommand {
+export function parseCommand(line: string, help = helpLines): ConsoleCommand {
   const text = line
     .replace(controlCharacterPattern, (character) =>
       /\p{Bidi_Control}/u.test(character) ? '' : ' ',
@@ -56,5 +56,6 @@ export function parseCommand(line: string): ConsoleCommand {
   const kind = withoutArgument.find((name) => `/${name}` === text.toLowerCase());
   if (kind !== undefined) return { kind };
   const [, word = ''] = /^\/\s*(\S*)/.exec(text.toLowerCase()) ?? [];
+  const commandNames = ['/help', ...help.flatMap((row) => /^\/\w+/.exec(row) ?? [])];
   return { kind: 'unknown', name: text, suggestions: suggestNames(`/${word}`, commandNames) };
 }

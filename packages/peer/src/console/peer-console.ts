@@ -35,8 +35,20 @@ export class PeerConsole {
   ) {}
 
   handleLine(line: string): void {
-    const lines = this.run(parseCommand(line));
+    const lines = this.run(parseCommand(line, this.help()));
     if (lines.length > 0) this.parts.context.runtime.print(lines);
+  }
+
+  /** Leaves out the commands that have nothing to work on in this peer's network. */
+  private help(): string[] {
+    const { context, discovery, variants } = this.parts;
+    const useless = [
+      ...(discovery.usesSeeds ? [] : ['/seeds']),
+      ...(variants.files ? [] : ['/search', '/get', '/files']),
+      ...(context.settings.transport === 'tls' ? [] : ['/forget']),
+      ...(this.logFile ? [] : ['/log']),
+    ];
+    return helpLines.filter((line) => !useless.some((name) => line.startsWith(`${name} `)));
   }
 
   /** @returns the lines to print. */
@@ -45,7 +57,7 @@ export class PeerConsole {
       case 'gossip':
         return this.sendMessage(command.text);
       case 'help':
-        return helpLines;
+        return this.help();
       case 'seeds':
         return this.parts.discovery.describe();
       case 'peers':

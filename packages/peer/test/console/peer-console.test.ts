@@ -63,7 +63,9 @@ describe('console commands', () => {
 
   test('/help, /log and unknown commands are answered, empty lines are not', () => {
     const { printedFor } = peerWithConsole();
-    expect(printedFor('/help')).toEqual(helpLines);
+    expect(printedFor('/help')).toEqual(
+      helpLines.filter((line) => /^(any|\/(peers|seeds|ml|leave|quit)) /.test(line)),
+    );
     expect(printedFor('/log')).toEqual(['there is no log file']);
     expect(printedFor('/dance')).toEqual(['unknown command /dance. /help lists all commands']);
     const guess = 'Did you mean /peers?';
@@ -265,4 +267,13 @@ test('A4: pending lists are logged before the process ends', () => {
   ]);
   expect(lastRecordOf(peer, 'union')?.peers).toEqual(['127.0.0.1:7001', '127.0.0.1:7002']);
   expect(peer.records.at(-1)?.record).toEqual({ event: 'stopped', reason: 'SIGTERM' });
+});
+
+test('in an encrypted mesh, /help and the suggestions have /forget, but no seeds or files', () => {
+  const cluster = new TestCluster({ transport: 'tls', peer: { transport: 'tls' } });
+  const peer = cluster.startInMesh(6001);
+  for (const line of ['/help', '/seed']) peer.type(line);
+  cluster.simulator.run({ forMs: 0 });
+  expect(peer.printed.join()).toContain('/forget');
+  expect(peer.printed.join()).not.toMatch(/seeds|\/search|\/get|\/files/);
 });

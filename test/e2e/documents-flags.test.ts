@@ -1,7 +1,6 @@
 /**
- * docs/reference/commands.md is made from the programs' own `--help` (`npm run cli-docs` rewrites
- * it). Every flag in a document exists, and every command in a document or a help can be typed as
- * it stands.
+ * Every flag in a document exists, and every command in a document or a help can be typed as it
+ * stands. `npm run cli-docs` updates the list of flags in docs/reference/commands.md.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,41 +56,14 @@ function flagsOf(help: string): string[] {
   return flags.filter((flag) => flag !== '--help' && flag !== '--version') as string[];
 }
 
-/** The commands that a program's help lists. */
-function commandsOf(program: string): string {
-  const help = programs.find(({ words }) => words.join(' ') === program)?.help ?? '';
-  const [, list = ''] = /\nCommands:\n(.*?)\n\n/s.exec(help) ?? [];
-  const names = list.match(/(?<=^ {2})[a-z-]+/gm) ?? [];
-  if (names.length === 0) throw new Error(`the help of ${program} lists no commands`);
-  return inCodeFont(names);
-}
-
-function inCodeFont(names: readonly string[]): string {
-  return names.map((name) => `\`${name}\``).join(', ');
-}
-
-const commandsPage = `# Commands
-
-Every command explains itself. Add \`-h\` for its common options, or \`--help\` for all.
-
-| after | commands |
-| --- | --- |
-| \`hearsay\` | ${commandsOf('hearsay')} |
-| \`hearsay peer\` | ${inCodeFont(peerCommands)} |
-| \`hearsay map\` | ${commandsOf('hearsay map')} |
-| \`hearsay course\` | ${commandsOf('hearsay course')} |
-| \`hearsay lab\` | ${commandsOf('lab')} |
-
-- Times are written \`500ms\`, \`5s\` or \`2m\`. A number without a unit means seconds.
-- Every option has an environment variable. For example, \`HEARSAY_LOG_DIR\` sets \`--log-dir\`. If
-  both are given, the option wins. An empty variable counts as not set. Only \`hearsay peer\` reads
-  \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`.
-- With npm, options follow two dashes, as in \`npm start -- --peers 8\`.
-- \`npm start\` and \`hearsay start\` both run \`hearsay lab start\`.
-`;
-
-test('commands.md lists every command; `npm run cli-docs` rewrites it', async () => {
-  await expect(commandsPage).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
+test('commands.md names the flags that take milliseconds; `npm run cli-docs` updates it', async () => {
+  const path = join(root, 'docs/reference/commands.md');
+  const flags = new Set(programs.flatMap(({ help }) => help.match(/--[a-z-]+(?= <MS>)/g) ?? []));
+  const list = [...flags].map((flag) => `\`${flag}\``).join(', ');
+  const page = readFileSync(path, 'utf8');
+  const listed = /(?<=The exception is ).+(?=, which)/;
+  expect(page).toMatch(listed);
+  await expect(page.replace(listed, list)).toMatchFileSnapshot(path);
 });
 
 /** All that stands in code font or in a block, a line each; YAML and pm2 have other flags. */
@@ -130,7 +102,9 @@ function callOf(command: string): string | undefined {
   if (script === 'bench') return `bench ${words}`;
   if (script === 'example:datagram') return `lab graph ${words}`;
   if (script !== undefined) return `lab ${script} ${words}`;
-  const called = /^(?:npx --no-install |(?:npx )?(?=hearsay))(.+)$/.exec(command)?.[1];
+  const called = /^(?:npx --no-install |(?:npx )?(?=hearsay|seed|peer|lab))(.+)$/.exec(
+    command,
+  )?.[1];
   return called?.replace(/^hearsay start/, 'lab start').replace(/^hearsay (?=seed|peer|lab)/, '');
 }
 

@@ -49,3 +49,48 @@ test.each([
   child.stderr.destroy();
   expect(await ended).toBe(code);
 });
+
+function type(line: string) {
+  const [program, ...words] = line.split(' ');
+  return runToEnd([...commands[program as 'hearsay' | 'lab' | 'seed' | 'peer'], ...words]);
+}
+
+test.each([
+  ...['start', 'seed', 'peer get', 'lab start', 'lab run', 'course test'].map(
+    (one) => `hearsay ${one}`,
+  ),
+  ...['seed', 'peer get', 'lab start'],
+])('the usage line, the examples and the hint of %s name it as it was typed', async (typed) => {
+  for (const flag of ['-h', '--help']) {
+    const help = (await type(`${typed} ${flag}`)).stdout.replaceAll('npx --no-install ', '');
+    expect(help).toMatch(new RegExp(`^Usage: ${typed} .*\nExamples?:\n  ${typed}\\s`, 's'));
+  }
+  const { stderr } = await type(`${typed} --nope`);
+  expect(stderr).toMatch(new RegExp(`options: (npx --no-install )?${typed} --help`));
+});
+
+test.each(['hearsay', 'lab'])('%s -h groups its commands, the assignment first', async (name) => {
+  const { stdout } = await type(`${name} -h`);
+  expect(stdout).toMatch(/help\n\nRun the assignment:\n {2}start /);
+  expect(stdout.match(/^\w+ .*:$/gm)).toHaveLength(4);
+});
+
+test.each([
+  ['peer --seeds 127.0.0.1:5001', '--config FILE'],
+  ['peer --peers 6001', '--connect LIST'],
+  ['hearsay mesh --seeds 8080', '--connect LIST'],
+  ['hearsay members --port 6001', '--peer'],
+  ['lab fuzz --seed 7', '--rng N'],
+  ['peer --neighbours 6001', '--neighbors 6001'],
+  ['peer --count 3', '--gossip-count 3'],
+  ['peer --for 5s', undefined],
+  ['peer --nohistory', undefined],
+  ['hearsay mesh --host 127.0.0.1', undefined],
+  ['lab start --port 6001', undefined],
+  ['lab study --quiet', undefined],
+  ['hearsay test', undefined],
+])('%s gets no suggestion that means something else', async (typed, meant) => {
+  const { exit, stderr } = await type(typed);
+  expect(/Did you mean (.*)/.exec(stderr)?.[1]?.slice(0, meant?.length)).toBe(meant);
+  expect(exit).toBe(2);
+});

@@ -341,7 +341,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
     async (command) => {
       for (const typed of [command, `hearsay ${command}`]) {
         const { stdout } = await run(`node_modules/.bin/${typed} --help`, project);
-        expect(stdout).toContain(`Usage: ${command} `);
+        expect(stdout).toContain(`Usage: ${typed} `);
       }
     },
   );

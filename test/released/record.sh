@@ -19,7 +19,7 @@ end_all() { kill "$1" $(jobs -pr); wait || true; }
 show() { node --input-type=module -e "$1"; }
 
 print_help() { printf '$ %s\n%s\n\n' "$*" "$(run "$@" --help)"; }
-parts_of() { run "$@" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
+parts_of() { run "$@" --help | sed -n '/^Options:/,/^Examples:/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
 
 record_surfaces() {
   {

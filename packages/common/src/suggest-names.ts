@@ -3,8 +3,19 @@ import { closest, distance } from 'fastest-levenshtein';
 
 /** Maximum edit distance. */
 const typosMax = 2;
+const longWordLetters = 7;
 /** More names with the same beginning are not suggested. */
 const suggestionsMax = 3;
+
+/**
+ * Whether a word is a slip of the fingers for a name: one wrong letter, two swapped ones, or two
+ * wrong letters in a long word. Two letters turn a short word into another, as `host` into `port`.
+ */
+export function isTypoOf(typed: string, name: string): boolean {
+  const lettersOf = (word: string) => [...word].sort().join('');
+  const allowsTwo = typed.length >= longWordLetters || lettersOf(typed) === lettersOf(name);
+  return distance(typed, name) <= (allowsTwo ? typosMax : 1);
+}
 
 /** The name itself, else names that begin with it or have it as a part, else the closest one. */
 export function suggestNames(typed: string, names: readonly string[]): readonly string[] {

@@ -28,12 +28,18 @@ const program = {
     start: 'starts seeds and peers, and shows them live',
     seed: 'keeps the list of peers',
     peer: 'joins a network, sends and forwards messages',
+    lab: 'runs scenarios, grades programs and simulates networks',
+    course: 'starts and tests your own program, stage by stage',
     mesh: 'runs a member of an encrypted full mesh',
     secret: 'prints a new secret for a closed network',
     ...controlCommands,
-    course: 'starts and tests your own program, stage by stage',
-    lab: 'tests, grades and simulates networks',
   },
+  headings: {
+    start: 'Run the assignment:',
+    lab: 'Test and grade programs:',
+    mesh: 'Run an encrypted network:',
+    members: 'Talk to a running peer:',
+  } as const,
   options: {},
 };
 
@@ -50,11 +56,16 @@ if (Object.hasOwn(controlCommands, args[0] ?? '')) {
 } else if (args[0] === 'secret') {
   const { secretCommand } = await import('./secret-command.js');
   process.exitCode = await secretCommand.run(args.slice(1));
+} else if (args[0] === 'start') {
+  const { startCommand } = await import('./commands/start.js');
+  const { exitAfterOutput } = await import('./subcommands.js');
+  process.exitCode = await startCommand('hearsay start').run(args.slice(1));
+  await exitAfterOutput();
 } else if (Object.hasOwn(program.commands, args[0] ?? '')) {
-  const [command, ...rest] = args[0] === 'start' ? ['lab', ...args] : args;
+  const [command, ...rest] = args;
   const role = command === 'mesh' ? 'peer' : `${command}`;
   const launcher = join(projectFolder, `packages/${role}/bin/${command}.js`);
-  process.argv = [process.execPath, launcher, ...rest];
+  process.argv.splice(2, typed.length, ...rest);
   // By this a node knows that npm has started it, and ends with npm.
   process.env.npm_lifecycle_script &&= process.env.npm_lifecycle_script.replace('hearsay', role);
   await import(pathToFileURL(launcher).href);

@@ -3,7 +3,9 @@ import { type Command, printHelpOrError } from '@hearsay/runtime/cli/command';
 import type { Program } from '@hearsay/runtime/cli/command-line';
 
 /** The commands are loaded on demand, since all of their libraries together take half a second. */
-export type Loaders = Readonly<Record<string, () => Promise<Command>>>;
+export type Subcommands = Readonly<
+  Record<string, readonly [summary: string, load: () => Promise<Command>]>
+>;
 
 /** A package that has only some of the subcommands. */
 interface Part {
@@ -12,19 +14,18 @@ interface Part {
 }
 
 export async function runSubcommand(
-  program: Pick<Program, 'name' | 'summary' | 'examples'>,
-  loaders: Loaders,
+  program: Pick<Program, 'name' | 'summary' | 'examples' | 'headings'>,
+  subcommands: Subcommands,
   part: Part | undefined,
 ): Promise<never> {
-  const included = part?.commands ?? Object.keys(loaders);
+  const included = part?.commands ?? Object.keys(subcommands);
   const typed = process.argv.slice(2);
   // `lab help start` is `lab start --help`.
   const args = typed[0] === 'help' ? [...typed.slice(1, 2), '--help'] : typed;
   const [name = '', ...rest] = args;
-  const load = Object.hasOwn(loaders, name) ? loaders[name] : undefined;
+  const load = Object.hasOwn(subcommands, name) ? subcommands[name]?.[1] : undefined;
   if (load === undefined) {
-    const summaries = included.map(async (one) => [one, (await loaders[one]?.())?.summary]);
-    const commands = Object.fromEntries(await Promise.all(summaries));
+    const commands = Object.fromEntries(included.map((one) => [one, subcommands[one]?.[0] ?? '']));
     process.exitCode = printHelpOrError({ ...program, commands, options: {} }, args);
   } else if (included.includes(name)) {
     process.exitCode = await (await load()).run(rest);
@@ -34,9 +35,14 @@ export async function runSubcommand(
     process.stderr.write(`${program.name}: ${problem}: install Hearsay to use ${quoted(name)}\n`);
     process.exitCode = 2;
   }
+  return exitAfterOutput();
+}
 
-  // Node 20 sometimes waits forever in a busy loop for connections that were reset while they
-  // closed. So the process exits here, after its output has been written.
+/**
+ * Node 20 sometimes waits forever in a busy loop for connections that were reset while they closed.
+ * So the process exits here, after its output has been written.
+ */
+export async function exitAfterOutput(): Promise<never> {
   const outputs = [process.stdout, process.stderr];
   // If a reader has gone (`| head`), there is nothing left to wait for, and the exit code stays.
   for (const out of outputs) out.on('error', () => {});

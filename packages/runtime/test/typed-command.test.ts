@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { scratchFolder } from '../../../test/kit/folders.js';
-import { typedCommand } from '../src/process/typed-command.js';
+import { asStarted, typedCommand } from '../src/process/typed-command.js';
 
 const folder = scratchFolder();
 const linked = join(folder, 'bin');
@@ -27,4 +27,14 @@ test('any other user gets commands that go through npx and install nothing', () 
 test('a folder that only npm has put on the path does not count', () => {
   const underNpm = { PATH: local, npm_command: 'exec' };
   expect(typedCommand('seed', underNpm)).toBe('npx --no-install hearsay seed');
+});
+
+test.each([
+  ['start', 'lab.js start', 'lab start --web', 'npm start -- --web'],
+  ['bench', 'bench.js', 'bench', 'npm run bench --'],
+  ['fuzz', 'lab.js fuzz', 'lab fuzz-parsers', 'hearsay lab fuzz-parsers'],
+  ['scenarios', 'lab.js run scenarios/', 'lab run', 'hearsay lab run'],
+])('the npm script %s stands only for the words that it runs', (script, line, words, spelled) => {
+  const env = { npm_lifecycle_event: script, npm_lifecycle_script: `exec node scripts/${line}` };
+  expect(asStarted(words, env, 'scripts/lab.js')).toBe(spelled);
 });

@@ -13,7 +13,7 @@ import {
   Option as CommanderOption,
   InvalidArgumentError,
 } from 'commander';
-import { typedCommand } from '../process/typed-command.js';
+import { asStarted, helpCommand } from '../process/typed-command.js';
 import { version } from '../version.js';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
 import { descriptionOf, helpColumns, helpRows, shortHelp } from './short-help.js';
@@ -22,7 +22,7 @@ import { wrap } from './wrap.js';
 export interface Program<O extends Options = Options> {
   readonly name: string;
   readonly summary: string;
-  /** Command lines, each with what it does. The help puts `hearsay` before those without `npm`. */
+  /** Command lines, each with what it does. The help spells them like its usage line. */
   readonly examples: Readonly<Record<string, string>>;
   /**
    * The positional arguments; without this, none are accepted. The usage is `FILE` for one,
@@ -31,6 +31,8 @@ export interface Program<O extends Options = Options> {
   readonly args?: { readonly usage: string; readonly help: string };
   /** Subcommands, such as `keygen`, each with its summary. */
   readonly commands?: Readonly<Record<string, string>>;
+  /** The headings of the groups of subcommands, by the first subcommand of each. */
+  readonly headings?: Readonly<Record<string, `${string}:`>>;
   readonly options: O;
   /** The flags that `-h` shows if the whole help is too long. Default: the first that fit. */
   readonly commonFlags?: readonly string[];
@@ -140,8 +142,10 @@ export function variableOf(flag: string): string {
 }
 
 function createCommand(program: Program): Command {
-  const command = new Command(program.name).helpCommand(false);
+  const command = new Command(asStarted(program.name)).helpCommand(false);
   for (const [name, summary] of Object.entries(program.commands ?? {})) {
+    const heading = program.headings?.[name];
+    if (heading !== undefined) command.commandsGroup(heading);
     // If it follows an option, `parseArgs` suggests the right order.
     const listed = command.command(name).description(summary).exitOverride();
     listed.allowUnknownOption().allowExcessArguments();
@@ -165,7 +169,7 @@ function createCommand(program: Program): Command {
       .addHelpText('after', () => (program.notes ?? []).map(paragraphOf).join('\n'))
       .addHelpText('after', `\nExamples:\n${exampleLines(program).join('\n')}`)
       .addHelpText('after', variablesHelp(program))
-      .showHelpAfterError(`(examples and all options: ${typedCommand(program.name)} --help)`)
+      .showHelpAfterError(`(examples and all options: ${helpCommand(`${program.name} --help`)})`)
       // `parseArgs` reports these with a suggestion.
       .allowUnknownOption()
       .allowExcessArguments()
@@ -194,7 +198,7 @@ function variablesHelp({ options }: Program): string {
 /** Aligns descriptions beside the commands, or puts them below if a line would be too wide. */
 function exampleLines({ examples }: Program): string[] {
   const rows = Object.entries(examples).map(([typed, does]) => ({
-    command: typed.startsWith('npm ') ? typed : typedCommand(typed),
+    command: helpCommand(typed),
     does,
   }));
   const width = Math.max(...rows.map(({ command }) => command.length));
@@ -223,11 +227,12 @@ function parseArgs(
     const what = isFlag ? 'unknown option' : isCommand ? 'unknown command' : 'unexpected argument';
     const lines = [`error: ${what} '${wrong}'`];
     const later = isFlag && unknown.find((word) => Object.hasOwn(program.commands ?? {}, word));
-    if (later) lines.push(`The command comes first: ${program.name} ${later} ${wrong} …`);
+    const named = { ...program, name: command.name() };
+    if (later) lines.push(`The command comes first: ${named.name} ${later} ${wrong} …`);
     // A file name with spaces was probably typed without quotes.
     const isName = !isFlag && argsMax === 1 && !wrong.includes(':');
     const whole = isName ? `"${operands.join(' ')}"` : undefined;
-    const suggestion = [whole, suggestReplacement(typed, typed.indexOf(wrong), known, program)];
+    const suggestion = [whole, suggestReplacement(typed, typed.indexOf(wrong), known, named)];
     const suggested = suggestion.filter((one) => one !== undefined).join(' or ');
     if (suggested !== '') lines.push(`Did you mean ${suggested}?`);
     // npm consumes flags and passes on only their values.
@@ -243,12 +248,14 @@ function parseArgs(
 
 function knownFlags({ options }: Program): KnownFlag[] {
   const own = Object.values(options).map((option): KnownFlag => {
-    const { flag, placeholder, parse, isNeverGuessed = false } = option;
-    if (placeholder === undefined) return { flag, isNeverGuessed };
+    const { flag, placeholder, help, parse, isNeverGuessed = false } = option;
+    const explained = `${flag}${placeholder ? ` ${placeholder}` : ''} (${help})`;
+    if (placeholder === undefined) return { flag, isNeverGuessed, explained };
     // Any text is a valid path, so only suggest values that look like one.
     const isPath = /^(FILE|DIR|NAME)$/.test(placeholder);
     const isLikely = (value: string) => !isPath || /^[^:]*[./][^:]*$/.test(value);
-    return { flag, isNeverGuessed, accepts: (value) => isLikely(value) && parse(value).ok };
+    const accepts = (value: string) => isLikely(value) && parse(value).ok;
+    return { flag, isNeverGuessed, accepts, explained };
   });
   return [...own, { flag: '--help' }, { flag: '--version' }];
 }

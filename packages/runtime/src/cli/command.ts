@@ -21,7 +21,6 @@ export const jsonOption = flag('--json', {
 });
 
 export interface Command {
-  readonly summary: string;
   /** Takes the words after the command's name, and resolves to the exit code. */
   run(words: readonly string[]): Promise<number>;
 }
@@ -50,7 +49,7 @@ export function command<O extends Options>(
     writeIfRead(process.stdout, read.stdout);
     return read.code;
   };
-  return { summary: program.summary, run };
+  return { run };
 }
 
 /** Answers words that name none of a program's subcommands. Returns the exit code. */

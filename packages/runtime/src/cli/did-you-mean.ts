@@ -1,9 +1,10 @@
 /**
  * Suggests corrections for a mistyped command line: `--gossip-int 5s` → `--gossip-interval 5s`,
- * `–port` with a dash copied from a chat → `--port`, and `6001` → `--port 6001`.
+ * `–port` with a dash copied from a chat → `--port`, and `6001` → `--port 6001`. A flag that
+ * only looks similar is not suggested: `--no-seeds` is no correction of `--seeds`.
  */
 import { homedir } from 'node:os';
-import { suggestNames } from '@hearsay/common/suggest-names';
+import { isTypoOf, suggestNames } from '@hearsay/common/suggest-names';
 
 export interface KnownFlag {
   readonly flag: string;
@@ -11,7 +12,31 @@ export interface KnownFlag {
   readonly accepts?: (value: string) => boolean;
   /** Whether this flag is never suggested for a value without a flag. */
   readonly isNeverGuessed?: boolean;
+  /** The flag with its placeholder and its purpose. */
+  readonly explained?: string;
 }
+
+/** Names that users guess, and the flags that do the job. The first that a command has counts. */
+const synonyms: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^(seeds|seeds?-(list|file|nodes?)|bootstrap)$/, ['--config', '--connect']],
+  [/^seed$/, ['--config', '--connect', '--rng']],
+  [/^(peers?|join)$/, ['--connect']],
+  [/^(ip|bind|address)$/, ['--host']],
+  [/^(port|connect)$/, ['--peer']],
+  [/^(logs|log-?file)$/, ['--log-dir']],
+  [/^(time|duration)$/, ['--for']],
+  [/^(tls|udp)$/, ['--transport']],
+  [/^secret$/, ['--secret-file']],
+  [/^messages$/, ['--gossip-count']],
+  [/^message$/, ['--stdin']],
+  [/^output$/, ['--out']],
+];
+
+/** Flags of some commands that resemble unrelated flags of others, as `--for` does `--format`. */
+const falseFriends = ['for', 'on', 'runs', 'sha', 'shard', 'share', 'status', 'web', 'web-host'];
+
+/** These mean nothing by themselves, so they stand for the flags that end with them. */
+const genericWords = ['interval', 'count', 'dir', 'min', 'max'];
 
 /** Replaces typographic dashes, quotes and spaces by those of a keyboard. */
 function normalizeTyping(text: string): string {
@@ -76,12 +101,14 @@ export function suggestReplacement(
   const acceptingFlag = guessable.find(({ accepts }) => accepts?.(plain) === true);
   // A last word such as `on` can name a flag, but is rather the value of another.
   const isValue = !isFlag && value === undefined && acceptingFlag !== undefined;
+  const synonym = isFlag ? synonymOf(name, known) : undefined;
+  if (synonym !== undefined) return synonym;
   const flags = isFlag
     ? [known, guessable].map((among) => similarFlags(name, among)).find((one) => one.length > 0)
     : known.filter(({ flag }) => !isValue && flag === `--${name}`);
   if (flags?.length) return flags.map((flag) => withValue(flag, value)).join(' or ');
   if (isFlag) return undefined;
-  const [command] = suggestNames(name, Object.keys(program.commands ?? {}));
+  const [command] = similarNames(name, Object.keys(program.commands ?? {}));
   if (command !== undefined) return `${program.name} ${command}`;
   // It may continue the previous value: `--neighbors 5010 5020`, `--log-dir My logs`.
   const previousFlag = known.find(({ flag }) => flag === words[at - 2]);
@@ -95,11 +122,29 @@ export function suggestReplacement(
   return acceptingFlag && withValue(acceptingFlag, plain);
 }
 
-/** None if too many begin with the name. */
+/** Explains the flag, since its value may be of another kind than the user expects. */
+function synonymOf(name: string, known: readonly KnownFlag[]): string | undefined {
+  const named = (wanted: string) => known.filter(({ flag }) => flag === wanted);
+  const [, flags = []] = synonyms.find(([names]) => names.test(name)) ?? [];
+  const [meant] = flags.flatMap(named);
+  if (meant === undefined || named(`--${name}`).length > 0) return undefined;
+  // In the simulator, `--seed` may also be a slip for `--seeds`.
+  return [...named(`--${name}s`), meant].map(({ explained }) => explained).join(' or ');
+}
+
 function similarFlags(name: string, known: readonly KnownFlag[]): KnownFlag[] {
-  const names = known.map(({ flag }) => flag.slice(2));
-  const similarNames = suggestNames(name, names);
-  return known.filter(({ flag }) => similarNames.includes(flag.slice(2)));
+  const all = known.map(({ flag }) => flag.slice(2));
+  const names = falseFriends.includes(name) ? [name] : similarNames(name, all);
+  return known.filter(({ flag }) => names.includes(flag.slice(2)));
+}
+
+/** The names that a word abbreviates or misspells. None if it abbreviates too many. */
+function similarNames(typed: string, names: readonly string[]): readonly string[] {
+  if (genericWords.includes(typed)) return names.filter((name) => `-${name}`.endsWith(`-${typed}`));
+  const isNegated = (name: string) => name.startsWith('no');
+  const isMeant = (name: string) =>
+    name.startsWith(typed) || (isTypoOf(typed, name) && (isNegated(name) || !isNegated(typed)));
+  return suggestNames(typed, names.filter(isMeant));
 }
 
 /** The flag's name without dashes, and the value after `=` or a space. */

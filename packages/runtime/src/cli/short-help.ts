@@ -1,6 +1,6 @@
 /** The help of `-h`, which fits on one screen. */
 import type { Option } from '@hearsay/common/options/builders';
-import { typedCommand } from '../process/typed-command.js';
+import { asStarted, helpCommand } from '../process/typed-command.js';
 import { wrap } from './wrap.js';
 
 /** The size of the smallest terminals, without the row of the next prompt. */
@@ -20,7 +20,7 @@ interface Topics {
 export function shortHelp({ name, usage, summary, args, options, example }: Topics): string {
   const [purpose = ''] = summary.split('\n');
   const texts = [
-    `Usage: ${name} ${usage}`,
+    `Usage: ${asStarted(name)} ${usage}`,
     purpose,
     ...(args ? [`${args.usage}: ${args.help}`] : []),
   ];
@@ -29,7 +29,7 @@ export function shortHelp({ name, usage, summary, args, options, example }: Topi
     '',
     'Example:',
     ...example,
-    `All options and examples: ${typedCommand(name)} --help`,
+    `All options and examples: ${helpCommand(`${name} --help`)}`,
   ];
   const rows = optionRows(options);
   while ([...above, ...rows.flat(), ...below].length > helpRows && rows.length > 0) rows.pop();

@@ -112,8 +112,8 @@ test('two values that are pairs, such as ranges, are not joined into one list', 
 });
 
 test.each([
-  [['keygn', '--peer', '6001'], "peer: unknown command 'keygn'\nDid you mean peer keygen?"],
-  [['--peer', '6001', 'keygen'], 'The command comes first: peer keygen --peer …'],
+  [['keygn', '--peer', '6001'], "peer: unknown command 'keygn'\nDid you mean hearsay peer keygen?"],
+  [['--peer', '6001', 'keygen'], 'The command comes first: hearsay peer keygen --peer …'],
 ])('of the words %j, the first mistake is reported', (words, text) => {
   const line = readCommandLine({ ...program, options: {} }, words);
   expect(line).toMatchObject({ code: 2, stderr: expect.stringContaining(text) });
@@ -156,15 +156,19 @@ describe('a mistake is reported on stderr with exit code 2', () => {
     ['a home that the shell has left', ['--log-dir=~/logs'], `--log-dir ${homedir()}/logs`],
     ['a port behind a folder', ['--log-dir', './logs', '6001'], '--port 6001'],
     ['capitals in a folder at home', ['--log-dir=~/My-Logs'], `--log-dir ${homedir()}/My-Logs`],
-    ['a command behind an option', ['--port', '6001', 'keygen', '--key', 'a'], 'peer keygen'],
+    [
+      'a command behind an option',
+      ['--port', '6001', 'keygen', '--key', 'a'],
+      'hearsay peer keygen',
+    ],
     ['a folder with a space', ['--log-dir', './my', 'logs'], '--log-dir "./my logs"'],
     ['capitals and underscores', ['--Gossip_Interval', '5s'], '--gossip-interval 5s'],
     ['the beginning of a flag', ['--gossip-int', '5s'], '--gossip-interval 5s'],
     ['the beginning of a switch', ['--qui', '--port', '6001'], '--quiet'],
     ['a letter', ['-p', '6001'], '--port 6001'],
     ['a word for help', ['help'], '--help'],
-    ['a command that is misspelt', ['keygn'], 'peer keygen'],
-    ['a command behind a flag', ['--quiet', 'keygen'], 'peer keygen'],
+    ['a command that is misspelt', ['keygn'], 'hearsay peer keygen'],
+    ['a command behind a flag', ['--quiet', 'keygen'], 'hearsay peer keygen'],
   ])('%s is answered with a suggestion', (_, args, suggestion) => {
     expect(errorOutput(...args)).toContain(`\nDid you mean ${suggestion}?\n`);
   });
@@ -221,7 +225,9 @@ describe('positional arguments', () => {
     expect(line).toMatchObject({ kind: 'exit', code: 2 });
     expect(line.kind === 'exit' && line.stderr).toContain('peer: FILE is missing: what to read');
     const help = readCommandLine({ ...program, args }, ['--help']);
-    expect(help.kind === 'exit' && help.stdout).toContain('Usage: peer [options] <FILE...>');
+    expect(help.kind === 'exit' && help.stdout).toContain(
+      'Usage: hearsay peer [options] <FILE...>',
+    );
   });
 
   test('a flag with a typographic dash is not accepted as one', () => {

@@ -16,7 +16,7 @@ export const layers = {
   'service/src/link': 'compat *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +
-    'peer-options peer prepare-peer with-service cli',
+    'peer-options extensions wired-peer peer prepare-peer with-service cli',
   'peer/src/variants': 'seedless mesh udp files *',
   'simulator/src':
     '* network plans simulator cluster faults properties workloads testing ' +

@@ -139,7 +139,7 @@ export class PeerConsole {
   private forgetKey(text: string): string {
     const address = parseAddress(text);
     if (!address.ok) return `/forget IP:PORT: ${address.error}`;
-    const wasKnown = this.parts.neighbors.forgetKey(formatAddress(address.value));
+    const wasKnown = this.parts.neighbors.dialer.forgetKey(formatAddress(address.value));
     return wasKnown ? `forgotten: ${text}` : `no known key for ${text}`;
   }
 }

@@ -32,14 +32,6 @@ export interface GossipTargets {
   messageRefused?(sender: GossipTarget | undefined, author: NodeId | undefined): void;
 }
 
-/** Holds messages back before they are sent. Only the variant `--diffusion` does that. */
-export interface GossipDelay {
-  chooseStemRelay(targets: readonly GossipTarget[]): void;
-  schedule(target: GossipTarget, message: OutgoingMessage): boolean;
-  markReceived(target: GossipTarget, text: string): OutgoingMessage | undefined;
-  flush(): void;
-}
-
 /** Where a message came from. */
 export interface MessageSource {
   /** The sender as it appears in the log. */

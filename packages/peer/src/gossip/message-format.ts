@@ -1,7 +1,9 @@
 /** Formats of gossip: numbered messages with their author (A7), also without ports or signed. */
 
 import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
+import type { Message as DeliveredMessage } from '@hearsay/common/api';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import type { LogRecord } from '@hearsay/common/log/records';
 import { encode } from '@hearsay/common/protocol/codec';
 import {
   formatTimestamp,
@@ -10,6 +12,7 @@ import {
   timestampWithRun,
 } from '@hearsay/common/protocol/message';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
+import type { HashedMessage } from './seen-messages.js';
 
 export interface OwnMessage {
   readonly self: Address;
@@ -125,9 +128,33 @@ export function signedFormat(signer: Signer, read = readSigned): MessageFormat {
 const typedPattern = /:GOSSIP\d+:(.*)$/s;
 
 /** The text that the author has given to a message, without header and signature. */
-export function typedTextOf(message: Message, { logFields, proof }: MessageInfo): string {
+function typedTextOf(message: Message, { logFields, proof }: MessageInfo): string {
   const isNumbered = message.kind === 'gossip' && proof === undefined;
   return (isNumbered ? message.text : logFields?.text) ?? '';
+}
+
+/** A received message as the library hands it to a program. */
+export function forProgram(
+  { hash: id }: HashedMessage,
+  message: Message,
+  info: MessageInfo,
+  author: NodeId | undefined,
+  receivedFrom: string,
+): DeliveredMessage {
+  const text = typedTextOf(message, info);
+  return { text, author, receivedFrom, sentAt: info.stampMs, id, signer: info.proof?.signer };
+}
+
+/** The log record of a new message, with the further fields of its format. */
+export function receivedRecord(
+  { text, hash }: HashedMessage,
+  { logFields, proof }: MessageInfo,
+  from: string,
+): LogRecord {
+  const record = { event: 'gossip-received', message: text, hash, from } as const;
+  const signer = proof?.signer;
+  const isPlain = logFields === undefined && signer === undefined;
+  return isPlain ? record : { ...record, ...logFields, ...(signer && { signer }) };
 }
 
 const digitNine = 0x39;

@@ -6,7 +6,8 @@
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
 import { mayBeGossip } from './message-format.js';
-import type { HistoryEntry, MessageList } from './message-list.js';
+import type { HistoryEntry } from './message-history.js';
+import type { MessageList } from './message-list.js';
 
 export class MessageListLog {
   /** Rows of gossip that are not written yet, oldest first. The history has other rows too. */

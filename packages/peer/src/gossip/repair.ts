@@ -29,7 +29,8 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
 import type { MessageFormat } from './message-format.js';
-import type { HistoryRange, MessageHistory, MessageList } from './message-list.js';
+import type { HistoryRange, MessageHistory } from './message-history.js';
+import type { MessageList } from './message-list.js';
 import { RepairProxy } from './repair-proxy.js';
 
 const extensionName = 'repair';

@@ -20,7 +20,7 @@
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import type { Liveness } from './liveness.js';
+import type { ExtendedLiveness } from './extended-liveness.js';
 
 const extensionName = 'ring';
 
@@ -60,7 +60,7 @@ export class WatchRing implements ProtocolExtension {
 
   constructor(
     private readonly context: PeerContext,
-    private readonly liveness: Liveness,
+    private readonly liveness: ExtendedLiveness,
   ) {
     this.lateTimer = context.timers.create(() => this.askAllIfLate());
   }

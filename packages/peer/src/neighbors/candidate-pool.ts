@@ -147,6 +147,8 @@ export class CandidatePool {
 
   /** A dead neighbor is retried if it was reachable before, as a partition may have cut it off. */
   recordDead({ id, isProven, hasAnswered }: Neighbor): void {
+    // A full mesh needs no reconnect queue, because it keeps dialing every known peer.
+    if (this.context.settings.overlay === 'mesh') return;
     const wasThere = isProven || (hasAnswered && this.failuresOf(id) === 0);
     if (wasThere) this.lost.setNewest(id, this.context.runtime.monotonicMs());
   }

@@ -123,6 +123,12 @@ export class Neighbor {
     return this.connection !== undefined && this.context.connections.forward(this.connection, text);
   }
 
+  /** Whether a new connection leads to a node of the same kind, with the same key. */
+  isSameNode(connection: Connection | undefined): boolean {
+    const kind = connection === undefined ? 'classic' : 'hearsay';
+    return this.kind === kind && this.fingerprint === connection?.fingerprint;
+  }
+
   connected(connection: Connection): void {
     if (this.connection !== undefined && this.connection !== connection)
       this.context.connections.close(this.connection);

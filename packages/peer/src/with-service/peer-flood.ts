@@ -12,7 +12,7 @@ import { failure, success } from '@hearsay/common/result';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { MessageSource } from '../gossip/gossip-target.js';
 import type { EncodedMessage } from '../gossip/message-format.js';
-import type { HistoryEntry } from '../gossip/message-list.js';
+import type { HistoryEntry } from '../gossip/message-history.js';
 import type { Peer } from '../peer.js';
 
 export class PeerFlood implements Flood {

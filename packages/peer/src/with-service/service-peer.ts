@@ -8,6 +8,7 @@ import type { RedisServer } from '@hearsay/service/redis/redis-server';
 import { MessagingService, type ServiceOptions } from '@hearsay/service/service';
 import { failureAt } from '../liveness/refusals.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
+import { recordOffence } from '../neighbors/offences.js';
 import { probeAddress } from '../neighbors/probe.js';
 import { Peer } from '../peer.js';
 import type { PeerOptions } from '../peer-options.js';
@@ -37,7 +38,7 @@ export class ServicePeer extends Peer {
     this.unusableNames = new UnusableNames(options.connect ?? [], options.self.ip);
     this.siblings = options.siblings?.map(formatAddress) ?? [];
     const service = new MessagingService(this.createHost(), options);
-    this.service = service;
+    this.extensions.service = service;
     this.agent = new Agent(service);
   }
 
@@ -67,8 +68,9 @@ export class ServicePeer extends Peer {
       flood: new PeerFlood(this),
       trust: {
         maySignFor: (author, key) => context.knownKeys.maySignFor(author, key),
-        recordOffence: (neighbor: Neighbor, ...rest) => neighbors.recordOffence(neighbor, ...rest),
-        forgetKey: (address) => neighbors.forgetKey(address),
+        recordOffence: (neighbor: Neighbor, ...rest) =>
+          recordOffence(context, neighbors, neighbor, ...rest),
+        forgetKey: (address) => neighbors.dialer.forgetKey(address),
       },
       leave: () => this.leave(),
       timersChanged: () => this.scheduleWake(),
@@ -107,7 +109,7 @@ export class ServicePeer extends Peer {
 
   /** Whether each seed has dialed back. Only after that does it name this peer to others. */
   get isListed(): boolean {
-    return this.probesAnswered >= this.discovery.registeredSeeds.length;
+    return this.extensions.probesAnswered >= this.discovery.registeredSeeds.length;
   }
 
   /** Sends the messages that diffusion holds back. */

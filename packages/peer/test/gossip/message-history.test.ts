@@ -5,7 +5,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type HistoryEntry, MessageHistory } from '../../src/gossip/message-list.js';
+import { type HistoryEntry, MessageHistory } from '../../src/gossip/message-history.js';
 
 /** A simple model: an array whose start is cut off. */
 interface HistoryRow extends HistoryEntry {

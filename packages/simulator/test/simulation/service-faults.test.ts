@@ -4,7 +4,7 @@
  * @module-tag slow
  */
 
-import { Liveness } from '@hearsay/peer/liveness/liveness';
+import { ExtendedLiveness } from '@hearsay/peer/liveness/extended-liveness';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { Handover } from '@hearsay/service/handover/handover';
 import { StreamHandover } from '@hearsay/service/handover/stream-handover';
@@ -130,7 +130,7 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
     'lets its liveness wait behind whole frames',
     'a link is narrow',
     () => {
-      replace(Liveness.prototype, 'excuseIfProgressing', () => {});
+      replace(ExtendedLiveness.prototype, 'excuseIfProgressing', () => {});
       vi.spyOn(Pacer.prototype, 'add').mockImplementation(function (this: Pacer, frame) {
         Reflect.get(this, 'write')(frame);
       });

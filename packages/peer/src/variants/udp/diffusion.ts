@@ -13,7 +13,7 @@
 
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../../context.js';
-import type { GossipDelay, GossipTarget, OutgoingMessage } from '../../gossip/gossip-target.js';
+import type { GossipTarget, OutgoingMessage } from '../../gossip/gossip-target.js';
 
 /** Connections that others opened wait longer by this factor. */
 const incomingFactor = 2.5;
@@ -43,7 +43,7 @@ interface StemMessage {
   readonly embargoTimer: Timer;
 }
 
-export class Diffusion implements GossipDelay {
+export class Diffusion {
   private readonly batches = new Map<BatchKey, DelayedBatch>();
   private stemRelay: GossipTarget | undefined;
   private readonly stemMessages = new Map<string, StemMessage>();

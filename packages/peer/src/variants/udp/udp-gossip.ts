@@ -25,6 +25,7 @@ import type {
 import type { MessageList } from '../../gossip/message-list.js';
 import type { Neighbor, ProtocolExtension } from '../../neighbors/neighbor.js';
 import type { Neighbors } from '../../neighbors/neighbors.js';
+import { recordOffence } from '../../neighbors/offences.js';
 import { banKeyOf } from '../../trust/ban-list.js';
 import { Acknowledgements } from './acknowledgements.js';
 
@@ -188,7 +189,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const datagram = decodeDatagram(bytes);
     const isTooLong = Buffer.byteLength(datagram?.text ?? '') > limits.messageBytesMax;
     if (datagram === undefined || isTooLong) {
-      this.connected.recordOffence(classic, 'invalid messages');
+      recordOffence(this.context, this.connected, classic, 'invalid messages');
       return drop(isTooLong ? 'too long' : 'not text');
     }
     const { text, trailer } = datagram;
@@ -205,7 +206,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   /** A message over a rate limit counts as an offence if the neighbor itself is its author. */
   messageRefused(sender: GossipTarget | undefined, author: NodeId | undefined): void {
     const isItsOwn = author === undefined ? sender?.kind === 'classic' : author === sender?.id;
-    if (isItsOwn) this.connected.recordOffence(sender, 'too many messages');
+    if (isItsOwn) recordOffence(this.context, this.connected, sender, 'too many messages');
   }
 
   neighborLost(last: NodeId): void {

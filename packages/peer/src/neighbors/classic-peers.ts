@@ -1,0 +1,49 @@
+/**
+ * Remembers which other peers are classic programs, which know none of Hearsay's extensions, and
+ * chooses the form in which to approach them.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { PeerContext } from '../context.js';
+import type { Discovery } from './discovery.js';
+import type { FirstContactOptions } from './first-contact.js';
+import type { Neighbor } from './neighbor.js';
+
+export class ClassicPeers {
+  /**
+   * Classic peers that have sent a connect request, and no liveness reply since. They list this
+   * peer whatever became of the request, and would list it twice after a request of its own.
+   */
+  readonly requesters: BoundedMap<NodeId, true>;
+  /** Peers whose last connection began with a line without the Hearsay tag. */
+  private readonly untagged: BoundedMap<NodeId, true>;
+
+  constructor(
+    private readonly context: PeerContext,
+    private readonly discovery: Discovery,
+  ) {
+    this.requesters = new BoundedMap(context.limits.candidatesRestingMax);
+    this.untagged = new BoundedMap(context.limits.candidatesRestingMax);
+  }
+
+  recordForm(id: NodeId, isPlainLine: boolean): void {
+    if (isPlainLine) this.untagged.setNewest(id, true);
+    else this.untagged.delete(id);
+  }
+
+  expectedFormAt(id: NodeId, wasNeighbor: boolean): FirstContactOptions['expectedForm'] {
+    const { refusesClassic, overlay } = this.context.settings;
+    if (refusesClassic || overlay === 'mesh') return 'taggedLine';
+    if (this.untagged.has(id) || this.discovery.rejectsTag) return 'plainLine';
+    return wasNeighbor ? 'taggedLine' : undefined;
+  }
+
+  /** A program that rejects the tag may fail on an offer of extensions too. */
+  mustOfferFirst({ id, isDialedByUs }: Neighbor): boolean {
+    return isDialedByUs && this.untagged.has(id);
+  }
+
+  mayBeClassic({ id, hasAnswered }: Neighbor): boolean {
+    return !this.context.settings.refusesClassic && this.untagged.has(id) && !hasAnswered;
+  }
+}

@@ -147,7 +147,7 @@ test.each([
   { page: protocol, figures: protocolFigures },
   { page: extensions, figures: extensionFigures },
   { page: wire, figures: wireFigures },
-  { page: events, figures: [] },
+  { page: events, figures: [time(LIMITS.lateReportMs)] },
   { page: security, figures: securityFigures },
   { page: new Markdown('docs/guides/shared-state.md'), figures: mapFigures },
 ])('every limit that $page.path states has the value of the code', ({ page, figures }) => {

@@ -197,6 +197,11 @@ export const LIMITS = {
    * All peers at the IP have just been probed.
    */
   inquiryRestMs: 2_000,
+  /**
+   * Milliseconds after a removal during which a report without a port may still mean that peer. In
+   * the assignment, all neighbors find a death within four intervals of 13 s.
+   */
+  lateReportMs: 52_000,
   /** Milliseconds for another seed to identify itself by an answer. */
   seedAnswerMs: 1_500,
   /** Reports queued for another seed until it is connected and its kind is known. */
@@ -488,6 +493,8 @@ export const LIMITS = {
    * are. `ml-skipped` counts rows that were evicted before they could be logged.
    */
   messageRowsMax: 100,
+  /** Further senders and skipped neighbors in one row: the default of `--neighbors-max`. */
+  rowNotesMax: 64,
   /** Milliseconds after which new rows are logged. A killed peer's log lacks only these. */
   newRowsMs: 1_000,
   /**

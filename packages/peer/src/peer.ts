@@ -93,7 +93,7 @@ export class Peer extends WiredPeer {
 
   // 4. Probe
 
-  /** Sends `Liveness Reply:<timestamp of the request>:<sender of the request>:<this peer>` (A10). */
+  /** Sends `Liveness Reply:<the request's timestamp>:<its sender>:<this peer>` (A10). */
   private answerRequest(request: LivenessRequest, source: ConnectionSource): void {
     const { self, settings } = this.context;
     this.connections.send(source.connection, encodeLivenessReply(request, self, settings.format));
@@ -108,7 +108,7 @@ export class Peer extends WiredPeer {
 
   // 5. Report
 
-  /** After the third strike, the peer closes the link and sends `Dead Node:…` to its seeds (A11). */
+  /** After three strikes, the peer closes the link and sends `Dead Node:…` to its seeds (A11). */
   protected reportDead(neighbor: Neighbor): void {
     this.reports += 1;
     this.extensions.service?.neighborChanged(neighbor, 'dead');

@@ -285,9 +285,11 @@ export class Seed extends BaseNode {
     if (report.isTagged)
       this.connections.send(connection, encode({ kind: 'extensions', names: [] }));
     const peer = formatEndpoint(report.ip, report.port);
-    this.log.writeRequired({ event: 'dead-reported', peer, message: text, from: connection.from });
-    const isFromHearsay = report.isTagged || report.isForwarded || sender?.isTagged === true;
-    this.membership.examineReport(report, connection.from, isFromHearsay);
+    const { from } = connection;
+    const isForwarded = report.isTagged || report.isForwarded;
+    const origin = isForwarded ? { forwarded: 'by another seed' } : sender && { sender: sender.id };
+    this.log.writeRequired({ event: 'dead-reported', peer, message: text, ...origin, from });
+    this.membership.examineReport(report, from, isForwarded || sender?.isTagged === true);
   }
 
   private writeStatus(): void {

@@ -124,7 +124,7 @@ describe('A15: a false report removes no peer', () => {
     harness.report('127.0.0.1');
     harness.run(1_000);
     expect(harness.removals).toEqual([`${two} reported`, `${three} reported`]);
-    expect(harness.refusals).toEqual([`127.0.0.1 1 of 3 peers at this IP answered ${reporter}`]);
+    expect(harness.refusals).toEqual([]);
     expect(peers.map(({ requests }) => requests.length)).toEqual([2, 1, 1, 1, 1]);
     expect(harness.list).toEqual([one, '127.0.0.2:6001', '[::1]:6001']);
   });

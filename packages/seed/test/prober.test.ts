@@ -51,14 +51,14 @@ function harnessWithPeers(count: number, options = {}) {
 }
 
 describe('A12, A15: a report without a port about several peers is one report', () => {
-  test('all are probed, the silent ones are removed, and one record says how many answered', () => {
+  test('all are probed, the silent ones are removed, and the report is not refused', () => {
     const { harness, peers } = harnessWithPeers(5);
     peers[1]?.kill();
     peers[3]?.pause();
     harness.connectAndSend(report);
     harness.run(1_000);
     expect(harness.removals).toEqual([`${ip}:6002 reported`, `${ip}:6004 reported`]);
-    expect(harness.refusals).toEqual([`${ip} 3 of 5 peers at this IP answered ${ip}`]);
+    expect(harness.refusals).toEqual([]);
     expect(harness.list).toEqual([`${ip}:6001`, `${ip}:6003`, `${ip}:6005`]);
   });
 
@@ -77,8 +77,7 @@ describe('A12, A15: a report without a port about several peers is one report', 
     for (let n = 0; n < 4; n += 1) harness.connectAndSend(report);
     harness.run(1_000);
     const refused = `${ip} the peers at this IP were just probed ${ip}`;
-    const concluded = `${ip} 2 of 3 peers at this IP answered ${ip}`;
-    expect(harness.refusals).toEqual([refused, refused, refused, concluded]);
+    expect(harness.refusals).toEqual([refused, refused, refused]);
     harness.connectAndSend(report);
     harness.run(10);
     expect(harness.refusals.at(-1)).toBe(refused);
@@ -145,6 +144,24 @@ describe('A12, A15: a report without a port about several peers is one report', 
     peers[2]?.resume();
     harness.run(1_000);
     expect(harness.removals.slice(1)).toEqual([`${ip}:6002 reported`]);
-    expect(harness.refusals).toEqual([`${ip} 1 of 3 peers at this IP answered ${ip}`]);
+    expect(harness.refusals).toEqual([]);
+    harness.run(harness.limits.inquiryRestMs);
+    harness.join(`${ip}:6004`).kill();
+    harness.connectAndSend(report);
+    harness.run(2_000);
+    expect(harness.removals.at(-1)).toBe(`${ip}:6004 reported`);
+  });
+
+  test.each([
+    [2, `${ip}:6001 it answers ${ip}`],
+    [3, `${ip} 2 of 2 peers at this IP answered ${ip}`],
+  ])('of %d peers, a late report means the removed one, but only for a time', (count, refuted) => {
+    const { harness, peers } = harnessWithPeers(count);
+    peers[1]?.kill();
+    for (const pauseMs of [13_000, harness.limits.lateReportMs, 2_000]) {
+      harness.connectAndSend(report);
+      harness.run(pauseMs);
+    }
+    expect(harness.refusals).toEqual([`${ip}:6002 already removed ${ip}`, refuted]);
   });
 });

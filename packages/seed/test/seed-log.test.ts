@@ -49,18 +49,19 @@ describe('A13: a seed logs each connection request and each dead report, as rece
   test.each([
     [`Dead Node:${one}:1700000000.123:127.0.0.1:6099`, one],
     ['Dead Node:127.0.0.1:1700000000:127.0.0.1', '127.0.0.1'],
-    [`Dead Node Forwarded:${one}:1700000000.5:127.0.0.1:6099`, one],
+    [`Dead Node Forwarded:${one}:1700000000.5:127.0.0.1:6099`, one, 'by another seed'],
     ['Dead Node:[::1]:6001:1700000000.5:[::1]:6099', '[::1]:6001'],
-    [`Dead Node:${one}:1700000000.5:127.0.0.1:6099:Hearsay/1`, one],
-  ])('%s', (text, peer) => {
+    [`Dead Node:${one}:1700000000.5:127.0.0.1:6099:Hearsay/1`, one, 'by another seed'],
+  ])('%s', (text, peer, forwarded = undefined) => {
     const harness = new SeedHarness();
     const client = harness.connectAndSend(`${text}\n`);
     harness.run(10);
     const from = `127.0.0.1:${client.address.port}`;
     expect(harness.records('dead-reported')).toEqual([
-      { event: 'dead-reported', peer, message: text, from },
+      { event: 'dead-reported', peer, message: text, forwarded, from },
     ]);
-    expect(linesOf(harness).join('\n')).toContain(` message="${text}" from=${from}`);
+    const origin = forwarded ? ` forwarded="${forwarded}"` : '';
+    expect(linesOf(harness).join('\n')).toContain(` message="${text}"${origin} from=${from}`);
     expectParsableLog(harness);
   });
 

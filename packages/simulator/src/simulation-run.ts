@@ -351,9 +351,8 @@ export class SimulationRun {
 
   private recorded(member: Member, entry: LogEntry): void {
     const { record } = entry;
-    const line = formatLogLine(entry);
-    this.traceHash.add(line);
-    this.observer.logged?.(member, line);
+    this.traceHash.addEntry(entry);
+    this.observer.logged?.(member, formatLogLine(entry));
     this.safetyChecker.recorded(member, entry);
     this.observer.recorded?.(member, entry, this);
     // A neighbor that is known by datagrams only has no connection yet, so it cannot repair.

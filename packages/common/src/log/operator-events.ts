@@ -93,7 +93,7 @@ export class OperatorEvents {
     const rule = rules[event] ?? (RECORDS[event].severity === 'warning' ? 'always' : 'never');
     if (rule === 'always' || rule === 'never') return rule === 'always';
     // The details in parentheses, such as a clock's difference, change from record to record.
-    const reason = 'reason' in record ? record.reason.replace(/ \(.*/, '') : '';
+    const reason = 'reason' in record ? (record.reason ?? '').replace(/ \(.*/, '') : '';
     if (isRoutineReason(reason)) return false;
     if (rule === 'limited') return this.rates.take(`${event} ${reason}`, nowMs);
     const address = 'neighbor' in record ? record.neighbor : '';

@@ -248,10 +248,10 @@ export const RECORDS = {
   moved: info({ peer: 'text', before: 'text', fingerprint: 'text' }),
   /** A neighbor replied after this round-trip time (with `--period`). */
   ping: info({ neighbor: 'text', ms: 'number' }),
-  /** The peer sent a liveness request or reply. */
-  'liveness-sent': fileOnly({ message: 'text', to: 'text' }),
+  /** The peer sent a liveness request or reply, over a neighbor's link or a `separate` one. */
+  'liveness-sent': fileOnly({ message: 'text', connection: 'text?', to: 'text' }),
   /** The peer received a liveness request or reply. */
-  'liveness-received': fileOnly({ message: 'text', from: 'text' }),
+  'liveness-received': fileOnly({ message: 'text', connection: 'text?', from: 'text' }),
   /** This peer (`by=us`) or the other peer refused a connect request. */
   'neighbor-refused': warning({
     neighbor: 'text',
@@ -285,25 +285,38 @@ export const RECORDS = {
     reason: oneOf<GossipRefusal | `${GossipRefusal} (${string})`>(),
     from: 'text',
   }),
-  /** A neighbor failed to answer a liveness request. */
-  strike: warning({ neighbor: 'text', strikes: 'number' }),
+  /** The request with the timestamp `request` got no reply, or no request could be sent. */
+  strike: warning({ neighbor: 'text', strikes: 'number', reason: 'text?', request: 'text?' }),
   /** The peer asked other neighbors to probe a silent neighbor. */
   suspected: info({ neighbor: 'text', witnesses: 'list' }),
   /** Another neighbor found the suspect `alive` or `silent`. */
   'witness-answered': info({ neighbor: 'text', answer: 'text', from: 'text' }),
-  /** The peer sent a dead-node report. In a seed's log, the seed received one. */
+  /** The peer sent a dead-node report. A seed received one from `sender`, or another seed. */
   'dead-reported': death({
     peer: 'text',
     message: 'text',
     seeds: 'list?',
+    sender: 'text?',
+    forwarded: 'text?',
     note: 'text?',
     from: 'text?',
   }),
-  /** This is one entry of the message list. The message did not arrive again. */
-  'ml-entry': info({ hash: 'text', message: 'text', sentTo: 'list', row: 'number?', from: 'text' }),
-  /** This many rows of the message list were not logged. */
+  /** This row of the Message List names the senders, the recipients and any skipped neighbor. */
+  'ml-entry': info({
+    hash: 'text',
+    message: 'text',
+    sentTo: 'list',
+    alsoFrom: 'list?',
+    crossedWith: 'list?',
+    skipped: 'text?',
+    row: 'number?',
+    from: 'text',
+  }),
+  /** The peer sent a message of its Message List to a neighbor that had missed it. */
+  'ml-requested': fileOnly({ hash: 'text', sentTo: 'text' }),
+  /** This many rows of the Message List were not logged. */
   'ml-skipped': fileOnly({ count: 'number' }),
-  /** The message list has this many entries. */
+  /** The Message List has this many entries. */
   'ml-size': info({ entries: 'number', shown: 'number', windowMs: 'number' }),
   /** The peer is leaving the network. */
   left: info({ seeds: 'list' }),

@@ -48,6 +48,8 @@ export interface OneShotRequestOptions {
   readonly connectTimeoutMs?: number;
   /** Recognizes the answer; without it the request does not wait for one. */
   readonly isAnswer?: (text: string) => boolean;
+  /** This is called when the connection has opened and the text was sent. */
+  readonly onSent?: (text: string) => void;
 }
 
 /** Calls `onDone` once, never before the constructor returns. */
@@ -71,6 +73,7 @@ export class OneShotRequest implements ConnectionHandler {
     this.openedAtMs = connection.lastActiveMs;
     connection.isLineFramed = this.options.isLineFramed;
     if (this.options.text !== '') this.context.connections.send(connection, this.options.text);
+    this.options.onSent?.(this.options.text);
     if (this.options.isAnswer === undefined) return this.end({ kind: 'sent' });
     // Counted from now: if this process was paused, the other side must still get its full time.
     this.timeout.set(connection.lastActiveMs + this.options.answerTimeoutMs);

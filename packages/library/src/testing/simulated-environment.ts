@@ -2,7 +2,7 @@
 import { createPublicKey, hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
-import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
+import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { Node } from '@hearsay/common/node/runtime';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
@@ -77,7 +77,7 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
     listener.listening(address, address.port);
     const record = (entry: LogEntry) => {
       // The first record names the real process and the version of Node.
-      if (entry.record.event !== `${role}-started`) this.trace.add(formatLogLine(entry));
+      if (entry.record.event !== `${role}-started`) this.trace.addEntry(entry);
       listener.record(entry.record);
     };
     const process = this.simulator.spawn(

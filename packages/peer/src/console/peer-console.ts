@@ -111,9 +111,10 @@ export class PeerConsole {
     if (!this.parts.context.settings.quiet) return [];
     return [
       `${pluralize(this.parts.messages.size, 'message')}, the newest ${rows.length}:`,
-      ...rows.map(({ hashed, from, sentTo }) => {
+      ...rows.map(({ hash, message, from, alsoFrom = [], sentTo, skipped }) => {
         const to = sentTo.join(' ') || 'no neighbor';
-        return `${hashed.hash}  ${quote(hashed.text)}  from ${from}  to ${to}`;
+        const row = `${hash}  ${quote(message)}  from ${[from, ...alsoFrom].join(' ')}  to ${to}`;
+        return skipped === undefined ? row : `${row}  (${skipped})`;
       }),
     ];
   }

@@ -200,7 +200,11 @@ export class Gossip {
   protected recordCopy(text: string, neighbor: GossipTarget | undefined): void {
     this.duplicates += 1;
     if (neighbor === undefined) return;
-    if (this.pending.size > 0) this.pending.get(text)?.alreadyHave.push(neighbor);
+    const pending = this.pending.size > 0 ? this.pending.get(text) : undefined;
+    pending?.alreadyHave.push(neighbor);
+    // A copy that comes after the forwarding changes nothing, so it matters only for a log file.
+    if (pending !== undefined || this.context.settings.logsNewRows)
+      this.parts.messages.addSender(text, neighbor.id);
   }
 
   // Forwarding (A8, A9)
@@ -217,16 +221,27 @@ export class Gossip {
     this.forwardPending();
   }
 
-  /** Returns the number of neighbors to which the message was sent. */
+  /**
+   * Sends a message, and records in its row what was done for each neighbor.
+   * @returns the number of copies.
+   */
   protected sendToTargets(message: OutgoingMessage): number {
-    const { alreadyHave, isClassicSafe } = message;
+    const { alreadyHave, isClassicSafe, author, historyRow } = message;
+    const { history } = this.parts.messages;
     const sentTo: NodeId[] = [];
     for (const target of this.targets.list()) {
-      if (alreadyHave.includes(target) || (target.kind === 'classic' && !isClassicSafe)) continue;
-      if (this.send(target, message)) sentTo.push(target.id);
+      if (alreadyHave.includes(target)) {
+        if (target.id === author) history.recordNote(historyRow, target.id, 'is its author');
+      } else if (target.kind === 'classic' && !isClassicSafe) {
+        history.recordNote(historyRow, target.id, 'cannot read it');
+      } else if (this.send(target, message)) {
+        sentTo.push(target.id);
+      } else {
+        history.recordNote(historyRow, target.id, 'is unreachable');
+      }
     }
     this.sent += sentTo.length;
-    this.parts.messages.history.recordRecipients(message.historyRow, sentTo);
+    history.recordRecipients(historyRow, sentTo);
     return sentTo.length;
   }
 

@@ -12,12 +12,19 @@ import { checksumDigits } from '@hearsay/common/protocol/message';
 import { haveSameItems } from '../same-items.js';
 import type { HashedMessage } from './seen-messages.js';
 
+/** How a neighbor that is not the first sender relates to a message. */
+type NeighborNote = 'sent a copy' | 'is its author' | 'cannot read it' | 'is unreachable';
+
+type Notes = Map<NodeId, NeighborNote>;
+
 export interface HistoryEntry {
   readonly hashed: HashedMessage;
   /** Sender of the first copy; `self` for an own message. */
   readonly from: string;
   /** The neighbors to which it was sent (A8, A9). */
   readonly sentTo: readonly NodeId[];
+  /** The further senders, and why any other neighbor did not get it. */
+  readonly notes: ReadonlyMap<NodeId, NeighborNote> | undefined;
   /** When the first copy arrived, by the wall clock. */
   readonly receivedAtMs: number;
 }
@@ -42,6 +49,7 @@ export class MessageHistory {
    * arrays.
    */
   private readonly lastRecipients = new BoundedMap<string, readonly NodeId[]>(sourcesMax);
+  private notes: (Notes | undefined)[] = [];
   private stampsMs: number[] = [];
   private receivedAtMs: number[] = [];
   /** A power of two; doubled when the ring is full. */
@@ -64,6 +72,7 @@ export class MessageHistory {
     this.messages[index] = hashed;
     this.sources[index] = from;
     this.recipients[index] = noNeighbors;
+    this.notes[index] = undefined;
     this.stampsMs[index] = stampMs;
     this.receivedAtMs[index] = receivedAtMs;
     this.added += 1;
@@ -97,6 +106,19 @@ export class MessageHistory {
     const recipients = neighbors.slice();
     this.lastRecipients.setNewest(from, recipients);
     this.recipients[index] = recipients;
+  }
+
+  /** Keeps one note for each neighbor, preferably that it sent a copy. */
+  recordNote(row: number, neighbor: NodeId, note: NeighborNote): void {
+    if (row < this.oldestRow) return;
+    const index = this.indexOf(row - this.oldestRow);
+    if (this.sources[index] === neighbor) return;
+    const notes: Notes = this.notes[index] ?? new Map();
+    this.notes[index] = notes;
+    const isKept = notes.has(neighbor)
+      ? note === 'sent a copy'
+      : notes.size < this.limits.rowNotesMax;
+    if (isKept) notes.set(neighbor, note);
   }
 
   /** With diffusion a message may turn out not to be needed before it is sent. */
@@ -179,6 +201,7 @@ export class MessageHistory {
       // Release the text now: the place may not be reused for hours.
       this.messages[index] = undefined;
       this.recipients[index] = noNeighbors;
+      this.notes[index] = undefined;
       this.oldest = this.indexOf(1);
       this.count -= 1;
     }
@@ -190,6 +213,7 @@ export class MessageHistory {
       hashed: this.messages[index] as HashedMessage,
       from: this.sources[index] as string,
       sentTo: this.recipients[index] as readonly NodeId[],
+      notes: this.notes[index],
       receivedAtMs: this.receivedAtMs[index] as number,
     };
   }
@@ -205,6 +229,7 @@ export class MessageHistory {
     this.messages = unrolled(this.messages);
     this.sources = unrolled(this.sources);
     this.recipients = unrolled(this.recipients);
+    this.notes = unrolled(this.notes);
     this.stampsMs = unrolled(this.stampsMs);
     this.receivedAtMs = unrolled(this.receivedAtMs);
     this.capacity *= 2;

@@ -3,6 +3,7 @@
  * while it grows, so that the log of a killed peer has them too.
  */
 
+import type { RecordOf } from '@hearsay/common/log/records';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
 import { mayBeGossip } from './message-format.js';
@@ -35,12 +36,12 @@ export class MessageListLog {
   }
 
   /** Logs the size of the list and its newest rows, and returns these. */
-  writeNewest(): readonly HistoryEntry[] {
+  writeNewest(): readonly RecordOf<'ml-entry'>[] {
     const { runtime, limits } = this.context;
-    const rows = this.messages.history.newest(limits.messageRowsMax).filter(isGossip);
+    const rows = this.messages.history.newest(limits.messageRowsMax).filter(isGossip).map(recordOf);
     const windowMs = limits.messageWindowMs;
     runtime.record({ event: 'ml-size', entries: this.messages.size, shown: rows.length, windowMs });
-    for (const entry of rows) runtime.record(recordOf(entry));
+    for (const row of rows) runtime.record(row);
     return rows;
   }
 
@@ -70,6 +71,23 @@ function isGossip({ hashed }: HistoryEntry): boolean {
   return mayBeGossip(hashed.text);
 }
 
-function recordOf({ hashed, sentTo, from }: HistoryEntry) {
-  return { event: 'ml-entry', hash: hashed.hash, message: hashed.text, sentTo, from } as const;
+function recordOf({ hashed, sentTo, notes, from }: HistoryEntry): RecordOf<'ml-entry'> {
+  const alsoFrom: string[] = [];
+  /** These neighbors sent their copy before this peer's copy reached them. */
+  const crossedWith: string[] = [];
+  const skipped: string[] = [];
+  for (const [neighbor, note] of notes ?? []) {
+    if (note === 'sent a copy') (sentTo.includes(neighbor) ? crossedWith : alsoFrom).push(neighbor);
+    else skipped.push(`${neighbor} ${note}`);
+  }
+  return {
+    event: 'ml-entry',
+    hash: hashed.hash,
+    message: hashed.text,
+    sentTo,
+    ...(alsoFrom.length > 0 && { alsoFrom }),
+    ...(crossedWith.length > 0 && { crossedWith }),
+    ...(skipped.length > 0 && { skipped: skipped.join(', ') }),
+    from,
+  };
 }

@@ -9,6 +9,7 @@
  * timestamps.
  */
 
+import type { NodeId } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
@@ -116,6 +117,14 @@ export class MessageList {
   addOwn(text: string, stampMs: number, now: CurrentTime): HashedMessage {
     this.evictOld(now);
     return this.add(this.hashCache.hashOf(text), stampMs, 'self', now);
+  }
+
+  /** Adds a further sender to the row of a message (A9). */
+  addSender(text: string, neighbor: NodeId): void {
+    const { high, low } = this.hashCache.hashOf(text);
+    const others = this.digests.addedAfter(high, low);
+    if (others === undefined) return;
+    this.history.recordNote(this.history.newestRow - others, neighbor, 'sent a copy');
   }
 
   /** Restores the messages of an earlier run, without their texts. */

@@ -28,10 +28,11 @@ import {
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import type { MessageFormat } from './message-format.js';
+import { type MessageFormat, mayBeGossip } from './message-format.js';
 import type { HistoryRange, MessageHistory } from './message-history.js';
 import type { MessageList } from './message-list.js';
 import { RepairProxy } from './repair-proxy.js';
+import type { HashedMessage } from './seen-messages.js';
 
 const extensionName = 'repair';
 
@@ -274,12 +275,18 @@ export class Repair implements ProtocolExtension {
       // A message that was sent to the neighbor a moment ago has crossed its request.
       const isUnderWay = entry.receivedAtMs > settledMs && entry.sentTo.includes(neighbor.id);
       const isWanted = !isUnderWay && isWithheld?.(entry.hashed.text) !== true;
-      if (isWanted && messageRate?.take(runtime.monotonicMs()) === true) {
-        neighbor.forward(entry.hashed.text);
-      }
+      if (isWanted && messageRate?.take(runtime.monotonicMs()) === true)
+        this.send(neighbor, entry.hashed);
     }
     // The neighbor learned of these messages through this peer, which forwards them.
     for (const [holder, missingIds] of heldElsewhere) this.requestMissing(holder, missingIds);
+  }
+
+  /** The row of the message was logged before, so this further recipient gets a line (A9). */
+  private send(neighbor: Neighbor, { text, hash }: HashedMessage): void {
+    const { settings, log } = this.context;
+    if (neighbor.forward(text) && settings.logsNewRows && mayBeGossip(text))
+      log.writeRequired({ event: 'ml-requested', hash, sentTo: neighbor.id });
   }
 
   /**

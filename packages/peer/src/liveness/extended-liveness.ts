@@ -147,7 +147,6 @@ export class ExtendedLiveness extends Liveness {
   protected override request(watch: Watch): void {
     const { settings } = this.context;
     const { neighbor } = watch;
-    watch.isConfirmedByOthers = false;
     if (neighbor.classicSender === undefined) {
       if (this.isLastRequest(watch)) this.udpWitnesses?.ask(neighbor);
       return super.request(watch);
@@ -155,9 +154,10 @@ export class ExtendedLiveness extends Liveness {
     // A slow classic program is alive too, so a late reply is accepted.
     const answerTimeoutMs = settings.strikesMax * settings.livenessIntervalMs;
     const text = livenessRequest(this.context);
-    const options = { text, answerTimeoutMs, isAnswer: isLivenessReply };
-    neighbor.classicSender.request(options, (isAnswered) => {
-      if (isAnswered) this.answered(neighbor);
+    const options = { text, answerTimeoutMs, isAnswer: isLivenessReply, onSent: watch.onSent };
+    neighbor.classicSender.request(options, (outcome) => {
+      if (outcome.kind === 'failed') watch.failure = outcome.reason;
+      else this.answered(neighbor);
     });
   }
 }

@@ -13,7 +13,7 @@ import { probeAddress } from '../neighbors/probe.js';
 import type { Suspicions } from './indirect-probes.js';
 import type { LivenessEvents } from './liveness.js';
 import { isRefusal } from './refusals.js';
-import type { Watch } from './watch.js';
+import { strikeCause, type Watch } from './watch.js';
 
 /** Windows sends at least three packets before it reports a refusal from another machine. */
 const repeatedRefusalStrikes = 3;
@@ -61,6 +61,10 @@ export class FastProbes {
     const { runtime, settings, limits } = this.context;
     const { neighbor } = watch;
     const startMs = runtime.monotonicMs();
+    let sentRequest: string | undefined;
+    const onSent = (text: string): void => {
+      sentRequest = text;
+    };
     const done = (outcome: OneShotRequestOutcome): void => {
       // The neighbor runs. If it does not reconnect, this peer may be hanging up on its dials.
       if (outcome.kind === 'answered' && settings.dialsFromBothEnds)
@@ -71,8 +75,9 @@ export class FastProbes {
       if (reason !== 'refused' && reason !== 'closed' && reason !== 'hung-up') return;
       const counted = this.strikesFor(reason, runtime.monotonicMs() - startMs);
       const strikes = Math.min(refusals + counted, settings.strikesMax);
+      const cause = strikeCause(sentRequest, reason);
       for (let strike = refusals + 1; strike <= strikes; strike += 1)
-        runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: strike });
+        runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: strike, ...cause });
       const isConfirmed = watch.isDeadToOthers && reason === 'refused';
       if (isConfirmed || strikes >= settings.strikesMax) {
         // The next dial is seconds away, and the last member is not ready without this knowledge.
@@ -86,7 +91,10 @@ export class FastProbes {
       }
     };
     const connectTimeoutMs = Math.max(settings.livenessIntervalMs, limits.dialMs);
-    const request = probeAddress(this.context, neighbor.address, done, { connectTimeoutMs });
+    const request = probeAddress(this.context, neighbor.address, done, {
+      connectTimeoutMs,
+      onSent,
+    });
     watch.cancelFastProbe = () => request.cancel();
   }
 

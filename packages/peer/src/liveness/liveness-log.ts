@@ -16,8 +16,10 @@ export function livenessLog({ limits, settings, log }: PeerContext): TrafficObse
   const rate = new TokenBucket(limits.wantedRecordsMax, perSecond);
   return (way, connection, message) => {
     if (!livenessPattern.test(message)) return;
-    const other = connection.handler.nodeId ?? connection.from;
-    if (way === 'sent') log.writeWithin(rate, { event: 'liveness-sent', message, to: other });
-    else log.writeWithin(rate, { event: 'liveness-received', message, from: other });
+    const { nodeId } = connection.handler;
+    const other = nodeId ?? connection.from;
+    const fields = nodeId === undefined ? { message, connection: 'separate' } : { message };
+    if (way === 'sent') log.writeWithin(rate, { event: 'liveness-sent', ...fields, to: other });
+    else log.writeWithin(rate, { event: 'liveness-received', ...fields, from: other });
   };
 }

@@ -9,6 +9,7 @@
  * the same strikes.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
@@ -65,15 +66,17 @@ export class Liveness {
     // With the assignment's settings, `stretch` leaves the interval as it is.
     watch.intervalTimer.set(nowMs + health.stretch(settings.livenessIntervalMs));
     watch.isAnswerPending = true;
-    watch.answeredAtAddress = false;
-    watch.requestedAtMs = runtime.monotonicMs();
+    watch.beginInterval(runtime.monotonicMs());
     this.request(watch);
   }
 
+  /** The log line names the unanswered request, or says why none could be sent. */
   protected strike(watch: Watch): void {
+    const { runtime, connectFailures } = this.context;
     watch.strikes += 1;
     const { neighbor, strikes } = watch;
-    this.context.runtime.record({ event: 'strike', neighbor: neighbor.id, strikes });
+    const cause = watch.causeOfStrike(connectFailures.get(neighbor.id));
+    runtime.record({ event: 'strike', neighbor: neighbor.id, strikes, ...cause });
   }
 
   protected givesUpOn(watch: Watch): boolean {
@@ -99,16 +102,20 @@ export class Liveness {
   }
 
   private requestOverConnection(watch: Watch): void {
-    watch.neighbor.send(livenessRequest(this.context));
+    const request = livenessRequest(this.context);
+    if (watch.neighbor.send(request)) watch.onSent(request);
   }
 
   /** Sends a request over a separate connection. The next tick looks at the result. */
   private requestAtAddress(watch: Watch): void {
     if (watch.addressProbe !== undefined) return;
-    watch.addressProbe = probeAddress(this.context, watch.neighbor.address, (outcome) => {
+    const { neighbor, onSent } = watch;
+    const done = (outcome: OneShotRequestOutcome): void => {
       watch.addressProbe = undefined;
       watch.answeredAtAddress ||= outcome.kind === 'answered';
-    });
+      if (outcome.kind === 'failed') watch.failure = outcome.reason;
+    };
+    watch.addressProbe = probeAddress(this.context, neighbor.address, done, { onSent });
   }
 
   /** The neighbor has sent a `Liveness Reply`. Its gossip does not count as a sign of life. */

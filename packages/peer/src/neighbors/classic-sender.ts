@@ -3,7 +3,11 @@
  * message gets its own; a few connections are open at a time.
  */
 import type { Address } from '@hearsay/common/address';
-import { OneShotRequest, type OneShotRequestOptions } from '@hearsay/common/node/one-shot-request';
+import {
+  OneShotRequest,
+  type OneShotRequestOptions,
+  type OneShotRequestOutcome,
+} from '@hearsay/common/node/one-shot-request';
 import type { PeerContext } from '../context.js';
 
 export class ClassicSender {
@@ -33,13 +37,13 @@ export class ClassicSender {
 
   /** Sends a text at once, without waiting for the queue. */
   request(
-    options: Pick<OneShotRequestOptions, 'text' | 'answerTimeoutMs' | 'isAnswer'>,
-    done: (isAnswered: boolean) => void,
+    options: Pick<OneShotRequestOptions, 'text' | 'answerTimeoutMs' | 'isAnswer' | 'onSent'>,
+    done: (outcome: OneShotRequestOutcome) => void,
   ): void {
     const toNeighbor = { to: this.to, isLineFramed: this.isLineFramed, ...options };
-    const request = new OneShotRequest(this.context, toNeighbor, ({ kind }) => {
+    const request = new OneShotRequest(this.context, toNeighbor, (outcome) => {
       this.requests.delete(request);
-      done(kind === 'answered');
+      done(outcome);
     });
     this.requests.add(request);
   }

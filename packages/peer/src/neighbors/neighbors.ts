@@ -160,7 +160,7 @@ export class Neighbors extends NeighborTable {
     this.peer.disconnected(neighbor);
   }
 
-  /** Removes a neighbor that seems dead. It is retried later, because a partition looks the same. */
+  /** Removes a neighbor that seems dead. It is retried later, as a partition looks the same. */
   removeDead(neighbor: Neighbor): void {
     this.dialer.candidates.recordDead(neighbor);
     this.remove(neighbor, 'dead');

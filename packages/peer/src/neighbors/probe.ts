@@ -23,7 +23,7 @@ export function isLivenessReply(text: string): boolean {
 export type ProbeOptions = Partial<
   Pick<
     OneShotRequestOptions,
-    'answerTimeoutMs' | 'connectTimeoutMs' | 'isLineFramed' | 'endsLineLate'
+    'answerTimeoutMs' | 'connectTimeoutMs' | 'isLineFramed' | 'endsLineLate' | 'onSent'
   >
 >;
 

@@ -59,7 +59,9 @@ test('the history drops its oldest messages when they are too many or too old', 
         const hashed = messages[n] as HistoryRow['hashed'];
         history.add(hashed, stampMs, nowMs, from);
         history.recordRecipients(history.newestRow, neighbors);
-        rows.push({ hashed, from, sentTo: neighbors, stampMs, receivedAtMs: nowMs });
+        const notes = n % 3 === 0 ? new Map([[`other ${n}`, 'sent a copy' as const]]) : undefined;
+        for (const note of notes ?? []) history.recordNote(history.newestRow, ...note);
+        rows.push({ hashed, from, sentTo: neighbors, notes, stampMs, receivedAtMs: nowMs });
         evict();
         const entries = rows.map(({ stampMs: _, ...entry }) => entry);
         expect(history.newest(1_000)).toEqual(entries);

@@ -49,15 +49,23 @@ function briefWordsOf(record: LogRecord): string[] {
       return words('sent', message, `to ${pluralize(record.neighbors, 'neighbor')}`);
     case 'gossip-received':
       return words('received', message, from, record.signer && `signer=${startOf(record.signer)}`);
-    case 'ml-entry':
-      return words(event, startOf(record.hash), message, from, 'to', ...orNone(record.sentTo));
+    case 'ml-entry': {
+      const { hash, alsoFrom = [], sentTo, skipped } = record;
+      const route = [from, ...alsoFrom, 'to', ...orNone(sentTo)];
+      return words(event, startOf(hash), message, ...route, skipped && `(${skipped})`);
+    }
+    case 'strike': {
+      const { neighbor, strikes, reason } = record;
+      return words(event, `neighbor=${neighbor}`, `strikes=${strikes}`, reason && `(${reason})`);
+    }
     case 'dead-reported':
-      return words(event, record.message, from);
+      if (record.forwarded) return words(event, record.message, `forwarded ${record.forwarded}`);
+      return words(event, record.message, record.sender ? `from ${record.sender}` : from);
     case 'report-forwarded':
       return words(event, `about ${record.peer}`, `to seed ${record.seed}`);
     case 'report-refused':
     case 'removed':
-      return words(event, record.peer, `(${record.reason})`);
+      return words(event, record.peer, `(${record.reason})`, ...(record.note?.split(' ') ?? []));
     default:
       return allWordsOf(record);
   }

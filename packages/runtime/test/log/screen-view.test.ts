@@ -153,6 +153,16 @@ test("at a peer's end, a terminal only says where the Message List is, but a pip
   expect((await outputOf(records, false)).screen).toEqual(file);
 });
 
+test.each<[string, LogRecord]>([
+  ['no reply', { event: 'strike', neighbor: peer, strikes: 1, reason: 'no reply' }],
+  ['forwarded', { event: 'dead-reported', peer, message: 'm', forwarded: 'by a seed', from }],
+  ['[::1]:1', { event: 'dead-reported', peer, message: 'm', sender: '[::1]:1', from }],
+  [peer, { event: 'ml-entry', hash: 'h', message: 'm', sentTo: [], alsoFrom: [peer], from }],
+  [peer, { event: 'ml-entry', hash: 'h', message: 'm', sentTo: [], skipped: peer, from }],
+])('a terminal keeps the field that explains a line: %s', async (field, record) => {
+  expect((await outputOf([record])).screen.join(' ')).toContain(field);
+});
+
 describe('deaths and leaves', () => {
   const refusal = (reason: ReportRefusal): LogRecord => ({
     event: 'report-refused',

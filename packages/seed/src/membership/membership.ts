@@ -10,7 +10,8 @@
  * may have a new key.
  */
 
-import { type Address, formatAddress, formatEndpoint, formatIp } from '@hearsay/common/address';
+import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { SeedAddress } from '@hearsay/common/node/seed-address';
@@ -19,8 +20,9 @@ import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
 import type { SeedSettings } from '../settings.js';
 import type { StoreWriter } from '../store/store-writer.js';
+import { BulkProbes } from './bulk-probes.js';
 import { PeerList } from './peer-list.js';
-import { BulkProbes, type ProbeOutcome, Prober } from './prober.js';
+import { type ProbeOutcome, Prober } from './prober.js';
 import { type Accusation, RegisteredPeer } from './registered-peer.js';
 import { ReportForwarder } from './report-forwarder.js';
 
@@ -41,6 +43,8 @@ export class Membership {
   private readonly prober: Prober<RegisteredPeer>;
   protected readonly bulkProbes: BulkProbes;
   private readonly forwarders: readonly ReportForwarder[];
+  /** The last peer at each IP that was removed as dead. */
+  private readonly lastDeaths: BoundedMap<string, { readonly id: NodeId; readonly atMs: number }>;
 
   /** @param secret random text for the samples of a long list. */
   constructor(
@@ -48,6 +52,7 @@ export class Membership {
     secret: string,
   ) {
     this.list = new PeerList(context.limits, secret);
+    this.lastDeaths = new BoundedMap(context.limits.removedPeersMax);
     this.forwarders = context.otherSeeds.map((seed) => new ReportForwarder(context, seed));
     this.prober = new Prober<RegisteredPeer>(
       context,
@@ -56,9 +61,13 @@ export class Membership {
       (peer) =>
         peer.accusations.length > 0 || this.bulkProbes.accusationAgainst(peer) !== undefined,
     );
-    this.bulkProbes = new BulkProbes(context, (ip, reason, accusation) =>
-      this.rejectReport(formatIp(ip), reason, accusation),
-    );
+    this.bulkProbes = new BulkProbes(context, this.list, {
+      probe: (peer) => {
+        if (!this.prober.isPending(peer)) this.probeUnlessJustAnswered(peer);
+      },
+      refuse: (...refusal) => this.rejectReport(...refusal),
+      refute: (...refusal) => this.refuteReport(...refusal),
+    });
   }
 
   /** Finds or adds a peer that has registered. An unlisted peer is probed until it answers. */
@@ -100,7 +109,7 @@ export class Membership {
     } else if (trustReports) {
       this.rejectReport(id, 'several peers at this IP', accusation);
     } else {
-      this.accuseAllAt(report.ip, { ...accusation, isAmbiguous: needsProbes });
+      this.bulkProbes.accuse(report.ip, { ...accusation, isAmbiguous: needsProbes });
     }
   }
 
@@ -118,24 +127,15 @@ export class Membership {
     else this.probeUnlessJustAnswered(peer);
   }
 
-  /** Handles a dead report without a port: all listed peers at the IP are probed. */
-  private accuseAllAt(ip: string, accusation: Accusation): void {
-    const peers = this.list.listedAt(ip);
-    if (!this.bulkProbes.start(ip, peers, accusation)) {
-      // The report may be about a second peer, which has died since it answered.
-      if (accusation.isAmbiguous)
-        return this.bulkProbes.afterRest(ip, () => this.accuseAllAt(ip, accusation));
-      return this.rejectReport(formatIp(ip), 'the peers at this IP were just probed', accusation);
-    }
-    for (const peer of [...peers])
-      if (!this.prober.isPending(peer)) this.probeUnlessJustAnswered(peer);
-  }
-
   /**
    * Removes a dead peer. If it was reported, the first report counts and the others are refused.
    */
   protected removeDead(peer: RegisteredPeer, accusations: readonly Accusation[]): void {
     const [first, ...others] = accusations;
+    this.lastDeaths.setNewest(peer.address.ip, {
+      id: peer.id,
+      atMs: this.context.runtime.monotonicMs(),
+    });
     this.remove(peer, first === undefined ? 'silent' : 'reported', first?.reporter);
     for (const accusation of others) this.rejectReport(peer.id, 'already removed', accusation);
     // Reports that another seed forwarded are not forwarded again.
@@ -147,9 +147,31 @@ export class Membership {
     for (const forwarder of this.forwarders) forwarder.forward(report);
   }
 
-  private rejectReport(peer: string, reason: ReportRefusal, { reporter, from }: Accusation): void {
+  private rejectReport(
+    peer: string,
+    reason: ReportRefusal,
+    { reporter, from }: Accusation,
+    note?: string,
+  ): void {
     this.refusals += 1;
-    this.context.log.writeRequired({ event: 'report-refused', peer, reason, reporter, from });
+    const record = { event: 'report-refused', peer, reason, reporter, from } as const;
+    this.context.log.writeRequired(note === undefined ? record : { ...record, note });
+  }
+
+  /**
+   * The accused peers have answered. That proves a report false only if it names a port. Otherwise
+   * it may mean another peer at that IP, which this seed has just removed or has never listed.
+   */
+  private refuteReport(accused: string, reason: ReportRefusal, accusation: Accusation): void {
+    const { runtime, limits } = this.context;
+    const { ip, port } = accusation.report;
+    if (port !== undefined) return this.rejectReport(accused, reason, accusation);
+    const death = this.lastDeaths.get(ip);
+    const isRecent = death && runtime.monotonicMs() - death.atMs < limits.lateReportMs;
+    if (isRecent && this.list.get(death.id) === undefined)
+      return this.rejectReport(death.id, 'already removed', accusation);
+    const note = 'the report names no port, so it may mean a peer that this seed does not list';
+    this.rejectReport(accused, reason, accusation, note);
   }
 
   /** The process was paused, so answers may have been missed. */
@@ -253,8 +275,8 @@ export class Membership {
     // The next periodic probe follows after one interval, or up to a fifth later.
     const { probeIntervalMs } = settings;
     peer.probeTimer.after(Math.max(probeIntervalMs, random.jitter(probeIntervalMs)));
-    for (const accusation of accusations) this.rejectReport(peer.id, 'it answers', accusation);
-    this.bulkProbes.recordOutcome(peer, true);
+    for (const accusation of accusations) this.refuteReport(peer.id, 'it answers', accusation);
+    this.bulkProbes.recordOutcome(peer, 'answered');
     if (peer.isListed) this.list.refresh(peer);
     else this.foundNew(peer);
   }
@@ -294,7 +316,7 @@ export class Membership {
     // There can be very many removals of unlisted peers, so their records have the lower limit.
     if (peer.isListed) this.context.log.writeRequired(record);
     else this.context.log.write(record);
-    this.bulkProbes.recordOutcome(peer, false);
+    this.bulkProbes.recordOutcome(peer, reason === 'reported' ? 'silent' : 'gone');
     this.context.store?.delete('peer', peer.id);
     // If the peer is alive, it notices the closed connection and registers again.
     for (const connection of peer.connections.keys()) peer.close(connection);

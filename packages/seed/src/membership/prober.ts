@@ -15,9 +15,8 @@ import {
 } from '@hearsay/common/node/one-shot-request';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp, nameIn } from '@hearsay/common/protocol/message';
-import type { ReportRefusal } from '@hearsay/common/reasons';
 import type { SeedSettings } from '../settings.js';
-import type { Accusation, RegisteredPeer } from './registered-peer.js';
+import type { RegisteredPeer } from './registered-peer.js';
 
 /** The outcome is `unknown` if the seed had no resources for the probe, or was paused. */
 export type ProbeOutcome = 'alive' | 'refused' | 'silent' | 'unknown';
@@ -178,70 +177,6 @@ function isReply(text: string, timestamp: string, port: number): boolean {
   if (!reply.ok || reply.value.kind !== 'liveness-reply') return false;
   const { ownPort } = reply.value;
   return reply.value.timestamp === timestamp && (ownPort === undefined || ownPort === port);
-}
-
-interface BulkProbe {
-  readonly accusation: Accusation;
-  readonly unanswered: Set<RegisteredPeer>;
-  readonly probedCount: number;
-  answeredCount: number;
-  onRested?: () => void;
-}
-
-/**
- * Dead reports without a port concern all listed peers at an IP. All of them are probed, and those
- * that do not answer are removed. Meanwhile, and for a moment afterwards, further reports on that
- * IP wait or are rejected: a short message must not cause many probes again and again.
- */
-export class BulkProbes {
-  private readonly byIp = new Map<string, BulkProbe>();
-
-  constructor(
-    private readonly context: NodeContext,
-    private readonly rejectReport: (
-      ip: string,
-      reason: ReportRefusal,
-      accusation: Accusation,
-    ) => void,
-  ) {}
-
-  /** Returns false if the peers at that IP were probed just now. */
-  start(ip: string, peers: Iterable<RegisteredPeer>, accusation: Accusation): boolean {
-    if (this.byIp.has(ip)) return false;
-    const unanswered = new Set(peers);
-    if (unanswered.size === 0) return true;
-    this.byIp.set(ip, { accusation, unanswered, probedCount: unanswered.size, answeredCount: 0 });
-    return true;
-  }
-
-  /** Calls back when the IP may be probed again. All reports that wait share the last callback. */
-  afterRest(ip: string, onRested: () => void): void {
-    const bulkProbe = this.byIp.get(ip);
-    if (bulkProbe !== undefined) bulkProbe.onRested = onRested;
-  }
-
-  accusationAgainst(peer: RegisteredPeer): Accusation | undefined {
-    const bulkProbe = this.byIp.get(peer.address.ip);
-    return bulkProbe?.unanswered.has(peer) ? bulkProbe.accusation : undefined;
-  }
-
-  /** Called when the peer has answered, or was removed. */
-  recordOutcome(peer: RegisteredPeer, hasAnswered: boolean): void {
-    const { ip } = peer.address;
-    const bulkProbe = this.byIp.get(ip);
-    if (bulkProbe?.unanswered.delete(peer) !== true) return;
-    if (hasAnswered) bulkProbe.answeredCount += 1;
-    if (bulkProbe.unanswered.size > 0) return;
-    const { accusation, probedCount, answeredCount } = bulkProbe;
-    const reason = `${answeredCount} of ${probedCount} peers at this IP answered` as const;
-    if (answeredCount > 0) this.rejectReport(ip, reason, accusation);
-    const { timers, limits } = this.context;
-    const restTimer = timers.create(() => {
-      this.byIp.delete(ip);
-      bulkProbe.onRested?.();
-    });
-    restTimer.after(limits.inquiryRestMs);
-  }
 }
 
 /**

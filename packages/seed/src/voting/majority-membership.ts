@@ -70,7 +70,7 @@ export class MajorityMembership extends Membership {
     accusations: Accusation[],
   ): void {
     peer.accusations = accusations.slice(0, this.context.limits.accusationsMax);
-    this.bulkProbes.recordOutcome(peer, false);
+    this.bulkProbes.recordOutcome(peer, 'silent');
     this.probeLater(peer);
     this.voting.propose(peer, outcome);
   }

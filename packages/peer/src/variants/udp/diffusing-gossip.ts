@@ -16,13 +16,13 @@ export class DiffusingGossip extends Gossip {
 
   protected override sendToTargets(message: OutgoingMessage): number {
     if (message.isOwn) this.diffusion.chooseStemRelay([...this.targets.list()]);
-    // No message names its author, because naming only other authors would reveal the own ones.
-    return super.sendToTargets({ ...message, author: undefined });
+    return super.sendToTargets(message);
   }
 
   /** A copy that waits counts as sent. */
   protected override send(target: GossipTarget, message: OutgoingMessage): boolean {
-    return this.diffusion.schedule(target, message);
+    // No message names its author, because naming only other authors would reveal the own ones.
+    return this.diffusion.schedule(target, { ...message, author: undefined });
   }
 
   /** A copy that still waits for this neighbor is no longer needed. */
@@ -33,6 +33,7 @@ export class DiffusingGossip extends Gossip {
     if (unsent === undefined) return;
     this.sent -= 1;
     this.parts.messages.history.removeRecipient(unsent.historyRow, neighbor.id);
+    this.parts.messages.addSender(text, neighbor.id);
   }
 
   override flush(): void {

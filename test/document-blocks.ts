@@ -10,7 +10,7 @@
  * - `sh lab`: with the files that the page shows as `yaml NAME` (manual/documents-lab.test.ts)
  * - `sh yours`: the same, with stand-ins for the files and the machine of the reader
  * - `sh lesson`, `text typed`: the steps of the first lesson (manual/getting-started.test.ts)
- * - `sh terminals`, and the course and the program of README.md (e2e/documents-readme.test.ts)
+ * - `sh terminals`, `sh after-kill`: the steps of README.md (e2e/documents-readme.test.ts)
  * - `sh course`: as a student or a lecturer, with the files of the page (e2e/course.test.ts)
  * - `sh daily`: block after block, in one folder (manual/daily-use.test.ts, programs and maps)
  * - `js NAME`: as two processes that use the library (e2e/library.test.ts)
@@ -39,6 +39,7 @@ export const runElsewhere: readonly { command: RegExp; call?: string }[] = [
   // e2e/package.test.ts links into a folder of its own.
   { command: /^npm link$/ },
   { command: /^npm test$/, call: 'npm test' },
+  { command: /^npm run scenarios$/, call: 'npm run scenarios' },
   { command: /^apt-get install (.+)$/, call: 'apt-get install -qy --no-install-recommends $1' },
   // These take up to 40 minutes, so CI chooses some of their programs with `--only`.
   { command: /^hearsay lab selftest (.+)$/, call: 'npm run selftest -- $1' },

@@ -18,7 +18,7 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/learn/getting-started.md': ['sh lesson', 'text typed'],
   'docs/learn/check-your-program.md': ['sh course'],
   'docs/guides/course.md': ['sh course', 'yaml course.yaml', 'yaml +course.yaml', 'js emoji.mjs'],
-  'README.md': ['sh installed', 'sh terminals', 'sh course', 'js hello.mjs'],
+  'README.md': ['sh terminals', 'sh after-kill'],
   'docs/guides/library.md': [
     'sh installed',
     'ts',

@@ -7,8 +7,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
-import { fieldsOf, isEventName } from '@hearsay/common/log/records';
-import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { helpLines } from '@hearsay/peer/console/command-parser';
 import { expect, test } from 'vitest';
@@ -50,22 +48,18 @@ test("every command of a peer's terminal that getting-started.md names exists", 
   expect(named.filter((command) => !known.includes(command))).toEqual([]);
 });
 
-test('the-assignment.md has the rules A1 to A16, with log lines that Hearsay writes', () => {
-  const { prose } = new Markdown('docs/learn/the-assignment.md');
-  const rules = [...prose.matchAll(/^\| (A\d+) \| .+ \| (.+) \|$/gm)];
-  expect(rules.map(([, rule]) => rule)).toEqual(Array.from({ length: 16 }, (_, n) => `A${n + 1}`));
-  for (const [, rule, proof = ''] of rules) {
-    expect(codeIn(proof), rule).not.toEqual([]);
-    for (const line of codeIn(proof)) {
-      const [event = ''] = line.split(' ');
-      const fields = isEventName(event) ? fieldsOf(event).map(([name]) => name) : undefined;
-      const named = [...line.matchAll(/ (\w+)=/g)].map(([, name]) => name);
-      // Any line can name the address that a message came from.
-      expect(fields && [...fields, 'from'], line).toEqual(expect.arrayContaining(named));
-      const [, message] = / message="?([^"]+)/.exec(line) ?? [];
-      if (message !== undefined) expect(decodeStandard(message).ok, line).toBe(true);
-    }
-  }
+test.each([
+  ['docs/learn/the-assignment.md', 16],
+  ['README.md', 14],
+])('%s has the rules A1 to A%d', (path, length) => {
+  const rules = new Markdown(path).prose.match(/(?<=^\| )A\d+(?= \|)/gm);
+  expect(rules).toEqual(Array.from({ length }, (_, n) => `A${n + 1}`));
+});
+
+test('the manual has fewer than 40,000 words: drop a topic, or move it beside its code', () => {
+  const pages = all.filter(({ path }) => !path.startsWith('packages/'));
+  const text = pages.map(({ path }) => readFileSync(join(root, path), 'utf8')).join('\n');
+  expect(text.split(/\s+/).length).toBeLessThan(40_000);
 });
 
 const logLines = all.flatMap(({ path, blocks }) =>

@@ -1,41 +1,53 @@
-/** Follows the three ways in that README.md shows: by hand, the course and the library. */
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+/** Follows README.md with real processes. Only the ports, the folder and one interval differ. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../kit/folders.js';
-import { Markdown } from '../markdown.js';
+import { codeIn, Markdown } from '../markdown.js';
 import { Session } from './documents-harness.js';
 
-const { blocks } = new Markdown('README.md');
-const linesOf = (fence: string) => blocks.find(({ info }) => info === fence)?.lines ?? [];
+const readme = new Markdown('README.md');
+const linesOf = (fence: string) => readme.blocks.find(({ info }) => info === fence)?.lines ?? [];
+const withoutNumbers = (line: string) => line.replace(/\d+/g, 'N');
 
-async function newSession(): Promise<Session> {
-  const session = new Session();
-  await session.begin();
-  return session;
-}
-
-test('the nodes in separate terminals log their gossip, and the program joins them', async () => {
-  const session = await newSession();
-  const { folder } = session;
-  const commands = linesOf('sh terminals');
-  for (const command of commands.slice(0, -1))
-    await session.start(command).printed(/ (seed-started|majority-reached) /);
-  const found = async () => (await session.run(`${commands.at(-1)}`, folder)).stdout;
-  await expect.poll(found).toContain(session.localize(':6001:GOSSIP'));
-
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(root, join(folder, 'node_modules/hearsay'));
-  writeFileSync(join(folder, 'hello.mjs'), session.localize(linesOf('js hello.mjs').join('\n')));
-  const program = session.start('node hello.mjs', folder);
-  await expect.poll(found).toContain('hello from Node');
-  await session.run('hearsay publish --peer 6002 welcome');
-  await program.printed(/^welcome$/m);
+test("the README shows the seeds of the project's config.txt", () => {
+  const lines = readFileSync(join(root, 'config.txt'), 'utf8').match(/^\d.+$/gm);
+  expect(linesOf('text config.txt')).toEqual(lines);
 });
 
-test('the commands of the course write a starter that passes the first stage', async () => {
-  const session = await newSession();
-  const commands = linesOf('sh course').join(' && ').replaceAll('..', session.folder);
-  const { stdout, transcript } = await session.run(`${commands} --json`);
-  expect(stdout, transcript).toMatch(/"passed": ?1\b/);
+test('after the kill, the logs have the lines and the proofs that the README shows', async () => {
+  const session = new Session();
+  await session.begin();
+  const search = async (command: string) =>
+    (await session.run(command, session.folder)).stdout.split('\n').filter((line) => line !== '');
+  const nodes = [];
+  for (const command of linesOf('sh terminals')) {
+    const isPeer = command.includes(' peer ');
+    const node = session.start(`exec ${command} ${isPeer ? '--liveness-interval 2s' : ''}`);
+    nodes.push(node);
+    await node.printed(/ (seed-started|majority-reached) /);
+    const listings = `grep -l ' listed peer=127.0.0.1:${command.slice(-4)}' logs/seedlog_*.txt`;
+    if (isPeer) await expect.poll(() => search(listings)).toHaveLength(2);
+  }
+  // A peer is reported only if it has answered a liveness request of its neighbor before.
+  const replies = `grep 'liveness-received.*Reply.*:6003"' logs/peerlog_6001.txt`;
+  await expect.poll(async () => (await search(replies)).length).toBeGreaterThan(1);
+  await nodes.at(-1)?.interrupt();
+
+  // On a busy machine, the short interval can also give a live peer a strike.
+  const steps = `(${linesOf('sh after-kill').join('; ')}) | grep '=127.0.0.1:6003 ' | tail -6`;
+  await expect
+    .poll(async () => (await search(steps)).map(withoutNumbers))
+    .toEqual(linesOf('').map(withoutNumbers));
+
+  const rules = readme.tablesBelow('The proof of each rule')[0]?.rows ?? [];
+  expect(rules).toHaveLength(14);
+  for (const [rule, , file, proofs = ''] of rules) {
+    expect(codeIn(proofs), rule).not.toEqual([]);
+    for (const proof of codeIn(proofs)) {
+      const [event, field = ''] = proof.split(' ');
+      const command = `grep '] ${event} .*${field}' logs/${file === 'both' ? '' : file}*.txt`;
+      await expect.poll(() => search(command), { message: `${rule}: ${proof}` }).not.toEqual([]);
+    }
+  }
 });

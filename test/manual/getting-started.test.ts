@@ -1,12 +1,11 @@
 /**
  * Follows docs/learn/getting-started.md with real processes, and compares what they print with the
- * lines that the lesson shows. Only the ports, the folder and the liveness interval differ.
+ * lines that the lesson shows. Only the ports and the folder differ.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Session } from '../e2e/documents-harness.js';
-import { root } from '../kit/folders.js';
 import { type Block, Markdown } from '../markdown.js';
 
 const { blocks } = new Markdown('docs/learn/getting-started.md');
@@ -29,22 +28,16 @@ function shownBelow(block: Block): string[] {
   return below?.info === '' ? below.lines.map(shapeOf) : [];
 }
 
-test("the lesson shows the seeds of the project's config.txt", () => {
-  const shown = blocks.find(({ info }) => info === 'text config.txt')?.lines.join('\n');
-  expect(readFileSync(join(root, 'config.txt'), 'utf8')).toContain(`\n${shown}\n`);
-});
-
 test('each step of the lesson prints the lines that the lesson shows', async () => {
-  const [clean, seeds, peers, received, strikes, removed, ...others] = blocks.filter(
+  const [clean, seeds, peers, received, ...others] = blocks.filter(
     ({ info }) => info === 'sh lesson',
-  ) as [Block, Block, Block, Block, Block, Block];
+  ) as [Block, Block, Block, Block];
   expect(others, 'this test follows every step').toEqual([]);
   const session = new Session();
   const { folder } = session;
-  const search = async ({ lines }: Block, about = ''): Promise<string[]> => {
+  const search = async ({ lines }: Block): Promise<string[]> => {
     const { stdout } = await session.run(lines.join('\n'), folder);
-    const found = stdout.trim().split('\n');
-    return found.filter((line) => line.includes(session.localize(about))).map(shapeOf);
+    return stdout.trim().split('\n').map(shapeOf);
   };
   try {
     await session.begin();
@@ -59,10 +52,7 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
     const terminals = [];
     for (const command of peers.lines) {
       const keyboard = terminals.length === 0 ? '--stdin <> keyboard' : '';
-      const peer = session.start(
-        `${asInTerminal} exec ${command} --liveness-interval 1s ${keyboard}`,
-        folder,
-      );
+      const peer = session.start(`${asInTerminal} exec ${command} ${keyboard}`, folder);
       await peer.printed(/ majority-reached /);
       // Like a reader, the test starts the next peer only after the seeds have listed this one.
       const listings = `grep -l ' listed peer=127.0.0.1:${command.slice(-4)}' logs/seedlog_*.txt`;
@@ -79,15 +69,6 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
     const typed = blocks.find(({ info }) => info === 'text typed')?.lines[0];
     writeFileSync(join(folder, 'keyboard'), `${typed}\n`);
     await expect.poll(() => search(received)).toEqual(shownBelow(received));
-
-    // A peer is reported only if it has answered a liveness request of its neighbor before.
-    const replies = `grep -q 'liveness-received.*Reply.*:6003"' logs/peerlog_6001.txt`;
-    await expect.poll(async () => (await session.run(replies, folder)).exit).toBe(0);
-    expect(await last.interrupt()).toBe(0);
-    // On a busy machine, the short interval can also give a live peer a strike.
-    const lastStrikes = async () => (await search(strikes, '=127.0.0.1:6003 ')).slice(-4);
-    await expect.poll(lastStrikes).toEqual(shownBelow(strikes));
-    await expect.poll(() => search(removed)).toEqual(shownBelow(removed));
   } finally {
     await session.end();
   }

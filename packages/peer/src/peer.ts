@@ -7,14 +7,16 @@
  * 4. It probes its neighbors with liveness requests (liveness.ts).
  * 5. It reports a neighbor to its seeds when three requests in a row are unanswered.
  *
- * These six files tell the whole story. Marks such as A7 cite the rules in
- * docs/learn/the-assignment.md, and the numbers in the comments are the default settings.
+ * These six files hold the peer's side of the rules, and packages/seed has the seed's side. Marks
+ * such as A7 cite docs/learn/the-assignment.md. The numbers in comments are the default settings.
  *
  * `WiredPeer` builds the parts. When a part calls `this.peer.reportDead`, for example, the method
- * of that name below runs. All parts share a `context` with the settings, the timers and the
- * `runtime`, whose `record` writes a line into the log. A classic program is another solution of
- * the assignment, which knows none of Hearsay's additions. A reader can skip `extensions`, which
- * holds those additions.
+ * of that name below runs. An event without such a method has no effect in the assignment. All
+ * parts share a `context` with the settings, the timers and the `runtime`, whose `record` writes a
+ * line into the log.
+ *
+ * A Hearsay peer runs this program, and a classic peer runs another solution of the assignment.
+ * A reader can skip `extensions` and the `service`, which hold what the assignment does not ask.
  */
 import { formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { decode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
@@ -25,7 +27,7 @@ import { WiredPeer } from './wired-peer.js';
 export class Peer extends WiredPeer {
   // 1. Register
 
-  /** This is the peer's first action. `discovery` is a `SeedDiscovery`. */
+  /** This is the peer's first action. In a network with seeds, `discovery` is a `SeedDiscovery`. */
   protected register(): void {
     this.discovery.start();
   }
@@ -43,10 +45,15 @@ export class Peer extends WiredPeer {
     this.extensions.neighborAdded(neighbor);
     this.gossip.startAutomaticMessages();
     if (!this.context.settings.startsEarly || this.neighbors.isConnecting) return;
-    // The first message still waits if a neighbor is a classic program, which answers before it is
-    // ready, or has dialed this peer, as more such peers may follow.
+    // All connect requests are answered, so the first message can go at once. It still waits if a
+    // classic neighbor may not be reading yet, or if others are dialing this peer.
     const isReady = ({ kind, isDialedByUs }: Neighbor) => kind === 'hearsay' && isDialedByUs;
     if ([...this.neighbors.list()].every(isReady)) this.gossip.skipFirstWait();
+  }
+
+  /** A neighbor has a new connection, over which it must prove that it is alive. */
+  protected reconnected(neighbor: Neighbor): void {
+    this.liveness.reconnected(neighbor);
   }
 
   protected neighborRemoved(neighbor: Neighbor): void {
@@ -81,7 +88,7 @@ export class Peer extends WiredPeer {
   private dropInvalid(reason: string, text: string, source: ConnectionSource): void {
     const { from, neighbor, connection } = source;
     this.log.recordDropped(reason, text, from);
-    // A classic program would wait minutes for an answer.
+    // A text without a line end comes from a classic peer, which would wait minutes for an answer.
     if (neighbor === undefined && !connection.isLineFramed) this.connections.close(connection);
   }
 

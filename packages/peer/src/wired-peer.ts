@@ -57,6 +57,7 @@ export abstract class WiredPeer extends BaseNode {
   protected abstract register(): void;
   protected abstract knownPeersChanged(): void;
   protected abstract neighborAdded(neighbor: Neighbor): void;
+  protected abstract reconnected(neighbor: Neighbor): void;
   protected abstract neighborRemoved(neighbor: Neighbor): void;
   protected abstract receive(text: string, source: ConnectionSource): void;
   protected abstract reportDead(neighbor: Neighbor): void;
@@ -127,7 +128,7 @@ export abstract class WiredPeer extends BaseNode {
       },
       stalled: (id, hasClosed) => this.extensions.service?.dialStalled(id, hasClosed),
       doubted: (neighbor) => this.liveness.ask(neighbor),
-      reconnected: (neighbor) => this.liveness.reconnected(neighbor),
+      reconnected: (neighbor) => this.reconnected(neighbor),
       extensionsFor: (neighbor) => this.extensions.namesFor(neighbor),
     });
   }

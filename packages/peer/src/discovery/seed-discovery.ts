@@ -73,6 +73,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
     if (this.hasLeft) return;
     if (reason) this.context.runtime.record({ event: 'seed-lost', seed, reason, retryMs });
     this.context.connectFailures.setNewest(seed, reason ?? 'no address');
+    // An unused seed steps in, unless enough registrations are complete or under way.
     const activeCount = this.registrations.filter(({ countsAsActive }) => countsAsActive).length;
     if (activeCount < this.needed) this.inState('unused')[0]?.start();
     this.checkMajority();
@@ -103,6 +104,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
   private mergeLists(): void {
     if (this.hasLeft || this.isJoining || this.refresh.isRefreshing) return;
     if (this.updateMergedList()) this.peer.knownPeersChanged();
+    // When a lost majority returns, the peer also tries some of the peers that it could not see.
     this.connectAcrossPartition(this.hasMajority === true);
   }
 
@@ -129,8 +131,8 @@ export class SeedDiscovery extends SeedTable implements Discovery {
 
   /**
    * Sends `Dead Node:<dead peer>:<timestamp>:<this peer>` to every seed with which the peer is
-   * registered. Each seed probes the dead peer itself, removes it if it is silent (A12), and
-   * forwards the report to the other seeds. The seed's `Membership.examineReport` does that.
+   * registered. Each seed then probes that peer itself, in `Membership.examineReport`. If no reply
+   * comes within a second, it removes the peer (A12) and forwards the report to the other seeds.
    */
   private sendDeadReport(deadPeer: NodeId): void {
     const { runtime, self, selfId, settings } = this.context;

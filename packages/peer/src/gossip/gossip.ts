@@ -3,6 +3,9 @@
  * five seconds. When it receives a message for the first time, it adds the message to the Message
  * List, logs it, and forwards it to every neighbor that is not known to have it. It ignores later
  * copies, so it sends a message over each link only once.
+ *
+ * That is the literal format. The default is `<timestamp>:<IP>:<port>:GOSSIP<number>`. Some classic
+ * peers fail on a message without a port, so they get only messages that are `isClassicSafe`.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Message as DeliveredMessage } from '@hearsay/common/api';
@@ -36,7 +39,7 @@ export interface GossipParts {
   readonly format: MessageFormat;
   /** In the assignment's network, these are the neighbors. */
   readonly targets: GossipTargets;
-  /** This tells a program that uses the library of each new message. */
+  /** This tells an application that embeds the peer of each new message. */
   delivered(message: DeliveredMessage, line: string, sender: NodeId | undefined): void;
 }
 
@@ -69,6 +72,7 @@ export class Gossip {
     this.format = parts.format;
     this.targets = parts.targets;
     this.sendTimer = context.timers.create((nowMs) => this.sendAutomatic(nowMs));
+    // A row names its recipients, so waiting messages are forwarded before rows are logged.
     this.listLog = new MessageListLog(context, parts.messages, () => this.forwardPending());
   }
 
@@ -110,7 +114,7 @@ export class Gossip {
   /**
    * Sends an own message to all neighbors. Returns the problem if it cannot be sent.
    * @param text is given if a user has typed the message.
-   * @param place is given if the library has numbered the message.
+   * @param place is given only by the service, which numbers its messages itself.
    */
   publish(text?: string, place?: { run: number; number: number }): string | undefined {
     const { runtime, limits, self, selfId } = this.context;
@@ -184,9 +188,10 @@ export class Gossip {
     this.received += 1;
     this.listLog.rowAdded();
     runtime.record(receivedRecord(hashed, info, from));
-    // `sharedWith` is undefined unless the library has brought the message by its own route.
+    // Only the service sets `sharedWith`, to the neighbors that it has served itself.
     if (sharedWith === undefined)
       delivered(forProgram(hashed, message, info, author, from), text, neighbor?.id);
+    // A message stops here only if this peer has requested it with the option `--history`.
     if (!guard.mayForward(hashed, info)) return;
     if (this.pending.size === 0) runtime.requestBatchEnd();
     const alreadyHave = [neighbor, author === undefined ? undefined : this.targets.get(author)];

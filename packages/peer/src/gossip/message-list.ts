@@ -7,6 +7,9 @@
  * clock skew. A message that is older than the window is refused, so a forgotten message never
  * counts as new again. A full list forgets hashes early, and then refuses all messages up to their
  * timestamps.
+ *
+ * The hash is SHA-256. Its first 64 bits are the message's digest or ID, which is kept as the two
+ * numbers `high` and `low`.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -43,7 +46,7 @@ interface CurrentTime {
 export class MessageList {
   readonly history: MessageHistory;
   private readonly digests: DigestSet;
-  /** Numbers of cached messages that are in this list. */
+  /** A shortcut for `isRecent`: the positions in `hashCache` of the messages in this list. */
   private readonly recentNumbers: SlidingBitSet;
   /** Messages with a timestamp up to this are refused, because digests were evicted early. */
   private floorMs = Number.NEGATIVE_INFINITY;
@@ -82,8 +85,8 @@ export class MessageList {
   }
 
   /**
-   * Finds a message by its ID; undefined if its text is no longer kept. Each message adds one
-   * digest and one entry of the history, so its distance from the newest is the same in both.
+   * Finds a message by its ID; undefined if its text is no longer kept. Each new message adds one
+   * digest and one row of the history, so its distance from the newest is the same in both.
    */
   get(id: MessageId): HistoryEntry | undefined {
     const { high, low } = digestHalves(id);

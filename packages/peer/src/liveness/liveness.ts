@@ -6,7 +6,7 @@
  *
  * A frozen neighbor keeps its connection, so the requests are sent but get no reply. The connection
  * of a killed neighbor closes. Then the peer tries a new connection in each interval, and counts
- * the same strikes.
+ * the same strikes. The subclass `ExtendedLiveness` adds classic neighbors and other networks.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
@@ -57,13 +57,13 @@ export class Liveness {
     const { runtime, settings, health } = this.context;
     const { neighbor } = watch;
     if (watch.isAnswerPending) {
-      // Only the connection is broken, so the neighbor is removed without a report.
+      // If the neighbor has replied over a separate connection, only its usual one is broken.
       if (watch.answeredAtAddress)
         return this.neighbors.remove(neighbor, 'connection lost, but the peer answers');
       this.strike(watch);
     }
     if (this.givesUpOn(watch)) return this.peer.reportDead(neighbor);
-    // With the assignment's settings, `stretch` leaves the interval as it is.
+    // With `--profile lan`, an overloaded peer stretches the interval.
     watch.intervalTimer.set(nowMs + health.stretch(settings.livenessIntervalMs));
     watch.isAnswerPending = true;
     watch.beginInterval(runtime.monotonicMs());
@@ -94,7 +94,8 @@ export class Liveness {
       // Before the last strike, the peer rules out that only this connection is at fault.
       if (this.isLastRequest(watch)) this.requestAtAddress(watch);
     } else if (neighbor.isDialedByUs || this.context.settings.dialsFromBothEnds) {
-      // The end that opened the connection restores it. Otherwise both ends would open one.
+      // The end that opened the connection restores it, and only with `--profile lan` both do.
+      // If that succeeds, `reconnected` sends the request.
       this.neighbors.dialer.redial(neighbor);
     } else {
       this.requestAtAddress(watch);

@@ -1,10 +1,13 @@
 /**
  * The neighbors of a peer (A5, A6). A new peer picks four peers at random from the union of its
  * seeds' lists, and sends each a connect request over TCP. It also accepts the requests of other
- * peers, up to `neighborsMax` neighbors. A lost neighbor is replaced, so the graph stays connected.
+ * peers, up to `neighborsMax` neighbors. A peer replaces a lost neighbor if it had opened that
+ * connection or has too few left, so the graph stays connected.
  *
  * To dial means to open a connection. `Dialer` sends this peer's requests, and `Admission` judges
  * those of others. A neighbor is unlisted if it has dialed this peer and no seed has named it yet.
+ * The `quota` counts the connections that this peer still has to open: `owe` adds one, and `repay`
+ * takes one off.
  */
 import { type Address, addressOf, formatAddress } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
@@ -59,13 +62,14 @@ export class Neighbors extends NeighborTable {
   }
 
   /**
-   * Dials as many known peers as neighbors are missing. The random choice prefers older peers, so a
+   * Dials as many known peers as the quota wants. The random choice prefers older peers, so a
    * few peers get many neighbors and most get few, which is the power law of A6.
    */
   private connectMore(): void {
     if (this.hasLeft) return;
     const { missing, wanted } = this.dialer.quota.update();
     for (const id of this.dialer.pick(wanted)) this.dialer.dial(id);
+    // The seeds are asked more often while the peer is below its minimum, or has no peer to dial.
     const isStuck = wanted > 0 && !this.isConnecting;
     this.discovery.setNeedsPeers?.(missing > 0 || isStuck);
   }
@@ -148,7 +152,8 @@ export class Neighbors extends NeighborTable {
 
   /**
    * A closed connection does not prove a death, which takes three strikes (A11). So the node stays
-   * a neighbor, unless its connection has never worked well.
+   * a neighbor, unless it has never replied or its connections keep breaking. Such a node is not
+   * reported. If it is dead, its other neighbors or the seeds' own probes find that out.
    * @param hasHeld whether the connection was open for a liveness interval.
    */
   private connectionClosed(neighbor: Neighbor, hasHeld: boolean): void {
@@ -206,7 +211,7 @@ export class Neighbors extends NeighborTable {
     }
   }
 
-  /** Other peers can connect and disconnect at will, so those log lines have a rate limit. */
+  /** Other peers can connect at will, so their lines go through `log`, which has a rate limit. */
   private logChange({ isDialedByUs }: Neighbor, record: LogRecord): void {
     if (isDialedByUs) this.context.runtime.record(record);
     else this.context.log.writeRequired(record);

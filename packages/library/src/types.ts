@@ -91,8 +91,9 @@ interface PeerSettings extends NodeSettings {
    * A set of defaults, which any other option overrides. Default: `course`, for the assignment.
    *
    * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, and listen on
-   * the IP that leads to the other members. A killed member is known within 1 second, and a frozen
-   * one within 8 seconds. `logger` and `logDir` get only what an operator needs.
+   * the IP that leads to the other members. A killed member is usually declared dead in about a
+   * second, and a frozen one in about eight. Busy machines take longer. `logger` and `logDir` get
+   * only what an operator needs.
    */
   profile: 'course' | 'lan';
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
@@ -355,7 +356,9 @@ export interface Peer
   map<T = unknown>(name: string): SharedMap<T>;
   /**
    * The live member that is responsible for a key, or undefined if none qualifies. This is not a
-   * lock: without a `quorum`, each side of a partition has an owner.
+   * lock: without a `quorum`, each side of a partition has an owner. A peer that has just started
+   * names no owner while it lacks the members' tags. A member that joins or leaves moves only its
+   * own share of the keys.
    */
   owner(key: string, options?: api.OwnerOptions): api.MemberInfo | undefined;
   /** Calls the listener with the first owner and each new one. The returned function ends that. */

@@ -1,5 +1,5 @@
 // Vitest has four projects, and test/projects.ts sorts the files into them. `npm test` runs those
-// tests of `core` that are not tagged as slow. That file also describes the tags.
+// tests of `core` that are not tagged as slow. projects.ts describes the tags.
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

@@ -1,5 +1,5 @@
 /**
- * simulator.md shows one plan, and links to the schema as the reference of all others.
+ * simulator.md shows two plans, and links to the schema as the reference of all others.
  * manual/documents-lab.test.ts runs its commands.
  */
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
@@ -9,7 +9,7 @@ import { Markdown } from './markdown.js';
 
 const simulator = new Markdown('docs/guides/simulator.md');
 
-test('the plan that simulator.md shows can be played', () => {
+test('each plan that simulator.md shows can be played', () => {
   const shown = simulator.blocks.filter(({ info }) => info.startsWith('yaml '));
   expect(shown.length).toBeGreaterThan(0);
   for (const { lines } of shown) {

@@ -6,18 +6,6 @@
  * the top level, and `faultSchemas` the kinds of faults. `describe` explains a key, and `default`
  * gives its value if the plan leaves it out. Times are milliseconds of virtual time from the start.
  * Nodes are called `seed 1` or `peer 3`.
- *
- * In this plan of a service, the peers find each other by a host name whose records are late.
- * Peer 2 loses power and restarts at a new IP, a peer of another cluster takes its old address, and
- * the secret is replaced:
- *
- *     peers: 5
- *     forMs: 30000
- *     lan: { dnsDelayMs: [0, 5000] }
- *     faults:
- *       - { kind: crash, atMs: 10000, forMs: 2000, node: peer 2, death: silent, moves: true }
- *       - { kind: stranger, atMs: 11000, node: peer 2, has: other-secret }
- *       - { kind: rotate, atMs: 15000, forMs: 10000 }
  */
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import * as z from 'zod';

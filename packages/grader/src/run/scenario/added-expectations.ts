@@ -1,5 +1,5 @@
 /**
- * What the shipped scenarios have gained since the release 29134f90. Classes and shards that a
+ * What the shipped scenarios have gained since version 0.1.2. Classes and shards that a
  * release has graded lack these results, and keep their marks until staff grade them again.
  */
 

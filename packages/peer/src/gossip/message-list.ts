@@ -3,10 +3,10 @@
  * minutes, by which the peer recognizes a copy. `history` holds a row for each of the newest
  * messages, with its text and with the neighbors that it came from and went to.
  *
- * The list must not grow forever, so it forgets a hash after the message window plus the allowed
- * clock skew. A message that is older than the window is refused, so a forgotten message never
- * counts as new again. A full list forgets hashes early, and then refuses all messages up to their
- * timestamps.
+ * The list must not grow forever, so it forgets a hash after 15 minutes. A message is refused if
+ * its timestamp is over 10 minutes old (the window) or over 5 minutes ahead (the clock skew). So a
+ * forgotten message never counts as new again. A full list forgets hashes early, and then refuses
+ * all messages up to their timestamps.
  *
  * The hash is SHA-256. Its first 64 bits are the message's digest or ID, which is kept as the two
  * numbers `high` and `low`.

@@ -102,8 +102,8 @@ export class LocalCluster {
     return this.nodes.filter((node) => node.exit === undefined);
   }
 
-  randomPeer(): NodeProcess | undefined {
-    const peers = this.runningNodes.filter((node) => node.role === 'peer');
+  randomPeer(isSpared?: (peer: NodeProcess) => boolean): NodeProcess | undefined {
+    const peers = this.runningNodes.filter((node) => node.role === 'peer' && !isSpared?.(node));
     return peers[Math.floor(Math.random() * peers.length)];
   }
 

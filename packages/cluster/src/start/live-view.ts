@@ -195,7 +195,7 @@ function totalsLine(network: NetworkState): string {
 function footLines({ network, logDir, hint }: LiveSnapshot, width: number, tables: NodeTables) {
   const seedLogs = network.isMesh ? '' : `${logDir}/seedlog_<port>.txt · `;
   const lines = [`logs: ${seedLogs}${logDir}/peerlog_<port>.txt`];
-  const [peer] = sortByPort(network.runningPeers());
+  const peer = sortByPort(network.runningPeers()).find(({ name }) => !network.isOnlyPath(name));
   if (peer !== undefined) {
     const kill = `kill -9 ${peer.started.process}`;
     const long = `to see the network recover: ${kill}  (kills peer ${peer.name})`;

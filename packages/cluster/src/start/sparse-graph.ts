@@ -4,7 +4,8 @@
  *
  * Five peers have ten pairs. If one peer dials one neighbor and the others dial two, at least one
  * pair stays unconnected. The graph is connected, since each of two parts would need three peers.
- * A death can split it only until the third strike, when the neighbors dial others.
+ * A death can split it only until the third strike, when the neighbors dial others. The live view
+ * neither kills nor suggests a peer whose death would do that.
  * `--neighbors-max` is of no use here: four full peers would shut out the fifth.
  */
 

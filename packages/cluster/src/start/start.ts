@@ -307,7 +307,7 @@ class LiveNetwork {
 
   private killRandomPeer(): void {
     this.hasKilledPeer = true;
-    const victim = this.cluster.randomPeer();
+    const victim = this.cluster.randomPeer(({ address }) => this.network.isOnlyPath(address));
     if (victim === undefined) return;
     const { address, pid } = victim;
     this.notify('bad', `killing peer ${address} (kill -9 ${pid}) to see the network recover`);

@@ -147,13 +147,16 @@ export class NetworkState {
       const others = this.knownPeers.size - 1;
       return peers.every(({ open }) => open.neighbor.size === others);
     }
-    const isLinked = (one: LocalNode, other: LocalNode) => one.open.neighbor.has(other.name);
-    const neighborsOf = (peer: LocalNode) =>
-      peers.filter((other) => isLinked(peer, other) || isLinked(other, peer));
     const isListed = ({ name, seeds, hasTriedSeeds }: LocalNode) =>
       hasTriedSeeds &&
       this.runningSeeds().every((seed) => !seeds.has(seed.name) || seed.open.listed.has(name));
-    return peers.every(isListed) && connectedParts(peers, neighborsOf).length <= 1;
+    return peers.every(isListed) && countParts(peers) <= 1;
+  }
+
+  /** Whether a peer is the only path between some others, so that its death would split them. */
+  isOnlyPath(peer: NodeId): boolean {
+    const peers = this.runningPeers();
+    return countParts(peers.filter(({ name }) => name !== peer)) > countParts(peers);
   }
 
   /**
@@ -282,4 +285,11 @@ export class NetworkState {
     if (kind === 'remove' || isNoticedInMesh)
       removals.set(node.name, [...(removals.get(node.name) ?? []), atMs]);
   }
+}
+
+function countParts(peers: readonly LocalNode[]): number {
+  const isLinked = (one: LocalNode, other: LocalNode) => one.open.neighbor.has(other.name);
+  const neighborsOf = (peer: LocalNode) =>
+    peers.filter((other) => isLinked(peer, other) || isLinked(other, peer));
+  return connectedParts(peers, neighborsOf).length;
 }

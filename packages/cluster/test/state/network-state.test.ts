@@ -280,3 +280,12 @@ test('the state stops growing while peers keep joining, gossiping and dying', {
   expect(logged.network.totals().made).toBe(2_200);
   expect(sizes[1]).toBe(sizes[0]);
 });
+
+test('only the middle of a chain is the only path between other peers', () => {
+  const logged = formedNetwork();
+  const onlyPaths = () => peers.filter((port) => logged.network.isOnlyPath(addressAt(port)));
+  expect(onlyPaths()).toEqual([]);
+  logged.loseNeighbor(1_200, 6002, 6003, 'surplus');
+  logged.loseNeighbor(1_200, 6003, 6002, 'surplus');
+  expect(onlyPaths()).toEqual([6001]);
+});

@@ -170,6 +170,23 @@ test('A9: a row names the second sender, which gets no copy', () => {
   expect(rows).toMatchObject([{ from: ids[0], alsoFrom: [ids[1]], sentTo: [] }]);
 });
 
+test('A9: the rows at exit name a neighbor that has requested a message later', () => {
+  const cluster = new TestCluster({ peer: logging }).startSeeds();
+  for (const forMs of [1_100, 1_100, 40_000]) {
+    cluster.startPeer();
+    cluster.simulator.run({ forMs });
+  }
+  const peers = [...cluster.peers.values()];
+  for (const peer of peers) peer.interrupt();
+  cluster.simulator.run({ forMs: 1_000 });
+  expect(peers.flatMap((peer) => recordsOf(peer, 'ml-requested'))).not.toEqual([]);
+  for (const peer of peers) {
+    const rows = recordsOf(peer, 'ml-entry');
+    for (const { hash, sentTo } of recordsOf(peer, 'ml-requested'))
+      expect(rows.findLast((row) => row.hash === hash)?.sentTo).toContain(sentTo);
+  }
+});
+
 test('A11: the strikes of a fast probe say that the connection was refused', () => {
   const cluster = new TestCluster({ peer: { ...logging, detect: 'fast' } }).startSeeds();
   cluster.startPeers(2);

@@ -209,7 +209,7 @@ export class Gossip {
     pending?.alreadyHave.push(neighbor);
     // A copy that comes after the forwarding changes nothing, so it matters only for a log file.
     if (pending !== undefined || this.context.settings.logsNewRows)
-      this.parts.messages.addSender(text, neighbor.id);
+      this.parts.messages.addNote(text, neighbor.id, 'sent a copy');
   }
 
   // Forwarding (A8, A9)

@@ -13,7 +13,12 @@ import { haveSameItems } from '../same-items.js';
 import type { HashedMessage } from './seen-messages.js';
 
 /** How a neighbor that is not the first sender relates to a message. */
-type NeighborNote = 'sent a copy' | 'is its author' | 'cannot read it' | 'is unreachable';
+export type NeighborNote =
+  | 'sent a copy'
+  | 'requested it'
+  | 'is its author'
+  | 'cannot read it'
+  | 'is unreachable';
 
 type Notes = Map<NodeId, NeighborNote>;
 
@@ -23,7 +28,7 @@ export interface HistoryEntry {
   readonly from: string;
   /** The neighbors to which it was sent (A8, A9). */
   readonly sentTo: readonly NodeId[];
-  /** The further senders, and why any other neighbor did not get it. */
+  /** The further senders, the later recipients, and why any other neighbor did not get it. */
   readonly notes: ReadonlyMap<NodeId, NeighborNote> | undefined;
   /** When the first copy arrived, by the wall clock. */
   readonly receivedAtMs: number;
@@ -108,7 +113,7 @@ export class MessageHistory {
     this.recipients[index] = recipients;
   }
 
-  /** Keeps one note for each neighbor, preferably that it sent a copy. */
+  /** Keeps the latest note for each neighbor, but an author that has sent a copy stays a sender. */
   recordNote(row: number, neighbor: NodeId, note: NeighborNote): void {
     if (row < this.oldestRow) return;
     const index = this.indexOf(row - this.oldestRow);
@@ -116,7 +121,7 @@ export class MessageHistory {
     const notes: Notes = this.notes[index] ?? new Map();
     this.notes[index] = notes;
     const isKept = notes.has(neighbor)
-      ? note === 'sent a copy'
+      ? note !== 'is its author'
       : notes.size < this.limits.rowNotesMax;
     if (isKept) notes.set(neighbor, note);
   }

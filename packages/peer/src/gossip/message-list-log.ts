@@ -72,19 +72,21 @@ function isGossip({ hashed }: HistoryEntry): boolean {
 }
 
 function recordOf({ hashed, sentTo, notes, from }: HistoryEntry): RecordOf<'ml-entry'> {
+  const recipients = new Set(sentTo);
   const alsoFrom: string[] = [];
   /** These neighbors sent their copy before this peer's copy reached them. */
   const crossedWith: string[] = [];
   const skipped: string[] = [];
   for (const [neighbor, note] of notes ?? []) {
     if (note === 'sent a copy') (sentTo.includes(neighbor) ? crossedWith : alsoFrom).push(neighbor);
+    else if (note === 'requested it') recipients.add(neighbor);
     else skipped.push(`${neighbor} ${note}`);
   }
   return {
     event: 'ml-entry',
     hash: hashed.hash,
     message: hashed.text,
-    sentTo,
+    sentTo: [...recipients],
     ...(alsoFrom.length > 0 && { alsoFrom }),
     ...(crossedWith.length > 0 && { crossedWith }),
     ...(skipped.length > 0 && { skipped: skipped.join(', ') }),

@@ -17,7 +17,7 @@ import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { GossipRefusal } from '@hearsay/common/reasons';
-import { type HistoryEntry, MessageHistory } from './message-history.js';
+import { type HistoryEntry, MessageHistory, type NeighborNote } from './message-history.js';
 import {
   type DigestHalves,
   DigestSet,
@@ -122,12 +122,12 @@ export class MessageList {
     return this.add(this.hashCache.hashOf(text), stampMs, 'self', now);
   }
 
-  /** Adds a further sender to the row of a message (A9). */
-  addSender(text: string, neighbor: NodeId): void {
+  /** Adds a further sender or recipient to the row of a message (A9). */
+  addNote(text: string, neighbor: NodeId, note: NeighborNote): void {
     const { high, low } = this.hashCache.hashOf(text);
     const others = this.digests.addedAfter(high, low);
     if (others === undefined) return;
-    this.history.recordNote(this.history.newestRow - others, neighbor, 'sent a copy');
+    this.history.recordNote(this.history.newestRow - others, neighbor, note);
   }
 
   /** Restores the messages of an earlier run, without their texts. */

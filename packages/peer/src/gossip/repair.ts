@@ -285,8 +285,9 @@ export class Repair implements ProtocolExtension {
   /** The row of the message was logged before, so this further recipient gets a line (A9). */
   private send(neighbor: Neighbor, { text, hash }: HashedMessage): void {
     const { settings, log } = this.context;
-    if (neighbor.forward(text) && settings.logsNewRows && mayBeGossip(text))
-      log.writeRequired({ event: 'ml-requested', hash, sentTo: neighbor.id });
+    if (!neighbor.forward(text) || !settings.logsNewRows || !mayBeGossip(text)) return;
+    this.messages.addNote(text, neighbor.id, 'requested it');
+    log.writeRequired({ event: 'ml-requested', hash, sentTo: neighbor.id });
   }
 
   /**

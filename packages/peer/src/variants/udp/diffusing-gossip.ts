@@ -33,7 +33,7 @@ export class DiffusingGossip extends Gossip {
     if (unsent === undefined) return;
     this.sent -= 1;
     this.parts.messages.history.removeRecipient(unsent.historyRow, neighbor.id);
-    this.parts.messages.addSender(text, neighbor.id);
+    this.parts.messages.addNote(text, neighbor.id, 'sent a copy');
   }
 
   override flush(): void {

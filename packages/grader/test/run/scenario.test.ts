@@ -244,6 +244,7 @@ test('loading a folder selects its quick scenarios and lists the others', () => 
   const files = readdirSync(folder).filter((name) => name.endsWith('.yaml'));
   expect(scenarios.length + skippedFiles.length).toBe(files.length);
   expect(skippedFiles).toEqual([join(folder, 'assignment.yaml')]);
+  expect(loadScenarios([folder, ...skippedFiles])).toMatchObject({ value: { skippedFiles: [] } });
 });
 
 test.each([

@@ -80,7 +80,7 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const runtime = (report.warnings ?? [])
     .filter((line) => !systemWarnings().includes(line))
     .map((line) => ({ part: 'runtime', line }) as const);
-  // An adapter that hides the messages from the lab is expected to leave checks open.
+  // An adapter that hides the messages from the grader is expected to leave checks open.
   const open = adapter.relayed && !adapter.encrypted ? misfitsIn([report]) : [];
   const misfits = startProblems.length > 0 ? [start] : [...misfitsOf(findings), ...open];
   const fit = fitOf([...misfits, ...runtime]);

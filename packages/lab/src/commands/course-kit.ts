@@ -12,7 +12,7 @@ import { chosenCourse, courseOptions } from './course-options.js';
 const program = {
   name: 'course kit',
   summary:
-    'Makes what students get: the handout, the starters and the tester, without any solution or ' +
+    'Makes what students get: the handout, the starters and the grader, without any solution or ' +
     'hidden stage.',
   examples: {
     'course kit': 'by course.yaml, or with all stages of 2025',

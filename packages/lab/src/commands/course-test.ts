@@ -40,14 +40,14 @@ const program = {
     all: flag('--all', { help: 'go on after a stage has failed' }),
     watch: flag('--watch', { help: 'test again after each change, the failed stage first' }),
     rng: count('--rng N', unset('random'), [0, randomSeedMax, 7], {
-      help: "random seed for the tester's addresses, counts and texts",
+      help: "random seed for the grader's addresses, counts and texts",
     }),
     ...courseOptions,
     json: jsonOption,
   },
 };
 
-/** Exits with 0 if all stages pass, with 1 if one fails, and with 2 if the tester cannot run. */
+/** Exits with 0 if all stages pass, with 1 if one fails, and with 2 if the grader cannot run. */
 export const testCommand = command(program, async (values, cli) => {
   const [submission = '.'] = cli.args;
   if (!existsSync(join(submission, programFileName)) && !loadProgramFile(submission).ok) {

@@ -35,7 +35,7 @@ const parsePackages = (text: string) =>
 
 const program = {
   name: 'lab gradescope',
-  summary: 'Makes the autograder archive for Gradescope, with the lab, a rubric and an adapter.',
+  summary: 'Makes the autograder archive for Gradescope, with the grader, a rubric and an adapter.',
   examples: {
     'lab gradescope --adapter ours.yaml': 'one adapter for all submissions',
     'lab gradescope --packages "python3-msgpack"':

@@ -53,7 +53,8 @@ export const runCommand = labCommand(program, async (values, cli) => {
   const folder = createRunFolder(values.runs, adapter.name, Date.now());
   const submission = await findProgramFolder(resolve(values.submission), adapter);
   const skipped = skippedFiles.join(', ');
-  if (skipped) cli.print([`skipped, since they take minutes (name them to run them): ${skipped}`]);
+  if (skipped)
+    cli.print([`skipped, since they take minutes (add one to the command to run it): ${skipped}`]);
   const reports = await runSuite({
     adapter,
     submission,

@@ -48,7 +48,7 @@ const program = {
       'folder of the correct submission, with adapter.yaml and mutants.yaml',
     ),
     submissions: flag('--submissions', {
-      help: 'grade the programs in packages/lab/submissions, with adapters that the lab drafts',
+      help: 'grade the programs in packages/lab/submissions, with adapters that the grader drafts',
     }),
     programs: file('--programs DIR', unset('none'), {
       help: 'like --submissions, for a folder of other programs with their known defects',

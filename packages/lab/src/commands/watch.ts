@@ -30,7 +30,7 @@ const program = {
   },
   args: {
     usage: '[FOLDER]',
-    help: 'logs of nodes, a run of the lab, or a trace of `lab sim` (default: logs)',
+    help: 'logs of nodes, a run of the grader, or a trace of `lab sim` (default: logs)',
   },
   options: {
     out: option('--out FILE', unset('serve the page until Ctrl-C'), parsePageName, {

@@ -5,7 +5,7 @@
  */
 
 import { readdirSync, statSync } from 'node:fs';
-import { basename, extname, join } from 'node:path';
+import { basename, extname, join, resolve } from 'node:path';
 import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import type { Check } from '../../judge/check.js';
@@ -73,9 +73,9 @@ export function loadScenarios(paths: readonly string[]): Checked<LoadedScenarios
       const fix = 'is a named pipe, not a scenario: remove it from the folder';
       const loaded = isPipe ? failure([wholeFileProblem(file, fix)]) : loadScenario(file);
       if (!loaded.ok) problems.push(...loaded.error);
-      else if (file !== path && loaded.value.scenario.timing === 'assignment')
-        skippedFiles.push(file);
-      else scenarios.push(loaded.value);
+      else if (file === path || loaded.value.scenario.timing !== 'assignment')
+        scenarios.push(loaded.value);
+      else if (!paths.some((named) => resolve(named) === resolve(file))) skippedFiles.push(file);
     }
   }
   if (problems.length === 0 && scenarios.length === 0) {

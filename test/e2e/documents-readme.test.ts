@@ -45,8 +45,7 @@ test('after the kill, the logs have the lines and the proofs that the README sho
   for (const [rule, , file, proofs = ''] of rules) {
     expect(codeIn(proofs), rule).not.toEqual([]);
     for (const proof of codeIn(proofs)) {
-      const [event, field = ''] = proof.split(' ');
-      const command = `grep '] ${event} .*${field}' logs/${file === 'both' ? '' : file}*.txt`;
+      const command = `grep '] ${proof} ' logs/${file === 'both' ? '' : file}*.txt`;
       await expect.poll(() => search(command), { message: `${rule}: ${proof}` }).not.toEqual([]);
     }
   }

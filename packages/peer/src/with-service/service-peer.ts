@@ -25,6 +25,7 @@ export function startPeer(values: PeerValues, start: PeerStart & ServiceOptions)
 }
 
 export class ServicePeer extends Peer {
+  readonly service: MessagingService;
   readonly agent: Agent;
   readonly unusableNames: UnusableNames;
   readonly siblings: readonly NodeId[];
@@ -37,9 +38,9 @@ export class ServicePeer extends Peer {
     super(options);
     this.unusableNames = new UnusableNames(options.connect ?? [], options.self.ip);
     this.siblings = options.siblings?.map(formatAddress) ?? [];
-    const service = new MessagingService(this.createHost(), options);
-    this.extensions.service = service;
-    this.agent = new Agent(service);
+    this.service = new MessagingService(this.createHost(), options);
+    this.extensions.service = this.service;
+    this.agent = new Agent(this.service);
   }
 
   private createHost(): ServiceHost {

@@ -123,7 +123,7 @@ function areNeighbors(one: Process, other: Process): boolean {
 
 /** `useMaps` would start the exchange that is being checked, so this goes around the agent. */
 export function serviceOf(process: Process): MessagingService | undefined {
-  return process && Reflect.get(process.node, 'service');
+  return process?.node.service;
 }
 
 export function valuesOf(process: Process): unknown[] {

@@ -3,7 +3,7 @@
 import { groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '../history/run-event.js';
 import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
-import { type EnvelopedMessage, unwrapMessages } from '../program/adapters/envelope.js';
+import { type EnvelopedMessage, hasEnvelope } from '../program/adapters/envelope.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { findAddresses } from '../program/adapters/partial-address.js';
@@ -115,7 +115,7 @@ export function messagesIn(
       roleOf(from) === 'seed' &&
       codec.spansLines &&
       /\n./.test(piece.text) &&
-      !unwrapMessages(piece.text);
+      !hasEnvelope(piece.text);
     const found = isList
       ? [{ text: piece.text.trimEnd(), raw: piece.text }]
       : splitter.split(piece.text);

@@ -68,16 +68,21 @@ const framings: readonly Framing[] = [
   ...[4, 5, 6, 8, 10, 16].map(decimalFraming),
 ];
 
+export function hasEnvelope(piece: string): boolean {
+  return framesIn(piece) !== undefined;
+}
+
 /** Returns undefined if the data has no envelope. Texts hold one character per byte. */
 export function unwrapMessages(piece: string): EnvelopedMessage[] | undefined {
   return framesIn(piece)?.frames.map(({ header, content, end = '' }) => ({
     raw: header + content + end,
-    text: isPickled(content) ? textOfPickle(content) : content,
+    text: readableText(content),
   }));
 }
 
 /** Of an object that is more than plain data, only its texts and numbers are shown. */
-function textOfPickle(content: string): string {
+function readableText(content: string): string {
+  if (!isPickled(content)) return content;
   return unpickle(content) ?? JSON.stringify(textsIn(content));
 }
 
@@ -163,5 +168,6 @@ function splitByLength(piece: string, { read }: Framing): Frame[] | undefined {
 
 /** The readable text of one message, whether it has an envelope or not. */
 export function unwrapMessage(raw: string): string {
-  return unwrapMessages(raw)?.[0]?.text ?? raw;
+  const first = framesIn(raw)?.frames[0];
+  return first === undefined ? raw : readableText(first.content);
 }

@@ -4,7 +4,7 @@
  * buffering is bounded.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { type EnvelopedMessage, isPartialFrame, unwrapMessages } from './envelope.js';
+import { type EnvelopedMessage, hasEnvelope, isPartialFrame, unwrapMessages } from './envelope.js';
 import type { Direction, MessageCodec, ParsedMessage } from './message-codec.js';
 import { readCharactersMax } from './template.js';
 
@@ -62,7 +62,7 @@ export class MessageSplitter {
    * short to identify, or only begins like a message. Some programs send a few bytes at a time.
    */
   isCutShort(piece: string): boolean {
-    if (unwrapMessages(piece) !== undefined) return false;
+    if (hasEnvelope(piece)) return false;
     if (this.pending === '' && isPartialFrame(piece)) return true;
     const last = piece.split(this.ends).at(-1) ?? '';
     const tail = this.hasEnd(last) ? '' : last;

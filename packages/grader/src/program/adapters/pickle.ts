@@ -23,7 +23,7 @@ export function isPickled(text: string): boolean {
 export function unpickle(text: string): string | undefined {
   if (!isPickled(text)) return undefined;
   try {
-    const value = new Unpickler().read(Buffer.from(text, 'latin1'));
+    const value = new Unpickler().read(text);
     if (value === undefined || typeof value === 'string') return value;
     return JSON.stringify(value, (_, one) => (one instanceof Map ? Object.fromEntries(one) : one));
   } catch {
@@ -32,64 +32,70 @@ export function unpickle(text: string): string | undefined {
   }
 }
 
-/** Bytes of an operation's argument; a text or a long number has its length in the first ones. */
-const argumentBytes: Readonly<Record<string, number>> = {
-  K: 1,
-  M: 2,
-  J: 4,
-  G: 8,
-  q: 1,
-  h: 1,
-  '\x95': 8,
-  '\x8c': 1,
-  X: 4,
-  '\x8a': 1,
-  C: 1,
-  B: 4,
-  r: 4,
-  j: 4,
+/**
+ * The operations by the bytes of their argument. For a text or a long number, these bytes hold its
+ * length. Two lines follow `c`.
+ */
+const codesByArgumentBytes = {
+  0: '.()]}N012Rabcdelstu\x81\x85\x86\x87\x88\x89\x8f\x90\x91\x92\x93\x94',
+  1: 'KqhC\x8a\x8c',
+  2: 'M',
+  4: 'JXBrj',
+  8: 'G\x95',
 };
-/** The operations without an argument, and `c`, which two lines follow. */
-const bareOperations = /[.()\]}N0-2Ra-elstu\x81\x85-\x89\x8f-\x94]/;
+const argumentBytes = new Map(
+  Object.entries(codesByArgumentBytes).flatMap(([size, codes]) =>
+    [...codes].map((code) => [code, Number(size)] as const),
+  ),
+);
 
 interface Operation {
   readonly code: string;
   /** The argument, without the length of a text. */
-  readonly argument: Buffer;
+  readonly argument: string;
   /** The position of the next operation. */
   readonly to: number;
 }
 
-/** The operations of an object, up to its end. */
-function* operationsIn(bytes: Buffer, start: number): Generator<Operation> {
-  for (let at = start + 2; at < bytes.length; ) {
-    const code = bytes.toString('latin1', at, at + 1);
-    const size = argumentBytes[code] ?? 0;
+/**
+ * The operations of an object, up to its end. Each byte can be an operation, and the proxy reads a
+ * message several times, so a `Buffer` for each operation would stall it.
+ */
+function* operationsIn(text: string, start: number): Generator<Operation> {
+  for (let at = start + 2; at < text.length; ) {
+    const code = text.charAt(at);
+    const size = argumentBytes.get(code);
+    if (size === undefined || at + size >= text.length) return;
     const next = at + 1 + size;
-    if (next > bytes.length || (size === 0 && !bareOperations.test(code))) return;
     const hasLength = isText(code) || code === '\x8a';
-    let to = hasLength ? next + bytes.readUIntLE(at + 1, size) : next;
-    if (code === 'c') to = bytes.indexOf('\n', bytes.indexOf('\n', next) + 1) + 1;
+    let to = hasLength ? next + littleEndian(text.slice(at + 1, next)) : next;
+    if (code === 'c') to = text.indexOf('\n', text.indexOf('\n', next) + 1) + 1;
     if (to <= at) return;
-    yield { code, argument: bytes.subarray(hasLength ? next : at + 1, to), to };
+    yield { code, argument: text.slice(hasLength ? next : at + 1, to), to };
     if (code === '.') return;
     at = to;
   }
 }
 
+/** The unsigned number in up to four bytes. */
+function littleEndian(bytes: string): number {
+  let number = 0;
+  for (let at = bytes.length - 1; at >= 0; at -= 1) number = number * 256 + bytes.charCodeAt(at);
+  return number;
+}
+
 function isText(code: string): boolean {
-  return '\x8cXCB'.includes(code);
+  return code === '\x8c' || code === 'X' || code === 'C' || code === 'B';
 }
 
 /** The positions of the objects in a text. A line end after an object belongs to it. */
 export function findPickles(text: string): { start: number; end: number }[] {
   const found: { start: number; end: number }[] = [];
-  if (!text.includes('\x80')) return found;
-  const bytes = Buffer.from(text, 'latin1');
   for (let start = text.indexOf('\x80'); start >= 0; ) {
     let end = start + 1;
     if (protocolHeaders.includes(text.slice(start, start + 2))) {
-      const last = [...operationsIn(bytes, start)].at(-1);
+      let last: Operation | undefined;
+      for (const operation of operationsIn(text, start)) last = operation;
       if (last?.code !== '.') break;
       end = last.to + (/^\r?\n/.exec(text.slice(last.to, last.to + 2))?.[0].length ?? 0);
       found.push({ start, end });
@@ -106,10 +112,8 @@ export function findPickles(text: string): { start: number; end: number }[] {
 export function changePickled(text: string, change: (text: string) => string): string {
   const parts = [text.slice(0, 2)];
   let at = 2;
-  for (const { code, argument, to } of operationsIn(Buffer.from(text, 'latin1'), 0)) {
-    const before = isText(code)
-      ? argument.toString('latin1')
-      : numberOf(code, argument)?.toString();
+  for (const { code, argument, to } of operationsIn(text, 0)) {
+    const before = isText(code) ? argument : numberOf(code, argument)?.toString();
     const after = before === undefined ? undefined : change(before);
     const isSame = after === undefined || after === before;
     parts.push(isSame ? text.slice(at, to) : operationFor(code, after));
@@ -121,14 +125,14 @@ export function changePickled(text: string, change: (text: string) => string): s
 }
 
 /** The number that an operation pushes; undefined if it pushes none, or one of over eight bytes. */
-function numberOf(code: string, argument: Buffer): number | undefined {
-  if (code === 'K' || code === 'M') return argument.readUIntLE(0, argument.length);
-  if (code === 'J') return argument.readInt32LE();
-  if (code === 'G') return argument.readDoubleBE();
+function numberOf(code: string, argument: string): number | undefined {
+  if (code === 'K' || code === 'M') return littleEndian(argument);
+  if (code === 'J') return littleEndian(argument) | 0;
+  if (code === 'G') return Buffer.from(argument, 'latin1').readDoubleBE();
   if (code !== '\x8a' || argument.length > 8) return undefined;
-  const isNegative = ((argument.at(-1) ?? 0) & 0x80) !== 0;
+  const isNegative = argument.slice(-1) >= '\x80';
   const whole = Buffer.alloc(8, isNegative ? 0xff : 0);
-  argument.copy(whole);
+  whole.write(argument, 'latin1');
   return Number(whole.readBigInt64LE());
 }
 
@@ -139,7 +143,7 @@ function operationFor(code: string, value: string): string {
     return `G${bytes.toString('latin1')}`;
   }
   const number = isText(code) ? value.length : Number(value);
-  const size = argumentBytes[code] ?? 0;
+  const size = argumentBytes.get(code) ?? 0;
   if (code !== '\x8a' && number >= 0 && number < Math.min(256 ** size, 2 ** 31)) {
     bytes.writeUIntLE(number, 0, size);
     return code + bytes.toString('latin1', 0, size) + (isText(code) ? value : '');
@@ -155,8 +159,8 @@ class Unpickler {
   private readonly memo: Value[] = [];
   private repeated = 0;
 
-  read(bytes: Buffer): Value | undefined {
-    for (const operation of operationsIn(bytes, 0)) {
+  read(text: string): Value | undefined {
+    for (const operation of operationsIn(text, 0)) {
       if (operation.code === '.') return this.pop();
       if (!this.step(operation)) return undefined;
     }
@@ -169,7 +173,7 @@ class Unpickler {
     const push = (value: Value): boolean => stack.push(value) > 0;
     const number = numberOf(code, argument);
     if (number !== undefined) return push(number);
-    if (isText(code)) return push(argument.toString());
+    if (isText(code)) return push(Buffer.from(argument, 'latin1').toString());
     switch (code) {
       case '\x95': // The length of a frame is not needed.
         return true;
@@ -196,10 +200,10 @@ class Unpickler {
       case '\x94':
         return memo.push(this.top()) > 0;
       case 'q':
-        memo[argument.readUInt8()] = this.top();
+        memo[littleEndian(argument)] = this.top();
         return true;
       case 'h':
-        return this.repeat(memo[argument.readUInt8()] as Value);
+        return this.repeat(memo[littleEndian(argument)] as Value);
       case 'a':
         return this.append([this.pop()]);
       case 'e':

@@ -4,11 +4,7 @@ import { join } from 'node:path';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
 import { adapterSchema } from '@hearsay/grader/program/adapters/adapter';
-import {
-  changeTexts,
-  unwrapMessage,
-  unwrapMessages,
-} from '@hearsay/grader/program/adapters/envelope';
+import { changeTexts, hasEnvelope, unwrapMessage } from '@hearsay/grader/program/adapters/envelope';
 import { LogReader } from '@hearsay/grader/program/adapters/log-reader';
 import { MessageCodec } from '@hearsay/grader/program/adapters/message-codec';
 import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitter';
@@ -68,7 +64,8 @@ export const submissionParsers: readonly Parser[] = [
   },
   {
     name: 'foreign message',
-    allowedCharacters: 50_000,
+    // The longest text has 100,000 characters, and may consist of valid messages.
+    allowedCharacters: 200_000,
     accepts: (text) => {
       const sent = textOf(bytesOf(text));
       changeTexts(sent, translate);
@@ -76,7 +73,7 @@ export const submissionParsers: readonly Parser[] = [
       codec.gossipId(unwrapMessage(sent));
       const splitter = new MessageSplitter(codec, { from: 'seed', to: 'peer' });
       // A message with a length is not split, as the proxy waits for its rest.
-      const messages = (unwrapMessages(sent) ? [sent] : halvesOf(sent)).flatMap((piece) => {
+      const messages = (hasEnvelope(sent) ? [sent] : halvesOf(sent)).flatMap((piece) => {
         splitter.isCutShort(piece);
         return splitter.split(piece);
       });

@@ -108,6 +108,20 @@ describe('A12, A15: a report without a port about several peers is one report', 
     ]);
   });
 
+  test('accusationsMax reports of Hearsay nodes wait for the next probes, and more are refused', () => {
+    const { harness, peers } = harnessWithPeers(3, { limits: { accusationsMax: 2 } });
+    harness.connectAndSend(report.replace('\n', ':Hearsay/1\n').repeat(4));
+    harness.run(100);
+    expect(harness.refusals).toEqual([
+      `${ip} the peers at this IP were just probed ${ip}`,
+      `${ip} 3 of 3 peers at this IP answered ${ip}`,
+    ]);
+    peers[1]?.kill();
+    harness.run(3 * harness.limits.inquiryRestMs);
+    expect(harness.removals).toEqual([`${ip}:6002 reported`]);
+    expect(harness.refusals.slice(2)).toEqual([`${ip}:6002 already removed ${ip}`]);
+  });
+
   test('a flood of them costs one record each, and one probe per second and peer at most', () => {
     const { harness, peers } = harnessWithPeers(50);
     const flood = harness.connectAndSend('');

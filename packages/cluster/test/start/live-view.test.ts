@@ -78,6 +78,13 @@ test.each([
   expect(render(formedNetwork(), columns)).toContain(hint);
 });
 
+test('the kill hint spares a peer that is the only path between others', () => {
+  const logged = formedNetwork(3);
+  logged.loseNeighbor(1_200, 6002, 6003, 'surplus');
+  logged.loseNeighbor(1_200, 6003, 6002, 'surplus');
+  expect(render(logged, 100).join('\n')).toContain('kill -9 16002');
+});
+
 test('counts of one use the singular', () => {
   const logged = new LoggedNetwork([5001], [6001]);
   logged.startAndConnect();

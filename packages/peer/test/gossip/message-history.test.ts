@@ -117,3 +117,12 @@ test('dropped messages are not kept in memory', { tags: 'slow' }, async () => {
 test('a message that is kept with its text still has its digest', () => {
   expect(LIMITS.digestsMax).toBeGreaterThanOrEqual(LIMITS.recentMessagesMax);
 });
+
+test('a row with rowNotesMax notes takes no further neighbor, but updates those that it has', () => {
+  const history = new MessageHistory({ ...limits, rowNotesMax: 2 });
+  history.add(hashMessage('message'), 0, 0, 'sender');
+  for (const neighbor of ['a', 'b', 'c']) history.recordNote(0, neighbor, 'is unreachable');
+  history.recordNote(0, 'b', 'requested it');
+  const notes = Object.fromEntries(history.newest(1)[0]?.notes ?? []);
+  expect(notes).toEqual({ a: 'is unreachable', b: 'requested it' });
+});

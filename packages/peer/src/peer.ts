@@ -46,7 +46,7 @@ export class Peer extends WiredPeer {
     this.gossip.startAutomaticMessages();
     if (!this.context.settings.startsEarly || this.neighbors.isConnecting) return;
     // All connect requests are answered, so the first message can go at once. It still waits if a
-    // classic neighbor may not be reading yet, or if others are dialing this peer.
+    // classic neighbor may not be reading yet, or if a neighbor has dialed it, as more may follow.
     const isReady = ({ kind, isDialedByUs }: Neighbor) => kind === 'hearsay' && isDialedByUs;
     if ([...this.neighbors.list()].every(isReady)) this.gossip.skipFirstWait();
   }

@@ -30,7 +30,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
   protected readonly mergedList: MergedPeerList;
   private readonly unionLog: PeerListLog;
   private hasMerged = false;
-  /** Undefined until all seeds that were asked first have answered or failed. */
+  /** Undefined until the first seeds and their substitutes have answered or failed. */
   private hasMajority: boolean | undefined;
   private hasLeft = false;
   /** Dead peers found while no seed was reachable. */
@@ -59,6 +59,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
 
   /** @param isFirst whether the peer was not registered with that seed before. */
   listReceived(isFirst: boolean): void {
+    // One seed has become reachable, so the others may be reachable now too.
     if (isFirst && this.registeredSeeds.length < this.needed)
       for (const registration of this.registrations) registration.retrySoon();
     this.checkMajority();
@@ -122,7 +123,7 @@ export class SeedDiscovery extends SeedTable implements Discovery {
 
   // Reporting (A11)
 
-  /** If no seed is reachable, the report waits for the next list. */
+  /** If no seed is reachable, the newest reports wait for the next list. */
   reportDead(deadPeer: NodeId): void {
     const { limits } = this.context;
     if (this.registeredSeeds.length > 0) return this.sendDeadReport(deadPeer);

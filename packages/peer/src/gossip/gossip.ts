@@ -4,8 +4,9 @@
  * List, logs it, and forwards it to every neighbor that is not known to have it. It ignores later
  * copies, so it sends a message over each link only once.
  *
- * That is the literal format. The default is `<timestamp>:<IP>:<port>:GOSSIP<number>`. Some classic
- * peers fail on a message without a port, so they get only messages that are `isClassicSafe`.
+ * A message has the form above with `--format literal`. The default form is
+ * `<timestamp>:<IP>:<port>:GOSSIP<number>`. Some classic peers fail on a message without a port, so
+ * they get only messages that are `isClassicSafe`.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Message as DeliveredMessage } from '@hearsay/common/api';

@@ -5,8 +5,9 @@
  *
  * The list must not grow forever, so it forgets a hash after 15 minutes. A message is refused if
  * its timestamp is over 10 minutes old (the window) or over 5 minutes ahead (the clock skew). So a
- * forgotten message never counts as new again. A full list forgets hashes early, and then refuses
- * all messages up to their timestamps.
+ * message that is forgotten after that time never counts as new again. A full list forgets hashes
+ * early, and then refuses all messages up to their timestamps. In that case, a message whose
+ * timestamp lay in the future when it arrived can count as new once more (see `add`).
  *
  * The hash is SHA-256. Its first 64 bits are the message's digest or ID, which is kept as the two
  * numbers `high` and `low`.

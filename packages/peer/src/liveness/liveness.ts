@@ -1,8 +1,9 @@
 /**
  * Detects dead neighbors (A10, A11). In every interval of 13 seconds, each neighbor gets
  * `Liveness Request:<timestamp>:<IP>`. If it has not replied when the next request is due, it gets
- * a strike. A reply clears its strikes, and after three strikes in a row the neighbor is dead. So a
- * death is found after three to four intervals, and `Peer.reportDead` then reports it.
+ * a strike. Any reply over its usual connection clears its strikes, even a late one. After three
+ * strikes in a row the neighbor is dead. So a death is found after three to four intervals, and
+ * `Peer.reportDead` then reports it.
  *
  * A frozen neighbor keeps its connection, so the requests are sent but get no reply. The connection
  * of a killed neighbor closes. Then the peer tries a new connection in each interval, and counts

@@ -106,6 +106,7 @@ export class Neighbors extends NeighborTable {
     // From now on the other end replaces this connection, so this end needs another.
     if (wasDialedByUs && !isDialedByUs) quota.owe();
 
+    // A node with another key or of another kind is a new neighbor, even at a known address.
     const isSame = before?.isSameNode(connection) === true;
     const neighbor = isSame ? before : new Neighbor(this.context, address, kind, isDialedByUs);
     if (!isSame) before?.end();

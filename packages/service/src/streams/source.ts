@@ -30,7 +30,14 @@ type SourceState =
   /** No neighbor had the message `at`, so this one goes on past what it lacks or has refused. */
   | { readonly kind: 'skipping'; readonly from: Supplier; readonly at: number }
   /** The neighbor sends the messages before the log into a second stream, which has no reader. */
-  | { readonly kind: 'backfilling'; readonly from: Supplier; older: Stream; since: number }
+  | {
+      readonly kind: 'backfilling';
+      readonly from: Supplier;
+      readonly older: Stream;
+      readonly since: number;
+      /** The source that has made way for this neighbor. */
+      readonly former: Channel | undefined;
+    }
   /** This peer has discarded data of that neighbor, so the transfer must begin anew. */
   | { readonly kind: 'interrupted'; readonly from: Supplier };
 
@@ -221,7 +228,8 @@ export class Source {
     if (best === undefined) return false;
     best.backfilledBefore = log.first;
     if (this.current !== undefined) this.seek(this.current.channel);
-    this.state = { kind: 'backfilling', from: best, older: createOlder(), since };
+    const former = this.current === best ? undefined : this.current?.channel;
+    this.state = { kind: 'backfilling', from: best, older: createOlder(), since, former };
     best.channel.send({
       type: 'want',
       stream: key,
@@ -278,8 +286,14 @@ export class Source {
     channel.send({ type: 'notes', notes: [this.stream.noteOf(true)] });
   }
 
+  /** A failed backfill returns to the former source, which can still ask its own source. */
+  private get formerSource(): Supplier | undefined {
+    const former = this.state.kind === 'backfilling' ? this.state.former : undefined;
+    return former && this.suppliers.get(former);
+  }
+
   /** @param fallback becomes the source if no neighbor is ahead. */
-  private replace(fallback?: Supplier): void {
+  private replace(fallback = this.formerSource): void {
     if (this.state.kind === 'backfilling') {
       this.stop();
       this.seek(this.state.from.channel);

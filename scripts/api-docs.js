@@ -9,13 +9,17 @@ import { filesBelow } from './readiness.js';
 
 const pathOf = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const out = pathOf('docs/api');
-const settings = ['package.json', 'scripts/api-docs.js', 'scripts/tsconfig.api.json'].map(pathOf);
+const settings = ['package.json', 'scripts/api-docs.js', 'scripts/config/tsconfig.api.json'].map(
+  pathOf,
+);
 const inputs = [...settings, ...filesBelow(pathOf('dist/library')).sort()];
 const stamp = join(out, `.${hash('sha256', inputs.map((file) => readFileSync(file)).join())}`);
 
 if (!existsSync(stamp)) {
   const { Application } = await import('typedoc');
-  const typedoc = await Application.bootstrap({ tsconfig: pathOf('scripts/tsconfig.api.json') });
+  const typedoc = await Application.bootstrap({
+    tsconfig: pathOf('scripts/config/tsconfig.api.json'),
+  });
   const project = await typedoc.convert();
   if (project !== undefined) {
     for (const entry of project.children) {

@@ -37,7 +37,7 @@ const bundles = [
     lab: 'lab/main',
     course: 'lab/course-main',
     worker: 'simulator/threads/worker',
-    'isolated-process': 'grader/isolated-process',
+    'isolated-process': 'lab/isolated-process',
     'peer-control': 'service/cli/control-main',
     'peer-get': 'peer/cli/get',
     'peer-search': 'peer/cli/search',

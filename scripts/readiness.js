@@ -49,7 +49,7 @@ function lockedPackages(file) {
 
 /** Whether every package is built, and none of its sources is newer than its build. */
 export function isBuilt(folder) {
-  const settings = newestMs(folder, ['tsconfig.base.json']);
+  const settings = newestMs(folder, ['scripts/config/tsconfig.base.json']);
   return readdirSync(join(folder, 'packages')).every((name) => {
     const home = join(folder, 'packages', name);
     if (!existsSync(join(home, 'tsconfig.json'))) return true;

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cruise, format } from 'dependency-cruiser';
-import settings, { layers } from '../.dependency-cruiser.js';
+import settings, { layers } from './config/dependency-cruiser.js';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const document = 'CONTRIBUTING.md';
@@ -18,7 +18,8 @@ const report = await format(result, { outputType: 'err-long' });
 process.stderr.write(report.output);
 
 const problems = foldersWithoutOrder().map(
-  (folder) => `packages/${folder} has folders: add their order to .dependency-cruiser.js`,
+  (folder) =>
+    `packages/${folder} has folders: add their order to scripts/config/dependency-cruiser.js`,
 );
 const text = readFileSync(document, 'utf8');
 const drawn = text.replace(

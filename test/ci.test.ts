@@ -50,7 +50,7 @@ const suites = [
 
 const someTests = ['e2e', 'released', 'platforms', 'manual', 'browser', 'benchmarks']
   .map((folder) => `test/${folder}/some.test.ts`)
-  .concat('packages/grader/test/run/some.test.ts', 'packages/grader/test/course/some.test.ts');
+  .concat('packages/assisted/test/run/some.test.ts', 'packages/grader/test/course/some.test.ts');
 
 /** A home folder with the stand-ins, and a clone with empty test files. */
 class Machine {

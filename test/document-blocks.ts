@@ -19,7 +19,7 @@
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)
  * - `text`, `mermaid`: an illustration or a diagram, which must not contain a command
  */
-import { studies } from '@hearsay/studies/studies';
+import { studies } from '@hearsay/lab/studies/studies';
 import type { Block } from './markdown.js';
 
 /** The fences in learning-platforms.md whose scripts manual/documents-platforms.test.ts runs. */

@@ -4,20 +4,20 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { correctionsSchema } from '@hearsay/grader/grade/corrections';
-import { rubricSchema } from '@hearsay/grader/grade/rubric';
-import type { Check } from '@hearsay/grader/judge/check';
-import { checks } from '@hearsay/grader/judge/check-registry';
-import { adapterSchema, placeholders } from '@hearsay/grader/program/adapters/adapter';
-import { fieldMeanings } from '@hearsay/grader/program/adapters/template';
-import { timingOf } from '@hearsay/grader/run/run-scenario';
+import { adapterSchema, placeholders } from '@hearsay/assisted/adapters/adapter';
+import { fieldMeanings } from '@hearsay/assisted/adapters/template';
+import { rubricSchema } from '@hearsay/assisted/grading/rubric-file';
+import type { Check } from '@hearsay/assisted/judge/check';
+import { checks } from '@hearsay/assisted/judge/check-registry';
+import { timingOf } from '@hearsay/assisted/run/run-scenario';
 import {
   actionNames,
   manners,
   modifiersOf,
   provocations,
   scenarioSchema,
-} from '@hearsay/grader/run/scenario/scenario';
+} from '@hearsay/assisted/run/scenario/scenario';
+import { correctionsSchema } from '@hearsay/grader/grade/corrections';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';

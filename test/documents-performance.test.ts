@@ -13,8 +13,8 @@ import { comparableShapes, highestOf } from '@hearsay/bench/questions/pubsub';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
 import { formatNumber } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { groupsOf, medianAt, numberAt, roughlyAt, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { groupsOf, medianAt, numberAt, roughlyAt, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
 

@@ -5,9 +5,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { drawFigure } from '@hearsay/studies/figure';
-import { studies } from '@hearsay/studies/studies';
-import type { Row, Study } from '@hearsay/studies/study';
+import { drawFigure } from '@hearsay/lab/studies/figure';
+import { studies } from '@hearsay/lab/studies/studies';
+import type { Row, Study } from '@hearsay/lab/studies/study';
 import { expect, test } from 'vitest';
 import { bytesToAgree, digests, idsOfTwo } from './digest-cost.js';
 import { root } from './kit/folders.js';
@@ -50,7 +50,7 @@ test('studies.md has the answer of each study: npm run figures', async () => {
       answer: study.conclude(rowsOf(name)).answer,
       picture: `../studies/${name}.svg`,
       data: `../studies/${name}.csv`,
-      code: `../../packages/studies/src/${name}.ts`,
+      code: `../../packages/lab/src/studies/${name}.ts`,
       origin: `\`${name}\`, ${study.repetitions} runs`,
     });
   }

@@ -21,11 +21,12 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** The tests in these folders only compute, mostly in virtual time. */
 const coreFolders = [
-  /^packages\/(common|seed|service|peer|web|studies|bench)\//,
+  /^packages\/(common|seed|service|peer|web|bench)\//,
   /^packages\/simulator\/test\/(?!conformance\/)/,
-  /^packages\/cluster\/test\/(start|state)\//,
-  /^packages\/grader\/test\/(program\/adapters|grade|run\/guests|judge|report|values|yaml)\//,
-  /^test\/(black-box\/|tidy|documents|judge-hash|pure-core)/,
+  /^packages\/lab\/test\/(cluster\/(start|state)|studies)\//,
+  /^packages\/grader\/test\/(grade|report|yaml)\//,
+  /^packages\/assisted\/test\/(adapters|compat|guides|judge|run\/guests|values)\//,
+  /^test\/(black-box\/|tidy|documents|pure-core)/,
 ];
 
 function projectOf(path: string, text: string): Project {

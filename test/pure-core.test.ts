@@ -37,7 +37,7 @@ test('clocks, timers, chance, sockets and files do not compile in the pure core'
   const sources = [...pure, ...impure];
   for (const [index, text] of sources.entries()) writeFileSync(join(folder, `${index}.mts`), text);
   const settings = {
-    extends: join(root, 'tsconfig.pure.json'),
+    extends: join(root, 'scripts/config/tsconfig.pure.json'),
     include: ['*.mts', join(root, 'packages/common/pure.d.ts')],
   };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(settings));

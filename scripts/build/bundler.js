@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { build } from 'esbuild';
-import { judgeHashOf } from '../judge-hash.js';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const dist = join(root, 'dist');
@@ -21,10 +20,6 @@ export const replacements = {
     "import { fileURLToPath } from 'node:url';\n" +
     "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
   [sourceOf('web/page-folder')]: "export const pageFolder = new URL('../page/', import.meta.url);",
-  [sourceOf('grader/program/sandbox/isolated-entry')]:
-    "export const isolatedEntry = new URL('./isolated-process.js', import.meta.url);",
-  [sourceOf('grader/class/judge-hash')]:
-    `export const judgeHash = '${judgeHashOf(join(root, 'packages/grader/src/judge'))}';`,
 };
 
 const workspaceSources = {

@@ -83,7 +83,11 @@ function compiledModules(sources) {
     declaration: false,
     declarationMap: false,
   };
-  const project = { extends: join(root, 'tsconfig.base.json'), compilerOptions, files: sources };
+  const project = {
+    extends: join(root, 'scripts/config/tsconfig.base.json'),
+    compilerOptions,
+    files: sources,
+  };
   try {
     writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(project));
     const compiler = join(root, 'node_modules/typescript-native/bin/tsc');

@@ -1,7 +1,7 @@
-/** The command `lab study`. packages/studies/test runs every study. */
+/** The command `lab study`. packages/lab/test/studies runs every study. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { studies } from '@hearsay/studies/studies';
+import { studies } from '@hearsay/lab/studies/studies';
 import { beforeEach, expect, test } from 'vitest';
 import { Session } from '../e2e/documents-harness.js';
 import { root, scratchFolder } from '../kit/folders.js';

@@ -13,10 +13,10 @@ import { gradePage, runPage } from '@hearsay/grader/report/page';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { playedView, samplePlayed } from '../../packages/assisted/test/guides/sample-replay.js';
 import {
   report,
   sampleGrade,
-  samplePlayed,
   sampleReports,
 } from '../../packages/grader/test/report/sample-reports.js';
 import { root } from '../kit/folders.js';
@@ -36,7 +36,7 @@ const failed = { ...rowOf(sampleGrade('Wu Li')), note: 'could not be graded: no 
 const [name = '', ...oddNames] = names;
 const pages: readonly (readonly [title: string, markup: string])[] = [
   ['lab run', runPage('killed-peer', sampleReports())],
-  ['lab grade', gradePage(gradeView(sampleGrade(name), samplePlayed()))],
+  ['lab grade', gradePage(playedView(sampleGrade(name), samplePlayed()))],
   ['lab grade-all', classPage('Peer-to-peer 2025', 'Assignment of 2025', [...rows, failed])],
 ];
 const pagesWithOddNames: typeof pages = [
@@ -91,7 +91,7 @@ describe.skipIf(!hasBrowser)('in a browser', () => {
 
   test("a student's report begins with a summary that fits on one screen", async () => {
     await page.goto('about:blank');
-    await page.setContent(gradePage(gradeView(sampleGrade(name), samplePlayed())));
+    await page.setContent(gradePage(playedView(sampleGrade(name), samplePlayed())));
     await show(looks[0]);
     const { y = 0, height = Number.NaN } = (await page.locator('.first').boundingBox()) ?? {};
     expect(y + height).toBeLessThan(800);

@@ -8,8 +8,8 @@
 import { statSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import type { RecordOf } from '@hearsay/common/log/records';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import { expect, test } from 'vitest';
 import { Program } from '../kit/programs.js';
 import { RealNetwork } from './real-network.js';

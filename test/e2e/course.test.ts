@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { readQuestions } from '@hearsay/grader/class/review/questions';
-import { loadRubric } from '@hearsay/grader/grade/rubric';
+import { loadCourseRubric } from '@hearsay/grader/grade/rubric';
 import { expect, test } from 'vitest';
 import { root } from '../kit/folders.js';
 import { skipFor, whyMissing } from '../kit/missing-tools.js';
@@ -121,7 +121,7 @@ test('a lecturer makes a kit, grades a class, corrects a mark and adds a stage',
     expect(read(`runs/class-class/reports/starter/${file}`)).toContain('← missing');
     expect(read(`runs/class-class/reports/starter/${file}`)).toContain('--rng 4711');
   }
-  const rubric = loadRubric(at('course.yaml'));
+  const rubric = loadCourseRubric(at('course.yaml'));
   const review = rubric.ok ? await readQuestions(at('runs/class-class'), rubric.value) : undefined;
   expect(review?.ok && review.value.questions.length).toBe(17 + 16);
 

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import { beforeEach, expect, test } from 'vitest';
 import { folderWith, scratchFolder } from '../kit/folders.js';
 import { freePort } from '../kit/ports.js';

@@ -5,7 +5,7 @@
  *
  * @module-tag core
  */
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import { beforeAll, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 

@@ -5,7 +5,7 @@
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { portState } from '@hearsay/cluster/ports/port-state';
+import { portState } from '@hearsay/runtime/ports/port-state';
 import { beforeEach, expect, test } from 'vitest';
 import { scratchFolder } from '../kit/folders.js';
 import { freePort } from '../kit/ports.js';

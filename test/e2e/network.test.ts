@@ -1,7 +1,7 @@
 /**
  * Networks of real processes in which a node fails and returns. Log files are the only evidence.
  */
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import { expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 

@@ -1,11 +1,11 @@
 /** A network of real processes in a folder of its own, and what its log files say. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { parseAddress } from '@hearsay/common/address';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
+import { LocalCluster } from '@hearsay/lab/cluster/processes/local-cluster';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import { cleanUpLater } from '../kit/clean-up.js';
 import { scratchFolder } from '../kit/folders.js';
 import { freePort } from '../kit/ports.js';

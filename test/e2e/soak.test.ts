@@ -1,7 +1,7 @@
 /**
  * One run of `npm run soak` with a suspended peer. documents.test.ts runs one with a killed peer.
  */
-import { runSoakOnce } from '@hearsay/cluster/start/soak';
+import { runSoakOnce } from '@hearsay/lab/cluster/start/soak';
 import { beforeEach, expect, test } from 'vitest';
 import { scratchFolder } from '../kit/folders.js';
 

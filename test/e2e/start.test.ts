@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { portState } from '@hearsay/cluster/ports/port-state';
+import { portState } from '@hearsay/runtime/ports/port-state';
 import { beforeEach, expect, test } from 'vitest';
 import { root, scratchFolder } from '../kit/folders.js';
 import { freePort } from '../kit/ports.js';

@@ -3,7 +3,7 @@
  *
  * @module-tag alone
  */
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import { afterAll, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 

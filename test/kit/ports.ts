@@ -6,9 +6,9 @@
  * the number to any other test, and for the other protocol (TCP or UDP) it may be in use already.
  */
 import { randomInt } from 'node:crypto';
-import { portState } from '@hearsay/cluster/ports/port-state';
-import { labIp, RunPorts } from '@hearsay/cluster/ports/run-ports';
 import { Random } from '@hearsay/common/random';
+import { portState } from '@hearsay/runtime/ports/port-state';
+import { labIp, RunPorts } from '@hearsay/runtime/ports/run-ports';
 
 /** A claim for so many nodes has 16 for each to give out, which is enough for most files. */
 const names = Array.from({ length: 12 }, (_, index) => `${index}`);

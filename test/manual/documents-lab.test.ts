@@ -5,7 +5,7 @@
  */
 import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { numberAt } from '@hearsay/studies/rows';
+import { numberAt } from '@hearsay/lab/studies/rows';
 import { expect, test } from 'vitest';
 import { commandsOf, startsOwnNode } from '../document-blocks.js';
 import { Session } from '../e2e/documents-harness.js';

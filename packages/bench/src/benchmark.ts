@@ -3,7 +3,7 @@
  * run one after the other, and then again in the next round, so that other load on the machine
  * affects them alike. What counts is the ratio of two trials of the same round.
  */
-import type { Conclusion, Row, Study } from '@hearsay/studies/study';
+import type { Conclusion, Row, Study } from '@hearsay/lab/studies/study';
 import type { Goal } from './goals.js';
 
 export type Size = 'full' | 'quick';

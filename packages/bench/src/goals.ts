@@ -3,8 +3,8 @@
  * one round, mostly the ratio of two trials, so that a slow hour of the machine does not change it.
  */
 import { medianOf } from '@hearsay/common/averages';
-import { groupsOf, medianAt } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { groupsOf, medianAt } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 
 /** The column with the number of the round. */
 export const roundColumn = 'round';

@@ -7,8 +7,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Row } from '@hearsay/lab/studies/study';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import type { Row } from '@hearsay/studies/study';
 
 const folder = fileURLToPath(new URL('../rivals/', import.meta.url));
 

@@ -1,11 +1,11 @@
 /** The results as text for the terminal: one table per benchmark, and one of all goals. */
 import { medianOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import { groupsOf, numbersOf } from '@hearsay/lab/studies/rows';
+import { conditionsOf, type Row } from '@hearsay/lab/studies/study';
+import { answerLines, type TableColumn, tableLines } from '@hearsay/lab/studies/write-study';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
-import { groupsOf, numbersOf } from '@hearsay/studies/rows';
-import { conditionsOf, type Row } from '@hearsay/studies/study';
-import { answerLines, type TableColumn, tableLines } from '@hearsay/studies/write-study';
 import type { Benchmark } from './benchmark.js';
 import type { GoalResult } from './goals.js';
 import type { BenchmarkResults } from './run-benchmark.js';

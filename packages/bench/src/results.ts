@@ -46,7 +46,7 @@ export async function drawResults(
   { rows, rounds, size, machine, date }: SavedResults,
 ): Promise<string> {
   // Vega is loaded only here, so that the help and the first trial need not wait for it.
-  const { drawFigure } = await import('@hearsay/studies/figure');
+  const { drawFigure } = await import('@hearsay/lab/studies/figure');
   const setting = `${benchmark.setting} Measured on ${date} with ${machine}.`;
   const measured = { ...benchmark, setting, repetitions: rounds };
   return drawFigure(measured, rows, benchmark.conclude(rows), size === 'quick');

@@ -1,7 +1,8 @@
 /** Runs all trials of a benchmark, round by round, and shows the progress. */
+
+import type { Row } from '@hearsay/lab/studies/study';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
-import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from './benchmark.js';
 import { roundColumn } from './goals.js';
 import { missingRequirementOf } from './installed.js';

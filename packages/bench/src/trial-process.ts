@@ -4,7 +4,7 @@
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import type { Row } from '@hearsay/studies/study';
+import type { Row } from '@hearsay/lab/studies/study';
 import type { Size } from './benchmark.js';
 import { searchPath } from './installed.js';
 

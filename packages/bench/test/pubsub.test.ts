@@ -3,8 +3,8 @@ import { evaluateGoal } from '@hearsay/bench/goals';
 import { faultsOf, numberedMessage, Tally } from '@hearsay/bench/measuring/numbered-messages';
 import { shapes, shareOf } from '@hearsay/bench/measuring/shapes';
 import { pubsub } from '@hearsay/bench/questions/pubsub';
-import { rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import { describe, expect, test } from 'vitest';
 
 describe.each([

@@ -2,7 +2,7 @@
 import { getEventListeners } from 'node:events';
 import type { Benchmark } from '@hearsay/bench/benchmark';
 import { type BenchmarkOptions, pointsWith, runBenchmark } from '@hearsay/bench/run-benchmark';
-import type { Row } from '@hearsay/studies/study';
+import type { Row } from '@hearsay/lab/studies/study';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 interface Trial {

@@ -1,7 +1,7 @@
 /** What each member of a cluster uses at rest, and how soon all members know of a failure. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import type { Row } from '@hearsay/studies/study';
+import type { Row } from '@hearsay/lab/studies/study';
 import { type System, withNodes } from '../system.js';
 import { usageDuring } from './usage.js';
 

@@ -1,9 +1,10 @@
 /** The traffic at rest and the detection times of a `lan` mesh in the simulator's virtual time. */
+
+import type { Row } from '@hearsay/lab/studies/study';
 import { peerDefaults } from '@hearsay/peer/settings/options';
 import { withPreset } from '@hearsay/peer/settings/presets';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { addressAt, TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import type { Row } from '@hearsay/studies/study';
 
 /** The headers of Ethernet, IP, TCP and TLS for one write, and half of an acknowledgement. */
 const overheadBytes = 121;

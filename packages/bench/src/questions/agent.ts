@@ -5,8 +5,8 @@
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { medianOf, quantileOf } from '@hearsay/common/averages';
-import { medianAt, numberAt, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { medianAt, numberAt, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
 import { type Running, type System, shellCommand, withNodes } from '../system.js';
 import { hearsayCommands, silentPeerFlags } from '../systems/hearsay-processes.js';

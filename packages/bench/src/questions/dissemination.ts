@@ -8,8 +8,8 @@
  * (systems/bare.ts).
  */
 import { formatNumber } from '@hearsay/common/number-format';
-import { numberAt, numbersOf, roughlyAt, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { numberAt, numbersOf, roughlyAt, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import { type Benchmark, namesIn } from '../benchmark.js';
 import { ratioOf } from '../goals.js';
 import { usualDegree } from '../graph.js';

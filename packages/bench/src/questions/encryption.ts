@@ -8,7 +8,7 @@
  * connection back, by which the accepting peer checks the key.
  */
 
-import { numberAt, roughlyAt } from '@hearsay/studies/rows';
+import { numberAt, roughlyAt } from '@hearsay/lab/studies/rows';
 import { type Benchmark, namesIn } from '../benchmark.js';
 import { ratioOf, withPlainShare } from '../goals.js';
 import { usualDegree } from '../graph.js';

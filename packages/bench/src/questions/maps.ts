@@ -8,8 +8,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { medianOf } from '@hearsay/common/averages';
-import { medianAt, numberAt } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { medianAt, numberAt } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { figureAt, type Goal } from '../goals.js';
 import { starGraph } from '../graph.js';

@@ -8,8 +8,8 @@
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { formatNumber } from '@hearsay/common/number-format';
-import { medianAt, numberAt, numbersOf, percentAt, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { medianAt, numberAt, numbersOf, percentAt, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import { type Benchmark, namesIn, type Size } from '../benchmark.js';
 import { figureAt, latencyGoals } from '../goals.js';
 import { latencyOf } from '../measuring/load-driver.js';

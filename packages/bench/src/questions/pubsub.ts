@@ -30,8 +30,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { formatNumber } from '@hearsay/common/number-format';
-import { groupsOf, medianAt, roughlyAt, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { groupsOf, medianAt, roughlyAt, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import { type Benchmark, namesIn, type Size } from '../benchmark.js';
 import { type Goal, roundColumn } from '../goals.js';
 import { completeGraph, regularGraph, starGraph } from '../graph.js';

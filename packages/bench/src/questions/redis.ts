@@ -1,8 +1,8 @@
 /** The same Redis client with a Redis server, and with the Redis port of a peer in each process. */
 import { formatNumber } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { groupsOf, medianAt, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { groupsOf, medianAt, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { roundColumn } from '../goals.js';
 import { completeGraph } from '../graph.js';

@@ -6,8 +6,8 @@
 
 import { meanOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
-import { medianAt, numberAt, numbersOf, rangeOf, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { medianAt, numberAt, numbersOf, rangeOf, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { measureGossip } from '../measuring/load-driver.js';
 import { hearsayInProcess } from '../systems/hearsay-in-process.js';

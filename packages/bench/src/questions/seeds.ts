@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { type Address, addressOf } from '@hearsay/common/address';
 import { formatNumber } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
+import { numberAt, numbersOf, rowsWith } from '@hearsay/lab/studies/rows';
+import type { Row } from '@hearsay/lab/studies/study';
 import { Seed } from '@hearsay/seed/seed';
 import { usedBytes } from '@hearsay/simulator/threads/used-memory';
-import { numberAt, numbersOf, rowsWith } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
 import { figureAt } from '../goals.js';
 import { measureRate } from '../measuring/rate.js';

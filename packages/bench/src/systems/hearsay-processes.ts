@@ -1,12 +1,12 @@
 /** Hearsay as the commands `seed` and `peer`, with a process for each node. */
 import { basename, dirname } from 'node:path';
-import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
+import type { LogEntry } from '@hearsay/common/log/log-line';
+import type { NodeProcess } from '@hearsay/lab/cluster/processes/node-process';
 import {
   startTemporaryCluster,
   type TemporaryClusterOptions,
-} from '@hearsay/cluster/processes/temporary-cluster';
-import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
-import type { LogEntry } from '@hearsay/common/log/log-line';
+} from '@hearsay/lab/cluster/processes/temporary-cluster';
 import { FileClient } from '@hearsay/peer/variants/files/file-client';
 import type { FetchedFile } from '@hearsay/peer/variants/files/file-fetch';
 import { fileTarget } from '@hearsay/runtime/files/download-target';

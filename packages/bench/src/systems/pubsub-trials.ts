@@ -1,6 +1,6 @@
 /** The setups of the benchmark `pubsub`. Each drives the programs of any system alike. */
 import { meanOf, medianOf } from '@hearsay/common/averages';
-import type { Row } from '@hearsay/studies/study';
+import type { Row } from '@hearsay/lab/studies/study';
 import { faultsOf } from '../measuring/numbered-messages.js';
 import { type Shape, shareOf } from '../measuring/shapes.js';
 import { readBytesWhenQuiet } from '../measuring/usage.js';

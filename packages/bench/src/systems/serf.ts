@@ -3,8 +3,8 @@
  * the one for a single machine, which gossips and probes faster.
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { claimPorts } from '@hearsay/cluster/ports/run-ports';
-import type { Row } from '@hearsay/studies/study';
+import type { Row } from '@hearsay/lab/studies/study';
+import { claimPorts } from '@hearsay/runtime/ports/run-ports';
 import { rivalModule } from '../installed.js';
 import {
   encodedGossip,

@@ -6,7 +6,8 @@
 import { meanOf, medianOf } from '@hearsay/common/averages';
 import { type Content, html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
-import { formatPoints, hasGrade, type Points, sumOf } from '../grade/grade.js';
+import { hasGrade, type Points } from '../grade/grade.js';
+import { formatPoints, sumOf } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { linesOf } from '../report/event-text.js';
 import { fold, pageOf, totalOf } from '../report/page-parts.js';

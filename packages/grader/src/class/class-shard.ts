@@ -11,6 +11,7 @@ import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import { withSlashes } from '@hearsay/runtime/system/files';
 import { type Corrections, correctionsOf } from '../grade/corrections.js';
 import type { Correction } from '../grade/grade.js';
+import type { GradingMethod } from '../grade/grading-method.js';
 import type { Rubric } from '../grade/rubric.js';
 import { isInside, removeFolder } from '../program/submission/submission-files.js';
 import type { GradingSetup } from '../report/grading-setup.js';
@@ -103,6 +104,7 @@ export function unfinishedLines(shards: readonly ClassShard[]): string[] {
 export async function mergeClass(
   shards: FoundShards<ClassShard>,
   out: string,
+  method: GradingMethod,
   corrections?: Corrections,
 ): Promise<Result<readonly ClassRow[], string>> {
   const [first] = shards;
@@ -121,7 +123,7 @@ export async function mergeClass(
     shards.map(({ results, folder }) => results.map((one) => ({ ...one, folder }))),
   );
   const { rubric } = first.job;
-  const setup = { rubric, corrections: corrections ?? appliedCorrections(shards, rubric) };
+  const setup = { rubric, method, corrections: corrections ?? appliedCorrections(shards, rubric) };
   const rows: ClassRow[] = [];
   for (const { folder, ...one } of all) {
     for (const kind of ['reports', 'submissions']) {

@@ -9,17 +9,14 @@ import { mkdir } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { itemsOfShard } from '@hearsay/runtime/cli/shard';
-import { hasGrade, sumOf } from '../grade/grade.js';
+import { hasGrade } from '../grade/grade.js';
+import type { RunCallbacks, RunnableSubmission, StartFailure } from '../grade/grading-method.js';
+import { sumOf } from '../grade/points.js';
 import { removeFolder } from '../program/submission/submission-files.js';
-import type { ScheduleCallbacks } from '../run/schedule.js';
 import { rowFor, writeOverview } from './class-overview.js';
 import { type ClassPart, writeClassShard } from './class-shard.js';
 import { keepResultsOfEditedStage } from './compat/edited-stage.js';
-import {
-  DurationEstimator,
-  estimateConfirmationMs,
-  estimateDurationMs,
-} from './duration-estimator.js';
+import { DurationEstimator } from './duration-estimator.js';
 import {
   type GradingOptions,
   gradeSubmission,
@@ -30,17 +27,15 @@ import type { ClassRow } from './marks-table.js';
 import {
   type PreparedSubmission,
   type PrepareOptions,
+  prepareAgain,
   prepareSubmission,
-  type RunnableSubmission,
-  reloadAdapter,
 } from './prepared-submission.js';
 import type { ClassProgress } from './progress.js';
 import { type SavedGrading, saveGrading } from './saved-grading.js';
-import { checkStart, type StartFailure } from './start-check.js';
 import { findSubmissions } from './uploads/find-submissions.js';
 
 /** A class and how it is graded. */
-export interface ClassOptions extends GradingOptions, Omit<PrepareOptions, 'scenarios'> {
+export interface ClassOptions extends GradingOptions, Omit<PrepareOptions, 'method'> {
   /** The part of the class to grade; by default all. */
   readonly part?: ClassPart | undefined;
   readonly progress: Pick<ClassProgress, keyof ClassProgress & `on${string}`>;
@@ -53,8 +48,8 @@ type ReadySubmission = PreparedSubmission & {
 /** Grades all submissions. Returns their rows, sorted by name. */
 export async function gradeClass(options: ClassOptions): Promise<readonly ClassRow[]> {
   const { out, setup, signal, progress, processesMax, mustRunAgain, isDraft, part } = options;
-  const { scenarios, course } = setup.rubric;
-  const prepareOptions = { ...options, scenarios, course };
+  const { method } = setup;
+  const prepareOptions = { ...options, method };
   const runningFolder = runningFolderOf(out);
   const crashed = new Set(existsSync(runningFolder) ? readdirSync(runningFolder) : []);
   await removeFolder(runningFolder);
@@ -79,17 +74,24 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
     .toSorted((a, b) => riskOf(a) - riskOf(b));
   const estimator = new DurationEstimator();
   const estimateOf = ({ runnable }: ReadySubmission) =>
-    estimateDurationMs(runnable.value.adapter, scenarios, processesMax);
+    method.estimate(runnable.value, processesMax).firstMs;
   for (const one of runnableSubmissions) {
     if (one.saved?.graded) estimator.addMeasurement(estimateOf(one), one.saved.graded.tookMs);
   }
   const left = pending.map(estimateOf);
   writeAll();
-  const confirmationMs = sumOf(isDraft ? [] : pending, ({ runnable }) =>
-    estimateConfirmationMs(runnable.value.adapter, setup.rubric, processesMax),
+  const confirmationMs = sumOf(
+    isDraft ? [] : pending,
+    ({ runnable }) => method.estimate(runnable.value, processesMax).confirmationMs,
   );
   const leftMs = estimator.remainingMs(left);
-  progress.onAllPrepared({ submissions, pending, leftMs, longestMs: leftMs + confirmationMs });
+  progress.onAllPrepared({
+    submissions,
+    pending,
+    leftMs,
+    longestMs: leftMs + confirmationMs,
+    judgeName: method.judgeName,
+  });
 
   const queue: PreparedSubmission[] = [...pending];
   while (queue.length > 0 && !signal.aborted) {
@@ -97,14 +99,14 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
     const estimateMs = left.shift() ?? 0;
     let done = 0;
     const reportProgress = () => {
-      const share = done / (course?.stages ?? scenarios).length;
+      const share = done / method.reportCount;
       const rest = [estimateMs * (1 - share), ...left];
       progress.onProgress(one, share, estimator.remainingMs(rest));
       done += 1;
     };
     reportProgress();
-    await reloadAdapter(one, prepareOptions);
-    const onRepeat: ScheduleCallbacks['onRepeat'] = ({ id }, doubts) =>
+    await prepareAgain(one, prepareOptions);
+    const onRepeat: RunCallbacks['onRepeat'] = (id, doubts) =>
       progress.onConfirming(one, id, doubts);
     const saved = await gradeSubmission(one, options, reportProgress, onRepeat);
     if (signal.aborted && !saved.ok) break;
@@ -126,7 +128,7 @@ async function newlyRunnable(
   options: PrepareOptions,
 ): Promise<PreparedSubmission[]> {
   const others = submissions.filter(({ runnable, unpacked }) => unpacked.ok && !runnable.ok);
-  for (const one of others) await reloadAdapter(one, options);
+  for (const one of others) await prepareAgain(one, options);
   return others.filter(({ runnable }) => runnable.ok);
 }
 
@@ -172,22 +174,21 @@ async function prepareAll(options: ClassOptions & PrepareOptions, crashed: Reado
 /** Checks that a submission starts, and saves the result unless it was interrupted. */
 async function tryAndSave(
   { folderName, reportFolder }: PreparedSubmission,
-  { submission, adapter, runHash }: RunnableSubmission,
-  { out, rng, signal }: GradingOptions,
+  program: RunnableSubmission,
+  { out, rng, signal, setup: { method } }: GradingOptions,
 ): Promise<SavedGrading | undefined> {
-  // Without an adapter, staff has nothing to correct before the grading.
-  if (adapter === undefined) return undefined;
+  if (method.checkStart === undefined) return undefined;
   const folder = join(runningFolderOf(out), folderName);
   let trouble: StartFailure | undefined;
   try {
     await mkdir(folder, { recursive: true });
-    trouble = await checkStart({ adapter, submission, folder, rng, signal });
+    trouble = await method.checkStart(program, { folder, rng, signal });
   } catch (error) {
     trouble = { why: `the lab failed: ${(error as Error).message}`, printed: [] };
   }
   await removeFolder(folder).catch(() => {}); // The next run deletes it.
   if (signal.aborted) return undefined;
-  const saved = { runHash, trouble: trouble ?? null };
+  const saved = { runHash: program.runHash, trouble: trouble ?? null };
   saveGrading(reportFolder, saved);
   return saved;
 }

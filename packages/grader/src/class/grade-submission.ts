@@ -8,17 +8,12 @@ import { lstat, mkdir, readdir, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { removePath, renamePath } from '@hearsay/runtime/system/files';
-import { runRubric } from '../course/run-rubric.js';
 import { correctionsOf } from '../grade/corrections.js';
 import { durationOf } from '../grade/grade.js';
-import { withoutIds } from '../grade/rubric.js';
-import type { GradedProgram } from '../grade/start-problem.js';
-import { adapterMisfit } from '../program/submission/program-folder.js';
+import type { GradedProgram, GradingRun, RunCallbacks } from '../grade/grading-method.js';
+import { withoutAddedExpectations, withoutIds } from '../grade/rubric.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
-import { withoutAdded } from '../run/scenario/added-expectations.js';
-import type { ScheduleCallbacks } from '../run/schedule.js';
-import type { ScheduleOptions } from '../run/suite-run.js';
 import type { OverviewOptions } from './class-overview.js';
 import { rowOf } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
@@ -29,12 +24,12 @@ import {
   saveGrading,
   saveReports,
 } from './saved-grading.js';
+import { withCopyWarnings } from './solution-copies.js';
 
 /** How submissions are run. */
-export interface GradingOptions extends OverviewOptions, Omit<ScheduleOptions, 'callbacks'> {
-  /** Whether failures are not confirmed by a second run. */
-  readonly isDraft: boolean;
-  readonly rng: number;
+export interface GradingOptions
+  extends OverviewOptions,
+    Omit<GradingRun, 'folder' | 'earlier' | 'callbacks'> {
   /** Whether to run a student's submission again although it was graded or recorded before. */
   readonly mustRunAgain: (student: string) => boolean;
 }
@@ -55,46 +50,44 @@ export function runningFolderOf(out: string): string {
 /** Runs the scenarios and writes the report. Returns what to save, or why there is no grade. */
 export async function gradeSubmission(
   { student, folderName, reportFolder, runnable, saved: formerResult }: PreparedSubmission,
-  { out, setup: given, isDraft, mustRunAgain, ...options }: GradingOptions,
+  { out, setup: given, isDraft, mustRunAgain, rng, signal, processesMax }: GradingOptions,
   onScenarioEnd: () => void,
-  onRepeat: ScheduleCallbacks['onRepeat'],
+  onRepeat: RunCallbacks['onRepeat'],
 ): Promise<Result<SavedGrading, string>> {
   if (!runnable.ok) return failure(runnable.error.why);
-  const { submission, adapter, runHash, judgeHash } = runnable.value;
+  const { submission, runHash, judgeHash } = runnable.value;
   const beganMs = performance.now();
   const setup = isDraft ? asDraft(given) : given;
   const folder = join(runningFolderOf(out), folderName);
   // The nodes' folders are copies of the built program, if there is a build step.
-  const original = adapter?.build === undefined ? submission : join(folder, 'build');
+  const original = setup.method.buildFolder?.(runnable.value, folder) ?? submission;
   const cleanups: Promise<void>[] = [];
   try {
     await removeFolder(folder);
     await mkdir(folder, { recursive: true });
-    const isFit = adapter === undefined || adapterMisfit(submission, adapter) === undefined;
-    const run = () =>
-      runRubric(setup.rubric, {
-        ...options,
-        adapter,
-        submission,
-        folder,
-        isDraft,
-        earlier: mustRunAgain(student) ? undefined : reportFolder,
-        callbacks: {
-          onRepeat: (job, ...repetition) => {
-            // Not awaited: the repetition has a folder of its own.
-            cleanups.push(removeFolder(join(folder, job.id)).catch(() => {}));
-            onRepeat?.(job, ...repetition);
-          },
-          onFinish: (report) => {
-            cleanups.push(prune(report.folder, original));
-            onScenarioEnd();
-          },
-          onRetry: (report) => cleanups.push(prune(report.folder, original)),
+    const finished = await setup.method.run(runnable.value, {
+      folder,
+      rng,
+      signal,
+      processesMax,
+      isDraft,
+      earlier: mustRunAgain(student) ? undefined : reportFolder,
+      callbacks: {
+        onRepeat: (id, ...repetition) => {
+          // Not awaited: the repetition has a folder of its own.
+          cleanups.push(removeFolder(join(folder, id)).catch(() => {}));
+          onRepeat(id, ...repetition);
         },
-      });
-    const reports = isFit ? await run() : [];
+        onFinish: (report) => {
+          cleanups.push(prune(report.folder, original));
+          onScenarioEnd();
+        },
+        onRetry: (report) => cleanups.push(prune(report.folder, original)),
+      },
+    });
+    const reports = withCopyWarnings(finished, submission);
     await Promise.all(cleanups);
-    if (options.signal.aborted) return failure('it was interrupted');
+    if (signal.aborted) return failure('it was interrupted');
     await removeFolder(join(folder, 'build'));
     await saveReports(reports, folder);
     // Estimates for other submissions rest on this time, so recordings count with their length.
@@ -134,10 +127,7 @@ export async function updateGrade(
   const setup = isDraft ? asDraft(given) : given;
   const weightHash = gradingHashOf(student, setup);
   if (graded.weightHash === weightHash) return saved;
-  const released = {
-    ...setup,
-    rubric: { ...setup.rubric, items: setup.rubric.items.map(withoutAdded) },
-  };
+  const released = { ...setup, rubric: withoutAddedExpectations(setup.rubric) };
   const hasSamePoints = [setup, released, withFormerTitles(released)].some((worded) =>
     samePointsVersions.some(
       (version) => graded.weightHash === gradingHashOf(student, worded, version),
@@ -157,14 +147,14 @@ export async function updateGrade(
 }
 
 /** The setup as it was before its items were reworded. */
-function withFormerTitles({ rubric, corrections }: GradingSetup): GradingSetup {
+function withFormerTitles({ rubric, method, corrections }: GradingSetup): GradingSetup {
   const formerOf = (title: string) =>
     rubric.items.find(({ item }) => item === title)?.formerly?.[0] ?? title;
   const items = rubric.items.map((item) => ({ ...item, item: formerOf(item.item) }));
   const retitled = [...corrections].map(([student, decided]) => {
     return [student, new Map([...decided].map(([title, one]) => [formerOf(title), one]))] as const;
   });
-  return { rubric: { ...rubric, items }, corrections: new Map(retitled) };
+  return { rubric: { ...rubric, items }, method, corrections: new Map(retitled) };
 }
 
 function gradingHashOf(

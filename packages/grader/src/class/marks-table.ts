@@ -7,7 +7,8 @@
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
 import { rulingHint } from '../grade/corrections.js';
-import { formatPoints, type Grade, hasGrade, type Points, roundPoints } from '../grade/grade.js';
+import { type Grade, hasGrade, type Points } from '../grade/grade.js';
+import { formatPoints, roundPoints } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { gradeView } from '../report/grade-view.js';

@@ -11,7 +11,8 @@ import { clip } from '@hearsay/runtime/cli/printable';
 import type { LineStream } from '@hearsay/runtime/cli/progress-line';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { typedPath } from '@hearsay/runtime/system/command-line';
-import { formatPoints, hasGrade } from '../grade/grade.js';
+import { hasGrade } from '../grade/grade.js';
+import { formatPoints } from '../grade/points.js';
 import { classFiles } from './class-overview.js';
 import { restsOnFileTimes } from './compat/edited-stage.js';
 import { formatRoughly } from './duration-estimator.js';
@@ -98,6 +99,7 @@ interface GradingPlan {
   readonly leftMs: number;
   /** How long it takes if failures in every scenario have to be confirmed. */
   readonly longestMs: number;
+  readonly judgeName: string;
 }
 
 function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[] {
@@ -120,8 +122,6 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
     ({ saved, runnable }) =>
       saved?.graded !== undefined && runnable.ok && saved.judge !== runnable.value.judgeHash,
   );
-  const hasStages = older.some(({ runnable }) => runnable.ok && !runnable.value.adapter);
-  const changed = hasStages ? 'the stages' : 'the lab';
   const longest =
     longestMs > leftMs ? `, or up to ${formatRoughly(longestMs)} to confirm failures` : '';
   const time = pending.length === 0 ? '' : `, in about ${formatRoughly(leftMs)}${longest}`;
@@ -155,7 +155,7 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
     '',
     ...(done > 0 ? [`graded before: ${done}`] : []),
     ...(older.length > 0
-      ? [`graded by another version of ${changed}: ${older.length} (run again: --again all)`]
+      ? [`graded by another version of ${plan.judgeName}: ${older.length} (run again: --again all)`]
       : []),
     `to grade now: ${pending.length}${time}`,
   ];

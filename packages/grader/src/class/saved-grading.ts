@@ -18,11 +18,10 @@ import { createGunzip, createGzip } from 'node:zlib';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { attempt } from '@hearsay/common/result';
 import { renamePath } from '@hearsay/runtime/system/files';
+import type { RunHashes, StartFailure } from '../grade/grading-method.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
-import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import type { ClassRow } from './marks-table.js';
-import type { StartFailure } from './start-check.js';
 
 export const gradingFile = 'memory.json';
 
@@ -48,19 +47,6 @@ export interface SavedGrading {
 /** The SHA-256 of a value's JSON, in hexadecimal digits. */
 export function jsonHash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
-}
-
-/** What determines how a scenario runs: everything but its title and description. */
-export function withoutTexts({ id, scenario }: NamedScenario): unknown {
-  const { title, about, ...rest } = scenario;
-  return { id, scenario: rest };
-}
-
-export interface RunHashes {
-  /** Changes when the submission has to run again; see {@link SavedGrading}. */
-  readonly runHash: string;
-  /** What earlier versions saved as `runHash` for the same run: they hashed the texts too. */
-  readonly earlierRunHashes: readonly string[];
 }
 
 /** The results saved in a folder, for any run. The file may be missing or incomplete. */

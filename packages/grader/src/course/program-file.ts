@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { failure, success } from '@hearsay/common/result';
 import * as z from 'zod';
 import { courseFolder } from '../grade/course-file.js';
-import { splitShellWords } from '../program/adapters/shell-words.js';
+import { splitShellWords } from '../program/shell-words.js';
 import { filesBelow, findFolderWith } from '../program/submission/program-folder.js';
 import { type Checked, wholeFileProblem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';

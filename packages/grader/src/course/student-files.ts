@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
 import { stringify } from 'yaml';
 import { type Course, courseFileName, courseFolder } from '../grade/course-file.js';
-import { formatPoints, sumOf } from '../grade/grade.js';
+import { formatPoints, sumOf } from '../grade/points.js';
 import { testReportFolder } from '../program/submission/submission-files.js';
 import { type Language, starterFolder } from './program-file.js';
 

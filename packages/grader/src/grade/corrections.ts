@@ -12,7 +12,8 @@ import { stringify } from 'yaml';
 import * as z from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
-import { type Correction, roundPoints } from './grade.js';
+import type { Correction } from './grade.js';
+import { roundPoints } from './points.js';
 import { isNamed, type Rubric, type RubricItem, stableName, wasNamed } from './rubric.js';
 import {
   findStudent,

@@ -11,9 +11,9 @@ import { suggestNames } from '@hearsay/common/suggest-names';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import * as z from 'zod';
-import { pointsMax } from '../run/scenario/scenario.js';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
+import { pointsMax } from './points.js';
 
 export const editions = [2024, 2025, 2026] as const;
 export type Edition = (typeof editions)[number];

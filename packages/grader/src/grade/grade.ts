@@ -3,9 +3,10 @@
  * its expectations are met, and loses them if one is not. If a verdict is unknown, the points stay
  * *open* and staff decides. Earned, lost and open points always add up to the possible points.
  */
-import type { Verdict } from '../judge/check.js';
+
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
-import { isAddedExpectation } from '../run/scenario/added-expectations.js';
+import type { Verdict } from '../run/verdict.js';
+import { sumOf } from './points.js';
 import { type Rubric, type RubricItem, scoredExpectations } from './rubric.js';
 
 /** An expectation together with its scenario. */
@@ -42,7 +43,7 @@ export interface Grade {
   readonly open: number;
   readonly possible: number;
   readonly reports: readonly ScenarioReport[];
-  /** Why there is no grade, as lines (`start-problem.ts`); staff then decides every item. */
+  /** Why there is no grade, as lines; staff then decides every item. */
   readonly notGraded?: readonly string[];
 }
 
@@ -77,7 +78,7 @@ export function gradeOf(
   }
   chargeCrashesOnce(rubric, outcomesByReference);
   const isNewerThanRun = (reference: string): boolean =>
-    isAddedExpectation(reference) &&
+    rubric.addedExpectations?.includes(reference) === true &&
     !outcomesByReference.has(reference) &&
     reports.some(({ id }) => reference.startsWith(`${id}/`));
   const items = rubric.items.map((item): GradedItem => {
@@ -186,16 +187,6 @@ export function hasGrade({ items }: { readonly items: readonly Points[] }): bool
   return items.some(({ earned, lost, open }) => open === 0 && earned + lost > 0);
 }
 
-/** Points with at most two decimals, without trailing zeros. */
-export function formatPoints(points: number): string {
-  return String(roundPoints(points));
-}
-
-/** Removes the rounding errors of sums. */
-export function roundPoints(points: number): number {
-  return Math.round(points * 100) / 100;
-}
-
 /** Milliseconds in which a scenario was running. Scenarios can overlap, or be days apart. */
 export function durationOf(reports: readonly ScenarioReport[]): number {
   let [totalMs, endMs] = [0, Number.NEGATIVE_INFINITY];
@@ -235,8 +226,4 @@ export class PointCosts<Item extends RubricItem & Points = RubricItem & Points> 
     if (items.every(({ points }) => points === 0)) return 'advice';
     return costly.length === 0 ? 'pass' : verdictOfAll(costly);
   }
-}
-
-export function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + numberOf(item), 0);
 }

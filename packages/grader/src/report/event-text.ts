@@ -13,8 +13,8 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { html, Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { formatNames } from '../history/excerpts.js';
 import { noConnection, type RunEvent, type RunEventOf } from '../history/run-event.js';
-import { formatNames } from '../judge/check-helpers.js';
 import type { Outcome } from '../run/outcome.js';
 
 /** The text, cut to a number of characters. */

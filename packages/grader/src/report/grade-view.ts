@@ -7,7 +7,6 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import {
-  formatPoints,
   type Grade,
   type GradedItem,
   hasGrade,
@@ -15,13 +14,12 @@ import {
   isInapplicable,
   PointCosts,
   type Points,
-  sumOf,
   type Totals,
 } from '../grade/grade.js';
-import type { Verdict } from '../judge/check.js';
-import { protectionTexts, type ScenarioReport } from '../run/outcome.js';
+import type { Replay } from '../grade/grading-method.js';
+import { formatPoints, sumOf } from '../grade/points.js';
+import type { Verdict } from '../run/verdict.js';
 import { findingLines, formatEvent } from './event-text.js';
-import { type PlayedProgram, Replay } from './page-replay.js';
 import { forStudent } from './student-text.js';
 
 /** What each verdict is called in a page or a summary. */
@@ -66,13 +64,11 @@ export interface GradeView extends Grade, Points {
   /** The same lines with the advice for staff. */
   readonly notGradedForStaff: readonly string[];
   readonly costs: PointCosts<ItemView>;
-  readonly replay: Replay;
+  readonly replay: Replay | undefined;
 }
 
-/** @param program how the submission was run, to say what was done before a failure. */
-export function gradeView(given: Grade, program?: PlayedProgram): GradeView {
+export function gradeView(given: Grade, replay?: Replay): GradeView {
   const grade = forStudent(given);
-  const replay = new Replay(program, grade.reports);
   const items = grade.items.map((item) => itemView(item, replay));
   const score = hasGrade({ items }) ? grade.earned : undefined;
   return {
@@ -100,36 +96,13 @@ export function pointsText({ earned, open, possible }: Totals): string {
   return `${unit(earned)} earned, ${lost} lost, ${formatPoints(open)} open`;
 }
 
-/** The warnings about a run, each once. */
-export function warningsOf(reports: readonly ScenarioReport[]): string[] {
-  const warnings = new Set(reports.flatMap((report) => report.warnings ?? []));
-  return [...warnings].map((warning) => `Warning: ${warning}`);
-}
-
-/** The sentences about the weakest protection that a run had, and about the stages' random seed. */
-export function conditionsOf(reports: readonly ScenarioReport[]): string[] {
-  const used = (['none', 'limits', 'namespace'] as const).filter((one) =>
-    reports.some(({ protection }) => protection === one),
-  );
-  const rng = reports[0]?.rng;
-  return [
-    ...used.slice(0, 1).map((one) => protectionTexts[one]),
-    ...(rng === undefined ? [] : [`The stages ran with --rng ${rng}.`]),
-  ];
-}
-
-/** What each format says about the conditions of the run. */
-export function runNotes(reports: readonly ScenarioReport[]): string[] {
-  return [...warningsOf(reports), ...conditionsOf(reports)];
-}
-
 /** The sentence about open points; none if there are none. */
 export function openNotes(open: number): string[] {
   if (open === 1) return ['1 point is open: staff decides about it.'];
   return open > 0 ? [`${formatPoints(open)} points are open: staff decides about them.`] : [];
 }
 
-function itemView(item: GradedItem, replay: Replay): ItemView {
+function itemView(item: GradedItem, replay: Replay | undefined): ItemView {
   const { points, earned, correction, outcomes, shownBy } = item;
   const decided = earned < points ? 'fail' : 'pass';
   const verdict = correction === undefined ? item.verdict : decided;
@@ -144,7 +117,7 @@ function itemView(item: GradedItem, replay: Replay): ItemView {
   const explain = (shown: readonly ItemOutcome[]): string => {
     const texts = shown.map((one) => {
       const evidence = one.evidence.map((event) => `  ${formatEvent(event)}`);
-      return [...findingLines(one, replay.doneBefore(one, one.scenario)), ...evidence].join('\n');
+      return [...findingLines(one, replay?.doneBefore(one, one.scenario)), ...evidence].join('\n');
     });
     return [staffNote ?? openNotes(open), texts, uncheckedNote ?? []].flat().join('\n\n');
   };

@@ -1,41 +1,18 @@
-/**
- * What grading one submission and grading a class have in common: reading the rubric and the
- * corrections first, and weighing and writing the reports at the end.
- */
+/** Weighs and writes the reports of a submission, whether it is graded alone or in a class. */
 
-import { success } from '@hearsay/common/result';
-import {
-  type CorrectableSubmissions,
-  type Corrections,
-  correctionsOf,
-  type LoadedCorrections,
-  loadCorrections,
-} from '../grade/corrections.js';
+import { type Corrections, correctionsOf } from '../grade/corrections.js';
 import { gradeOf } from '../grade/grade.js';
-import { loadRubric, type Rubric } from '../grade/rubric.js';
-import { type GradedProgram, startProblem } from '../grade/start-problem.js';
+import type { GradedProgram, GradingMethod } from '../grade/grading-method.js';
+import type { Rubric } from '../grade/rubric.js';
 import type { ScenarioReport } from '../run/outcome.js';
-import type { Checked } from '../yaml/problem.js';
 import { gradeView } from './grade-view.js';
 import { writeGrade } from './write-report.js';
 
 /** What all submissions are graded by. */
 export interface GradingSetup {
   readonly rubric: Rubric;
+  readonly method: GradingMethod;
   readonly corrections: Corrections;
-}
-
-/** Reads the rubric and the corrections. */
-export function loadGradingSetup(
-  rubricFile: string,
-  correctionsFile: string | undefined,
-  submissions: CorrectableSubmissions,
-): Checked<GradingSetup & LoadedCorrections> {
-  const rubric = loadRubric(rubricFile);
-  if (!rubric.ok) return rubric;
-  const corrections = loadCorrections(correctionsFile, rubric.value, submissions);
-  if (!corrections.ok) return corrections;
-  return success({ rubric: rubric.value, ...corrections.value });
 }
 
 /** The same setup for a draft. All reports show the title of the rubric. */
@@ -50,14 +27,13 @@ export function asDraft(setup: GradingSetup): GradingSetup {
  */
 export function gradeAndWrite(
   name: string,
-  { rubric, corrections }: GradingSetup,
+  { rubric, method, corrections }: GradingSetup,
   program: GradedProgram,
   reports: readonly ScenarioReport[],
   folder: string,
-  notGraded = startProblem(reports, rubric.scenarios, program),
+  { notGraded, replay } = method.explain(program, reports),
 ) {
   const grade = gradeOf(name, rubric, reports, correctionsOf(corrections, name), notGraded);
-  const { adapter } = program;
-  const view = gradeView(grade, adapter && { adapter, scenarios: rubric.scenarios });
+  const view = gradeView(grade, replay);
   return { grade, view, page: writeGrade(view, folder) };
 }

@@ -6,8 +6,9 @@
 import { appendFileSync } from 'node:fs';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { truncate } from './event-text.js';
-import { type GradeView, type ItemView, openNotes, runNotes, verdictWords } from './grade-view.js';
+import { type GradeView, type ItemView, openNotes, verdictWords } from './grade-view.js';
 import { faultLines } from './program-faults.js';
+import { runNotes } from './run-notes.js';
 
 /** A summary has room for 1 MiB. */
 const lineCharactersMax = 500;

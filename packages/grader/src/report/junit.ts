@@ -8,8 +8,8 @@
 
 import { html, type Markup } from '@hearsay/common/html';
 import { durationOf } from '../grade/grade.js';
-import type { Verdict } from '../judge/check.js';
 import { countOf, type Outcome, type ScenarioReport } from '../run/outcome.js';
+import type { Verdict } from '../run/verdict.js';
 import { findingLines, formatEvent, linesOf, truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
 import { errorLines } from './program-faults.js';

@@ -7,10 +7,9 @@
 import { formatSeconds } from '@hearsay/common/number-format';
 import { onPurpose } from '@hearsay/web/model/network-event';
 import type { RecordedEvent } from '@hearsay/web/read/events-file';
+import { NeighborPeriods } from '../history/neighbor-periods.js';
+import { PeerLists, type SentPeerList } from '../history/peer-lists.js';
 import { type LoggedEvent, type RunEvent, type RunEventOf, roleOf } from '../history/run-event.js';
-import type { RunHistory } from '../history/run-history.js';
-import type { SentPeerList } from '../judge/projections/peer-lists.js';
-import { projectionsOf } from '../judge/projections/projections.js';
 import { eventTextOf, truncate } from './event-text.js';
 
 type Meaning = Omit<RecordedEvent, 'atMs' | 'place' | 'text'>;
@@ -74,8 +73,11 @@ class Translator {
   private readonly isGossipOnWire: boolean;
 
   constructor(events: readonly RunEvent[]) {
-    // Projections depend on the events alone.
-    const { lists, neighbors } = projectionsOf({ events } as RunHistory);
+    const [lists, neighbors] = [new PeerLists(), new NeighborPeriods()];
+    for (const event of events) {
+      lists.apply(event);
+      neighbors.apply(event);
+    }
     const answers = lists.all.filter(({ isAnswer }) => isAnswer);
     this.wholeLists = new Map(answers.map((list) => [list.event, list]));
     this.seedLines = events

@@ -6,7 +6,8 @@
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
-import { formatPoints, type Totals } from '../grade/grade.js';
+import type { Totals } from '../grade/grade.js';
+import { formatPoints } from '../grade/points.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { eventTextOf, linesOf, sawCharactersMax, truncate } from './event-text.js';

@@ -3,7 +3,6 @@ import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { PointsVerdict } from '../grade/grade.js';
-import type { Rule } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
   hasReplay,
@@ -14,6 +13,7 @@ import {
   verdictOfAll,
   wasNeverChecked,
 } from '../run/outcome.js';
+import type { Rule } from '../run/verdict.js';
 import { type GradeView, verdictWords } from './grade-view.js';
 import { networkPageName } from './network-page.js';
 import { findingRows, fold } from './page-parts.js';
@@ -48,7 +48,7 @@ export function gradedScenarioBlock(report: ScenarioReport, { costs, replay }: G
   const notes = report.notes.filter((note) => !outcomes.some(({ saw }) => saw === note));
   return scenarioFrame({ ...report, notes }, costs.verdictOf(report), false, [
     unshown.map((outcome) => outcomeBlock(outcome, id, { isFree: true })),
-    failed.length > 0 && replay.homeBlock(failed, id),
+    failed.length > 0 && replay?.homeBlock(failed, id),
   ]);
 }
 

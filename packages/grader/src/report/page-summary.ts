@@ -1,7 +1,7 @@
 /** The first screen of a student's report: what works, what does not, and what to try. */
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
-import { formatPoints, sumOf } from '../grade/grade.js';
+import { formatPoints, sumOf } from '../grade/points.js';
 import type { Outcome } from '../run/outcome.js';
 import { truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';

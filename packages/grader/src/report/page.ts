@@ -7,16 +7,10 @@ import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { durationOf, type ItemOutcome } from '../grade/grade.js';
-import type { Verdict } from '../judge/check.js';
 import { countOf, isStage, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import type { Verdict } from '../run/verdict.js';
 import { sawCharactersMax, truncate } from './event-text.js';
-import {
-  conditionsOf,
-  type GradeView,
-  type ItemView,
-  verdictWords,
-  warningsOf,
-} from './grade-view.js';
+import { type GradeView, type ItemView, verdictWords } from './grade-view.js';
 import { faultBoxes, pageOf, totalOf } from './page-parts.js';
 import {
   gradedScenarioBlock,
@@ -25,6 +19,7 @@ import {
   scenarioBlock,
 } from './page-scenario.js';
 import { summaryOf } from './page-summary.js';
+import { conditionsOf, warningsOf } from './run-notes.js';
 import { pointsOfRun } from './scenario-lines.js';
 
 const readingNotes = html`<p class="soft">The lab, which is the test program, started your seeds and
@@ -156,7 +151,7 @@ function itemBlock(
     const topic = outcome.verdict === 'fail' ? 'how to reproduce' : 'scenario';
     return outcomeBlock(outcome, scenario, {
       origin: html`<a href="#${scenario}">${topic} ${scenario}</a>`,
-      done: replay.doneBefore(outcome, scenario),
+      done: replay?.doneBefore(outcome, scenario),
       isFree: costs.isFree(scenario, outcome),
     });
   };

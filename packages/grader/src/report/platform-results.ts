@@ -4,10 +4,12 @@
  */
 
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { durationOf, roundPoints, sumOf } from '../grade/grade.js';
+import { durationOf } from '../grade/grade.js';
+import { roundPoints, sumOf } from '../grade/points.js';
 import { verdictOfAll } from '../run/outcome.js';
-import { type GradeView, type ItemView, runNotes } from './grade-view.js';
+import type { GradeView, ItemView } from './grade-view.js';
 import { faultLines } from './program-faults.js';
+import { runNotes } from './run-notes.js';
 
 const visibleText = { output_format: 'text', visibility: 'visible' } as const;
 

@@ -7,10 +7,12 @@ import { clip, printable } from '@hearsay/runtime/cli/printable';
 import { type Columns, formatTable, type Variant } from '@hearsay/runtime/cli/text-table';
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import { rulingHint } from '../grade/corrections.js';
-import { formatPoints, type Points } from '../grade/grade.js';
+import type { Points } from '../grade/grade.js';
+import { formatPoints } from '../grade/points.js';
 import { stableName } from '../grade/rubric.js';
-import { type GradeView, openNotes, warningsOf } from './grade-view.js';
+import { type GradeView, openNotes } from './grade-view.js';
 import { errorGroups, missingLines } from './program-faults.js';
+import { warningsOf } from './run-notes.js';
 import { colorize, verdictLabels } from './scenario-lines.js';
 
 /** Columns for everything but the items' texts, and the least width of those texts. */

@@ -6,9 +6,8 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
+import { formatNames } from '../history/excerpts.js';
 import type { RunEvent } from '../history/run-event.js';
-import { formatNames } from '../judge/check-helpers.js';
-import type { CheckName } from '../judge/check-registry.js';
 import { repeatsMax } from '../run/error-reader.js';
 import { isSkipped, logsPathOf, type ScenarioReport, wasNeverChecked } from '../run/outcome.js';
 
@@ -65,7 +64,7 @@ export function errorLines(reports: readonly ScenarioReport[]): string[] {
 }
 
 /** Each part of the protocol, with checks that wait for it and the kinds of events that show it. */
-const parts: readonly { name: string; checks: CheckName[]; signs: string[] }[] = [
+const parts: readonly { name: string; checks: string[]; signs: string[] }[] = [
   { name: 'registration', checks: ['registers-with-majority'], signs: ['register', 'list'] },
   {
     name: 'gossip message',

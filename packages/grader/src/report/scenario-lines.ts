@@ -11,8 +11,7 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable, widthOf } from '@hearsay/runtime/cli/printable';
 import { wrap } from '@hearsay/runtime/cli/wrap';
-import { sumOf } from '../grade/grade.js';
-import type { Verdict } from '../judge/check.js';
+import { sumOf } from '../grade/points.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
   countOf,
@@ -22,6 +21,7 @@ import {
   verdictOfTested,
   wasNeverChecked,
 } from '../run/outcome.js';
+import type { Verdict } from '../run/verdict.js';
 import { formatEvent, truncate } from './event-text.js';
 import { pointsText } from './grade-view.js';
 import { errorGroups, faultLines } from './program-faults.js';

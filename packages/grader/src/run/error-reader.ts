@@ -3,8 +3,9 @@
  * runtime, so a log line that only mentions an error is none. Python prints the message after its
  * frames, and the other languages print it before them.
  */
+
+import { excerptOf } from '../history/excerpts.js';
 import type { ProgramError } from '../history/run-event.js';
-import { excerptOf } from '../program/adapters/message-splitter.js';
 import type { OutputLine } from '../program/sandbox/output-recorder.js';
 import type { ProjectFiles } from '../program/submission/project-text.js';
 import { frameIn, likelyFrames, type OwnFrame, ownFrame, pythonFrame } from './stack-frames.js';

@@ -2,16 +2,14 @@
 
 import { basename, posix } from 'node:path';
 import type { NodeName, RunEvent } from '../history/run-event.js';
-import type { Check, CheckResult, Rule, Verdict } from '../judge/check.js';
-import { type CheckName, checks } from '../judge/check-registry.js';
 import type { HostLoad } from './host-load.js';
-import type { Scenario } from './scenario/scenario.js';
+import type { CheckResult, Rule, Verdict } from './verdict.js';
 
 export interface Outcome extends CheckResult {
   /** Used in rubrics; unique in its scenario. */
   readonly name: string;
-  /** `stage` is the only outcome of a stage of the course. */
-  readonly check: CheckName | 'stage';
+  /** The name of the check. `stage` is the only outcome of a stage of the course. */
+  readonly check: string;
   /** Undefined if the assignment has no such rule. */
   readonly rule: Rule | undefined;
   /** Default value if no rubric assigns points. */
@@ -100,20 +98,6 @@ export function isSkipped({ saw }: Outcome): boolean {
 /** The verdict of what this system could test. */
 export function verdictOfTested(outcomes: readonly Outcome[]): Verdict {
   return verdictOfAll(outcomes.filter((outcome) => !isSkipped(outcome)));
-}
-
-/** The outcome of each expectation. `judgementOf` is given the index of its step, and its name. */
-export function outcomesOf(
-  { steps }: Scenario,
-  judgementOf: (step: number, name: string) => (CheckResult & Partial<Outcome>) | undefined,
-): Outcome[] {
-  return steps.flatMap(({ expect: check, name = check, rule, points = 1 }, step) => {
-    if (check === undefined || name === undefined) return [];
-    const judgement = judgementOf(step, name);
-    const { rules, expected }: Check = checks[check];
-    const about = { name, check, rule: (rule ?? rules[0]) as Rule | undefined, points, expected };
-    return judgement === undefined ? [] : { ...judgement, ...about };
-  });
 }
 
 /** Whether the scenario ended before it could check this; then a note says why. */

@@ -10,7 +10,6 @@ import { hostileText, outcome, report } from '../report/sample-reports.js';
 
 export const sampleRubric: Rubric = {
   title: 'Tiny',
-  scenarios: [],
   items: [
     { id: 'lists', item: 'Seeds list their peers', points: 5, shownBy: ['one/listed'] },
     { id: 'removes', item: 'Seeds remove dead peers', points: 3, shownBy: ['one/removed'] },

@@ -3,18 +3,18 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
-import { copyWarnings } from '../../src/course/copies.js';
+import { copyWarnings } from '../../src/class/solution-copies.js';
 import { loadProgramFile, starterFolder } from '../../src/course/program-file.js';
 import { handoutOf } from '../../src/course/student-files.js';
 import { editions } from '../../src/grade/course-file.js';
-import { sumOf } from '../../src/grade/grade.js';
-import { loadRubric } from '../../src/grade/rubric.js';
+import { sumOf } from '../../src/grade/points.js';
+import { loadCourseRubric } from '../../src/grade/rubric.js';
 import { courseOf, solutionWith } from './solution.js';
 
 function rubricOf(content: string | Buffer) {
   const file = join(solutionWith(), 'ours.yaml');
   writeFileSync(file, content);
-  return loadRubric(file);
+  return loadCourseRubric(file);
 }
 
 test.each(editions)('the handout of %i has only its own rules, on two pages', (edition) => {

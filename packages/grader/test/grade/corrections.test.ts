@@ -12,7 +12,6 @@ const rubric: Rubric = {
     { item: 'It\u00A0registers', points: 10, shownBy: ['a/b'] },
     { item: 'Its messages reach every peer of a large network', points: 5, shownBy: ['a/c'] },
   ],
-  scenarios: [],
 };
 
 const submissions = ['Müller Zoë', '0012345', 'Null', '=1+1', 'a\u202eb', 'c\u200f', '＋1'].map(

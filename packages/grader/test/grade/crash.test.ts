@@ -11,7 +11,7 @@ const crash = { verdict: 'fail', saw: 'peer 3 exited', evidence: [exit] } as con
 function verdicts(count: number, ...results: Partial<Outcome>[]): string[] {
   const items = checks.map((name) => ({ item: name, points: 2, shownBy: [`overlay/${name}`] }));
   const outcomes = checks.map((name, at) => outcome(name, { verdict: 'pass', ...results[at] }));
-  const rubric = { title: 'Ours', items: items.slice(0, count), scenarios: [] };
+  const rubric = { title: 'Ours', items: items.slice(0, count) };
   const grade = gradeOf('Ann', rubric, [report('overlay', { outcomes })]);
   return grade.items.map(({ verdict }) => verdict);
 }
@@ -36,7 +36,7 @@ test('a crash costs no other item if the scenario about running programs did not
     shownBy: [item],
   }));
   const outcomes = [outcome('has-neighbors', { ...crash, isCrash: true })];
-  const rubric = { title: 'Ours', items, scenarios: [] };
+  const rubric = { title: 'Ours', items };
   expect(gradeOf('Ann', rubric, [report('overlay', { outcomes })]).open).toBe(4);
 });
 
@@ -56,7 +56,7 @@ test('peers that were idle in one scenario lose nothing for it if they gossip in
 test('a removal after the report of a real peer decides what the report of a guest left open', () => {
   const items = [{ item: 'removes', points: 2, shownBy: ['told-seed/removed'] }];
   const verdictOf = (told: Outcome['verdict'], killed: Outcome['verdict']) =>
-    gradeOf('Ann', { title: 'Ours', items, scenarios: [] }, [
+    gradeOf('Ann', { title: 'Ours', items }, [
       report('told-seed', { outcomes: [outcome('removed', { verdict: told })] }),
       report('killed-peer', { outcomes: [outcome('removed', { verdict: killed })] }),
     ]).items[0]?.verdict;

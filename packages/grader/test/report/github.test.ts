@@ -5,11 +5,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { scratchFolder } from '../../../../test/kit/folders.js';
+import { sampleReplay } from '../../../assisted/test/guides/sample-replay.js';
 import type { Grade } from '../../src/grade/grade.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { jobSummary, writeJobSummary } from '../../src/report/job-summary.js';
 import { classroom50Results } from '../../src/report/platform-results.js';
-import { hostileTexts, sampleGrade, samplePlayed } from './sample-reports.js';
+import { hostileTexts, sampleGrade } from './sample-reports.js';
 
 /** A grade in which all texts come from outside. */
 function gradeOfTexts(text: string): Grade {
@@ -61,7 +62,7 @@ test('the summary says what was done before a failure', () => {
   const folder = scratchFolder();
   const file = join(folder, 'summary.md');
   const step = { GITHUB_STEP_SUMMARY: file };
-  expect(writeJobSummary(gradeView(sampleGrade(), samplePlayed()), step)).toBeUndefined();
+  expect(writeJobSummary(gradeView(sampleGrade(), sampleReplay()), step)).toBeUndefined();
   expect(readFileSync(file, 'utf8').split('\n')).toContain(done);
 });
 
@@ -151,7 +152,7 @@ test('Classroom 50 gets whole points, in the same proportion', () => {
 });
 
 test('Classroom 50 gets what was done before a failure', () => {
-  const results = classroom50Results(gradeView(sampleGrade(), samplePlayed()), runner);
+  const results = classroom50Results(gradeView(sampleGrade(), sampleReplay()), runner);
   const { tests } = resultSchema.parse(results);
   const outputs = tests.map(({ output }) => String(output).split('\n')[0]);
   expect(outputs.slice(0, 4)).toEqual(['', '', done, done]);

@@ -4,18 +4,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { scratchFolder } from '../../../../test/kit/folders.js';
+import { sampleReplay } from '../../../assisted/test/guides/sample-replay.js';
 import type { RunEvent } from '../../src/history/run-event.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { classroomResults, gradescopeResults } from '../../src/report/platform-results.js';
 import { writeGrade, writeRun } from '../../src/report/write-report.js';
-import {
-  eventsOfRun,
-  outcome,
-  report,
-  sampleGrade,
-  samplePlayed,
-  sampleReports,
-} from './sample-reports.js';
+import { eventsOfRun, outcome, report, sampleGrade, sampleReports } from './sample-reports.js';
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
@@ -168,7 +162,7 @@ test('each file for a platform says what was done before a point was lost', {
   tags: 'slow',
 }, () => {
   const folder = scratchFolder();
-  writeGrade(gradeView(sampleGrade(), samplePlayed()), folder);
+  writeGrade(gradeView(sampleGrade(), sampleReplay()), folder);
   const done = 'done: 3 seeds and 5 peers were started; peer 1 was killed after 5.0 s';
   const expected = 'expected: The seeds remove a peer that was reported dead.';
   const readJson = (name: string) => JSON.parse(readFileSync(join(folder, name), 'utf8'));

@@ -3,16 +3,11 @@
  * and another suspended. Texts of programs are hostile.
  */
 
-import { join } from 'node:path';
-import { projectFolder } from '@hearsay/runtime/project-folder';
 import fc from 'fast-check';
 import { type Correction, type Grade, gradeOf } from '../../src/grade/grade.js';
 import type { Rubric } from '../../src/grade/rubric.js';
 import type { NodeName, RunEvent } from '../../src/history/run-event.js';
-import { loadAdapter } from '../../src/program/adapters/load-adapter.js';
-import type { PlayedProgram } from '../../src/report/page-replay.js';
 import type { Outcome, ScenarioReport } from '../../src/run/outcome.js';
-import { loadScenarios } from '../../src/run/scenario/load-scenarios.js';
 
 /** Text of a hostile program: markup, closing marks, control characters, half a surrogate pair. */
 export const hostileText =
@@ -234,7 +229,6 @@ function isDeadNode(event: RunEvent): boolean {
 
 const rubric: Rubric = {
   title: 'Assignment of 2025',
-  scenarios: [],
   items: [
     {
       item: 'Each peer makes ten messages, and they reach everybody',
@@ -280,17 +274,4 @@ export function gradeWithoutLoss(): Grade {
   const items = [{ item: 'A death is reported', points: 4, shownBy: ['killed-peer/reports-dead'] }];
   const reports = sampleReports().filter(({ id }) => id === 'killed-peer');
   return gradeOf('team-08', { ...rubric, items }, reports);
-}
-
-/**
- * How the program of the sample grade was run. @param text the name and a part of a source file.
- */
-export function samplePlayed(text = hostileText): PlayedProgram {
-  const adapter = loadAdapter(join(projectFolder, 'adapters/asks-for-its-port.yaml'));
-  const scenarios = loadScenarios(
-    ['killed-peer', 'stopped-peer'].map((id) => join(projectFolder, `scenarios/${id}.yaml`)),
-  );
-  if (!adapter.ok || !scenarios.ok) throw new Error('a sample file cannot be read');
-  const replace = [{ in: text, find: text, with: '5000' }];
-  return { adapter: { ...adapter.value, replace }, scenarios: scenarios.value.scenarios };
 }

@@ -31,7 +31,7 @@ test('no file of a report has the advice for staff', () => {
   const outcomes = [outcome('removed', { verdict: 'unknown', saw }), outcome('listed')];
   const items = outcomes.map(({ name }) => ({ item: name, points: 1, shownBy: [`one/${name}`] }));
   const reports = [report('one', { outcomes, notes: [`went on: ${saw}`] })];
-  const view = gradeView(gradeOf('Ann', { title: 'A', scenarios: [], items }, reports));
+  const view = gradeView(gradeOf('Ann', { title: 'A', items }, reports));
   const folder = folderWith();
   writeGrade(view, folder);
   const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'));

@@ -2,14 +2,14 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { adaptClass, type ClassDraft, isClassFolder } from '@hearsay/assisted/adapt/adapt-class';
+import { adaptSubmission } from '@hearsay/assisted/adapt/adapt-submission';
+import { verdictLines } from '@hearsay/assisted/adapt/findings-lines';
+import { watchMsMax } from '@hearsay/assisted/adapt/watch';
 import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
-import { adaptClass, type ClassDraft, isClassFolder } from '@hearsay/grader/adapt/adapt-class';
-import { adaptSubmission } from '@hearsay/grader/adapt/adapt-submission';
-import { verdictLines } from '@hearsay/grader/adapt/findings-lines';
-import { watchMsMax } from '@hearsay/grader/adapt/watch';
 import { archivePattern } from '@hearsay/grader/class/uploads/archive';
 import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';

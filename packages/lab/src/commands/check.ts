@@ -2,25 +2,26 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { findingsOf, misfitsOf } from '@hearsay/assisted/adapt/findings';
+import { findingLines, startLines, verdictLines } from '@hearsay/assisted/adapt/findings-lines';
+import { fitOf } from '@hearsay/assisted/adapt/fit';
+import { misfitsIn } from '@hearsay/assisted/adapt/rehearsal';
+import { trialFor, trialMsMax } from '@hearsay/assisted/adapt/trial';
+import { linesBelow } from '@hearsay/assisted/adapt/written';
+import type { NamedScenario } from '@hearsay/assisted/run/scenario/load-scenarios';
+import { runSuite } from '@hearsay/assisted/run/suite-run';
+import { systemWarnings } from '@hearsay/assisted/run/system-gaps';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { formatSeconds } from '@hearsay/common/number-format';
-import { findingsOf, misfitsOf } from '@hearsay/grader/adapt/findings';
-import { findingLines, startLines, verdictLines } from '@hearsay/grader/adapt/findings-lines';
-import { fitOf } from '@hearsay/grader/adapt/fit';
-import { misfitsIn } from '@hearsay/grader/adapt/rehearsal';
-import { trialFor, trialMsMax } from '@hearsay/grader/adapt/trial';
-import { linesBelow } from '@hearsay/grader/adapt/written';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { programFaultLines } from '@hearsay/grader/report/scenario-lines';
 import { isSkipped, type ScenarioReport } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
-import type { NamedScenario } from '@hearsay/grader/run/scenario/load-scenarios';
-import { runSuite } from '@hearsay/grader/run/suite-run';
-import { systemWarnings } from '@hearsay/grader/run/system-gaps';
 import { interruptedCode } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
-import { adapterOption, loadSubmission, runsOption } from './grading.js';
+import { loadSubmission } from './assisted-inputs.js';
+import { adapterOption, runsOption } from './grading.js';
 import { labCommand } from './lab-command.js';
 
 const program = {

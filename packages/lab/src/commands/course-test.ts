@@ -17,9 +17,9 @@ import {
   type Stage,
 } from '@hearsay/grader/grade/course-file';
 import { testReportFolder } from '@hearsay/grader/program/submission/submission-files';
-import { warningsOf } from '@hearsay/grader/report/grade-view';
 import { networkPageName } from '@hearsay/grader/report/network-page';
 import { errorGroups } from '@hearsay/grader/report/program-faults';
+import { warningsOf } from '@hearsay/grader/report/run-notes';
 import { hasReplay, type ScenarioReport } from '@hearsay/grader/run/outcome';
 import { type Cli, command, jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';

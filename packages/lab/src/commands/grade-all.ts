@@ -27,8 +27,6 @@ import {
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
 import { defaultCourseFile } from '@hearsay/grader/grade/course-file';
 import { findStudent, unknownStudentFix } from '@hearsay/grader/grade/student-lookup';
-import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { itemsOfShard, shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';
@@ -45,7 +43,8 @@ import {
   rubricOption,
   rubricOrCourseOption,
 } from './grading.js';
-import { labCommand, loaded, rngOption } from './lab-command.js';
+import { loadGradingSetup } from './grading-setup.js';
+import { labCommand, rngOption } from './lab-command.js';
 
 /** The default folder for the marks and reports of a class. */
 export function classFolder(title: string): string {
@@ -112,7 +111,8 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
   );
   const files = withLastSettings(values, out);
   cli.print(lastSettingsLines(values, files));
-  if (files.adapter !== undefined) loaded(loadAdapter(files.adapter));
+  if (files.adapter !== undefined)
+    (await import('./assisted-inputs.js')).readAdapter(files.adapter);
   let submissions: StudentSubmission[];
   try {
     submissions = findSubmissions(folder, out);
@@ -127,7 +127,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     values.rubric === undefined && resolve(files.rubric ?? '') === defaultCourseFile;
   const course = isSettled && !wasImplied ? undefined : await impliedCourse(files.adapter, uploads);
   const rubric = course ?? files.rubric ?? rubricOption.fallback;
-  const setup = loaded(loadGradingSetup(rubric, files.corrections, correctable));
+  const setup = await loadGradingSetup({ ...files, rubric }, correctable);
   refuseAdapter(setup.rubric, values.adapter);
   if (course !== undefined) cli.print([`grading by the course "${setup.rubric.title}"`]);
   cli.note(setup.warnings.map(formatProblem));
@@ -165,9 +165,8 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
       out,
       title,
       setup,
-      isDraft: values.quick && setup.rubric.course === undefined,
+      isDraft: values.quick && setup.method.confirmsFailures,
       part: shard && { shard, students: submissions.map(({ student }) => student) },
-      adapterFile: files.adapter && resolve(files.adapter),
       processesMax,
       rng: values.rng ?? setup.rubric.course?.rng ?? rngOption.fallback,
       signal,

@@ -1,38 +1,24 @@
 /** `lab grade`: grades one submission by a rubric. */
 
-import { existsSync, realpathSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import { file, unset } from '@hearsay/common/options/builders';
-import {
-  durationText,
-  estimateConfirmationMs,
-  estimateDurationMs,
-  formatRoughly,
-} from '@hearsay/grader/class/duration-estimator';
+import { durationText, formatRoughly } from '@hearsay/grader/class/duration-estimator';
+import { withCopyWarnings } from '@hearsay/grader/class/solution-copies';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { findCourseFolder } from '@hearsay/grader/course/program-file';
-import { runRubric } from '@hearsay/grader/course/run-rubric';
-import { stageLines } from '@hearsay/grader/course/stage-lines';
-import { adapterMisfit } from '@hearsay/grader/program/submission/program-folder';
-import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report/grading-setup';
+import type { Explanation } from '@hearsay/grader/grade/grading-method';
+import { asDraft, gradeAndWrite } from '@hearsay/grader/report/grading-setup';
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';
 import { pointsTable } from '@hearsay/grader/report/points-table';
-import {
-  failureLines,
-  programFaultLines,
-  scenarioLines,
-} from '@hearsay/grader/report/scenario-lines';
-import { recordingsFolder } from '@hearsay/grader/run/recording';
+import { failureLines, programFaultLines } from '@hearsay/grader/report/scenario-lines';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { jsonOption } from '@hearsay/runtime/cli/command';
-import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import {
   adapterOption,
   correctionsOption,
   gradingRngOption,
   impliedCourse,
-  loadSubmission,
   processesOption,
   quickOption,
   refuseAdapter,
@@ -41,7 +27,8 @@ import {
   runsOption,
   submissionFolder,
 } from './grading.js';
-import { labCommand, loaded, rngOption } from './lab-command.js';
+import { loadGradingSetup } from './grading-setup.js';
+import { labCommand, rngOption } from './lab-command.js';
 
 const program = {
   name: 'lab grade',
@@ -69,6 +56,8 @@ const program = {
   },
 };
 
+const assistedInputs = () => import('./assisted-inputs.js');
+
 /** Exits with 0 if there is a grade, whatever it is, and with 1 if not. */
 export const gradeCommand = labCommand(program, async (values, cli) => {
   const { quick, processesMax } = values;
@@ -80,30 +69,27 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   // In the corrections of a class, a student can have the platform's name.
   const submissions = [{ student: name, aliases: [parseFileName(name).student] }];
   const correctable = { submissions, areAll: false };
-  const fullSetup = loaded(loadGradingSetup(rubricFile, values.corrections, correctable));
+  const fullSetup = await loadGradingSetup({ ...values, rubric: rubricFile }, correctable);
   cli.note(fullSetup.warnings.map(formatProblem));
   const { course } = fullSetup.rubric;
   const rng = values.rng ?? course?.rng ?? rngOption.fallback;
   refuseAdapter(fullSetup.rubric, values.adapter);
   const opened = course
-    ? { submission: await findCourseFolder(root), adapter: undefined }
-    : await loadSubmission(given, values.adapter);
-  const { submission, adapter } = opened;
-  const setup = quick && !course ? asDraft(fullSetup) : fullSetup;
-  const { rubric } = setup;
-  const earlier = values.from && earlierGrading(values.from);
+    ? { submission: await findCourseFolder(root) }
+    : await (await assistedInputs()).loadSubmission(given, values.adapter);
+  const setup = quick && fullSetup.method.confirmsFailures ? asDraft(fullSetup) : fullSetup;
+  const { rubric, method } = setup;
+  const earlier = values.from && (await assistedInputs()).earlierGrading(values.from);
   const folder = createRunFolder(values.runs, name, Date.now());
   const signal = cli.catchInterrupt();
   const run = () => {
-    const firstMs = estimateDurationMs(adapter, rubric.scenarios, processesMax);
+    const { firstMs, confirmationMs } = method.estimate(opened, processesMax);
     const duration = quick
       ? `takes about ${formatRoughly(firstMs)}, without confirming failures`
-      : durationText(firstMs, estimateConfirmationMs(adapter, rubric, processesMax));
+      : durationText(firstMs, confirmationMs);
     const plan = earlier ? 'judging the recordings, and running only what needs it' : duration;
     cli.print([course ? `grading by the course "${rubric.title}"` : plan]);
-    return runRubric(rubric, {
-      adapter,
-      submission,
+    return method.run(opened, {
       folder,
       signal,
       processesMax,
@@ -111,32 +97,29 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
       isDraft: quick,
       earlier,
       callbacks: {
-        onFinish: (report) =>
-          cli.print(
-            course ? stageLines(report, course, cli.style) : scenarioLines(report, cli.style),
-          ),
-        onRetry: ({ id }, _, doubts) =>
+        onFinish: (report) => cli.print(method.reportLines(report, cli.style)),
+        onRetry: ({ id }, doubts) =>
           cli.print([`${id}: not confirmed yet: ${doubts.join(', ')}; it will be repeated`]),
-        onRepeat: ({ id }, doubts, left) =>
+        onRepeat: (id, doubts, left) =>
           cli.print([`confirming ${doubts.join(', ')} of ${id}; ${left} more to confirm`]),
       },
     });
   };
-  const isFit = adapter === undefined || adapterMisfit(submission, adapter) === undefined;
   // If the course's tester cannot run, the platform's files still have to say why.
-  let notGraded: string[] | undefined;
+  let explanation: Explanation | undefined;
   const withoutGrade = (error: Error): [] => {
     if (!course) throw error;
-    notGraded = `not graded: ${error.message}`.split('\n');
+    explanation = { notGraded: `not graded: ${error.message}`.split('\n') };
     return [];
   };
-  const reports = isFit ? await run().catch(withoutGrade) : [];
+  const reports = withCopyWarnings(await run().catch(withoutGrade), opened.submission);
+  explanation ??= method.explain(opened, reports);
   const replayed = reports.filter(({ isReplayed }) => isReplayed).length;
   if (earlier)
     cli.print([`${replayed} of ${reports.length} scenarios were judged from recordings`]);
   // After Ctrl-C the finished scenarios are graded, if there are any, and all else stays open.
-  if (isFit && !notGraded && reports.length === 0) return 2;
-  const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder, notGraded);
+  if (explanation.notGraded.length === 0 && reports.length === 0) return 2;
+  const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder, explanation);
   if (!course) cli.print(programFaultLines(reports, cli.style));
   // If the program does not start, each failed expectation would only repeat the reason.
   if (!course && grade.notGraded === undefined) cli.print(failureLines(reports, cli.style));
@@ -149,11 +132,3 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   if (!page.ok) return 2;
   return view.score === undefined ? 1 : 0;
 });
-
-/** Follows the link `latest` before this grading takes it over. */
-function earlierGrading(folder: string): string {
-  if (existsSync(recordingsFolder(folder))) return realpathSync(folder);
-  throw new UsageError(
-    `${folder} has no recordings: name the folder of an earlier report, or leave out --from`,
-  );
-}

@@ -2,20 +2,24 @@
 
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
+import {
+  scenarioContents,
+  scenariosWithClassic,
+} from '@hearsay/assisted/grading/autograder-contents';
+import type { ScenarioRubric } from '@hearsay/assisted/grading/rubric-file';
 import { file, list } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import { failure, success } from '@hearsay/common/result';
 import {
   autograderFiles,
-  scenariosWithClassic,
+  courseContents,
 } from '@hearsay/grader/class/platforms/gradescope-archive';
 import type { ArchiveFile } from '@hearsay/grader/class/platforms/package-parts';
 import { loadStage } from '@hearsay/grader/course/run-stages';
 import { rulingsKey } from '@hearsay/grader/grade/corrections';
-import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { ZipFile } from 'yazl';
+import { readAdapter } from './assisted-inputs.js';
 import {
   adapterOption,
   correctionsOption,
@@ -24,7 +28,8 @@ import {
   rubricOption,
   rubricOrCourseOption,
 } from './grading.js';
-import { labCommand, loaded } from './lab-command.js';
+import { loadGradingSetup } from './grading-setup.js';
+import { labCommand } from './lab-command.js';
 
 const packagesPattern = /^[a-z\d][a-z\d+.-]*(?: +[a-z\d][a-z\d+.-]*)*$/;
 
@@ -57,24 +62,26 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
   const rubricFile =
     values.rubricFile ?? (await impliedCourse(adapterFile, [])) ?? rubricOption.fallback;
   const noStudents = { submissions: [], areAll: false };
-  const { rubric, corrections } = loaded(
-    loadGradingSetup(rubricFile, values.corrections, noStudents),
+  const { rubric, corrections } = await loadGradingSetup(
+    { rubric: rubricFile, corrections: values.corrections },
+    noStudents,
   );
   refuseAdapter(rubric, adapterFile);
   const rulings = corrections.get(rulingsKey);
-  const adapter = adapterFile
-    ? { file: adapterFile, value: loaded(loadAdapter(adapterFile)) }
-    : undefined;
+  const adapter = adapterFile ? { file: adapterFile, value: readAdapter(adapterFile) } : undefined;
   try {
     for (const stage of rubric.course?.stages ?? []) await loadStage(stage);
-    await writeArchive(autograderFiles({ rubricFile, rubric, adapter, packages, rulings }), out);
+    const contents = rubric.course
+      ? courseContents(rubric.course)
+      : scenarioContents({ rubricFile, rubric: rubric as ScenarioRubric, adapter });
+    await writeArchive(autograderFiles({ rubric, contents, packages, rulings }), out);
   } catch (error) {
     throw new UsageError(`the archive cannot be written: ${(error as Error).message}`);
   }
   cli.print([`${out}: upload it to Gradescope (Configure Autograder)`]);
   if (rulings)
     cli.print([`it has ${pluralize(rulings.size, 'ruling')} on items that do not apply`]);
-  cli.note(contentsWarning(scenariosWithClassic(rubric)));
+  cli.note(contentsWarning(rubric.course ? [] : scenariosWithClassic(rubric as ScenarioRubric)));
   if (rubric.course?.stages.some(({ isHidden }) => isHidden))
     cli.note(['It also has the hidden stages, whose results only Gradescope holds back.']);
   return 0;

@@ -1,7 +1,7 @@
 /** The options and inputs that the commands of the grader share. */
 
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { count, described, file, flag, option, unset } from '@hearsay/common/options/builders';
 import { path } from '@hearsay/common/options/parsers';
 import { findCourseFolder, followsContract } from '@hearsay/grader/course/program-file';
@@ -12,15 +12,9 @@ import {
   loadCourse,
 } from '@hearsay/grader/grade/course-file';
 import type { Rubric } from '@hearsay/grader/grade/rubric';
-import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import {
-  findProgramFolder,
-  ownAdapterFile,
-} from '@hearsay/grader/program/submission/program-folder';
+import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
-import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { typedPath } from '@hearsay/runtime/system/command-line';
 import { loaded, rngOption } from './lab-command.js';
 
 const shippedPattern = /^(scenarios|adapters|rubrics|course|packages[/\\]lab)([/\\]|$)/;
@@ -125,18 +119,4 @@ export function isFolder(given: string): boolean {
 export function submissionFolder(given: string): string {
   if (isFolder(resolve(given))) return resolve(given);
   throw new UsageError(`${given} is not a folder: name the folder of the submission`);
-}
-
-/** Finds the program and the adapter of a submission. Throws a {@link UsageError}. */
-export async function loadSubmission(given: string, adapterGiven: string | undefined) {
-  const folder = submissionFolder(given);
-  const adapterFile = adapterGiven ?? (await ownAdapterFile(folder));
-  if (adapterFile === undefined) {
-    const fix = `use --adapter, or draft one: ${typedCommand('lab adapt')} ${typedPath(given)}`;
-    throw new UsageError(`${given} has no adapter.yaml: ${fix}`);
-  }
-  const adapter = loaded(loadAdapter(adapterFile));
-  const root = adapterGiven === undefined ? dirname(adapterFile) : folder;
-  const submission = await findProgramFolder(root, adapter);
-  return { name: basename(folder), submission, adapterFile, adapter };
 }

@@ -1,6 +1,6 @@
 /** `lab graph`, which `npm run example:datagram` runs: six nodes that gossip by datagram. */
 
-import { DatagramExample, datagramOptions } from '@hearsay/cluster/start/datagram-example';
+import { DatagramExample, datagramOptions } from '../cluster/start/datagram-example.js';
 import { labCommand } from './lab-command.js';
 
 const program = {

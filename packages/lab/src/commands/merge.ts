@@ -8,7 +8,7 @@ import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
 import { loadWorksheet, writeMoodleGrades } from '@hearsay/grader/class/platforms/moodle-grades';
 import { closingLines, ungradedCount } from '@hearsay/grader/class/progress';
-import { type FoundShards, readShards } from '@hearsay/grader/class/shard-file';
+import type { FoundShards } from '@hearsay/grader/class/shard-file';
 import { defaultCorrectionsFile, loadCorrections } from '@hearsay/grader/grade/corrections';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { type Cli, jsonOption } from '@hearsay/runtime/cli/command';
@@ -17,11 +17,13 @@ import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { fuzzSummary, planFileOf, sortFailures } from '@hearsay/simulator/fuzz/fuzz-plans';
-import { studies } from '@hearsay/studies/studies';
-import { writeStudy } from '@hearsay/studies/write-study';
+import { readShards } from '../read-shards.js';
+import { studies } from '../studies/studies.js';
+import { writeStudy } from '../studies/write-study.js';
 import { corpusFolder, type FuzzShard } from './fuzz.js';
 import { classFolder, moodleOption } from './grade-all.js';
 import { correctionsOption } from './grading.js';
+import { methodFor } from './grading-setup.js';
 import { labCommand, loaded } from './lab-command.js';
 import { type StudyShard, studiesFolder } from './study.js';
 
@@ -71,7 +73,8 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
   if (!lock.ok) throw new UsageError(`process ${lock.error} grades into ${relative('', out)}`);
   cli.atEnd(lock.value);
   try {
-    const rows = orThrow(await mergeClass(shards, out, corrections?.corrections));
+    const method = await methodFor(rubric);
+    const rows = orThrow(await mergeClass(shards, out, method, corrections?.corrections));
     cli.print([
       ...unfinishedLines(shards),
       ...classRulingHint(rows, rubric.items),

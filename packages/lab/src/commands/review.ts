@@ -14,14 +14,14 @@ import { readQuestions } from '@hearsay/grader/class/review/questions';
 import { serveReview } from '@hearsay/grader/class/review/review-server';
 import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
-import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { webOptions } from '@hearsay/web/web-options';
 import { classFolder, classOptions } from './grade-all.js';
 import { rubricOption } from './grading.js';
-import { labCommand, loaded } from './lab-command.js';
+import { readRubric } from './grading-setup.js';
+import { labCommand } from './lab-command.js';
 
 const program = {
   name: 'lab review',
@@ -50,7 +50,7 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
     throw new UsageError(`${out} is a part of a class: run ${typedCommand('lab merge')} first`);
   }
   const files = withLastSettings({ ...values, adapter: undefined }, out);
-  const rubric = loaded(loadRubric(files.rubric ?? rubricOption.fallback));
+  const rubric = await readRubric(files.rubric ?? rubricOption.fallback);
   const submissions = isResult ? lastClassFolder(out) : given;
   // If the submissions have moved, the page says that it lacks their source.
   const sources = submissions

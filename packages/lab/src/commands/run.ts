@@ -1,14 +1,14 @@
 /** `lab run`: runs scenarios with Hearsay or any other program. */
 
 import { join, relative, resolve } from 'node:path';
+import { loadAdapter } from '@hearsay/assisted/adapters/load-adapter';
+import { loadScenarios } from '@hearsay/assisted/run/scenario/load-scenarios';
+import { runSuite } from '@hearsay/assisted/run/suite-run';
+import { findProgramFolder } from '@hearsay/assisted/submission/adapter-files';
 import { described, file } from '@hearsay/common/options/builders';
-import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import {
-  findProgramFolder,
-  ownAdapterFile,
-} from '@hearsay/grader/program/submission/program-folder';
+import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { formatEvent } from '@hearsay/grader/report/event-text';
-import { warningsOf } from '@hearsay/grader/report/grade-view';
+import { warningsOf } from '@hearsay/grader/report/run-notes';
 import {
   failureLines,
   programFaultLines,
@@ -18,8 +18,6 @@ import {
 import { writeRun } from '@hearsay/grader/report/write-report';
 import { exitCodeOf, type ScenarioReport, verdictOfTested } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
-import { loadScenarios } from '@hearsay/grader/run/scenario/load-scenarios';
-import { runSuite } from '@hearsay/grader/run/suite-run';
 import { jsonOption } from '@hearsay/runtime/cli/command';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { adapterOption, ownOrShipped, processesOption, runsOption } from './grading.js';

@@ -1,16 +1,14 @@
 /** `lab selftest`: checks the grader itself. */
 import { join, relative, resolve } from 'node:path';
-import { count, file, flag, unset, type Values } from '@hearsay/common/options/builders';
-import { loadRubric } from '@hearsay/grader/grade/rubric';
-import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { createRunFolder } from '@hearsay/grader/run/run-folder';
+import { loadAdapter } from '@hearsay/assisted/adapters/load-adapter';
+import { loadRubric } from '@hearsay/assisted/grading/rubric-file';
 import {
   loadVariations,
   runSelftest,
   selftestFailures,
   selftestMarkdown,
   selftestTable,
-} from '@hearsay/grader/selftest/selftest';
+} from '@hearsay/assisted/selftest/selftest';
 import {
   fairnessGoals,
   fairnessOf,
@@ -18,7 +16,9 @@ import {
   runSubmissionSelftest,
   submissionLines,
   submissionTable,
-} from '@hearsay/grader/selftest/submission-selftest';
+} from '@hearsay/assisted/selftest/submission-selftest';
+import { count, file, flag, unset, type Values } from '@hearsay/common/options/builders';
+import { createRunFolder } from '@hearsay/grader/run/run-folder';
 
 import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';

@@ -1,6 +1,6 @@
 /** `lab soak`, which `npm run soak` runs: peers are killed and restarted repeatedly. */
 
-import { soak, soakOptions } from '@hearsay/cluster/start/soak';
+import { soak, soakOptions } from '../cluster/start/soak.js';
 import { labCommand } from './lab-command.js';
 
 const program = {

@@ -1,6 +1,6 @@
 /** `hearsay start`, `lab start` and `npm start`: starts a network and shows it live. */
 
-import { start, startOptions } from '@hearsay/cluster/start/start';
+import { start, startOptions } from '../cluster/start/start.js';
 import { labCommand } from './lab-command.js';
 
 const programNamed = (name: string) => ({

@@ -7,11 +7,11 @@ import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
-import { runStudy } from '@hearsay/studies/run-study';
-import { studies } from '@hearsay/studies/studies';
-import type { Row } from '@hearsay/studies/study';
-import { studyListLines, writeStudy } from '@hearsay/studies/write-study';
 import { closest } from 'fastest-levenshtein';
+import { runStudy } from '../studies/run-study.js';
+import { studies } from '../studies/studies.js';
+import type { Row } from '../studies/study.js';
+import { studyListLines, writeStudy } from '../studies/write-study.js';
 import { labCommand } from './lab-command.js';
 import { startThreads, threadsOption } from './threads.js';
 

@@ -1,21 +1,22 @@
 /** The parsers of the files that staff write for the lab, and of those that it has stored. */
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { parseAdapter } from '@hearsay/assisted/adapters/load-adapter';
+import { loadRubric } from '@hearsay/assisted/grading/rubric-file';
+import { parseScenario } from '@hearsay/assisted/run/scenario/load-scenarios';
 import { withLastSettings } from '@hearsay/grader/class/class-settings';
 import { fillWorksheet, readWorksheet } from '@hearsay/grader/class/platforms/moodle-grades';
 import { loadReports, loadSavedGrading } from '@hearsay/grader/class/saved-grading';
-import { readShards } from '@hearsay/grader/class/shard-file';
 import { loadProgramFile } from '@hearsay/grader/course/program-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
-import { loadCourse } from '@hearsay/grader/grade/course-file';
-import { loadRubric, type Rubric } from '@hearsay/grader/grade/rubric';
-import { parseAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { parseScenario } from '@hearsay/grader/run/scenario/load-scenarios';
+import { isCourseFile, loadCourse } from '@hearsay/grader/grade/course-file';
+import type { Rubric } from '@hearsay/grader/grade/rubric';
 import { parsedCharactersMax } from '@hearsay/grader/yaml/syntax-correction';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { planCharactersMax, planSchema } from '@hearsay/simulator/plans/plan';
 import { parseLink } from '@hearsay/web/page/view';
 import { readEventsFile } from '@hearsay/web/read/events-file';
+import { readShards } from '../read-shards.js';
 import { bytesOf, type Parser, scratchFile, scratchFolder } from './parser.js';
 
 /** Twice what the search for a YAML mistake parses, which takes over 100 ms on a slow machine. */
@@ -23,7 +24,6 @@ const yamlCharacters = 2 * parsedCharactersMax;
 
 const rubric: Rubric = {
   title: 'T',
-  scenarios: [],
   items: [
     { id: 'a', item: 'A', points: 2, formerly: ['Both'], shownBy: [] },
     { id: 'b', item: 'B', points: 1, formerly: ['Both'], shownBy: [] },
@@ -73,7 +73,10 @@ export const labFileParsers: readonly Parser[] = [
   {
     name: 'course',
     isCostly: true,
-    accepts: (text) => loadCourse(scratchFile('course.yaml', text)).ok,
+    accepts: (text) => {
+      const file = scratchFile('course.yaml', text);
+      return isCourseFile(file) && loadCourse(file).ok;
+    },
     allowedCharacters: yamlCharacters,
     samples: ['title: A course on networks\nedition: 2025\npoints: { logs: 2 }\nhidden: [logs]\n'],
   },

@@ -1,16 +1,16 @@
 /** The parsers of what students hand in, and of what their programs send and print. */
 
 import { join } from 'node:path';
+import { adapterSchema } from '@hearsay/assisted/adapters/adapter';
+import { changeTexts, hasEnvelope, unwrapMessage } from '@hearsay/assisted/adapters/envelope';
+import { LogReader } from '@hearsay/assisted/adapters/log-reader';
+import { MessageCodec } from '@hearsay/assisted/adapters/message-codec';
+import { MessageSplitter } from '@hearsay/assisted/adapters/message-splitter';
+import { unpickle } from '@hearsay/assisted/adapters/pickle';
+import { findMentions, translateAddresses } from '@hearsay/assisted/run/proxy/node-directory';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
-import { adapterSchema } from '@hearsay/grader/program/adapters/adapter';
-import { changeTexts, hasEnvelope, unwrapMessage } from '@hearsay/grader/program/adapters/envelope';
-import { LogReader } from '@hearsay/grader/program/adapters/log-reader';
-import { MessageCodec } from '@hearsay/grader/program/adapters/message-codec';
-import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitter';
-import { unpickle } from '@hearsay/grader/program/adapters/pickle';
 import { OutputLimiter, OutputSplitter } from '@hearsay/grader/program/sandbox/output-recorder';
-import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/node-directory';
 import { removePath } from '@hearsay/runtime/system/files';
 import { Header } from 'tar';
 import {

@@ -1,4 +1,6 @@
 /** The parsers of what nodes receive from other nodes. */
+
+import { FileMessageReader } from '@hearsay/assisted/run/proxy/datagram-proxy';
 import { parseNodeIds } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { decode } from '@hearsay/common/protocol/codec';
@@ -18,7 +20,6 @@ import {
   statementText,
 } from '@hearsay/common/protocol/voting-message';
 import { readSigned } from '@hearsay/common/signatures';
-import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
 import { isWholeRecord, serverNameOf } from '@hearsay/runtime/sockets/client-hello';
 import { mapFileHeader, parseMapFile } from '@hearsay/service/maps/map-file';
 import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';

@@ -1,15 +1,15 @@
 /** What the commands say after an adapter was drafted, or could not be. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runSubmissionSelftest } from '@hearsay/assisted/selftest/submission-selftest';
 import { failure, success } from '@hearsay/common/result';
-import { runSubmissionSelftest } from '@hearsay/grader/selftest/submission-selftest';
 import { afterEach, expect, test, vi } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
 import { zipOf } from '../../../grader/test/class/zip.js';
 import { adaptCommand } from '../../src/commands/adapt.js';
-import { loadSubmission } from '../../src/commands/grading.js';
+import { loadSubmission } from '../../src/commands/assisted-inputs.js';
 
-vi.mock('@hearsay/grader/adapt/adapt-submission', () => ({
+vi.mock('@hearsay/assisted/adapt/adapt-submission', () => ({
   adaptSubmission: async ({ name }: { readonly name: string }) =>
     name === 'broken'
       ? failure('it "ends"\nat once')

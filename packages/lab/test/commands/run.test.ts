@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
-import { referenceFolder } from '../../../grader/test/selftest/reference/reference-network.js';
+import { referenceFolder } from '../../../assisted/test/selftest/reference/reference-network.js';
 import { runCommand } from '../../src/commands/run.js';
 
 const scenario = `title: A peer registers

@@ -11,18 +11,19 @@ const knownCertificate = 'reads a certificate that the node has made or has alre
 /** What looks like a parser and is not fuzzed, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {
   'common/src/options/node-options.ts parseNetworkName': oneValue,
-  'grader/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
+  'assisted/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
   'grader/src/class/compat/edited-stage.ts gradedEdition':
     'after any error, the submission runs again',
   'grader/src/class/compat/stages-of-0.2.0.ts migrateStageResults':
     'reads a file that comes with the lab',
-  'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',
-  'grader/src/course/copies.ts copyWarnings': 'it parses a file that the build has written',
-  'grader/src/grade/shipped-names.ts readShippedItems': 'reads the rubrics that come with the lab',
-  'grader/src/selftest/submission-selftest.ts loadKnownSubmissions':
+  'assisted/src/compat/run-hashes.ts formerTexts': 'reads a file that comes with the lab',
+  'grader/src/class/solution-copies.ts copyWarnings': 'it parses a file that the build has written',
+  'assisted/src/compat/shipped-names.ts readShippedItems':
+    'reads the rubrics that come with the lab',
+  'assisted/src/selftest/submission-selftest.ts loadKnownSubmissions':
     "reads the self-test's own files",
-  'grader/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",
-  'grader/src/program/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
+  'assisted/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",
+  'assisted/src/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
   'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
   'lab/src/commands/gradescope.ts parsePackages': oneValue,
   'lab/src/commands/grading.ts parseShipped': oneValue,
@@ -33,9 +34,9 @@ const exceptions: Readonly<Record<string, string>> = {
   'service/src/cli/map.ts readValue': 'gives one argument to JSON.parse, and catches its error',
   'common/src/options/service-options.ts parseRetention': oneValue,
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
-  'grader/src/run/recording.ts loadRecording': 'after any error, the scenario runs again',
-  'grader/src/run/replay.ts asStored': 'reads the JSON that it has just written',
-  'grader/src/program/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
+  'assisted/src/run/recording.ts loadRecording': 'after any error, the scenario runs again',
+  'assisted/src/run/replay.ts asStored': 'reads the JSON that it has just written',
+  'assisted/src/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
   'runtime/src/keys/x509.ts issueCertificate': 'reads the certificate that it has made',
   'runtime/src/keys/chains.ts asTrustAnchor': knownCertificate,
   'runtime/src/sockets/tls-transport.ts TlsTransport': knownCertificate,

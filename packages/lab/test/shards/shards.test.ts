@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readShards, type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
+import { type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { mergeCommand } from '@hearsay/lab/commands/merge';
 import { itemsOfShard, joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import { fuzzPlans } from '@hearsay/simulator/fuzz/fuzz-plans';
@@ -13,6 +13,7 @@ import type { Plan } from '@hearsay/simulator/plans/plan';
 import fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
+import { readShards } from '../../src/read-shards.js';
 
 let folder: string;
 

@@ -2,8 +2,9 @@
  * Records what is said in a stage, and lets the stage wait for events and judge them. A wait ends
  * as soon as its event has come, so only a failure costs the whole patience.
  */
-import type { Rule } from '../../judge/check.js';
+
 import { hasProcessTable } from '../../program/sandbox/process-table.js';
+import type { Rule } from '../../run/verdict.js';
 import { IdleClock } from './idle-clock.js';
 import { type Demand, type Entry, StageFailure } from './transcript.js';
 

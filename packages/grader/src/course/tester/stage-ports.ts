@@ -2,9 +2,9 @@
 
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { portState } from '@hearsay/cluster/ports/port-state';
-import { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Random } from '@hearsay/common/random';
+import { portState } from '@hearsay/runtime/ports/port-state';
+import { RunPorts } from '@hearsay/runtime/ports/run-ports';
 import { listSockets } from '@hearsay/runtime/system/socket-table';
 import { ip } from './messages.js';
 

@@ -1,7 +1,7 @@
 /** What was said in a stage, and the part of it that explains a failure. */
 import { escapeCharacter, escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { Rule } from '../../judge/check.js';
 import { truncate } from '../../report/event-text.js';
+import type { Rule } from '../../run/verdict.js';
 import type { Kind } from './messages.js';
 
 /** A message, or a remark such as "A dies", which has no receiver. */

@@ -8,11 +8,19 @@ import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { system } from '@hearsay/runtime/system/system';
+import * as z from 'zod';
 import type { CpuLoad } from '../../history/run-event.js';
-import type { Adapter } from '../adapters/adapter.js';
 import { readSchedulingTimes, type SchedulingTimes } from './process-table.js';
 
-export type Limits = Adapter['limits'];
+export type Limits = z.output<typeof limitsSchema>;
+
+export const limitsSchema = z.strictObject({
+  memory: z.int().min(16).max(8_192).default(1_024).describe('memory per node, in MiB'),
+  disk: z.int().min(1).max(4_096).default(256).describe('disk space per node, in MiB'),
+  'open-files': z.int().min(16).max(65_536).default(1_024).describe('open files per process'),
+  processes: z.int().min(1).max(512).default(32).describe('processes per node'),
+  'cpu-seconds': z.int().min(1).max(7_200).default(600).describe('CPU time per process'),
+});
 
 const mebibyte = 1_048_576;
 /** POSIX counts `ulimit -f` and `stat.blocks` in this unit, whatever the disk uses. */

@@ -10,16 +10,14 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { system } from '@hearsay/runtime/system/system';
 import { brakeLibrary } from './brake.js';
-import { isolatedEntry } from './isolated-entry.js';
 import type { ProcessSupervisor, SandboxCommand, Usage } from './process-supervisor.js';
 import { connectTo } from './remote-calls.js';
 import { runOneShotCommand } from './sandboxed-program.js';
 
-/** The functions that run a submission's programs. isolated-process.ts loads them. */
+/** The functions that run a submission's programs. lab/src/isolated-process.ts loads them. */
 export type TaskName = 'runScenario' | 'runStages' | 'findStart' | 'watchProgram';
 
 /** The other options of a task are plain data or callbacks, and its result is plain data. */
@@ -30,6 +28,7 @@ interface TaskOptions {
 }
 
 const script = join(projectFolder, 'packages/lab/bin/namespace.sh');
+const isolatedEntry = join(projectFolder, 'dist/tools/isolated-process.js');
 const probeTimeoutMs = 10_000;
 const restriction = 'apparmor_restrict_unprivileged_userns';
 
@@ -93,7 +92,7 @@ async function runInChild<Value>(
   const callbacks = Object.fromEntries(entries.filter(([, value]) => typeof value === 'function'));
   const data = Object.fromEntries(entries.filter(([name]) => !(name in callbacks)));
   // In a session of its own, the child does not get the terminal's Ctrl-C, but is told of it.
-  const child = spawn('unshare', wordsFor(flags, process.execPath, fileURLToPath(isolatedEntry)), {
+  const child = spawn('unshare', wordsFor(flags, process.execPath, isolatedEntry), {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     serialization: 'advanced',
     detached: true,

@@ -12,17 +12,22 @@ import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/runnin
 import { exitAfter, groupOptions } from '@hearsay/runtime/system/processes';
 import { system } from '@hearsay/runtime/system/system';
 import type { CpuLoad } from '../../history/run-event.js';
-import type { ProgramConfig } from '../adapters/adapter.js';
 import { programEnvironment } from './environment.js';
 import { diskLimitText, withLimits } from './limits.js';
 import { type OutputPipe, openOutputPipe } from './output-pipe.js';
 import { type OutputLine, OutputRecorder } from './output-recorder.js';
 import type { ProcessSupervisor, SandboxCommand, SupervisedNode } from './process-supervisor.js';
 
+/** A line that is typed when the program has printed a prompt. */
+interface Answer {
+  readonly after: string;
+  readonly type: string;
+}
+
 export interface SandboxedProgramOptions extends SandboxCommand {
   /** The complete environment (`programEnvironment`). */
   readonly environment: Readonly<Record<string, string>>;
-  readonly answers: ProgramConfig['answers'];
+  readonly answers: readonly Answer[];
 }
 
 export interface ProgramCallbacks extends Partial<Omit<SupervisedNode, 'folder' | 'limits'>> {
@@ -164,7 +169,7 @@ export class PromptAnswerer {
   /** Output since the last answer. */
   private window: Buffer = Buffer.alloc(0);
 
-  constructor(private remaining: ProgramConfig['answers']) {}
+  constructor(private remaining: readonly Answer[]) {}
 
   /** Returns the answers to the prompts that this output completes. */
   answersTo(output: Buffer): string[] {

@@ -19,7 +19,7 @@ import {
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { withSlashes } from '@hearsay/runtime/system/files';
-import { SetupError, setupFailure } from '../adapters/placeholders.js';
+import { SetupError, setupFailure } from '../setup-error.js';
 
 /** The most files and folders that are copied. Submissions of courses have a few dozen. */
 const copiedEntriesMax = 10_000;

@@ -1,0 +1,155 @@
+/** Neighbors send each other liveness requests and answer them (A10). */
+
+import { medianOf } from '@hearsay/common/averages';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { NodeName } from '@hearsay/grader/history/run-event';
+import type { CheckResult } from '@hearsay/grader/run/verdict';
+import type { Check } from '../check.js';
+import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { eventualCheck, livePeerCheck } from '../check-kinds.js';
+import { missingLiveness } from '../inactivity.js';
+import {
+  gapsBetween,
+  type ObservedLivenessRequest,
+  roundsOf,
+} from '../projections/liveness-requests.js';
+import { roundShareMin } from '../projections/misses.js';
+import type { Run } from '../run.js';
+import { unlessUnread, wireUnreadable } from '../unseen.js';
+
+/**
+ * How much a program's interval may differ from that of the assignment, which is less than one
+ * second in 13. The minimum is for short intervals on slow machines.
+ */
+const intervalToleranceShare = 0.06;
+const intervalToleranceMs = 150;
+/** If the wire shows too few requests within so many intervals, the adapter's interval counts. */
+const measuringIntervals = 3;
+/** How late a request may be: a share of the interval, but at least this many milliseconds. */
+const delayToleranceShare = 0.25;
+const delayToleranceMs = 400;
+/** Requests closer than this share of an interval count as one. */
+const duplicateShareMax = 0.25;
+/** Intervals that are needed to show that a program asks too often. */
+const gapsMin = 4;
+/** The time for an answer, unless the interval is shorter. */
+const answerMsMax = 2_000;
+
+const asksNeighbors = livePeerCheck({
+  rules: ['A10'],
+  expected: 'Each peer sends each neighbor one liveness request per interval.',
+  showsHabit: true,
+  takes: { about: 'the peers that ask (default: all)' },
+  none: 'no two peers have been neighbors for two intervals',
+  needs(run) {
+    const hasSender = run.peers.some((peer) => run.probes.senders.has(peer));
+    const question = 'no peer sent a liveness request; the program may use `ping` instead';
+    const mayPing = !hasSender && run.mayPing ? unsure(question) : undefined;
+    return wireUnreadable(run) ?? missingLiveness(run) ?? mayPing;
+  },
+  judge: (run, peer) => run.allPeers.flatMap((other) => judgeSender(run, peer, other) ?? []),
+});
+
+/** Some editions leave the interval to the program. */
+const livenessInterval = eventualCheck({
+  rules: ['A10'],
+  expected: 'Peers send liveness requests at the interval of the assignment.',
+  takes: {
+    count: "the number of intervals to measure (default: none, so the adapter's interval counts)",
+  },
+  judge(run) {
+    const { count, timing } = run;
+    const gapsMs = count ? run.probes.gapsOf(run.peers, roundShareMin * timing.livenessMs) : [];
+    const isEarly = run.nowMs < run.sinceMs + measuringIntervals * timing.livenessMs;
+    if (isEarly && gapsMs.length < (count ?? 0))
+      return unsure('the peers have sent too few liveness requests to show their interval');
+    const ownMs = medianOf(gapsMs) ?? timing.livenessMs;
+    const wantedMs = run.expectedTiming.livenessMs;
+    const saw = `the interval is ${formatSeconds(ownMs)}`;
+    const toleranceMs = Math.max(intervalToleranceMs, intervalToleranceShare * wantedMs);
+    if (Math.abs(ownMs - wantedMs) <= toleranceMs) return passed(saw);
+    return failed(`${saw} in this program, and ${formatSeconds(wantedMs)} in the assignment`);
+  },
+});
+
+/** How a peer asks a neighbor; undefined if they have not been neighbors for long enough. */
+function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | undefined {
+  const { livenessMs } = run.timing;
+  const period = run.neighbors.at(peer, other, run.nowMs);
+  const slackMs = Math.max(delayToleranceMs, livenessMs * delayToleranceShare);
+  if (period === undefined || run.nowMs - period.fromMs < 2 * livenessMs + slackMs)
+    return undefined;
+  const isDisturbed = [peer, other].some((node) => run.wasInterrupted(node, period.fromMs));
+  if (isDisturbed || run.cuts.separated(peer, other, period.fromMs, run.nowMs)) return undefined;
+  const requests = run.probes.of(peer, other).filter(({ event }) => event.atMs >= period.fromMs);
+  const events = requests.map(({ event }) => event);
+  if (requests.length === 0) {
+    const silent = run.dials
+      .of(peer, other)
+      .flatMap(({ messageCount, end }) => (messageCount === 0 && end) || []);
+    if (silent.length > 1)
+      return unsure(
+        `${peer} connects to ${other} without a message; that may be its way`,
+        ...silent,
+      );
+    const unread = run.unread.between([peer], [other], period.fromMs);
+    return unlessUnread(unread, `${peer} never sent ${other} a liveness request`, period.event);
+  }
+  const gapsMs = gapsBetween(roundsOf(requests, livenessMs * duplicateShareMax));
+  const sinceLastMs = run.nowMs - (events.at(-1)?.atMs ?? 0);
+  const longestMs = Math.max(sinceLastMs, ...gapsMs);
+  const last = events.slice(-2);
+  if (longestMs > livenessMs + slackMs)
+    return failed(
+      `${peer} sent ${other} no liveness request for ${formatSeconds(longestMs)}`,
+      ...last,
+    );
+  const short = gapsMs.filter((gapMs) => gapMs < livenessMs / 2);
+  const isTooFrequent = gapsMs.length >= gapsMin && short.length > gapsMs.length / 2;
+  const saw = `${peer} asked ${other} ${pluralize(requests.length, 'time')}`;
+  if (isTooFrequent) return failed(`${saw}, far more often than once per interval`, ...last);
+  return passed(`${saw}, once per interval`, ...last);
+}
+
+const answersLiveness = livePeerCheck({
+  rules: ['A10'],
+  expected: 'A peer answers every liveness request.',
+  showsHabit: true,
+  takes: { about: 'the peers that answer (default: all)' },
+  // Some programs only ask peers that they dialed, so the newest peer is never asked.
+  combine: onePassSuffices,
+  needs: wireUnreadable,
+  judge: judgeReceiver,
+});
+
+function judgeReceiver(run: Run, peer: NodeName): CheckResult {
+  const { livenessMs, strikes } = run.timing;
+  const answerMs = Math.min(livenessMs, answerMsMax);
+  let answered: ObservedLivenessRequest | undefined;
+  for (const sender of run.allPeers) {
+    const due = run.probes.of(sender, peer).filter(({ event: { atMs } }) => {
+      const dueMs = atMs + answerMs;
+      return (
+        dueMs <= run.nowMs &&
+        run.couldTalk(sender, peer, atMs, dueMs) &&
+        !run.floods.overlap(atMs, dueMs)
+      );
+    });
+    // One missing answer may be lost with its connection; as many as there are strikes may not.
+    const last = due.slice(-strikes);
+    if (last.length === strikes && last.every(({ answer }) => answer === 'none')) {
+      const events = last.map(({ event }) => event);
+      return failed(`${peer} did not answer ${strikes} liveness requests of ${sender}`, ...events);
+    }
+    answered ??= due.find(({ answer }) => answer === 'given');
+  }
+  if (answered !== undefined) return passed(`${peer} answers`, answered.event);
+  return missingLiveness(run) ?? unsure(`${peer} has not been asked often enough`);
+}
+
+export const livenessChecks = {
+  'asks-neighbors': asksNeighbors,
+  'answers-liveness': answersLiveness,
+  'liveness-interval': livenessInterval,
+} as const satisfies Record<string, Check>;

@@ -1,0 +1,38 @@
+/**
+ * When the lab had cut the connection between two nodes. What is lost then is not the nodes' fault.
+ */
+import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
+
+interface Cut {
+  readonly between: readonly [NodeName, NodeName];
+  readonly fromMs: number;
+  /** Infinity until it is healed. */
+  toMs: number;
+}
+
+export class Cuts {
+  private readonly all: Cut[] = [];
+
+  apply(event: RunEvent): void {
+    if (event.kind === 'cut') {
+      const { between, atMs: fromMs } = event;
+      this.all.push({ between, fromMs, toMs: Number.POSITIVE_INFINITY });
+    } else if (event.kind === 'healed') {
+      for (const cut of this.of(...event.between)) cut.toMs = Math.min(cut.toMs, event.atMs);
+    }
+  }
+
+  separated(one: NodeName, other: NodeName, fromMs: number, toMs: number): boolean {
+    return this.of(one, other).some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
+  }
+
+  /** Whether any connection of a node was cut; without a node, any connection at all. */
+  affected(node: NodeName | undefined, fromMs: number, toMs: number): boolean {
+    const cuts = node === undefined ? this.all : this.of(node);
+    return cuts.some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
+  }
+
+  of(...nodes: readonly NodeName[]): Cut[] {
+    return this.all.filter(({ between }) => nodes.every((node) => between.includes(node)));
+  }
+}

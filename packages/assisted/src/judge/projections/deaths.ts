@@ -1,0 +1,121 @@
+/** Dead nodes, who reported them to which seed, and when a report about a live node is excused. */
+
+import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
+import type { Timing } from '@hearsay/grader/history/run-history';
+import type { Run } from '../run.js';
+import type { Downtime } from './availability.js';
+import { missesOf } from './misses.js';
+
+/** A node that has ended or is suspended. */
+export interface DeadNode {
+  readonly node: NodeName;
+  readonly atMs: number;
+}
+
+/**
+ * The dead nodes among those that a check is about, which are all peers by default. A guest that a
+ * scenario names stays silent, and counts as dead from the moment at which the check begins.
+ */
+export function deadNodesOf(run: Run): DeadNode[] {
+  const { about, sinceMs } = run;
+  return run.nodes.flatMap(({ name: node, role, isGuest }): DeadNode[] => {
+    const isChecked = about === undefined ? role === 'peer' && !isGuest : about.includes(node);
+    if (!isChecked) return [];
+    const downtime = run.availability.currentDowntime(node);
+    if (downtime !== undefined) {
+      return downtime.event.kind === 'started' ? [] : [{ node, atMs: downtime.fromMs }];
+    }
+    return isGuest ? [{ node, atMs: sinceMs }] : [];
+  });
+}
+
+/** A peer's claim that a node is dead, seen on the wire or in the peer's log. */
+export interface DeathClaim {
+  readonly dead: NodeName;
+  readonly by: NodeName;
+  /** The seed that was told; undefined if only the reporter's log shows the claim. */
+  readonly to?: NodeName;
+  readonly event: RunEvent;
+}
+
+/**
+ * The claims of the peers under test since a time; guests may lie on purpose. The peers' logs count
+ * only where the wire cannot be read.
+ */
+export function deathClaimsIn(run: Run, sinceMs: number): DeathClaim[] {
+  const sent = run.reports.flatMap((event) => {
+    const { from: by, to } = event;
+    const dead = event.message.dead ?? onlyDeadPeer(run, event.atMs);
+    const isClaim = dead !== undefined && dead !== by && !run.allSeeds.includes(by);
+    return isClaim && !run.guests.includes(by) ? [{ dead, by, to, event }] : [];
+  });
+  const logged = (run.wireComplete ? [] : run.peers)
+    .flatMap((peer) => run.lines.of(peer, 'reported'))
+    .flatMap((event) => (event.about ? [{ dead: event.about, by: event.node, event }] : []));
+  return [...sent, ...logged].filter(({ event }) => event.atMs >= sinceMs);
+}
+
+/** A report with an IP alone can only mean this peer. */
+function onlyDeadPeer(run: Run, atMs: number): NodeName | undefined {
+  const dead = run.peers.filter((peer) => run.wasInterrupted(peer, atMs, atMs));
+  return dead.length === 1 ? dead[0] : undefined;
+}
+
+/** A late timer makes the next interval shorter by up to this share, or this many milliseconds. */
+const intervalToleranceShare = 0.05;
+const intervalToleranceMs = 100;
+/** A report may still be on its way this long after the last strike. */
+const reportDelayIntervals = 2;
+const reportDelayMs = 2_000;
+
+/**
+ * The shortest time from a death to its report: the first missed request may go out right after the
+ * death, and the last one (strikes - 1) intervals later.
+ */
+export function earliestReportMs({ strikes, livenessMs }: Timing): number {
+  return Math.max(
+    0,
+    (strikes - 1) * livenessMs * (1 - intervalToleranceShare) - intervalToleranceMs,
+  );
+}
+
+/** The longest time from a death to its report. */
+export function latestReportMs({ strikes, livenessMs }: Timing): number {
+  return (strikes + reportDelayIntervals) * livenessMs + reportDelayMs;
+}
+
+/**
+ * Whether peers could rightly suspect a live node at a time: it had missed enough requests, or
+ * its connections had been cut. If the requests of a peer cannot be counted, the time decides.
+ *
+ * @param reporter the node that suspects it, if known.
+ */
+export function isSuspicionJustified(
+  run: Run,
+  node: NodeName,
+  atMs: number,
+  reporter?: NodeName,
+): boolean {
+  const sinceMs = atMs - latestReportMs(run.timing);
+  const wasDown = run.availability.downtimesIn(node, sinceMs, atMs).some((downtime) => {
+    const { toMs, hasEnded, event } = downtime;
+    if (hasEnded) return true;
+    if (event.kind === 'stopped' && reporter !== undefined && run.peers.includes(reporter))
+      return missesOf(run, reporter, node, downtime, atMs).atMost >= run.timing.strikes;
+    const durationMs = Math.min(toMs, atMs) - detectableSinceMs(run, node, event);
+    return durationMs >= earliestReportMs(run.timing);
+  });
+  const cuts = run.cuts;
+  const wasCut =
+    reporter === undefined
+      ? cuts.affected(node, sinceMs, atMs)
+      : cuts.separated(node, reporter, sinceMs, atMs);
+  return wasDown || wasCut;
+}
+
+/** A node that is slow to start is only missed if it registers before it listens. */
+function detectableSinceMs(run: Run, node: NodeName, startEvent: Downtime['event']): number {
+  if (startEvent.kind !== 'started' || !run.wireComplete) return startEvent.atMs;
+  const [first] = run.registrations.of(node, startEvent.atMs);
+  return first?.event.atMs ?? Number.POSITIVE_INFINITY;
+}

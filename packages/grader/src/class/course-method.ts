@@ -1,0 +1,42 @@
+/** Grades a program by the stages of a course. */
+
+import { success } from '@hearsay/common/result';
+import { findCourseFolder, loadProgramFile } from '../course/program-file.js';
+import { runStages } from '../course/run-stages.js';
+import { stageLines } from '../course/stage-lines.js';
+import type { Course } from '../grade/course-file.js';
+import { type GradingMethod, unreadable } from '../grade/grading-method.js';
+import { isolated } from '../program/sandbox/namespace.js';
+import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { contentHash } from '../program/submission/submission-files.js';
+import { formatProblem } from '../yaml/problem.js';
+import { migrateStageResults } from './compat/stages-of-0.2.0.js';
+import { courseHashes } from './course-hashes.js';
+
+/** About how long all stages take. */
+const courseMs = 15_000;
+
+export function courseMethod(course: Course): GradingMethod {
+  return {
+    judgeName: 'the stages',
+    reportCount: course.stages.length,
+    confirmsFailures: false,
+    async prepare({ folder, reportFolder }) {
+      const submission = await findCourseFolder(folder);
+      const program = loadProgramFile(submission);
+      if (!program.ok) return unreadable(program.error.map(formatProblem).join('\n'));
+      const content = await contentHash(submission);
+      migrateStageResults(reportFolder, content, course);
+      return success({ submission, ...courseHashes(content, course), earlierRunHashes: [] });
+    },
+    estimate: () => ({ firstMs: courseMs, confirmationMs: 0 }),
+    run({ submission }, { folder, rng, signal, callbacks: { onFinish } }) {
+      const supervisor = new ProcessSupervisor();
+      const options = { ...course, submission, folder, rng, supervisor, signal, onFinish };
+      return isolated('runStages', runStages, options).finally(() => supervisor.close());
+    },
+    // A stage's report has the conversation that explains its failure.
+    explain: () => ({ notGraded: [] }),
+    reportLines: (report, style) => stageLines(report, course, style),
+  };
+}

@@ -1,0 +1,31 @@
+/** A map for ordered pairs of names. */
+import type { NodeName } from './run-event.js';
+
+export class PairMap<T> {
+  private readonly rows = new Map<NodeName, Map<string, T>>();
+
+  constructor(private readonly create: () => T) {}
+
+  get(from: NodeName, to: string): T | undefined {
+    return this.rows.get(from)?.get(to);
+  }
+
+  getOrCreate(from: NodeName, to: string): T {
+    const row = this.rows.get(from) ?? new Map<string, T>();
+    const value = row.get(to) ?? this.create();
+    this.rows.set(from, row.set(to, value));
+    return value;
+  }
+
+  allFrom(from: NodeName): ReadonlyMap<string, T> {
+    return this.rows.get(from) ?? new Map();
+  }
+
+  get values(): T[] {
+    return [...this.rows.values()].flatMap((row) => [...row.values()]);
+  }
+
+  get keys(): Iterable<NodeName> {
+    return this.rows.keys();
+  }
+}

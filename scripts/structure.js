@@ -1,6 +1,6 @@
 // `npm run structure`: lets dependency-cruiser check the direction of all imports, and compares the
 // diagram in CONTRIBUTING.md with them. With --update, it draws the diagram again.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cruise, format } from 'dependency-cruiser';
@@ -10,7 +10,9 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const document = 'CONTRIBUTING.md';
 
 const { output: result } = await cruise(
-  readdirSync('packages').map((name) => `packages/${name}/src`),
+  readdirSync('packages')
+    .map((name) => `packages/${name}/src`)
+    .filter(existsSync),
   { ...settings.options, validate: true, ruleSet: { forbidden: settings.forbidden } },
   settings.options.enhancedResolveOptions,
 );

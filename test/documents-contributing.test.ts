@@ -1,16 +1,16 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandsOf } from './document-blocks.js';
 import { root } from './kit/folders.js';
+import { packageNames } from './kit/packages.js';
 import { Markdown } from './markdown.js';
 
 const contributing = new Markdown('CONTRIBUTING.md');
 
 test('the table of packages in CONTRIBUTING.md has every package', () => {
   const rows = contributing.tablesBelow('Architecture')[0]?.rows ?? [];
-  const packages = readdirSync(join(root, 'packages'));
-  expect(rows.map(([name]) => name).toSorted()).toEqual(packages.toSorted());
+  expect(rows.map(([name]) => name).toSorted()).toEqual(packageNames.toSorted());
 });
 
 test('the table of Node versions in CONTRIBUTING.md agrees with CI and package.json', () => {

@@ -14,6 +14,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageNames } from './kit/packages.js';
 
 export type Project = 'core' | 'mocked' | 'processes' | 'alone';
 
@@ -36,7 +37,7 @@ function projectOf(path: string, text: string): Project {
   return coreFolders.some((folder) => folder.test(path)) ? 'core' : 'processes';
 }
 
-export const testFiles = readdirSync(join(root, 'packages'))
+export const testFiles = packageNames
   .map((name) => `packages/${name}/test`)
   .concat('test')
   .flatMap((folder) =>

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
+import { packageNames } from './kit/packages.js';
 import { testFiles } from './projects.js';
 
 const skipped = new Set(['node_modules', 'dist', 'api', 'coverage', 'logs', 'runs', '.git']);
@@ -61,7 +62,7 @@ test('`npm test` has quick tests for every package', () => {
   const quick = testFiles.filter(({ project, isSlow }) => project === 'core' && !isSlow);
   const isCovered = (name: string) =>
     quick.some(({ path }) => path.startsWith(`packages/${name}/`));
-  expect(readdirSync(join(root, 'packages')).filter((name) => !isCovered(name))).toEqual([]);
+  expect(packageNames.filter((name) => !isCovered(name))).toEqual([]);
 });
 
 test('the page makes no markup from text', () => {

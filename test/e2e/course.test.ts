@@ -99,7 +99,7 @@ test('a lecturer makes a kit, grades a class, corrects a mark and adds a stage',
     .filter((path) => statSync(at(`kit/${path}`)).isFile())
     .map((path) => `${path}\n${read(`kit/${path}`)}`);
   const secrets =
-    /closed-links|Split, glued|Status:up|def (spread|register)|\/\/ packages\/(peer|seed|service)\//;
+    /closed-links|Split, glued|Status:up|def (spread|register)|\/\/ packages\/(peer|seed|service|assisted)\//;
   expect(kit.filter((text) => secrets.test(text)).map((text) => text.split('\n')[0])).toEqual([]);
   await type('hearsay course kit', 2);
 

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageNames } from '../../../../test/kit/packages.js';
 
 export const packages = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -39,7 +40,7 @@ export function parsersIn(source: string): FoundParser[] {
 
 /** All parsers, with paths from `packages`. The benchmarks read only their own output. */
 export function findParsers(): (FoundParser & { readonly path: string })[] {
-  const paths = readdirSync(packages)
+  const paths = packageNames
     .filter((name) => name !== 'bench')
     .flatMap((name) =>
       readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' }).map(

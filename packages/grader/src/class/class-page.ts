@@ -10,6 +10,7 @@ import { hasGrade, type Points } from '../grade/grade.js';
 import { formatPoints, sumOf } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { linesOf } from '../report/event-text.js';
+import { deductionNote } from '../report/grade-view.js';
 import { fold, pageOf, totalOf } from '../report/page-parts.js';
 import { type ClassRow, classRulingHint } from './marks-table.js';
 
@@ -134,7 +135,7 @@ function barOf({ lost, open, earned }: Points, title = ''): Markup[] {
     .map(([tone, share]) => html`<i class="${tone}" style="flex:${share}" title="${title}"></i>`);
 }
 
-function rowBlock({ student, items, earned, open, page, note }: ClassRow): Markup {
+function rowBlock({ student, items, earned, open, page, note, deductions }: ClassRow): Markup {
   const name = page === undefined ? student : html`<a href="${page}">${student}</a>`;
   const soft = (text: Content) => text && html`<p class="soft">${text}</p>`;
   const reasons = new Set(items.flatMap(({ openBecause }) => openBecause ?? []));
@@ -142,9 +143,11 @@ function rowBlock({ student, items, earned, open, page, note }: ClassRow): Marku
   const bars = items.map((one) =>
     barOf(one, `${one.item}: ${formatPoints(one.earned)} of ${formatPoints(one.points)}`),
   );
-  return html`<tr><td>${name}${soft(note)}${why.length > 0 && fold('Why points are open', why)}</td>
+  const notes = [note, ...(deductions ?? []).map(deductionNote)].map(soft);
+  const isCorrected = items.some((one) => one.isCorrected && !one.isMarkedByStaff);
+  return html`<tr><td>${name}${notes}${why.length > 0 && fold('Why points are open', why)}</td>
 <td class="number">${hasGrade({ items }) ? formatPoints(earned) : '–'}
 ${soft(open > 0 && `${formatPoints(open)} open`)}</td><td><span class="bar">${bars}</span>
-${soft(items.some(({ isCorrected }) => isCorrected) && 'corrected by staff')}</td></tr>
+${soft(isCorrected && 'corrected by staff')}</td></tr>
 `;
 }

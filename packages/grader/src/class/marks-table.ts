@@ -7,25 +7,29 @@
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
 import { rulingHint } from '../grade/corrections.js';
-import { type Grade, hasGrade, type Points } from '../grade/grade.js';
-import { formatPoints, roundPoints } from '../grade/points.js';
+import { type Deduction, type Grade, hasGrade, type Points } from '../grade/grade.js';
+import { formatPoints, roundPoints, sumOf } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
-import { gradeView } from '../report/grade-view.js';
+import { deductionNote, gradeView } from '../report/grade-view.js';
 import { copyWarningsOf } from '../run/outcome.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
 export function marksTable(rows: readonly ClassRow[]): string {
   const titles =
     rows[0]?.items.map(({ item, points }) => `${item} (${formatPoints(points)})`) ?? [];
+  // A class without deductions keeps the columns that scripts of staff may rely on.
+  const hasDeductions = rows.some(({ deductions }) => deductions !== undefined);
+  if (hasDeductions) titles.push('deducted');
   const header = ['student', ...titles, 'total', 'open', 'corrected', 'note'];
-  const lines = rows.map(({ student, items, earned, open, note }) => [
+  const lines = rows.map(({ student, items, earned, open, note, deductions = [] }) => [
     escapeName(student),
     ...items.map((item) => (item.open > 0 ? '' : roundPoints(item.earned))),
+    ...(hasDeductions ? [roundPoints(sumOf(deductions, ({ deducted }) => deducted))] : []),
     hasGrade({ items }) ? roundPoints(earned) : '',
     roundPoints(open),
     items.filter(({ isCorrected }) => isCorrected).length,
-    escapeName(note ?? ''),
+    escapeName([note ?? [], deductions.map(deductionNote)].flat().join(' · ')),
   ]);
   // Students choose the names of archives, so `=HYPERLINK(…)` must be escaped. The byte order mark
   // tells spreadsheets that the file is UTF-8.
@@ -34,7 +38,7 @@ export function marksTable(rows: readonly ClassRow[]): string {
 }
 
 /** The marks of one item of the rubric. */
-interface RowItem extends Points {
+interface RowItem extends Points, Pick<RubricItem, 'isMarkedByStaff'> {
   readonly item: string;
   readonly points: number;
   /** Whether staff has decided it. */
@@ -50,6 +54,8 @@ export interface ClassRow {
   readonly student: string;
   /** The items that have points. */
   readonly items: readonly RowItem[];
+  readonly deductions?: readonly Deduction[];
+  /** The points of all items, less the deductions. */
   readonly earned: number;
   readonly open: number;
   readonly possible: number;
@@ -66,20 +72,37 @@ export const allOpenNote = 'not graded: no item could be judged; the report says
 
 /** The row of a grade. */
 export function rowOf(grade: Grade): ClassRow {
-  const { submission, scored, score, earned, open, possible } = gradeView(grade);
+  const { submission, scored, score, earned, open, possible, deductions } = gradeView(grade);
   const why = score === undefined ? [allOpenNote] : [];
   const note = [...(grade.notGraded ?? why), ...copyWarningsOf(grade.reports)].join(' · ');
   const items = scored.map(({ earned, lost, open, item, points, correction, label }) => {
-    const { outcomes = [] } = grade.items.find((one) => one.item === item) ?? {};
+    const { outcomes = [], isMarkedByStaff } = grade.items.find((one) => one.item === item) ?? {};
     const unknown =
       open > 0 && !grade.notGraded && outcomes.find(({ verdict }) => verdict === 'unknown');
     const reason = unknown && {
       openBecause: truncate(unknown.saw, sawCharactersMax),
       ...(label === 'inapplicable' && { isNotApplicable: true as const }),
     };
-    return { earned, lost, open, item, points, isCorrected: correction !== undefined, ...reason };
+    return {
+      earned,
+      lost,
+      open,
+      item,
+      points,
+      isCorrected: correction !== undefined,
+      ...(isMarkedByStaff && { isMarkedByStaff }),
+      ...reason,
+    };
   });
-  return { student: submission, earned, open, possible, items, ...(note && { note }) };
+  return {
+    student: submission,
+    earned,
+    open,
+    possible,
+    items,
+    ...(deductions && { deductions }),
+    ...(note && { note }),
+  };
 }
 
 /** Tells staff how to rule on the items that are open in a class because they do not apply. */

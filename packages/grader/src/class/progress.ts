@@ -13,6 +13,7 @@ import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { hasGrade } from '../grade/grade.js';
 import { formatPoints } from '../grade/points.js';
+import { deductionNote } from '../report/grade-view.js';
 import { classFiles } from './class-overview.js';
 import { restsOnFileTimes } from './compat/edited-stage.js';
 import { formatRoughly } from './duration-estimator.js';
@@ -65,7 +66,9 @@ export class ClassProgress {
   printCorrected(rows: readonly ClassRow[]): void {
     const corrected = rows
       .filter(({ student }) => !this.gradedStudents.has(student))
-      .filter(({ items }) => items.some(({ isCorrected }) => isCorrected));
+      .filter(
+        ({ items, deductions }) => deductions || items.some(({ isCorrected }) => isCorrected),
+      );
     this.print(corrected.map((row) => rowLine(row, this.style)));
   }
 
@@ -170,7 +173,7 @@ function indented(student: string, [first = '', ...more]: readonly string[]): st
 
 /** A submission that has its grade, or the reason why it has none. */
 function rowLine(
-  { student, earned, open, possible, note, items }: ClassRow,
+  { student, earned, open, possible, note, items, deductions = [] }: ClassRow,
   { colors }: TerminalStyle,
 ): string {
   // While points are open, `7 of 100` would read as a final mark.
@@ -182,6 +185,7 @@ function rowLine(
   const rest = [
     ...(open > 0 && isGraded ? [lost, colors.yellow(`${formatPoints(open)} open`)] : []),
     ...(note === undefined ? [] : [colors.yellow(escapeControlCharacters(note))]),
+    ...deductions.map(deductionNote),
   ];
   return [`${marks}  ${colors.bold(escapeControlCharacters(student))}`, ...rest].join(' · ');
 }

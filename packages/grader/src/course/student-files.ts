@@ -13,13 +13,30 @@ export const handoutName = 'ASSIGNMENT.md';
 /** A part of the handout that belongs to one edition. */
 const editionPattern = /<!-- (\d+) -->\r?\n([\s\S]*?)<!-- all -->\r?\n/g;
 
-/** The contract of the course's edition, and the stages that are not hidden. */
-export function handoutOf({ title, edition, stages }: Course): string {
-  const cell = (text: string) =>
-    text
-      .replace(/\s+/g, ' ')
-      .replace(/[\\|<[*]/g, '\\$&')
-      .trim();
+/** The course's own text, the contract of its edition, and all that earns points. */
+export function handoutOf(course: Course): string {
+  const template = readFileSync(join(courseFolder, 'handout.md'), 'utf8');
+  // A kit has the finished handout, in which staff's text may look like a placeholder.
+  if (!template.startsWith('# {title}')) return template;
+  const parts = {
+    title: [cell(course.title), course.handout?.trim()],
+    stages: [stagesTable(course), itemsTable(course)],
+  };
+  return template
+    .replace(editionPattern, (_, year, part) => (Number(year) === course.edition ? part : ''))
+    .replace(/\{(title|stages)\}/g, (_, name: keyof typeof parts) =>
+      parts[name].filter(Boolean).join('\n\n'),
+    );
+}
+
+function cell(text = ''): string {
+  return text
+    .replace(/\s+/g, ' ')
+    .replace(/[\\|<[*]/g, '\\$&')
+    .trim();
+}
+
+function stagesTable({ stages }: Course): string {
   const hidden = stages.filter(({ isHidden }) => isHidden);
   const rows = stages
     .filter(({ isHidden }) => !isHidden)
@@ -28,22 +45,28 @@ export function handoutOf({ title, edition, stages }: Course): string {
   const hiddenNote =
     `\nThe grade also has ${pluralize(hidden.length, 'hidden stage')} for the same contract, ` +
     `with ${hiddenPoints} points.`;
-  const table = [
+  return [
     '| stage | title | points | what the tester does |',
     '| ---: | --- | ---: | --- |',
     ...rows,
     ...(hidden.length > 0 ? [hiddenNote] : []),
-  ];
-  return readFileSync(join(courseFolder, 'handout.md'), 'utf8')
-    .replace(editionPattern, (_, year, part) => (Number(year) === edition ? part : ''))
-    .replace(/\{(title|stages)\}/g, (_, name) =>
-      name === 'title' ? cell(title) : table.join('\n'),
-    );
+  ].join('\n');
+}
+
+function itemsTable({ items }: Course): string | undefined {
+  if (items === undefined) return undefined;
+  return [
+    '## What staff marks',
+    '',
+    '| item | points | task |',
+    '| --- | ---: | --- |',
+    ...items.map((one) => `| ${cell(one.title)} | ${one.points} | ${cell(one.about)} |`),
+  ].join('\n');
 }
 
 /** A course file without what only staff may know. */
-export function publicCourseFile({ title, edition }: Course): string {
-  return stringify({ version: 1, title, edition });
+export function publicCourseFile({ title, edition, items, handout }: Course): string {
+  return stringify({ version: 1, title, edition, items, handout });
 }
 
 /** The contents by the names of the files. */

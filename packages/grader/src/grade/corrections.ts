@@ -1,6 +1,7 @@
 /**
  * Reads decisions of staff that override the lab's. They are in a file of their own, so that they
  * survive another grading: for a submission and an item of the rubric, the points and the reason.
+ * An entry with `deduct` has a name of staff's choice, and takes its points from the total.
  */
 
 import { existsSync } from 'node:fs';
@@ -13,7 +14,7 @@ import * as z from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import type { Correction } from './grade.js';
-import { roundPoints } from './points.js';
+import { pointsMax, roundPoints } from './points.js';
 import { isNamed, type Rubric, type RubricItem, stableName, wasNamed } from './rubric.js';
 import {
   findStudent,
@@ -24,18 +25,39 @@ import {
 
 const text = z.string().min(1);
 
-export const correctionsSchema = z.record(
-  text,
-  z.record(
-    text,
-    z.strictObject({
-      points: z.number().min(0).describe('what the item is worth all the same'),
-      because: text.describe('the reason, which the student reads'),
-    }),
-  ),
-);
+const deductionFix = 'to deduct points, write `late: { deduct: 10, because: One day late. }`';
+/** Names under which staff may try to deduct points. */
+const deductionPattern = /^(late\b|lateness|deduct|penalt|total\b)/i;
 
-/** Corrections by the submission's student, then by the item's current title. */
+const entrySchema = z
+  .strictObject(
+    {
+      points: z.number().min(0, `write 0 or more; ${deductionFix}`).optional(),
+      deduct: z.number().min(0, 'write the points without a minus sign').max(pointsMax).optional(),
+      because: text.describe('the reason, which the student reads'),
+    },
+    {
+      error: ({ code, path }) =>
+        code === 'invalid_type' && deductionPattern.test(String(path?.at(-1)))
+          ? deductionFix
+          : undefined,
+    },
+  )
+  .refine(({ points, deduct }) => points !== undefined || deduct !== undefined, {
+    path: ['points'],
+    error: '`points` is missing: add it',
+  })
+  .refine(({ points, deduct }) => points === undefined || deduct === undefined, {
+    error: 'keep either `points`, which an item earns, or `deduct`, which lowers the total',
+  })
+  .transform(({ points = 0, deduct, because }): Correction => {
+    if (deduct === undefined) return { points, because };
+    return { points: deduct, because, isDeduction: true };
+  });
+
+export const correctionsSchema = z.record(text, z.record(text, entrySchema));
+
+/** Corrections by the student, then by the item's current title or the deduction's name. */
 export type Corrections = ReadonlyMap<string, ReadonlyMap<string, Correction>>;
 
 /** In place of a student, this key holds the rulings. No submission has a slash in its name. */
@@ -113,8 +135,24 @@ export function loadCorrections(
     if (student !== undefined) found.set(student, decided);
     const marks = firstMarks.find((row) => findStudent(row.student ?? '', submissions) === student);
     const context = { siblings: Object.keys(corrections), all, marks };
-    return Object.entries(corrections).flatMap(([given, { points, because }]) => {
+    const decide = (key: string, correction: Correction, given: string, shown = given) => {
+      const before = decided.get(key) ?? correction;
+      decided.set(key, correction);
+      if (isDeepStrictEqual(before, correction)) return [];
+      // A student and an item may each be listed under two names.
+      const fix = `\`${student ?? name}\` has two corrections of \`${shown}\`: keep one`;
+      return [problemAt([name, given], escapeControlCharacters(fix))];
+    };
+    return Object.entries(corrections).flatMap(([given, entry]) => {
+      const { points, because, isDeduction } = entry;
       const { parts, doubt } = readingOf(given, points, items, context);
+      if (student === rulingsKey && (isDeduction || parts[0]?.isMarkedByStaff))
+        return problemAt([name, given], "this cannot be a ruling: put it under a student's name");
+      if (isDeduction && parts.length > 0) {
+        const fix = 'this is an item: give it `points`, or rename the deduction, such as to `late`';
+        return problemAt([name, given], fix);
+      }
+      if (isDeduction) return decide(given, entry, given);
       if (parts.length === 0) return problemAt([name, given], unknownItemFix(given, items));
       if (points > worthOf(parts)) {
         const fix = `the item is worth ${worthOf(parts)} points at most`;
@@ -126,14 +164,7 @@ export function loadCorrections(
       return parts.flatMap((part, index) => {
         const left = Math.max(0, points - worthOf(parts.slice(0, index)));
         const share = Math.min(part.points, index === 0 ? left : roundPoints(left));
-        const correction = { points: share, because };
-        const before = decided.get(part.item) ?? correction;
-        decided.set(part.item, correction);
-        if (isDeepStrictEqual(before, correction)) return [];
-        // A student and an item may each be listed under two names.
-        const corrected = escapeControlCharacters(student ?? name);
-        const fix = `\`${corrected}\` has two corrections of \`${stableName(part)}\`: keep one`;
-        return problemAt([name, given], fix);
+        return decide(part.item, { points: share, because }, given, stableName(part));
       });
     });
   });
@@ -221,5 +252,6 @@ function unknownItemFix(given: string, items: readonly RubricItem[]): string {
     (similar.find((item) => namesOf(item).includes(nearest)) as RubricItem);
   const title = normalizeName(found.item);
   const guess = found.id === undefined ? `\`${title}\`` : `\`${found.id}\` (${title})`;
-  return `the rubric has no such item: is it ${guess}?`;
+  const otherwise = deductionPattern.test(given) ? ` Or, ${deductionFix}` : '';
+  return `the rubric has no such item: is it ${guess}?${otherwise}`;
 }

@@ -1,6 +1,6 @@
 /**
  * Reads a course file, which chooses the edition, the points and the hidden stages, and may add
- * stages of its own. A course file can stand wherever a rubric can.
+ * stages, items that staff marks, and text for the handout. It can stand wherever a rubric can.
  */
 
 import { readFileSync } from 'node:fs';
@@ -14,6 +14,7 @@ import * as z from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import { pointsMax } from './points.js';
+import { normalizeName } from './student-lookup.js';
 
 export const editions = [2024, 2025, 2026] as const;
 export type Edition = (typeof editions)[number];
@@ -39,6 +40,14 @@ const stageKeys = {
   about: text,
 };
 const catalogSchema = z.array(z.strictObject({ ...stageKeys, edition: edition.optional() }));
+const itemSchema = z.strictObject({
+  ...stageKeys,
+  points: z.number().positive().max(pointsMax),
+  about: text.optional(),
+});
+const handoutText = z
+  .string()
+  .refine((one) => !/^[^\s:]+\.(md|txt)$/i.test(one), 'write the text itself, and no file name');
 const courseSchema = z.strictObject({
   version: z.literal(1, 'this Hearsay reads only version 1: install a newer one').default(1),
   title: text.default('A gossip network'),
@@ -47,6 +56,8 @@ const courseSchema = z.strictObject({
   rng: z.int().min(0).max(randomSeedMax).optional(),
   hidden: z.array(text).nullish(),
   stages: z.array(z.strictObject({ ...stageKeys, file: text })).nullish(),
+  items: z.array(itemSchema).nullish(),
+  handout: handoutText.nullish(),
 });
 
 export interface Stage {
@@ -69,14 +80,23 @@ export interface Course {
   readonly stages: readonly Stage[];
   /** The paths of the stages that staff has written. */
   readonly ownStageFiles: readonly string[];
+  /** What staff marks, such as a report. */
+  readonly items?: readonly z.output<typeof itemSchema>[];
+  /** Markdown that stands below the title of the handout. */
+  readonly handout?: string;
 }
 
-/** Whether a file is meant as a course file, even if it has mistakes. A rubric has `items`. */
+/**
+ * Whether a file is meant as a course file, even if it has mistakes. A rubric has `items` too, but
+ * these name the expectations that show them, and have no `title`.
+ */
 export function isCourseFile(file: string): boolean {
   const read = readYamlFile(file, z.looseObject({}));
-  const keys = read.ok ? Object.keys(read.value.value) : [];
-  const ownKeys = ['edition', 'hidden', 'points', 'stages'];
-  return !keys.includes('items') && ownKeys.some((key) => keys.includes(key));
+  const content = read.ok ? read.value.value : {};
+  const itemKeys = [content.items].flat().flatMap((item) => Object.keys(item ?? {}));
+  if (itemKeys.includes('shown-by')) return false;
+  const ownKeys = ['edition', 'hidden', 'points', 'stages', 'handout'];
+  return itemKeys.includes('title') || ownKeys.some((key) => key in content);
 }
 
 /** @param otherEdition replaces that of the file. */
@@ -104,6 +124,15 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
       problems.push(problemAt(['stages', index], 'another stage has this id or title: rename it'));
     all.push({ ...stage, code: code ?? '' });
   }
+  const items = value.items ?? [];
+  for (const [index, item] of items.entries()) {
+    // A correction can call an item by either name.
+    const taken = [...all, ...items.slice(0, index)].flatMap(({ id, title }) => [id, title]);
+    if (taken.some((name) => [item.id, normalizeName(item.title)].includes(normalizeName(name)))) {
+      const fix = 'a stage or another item has this id or title: rename it';
+      problems.push(problemAt(['items', index], fix));
+    }
+  }
   const ids = all.map(({ id }) => id);
   const [hidden, chosenPoints] = [value.hidden ?? [], new Map(Object.entries(value.points ?? {}))];
   const checkId = (id: string, path: readonly PropertyKey[]): void => {
@@ -124,7 +153,15 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
     .sort((a, b) => Number(a.isHidden) - Number(b.isHidden))
     .map((stage, index) => ({ ...stage, number: index + 1 }));
   if (problems.length > 0) return failure(problems);
-  return success({ title: value.title, edition: year, rng: value.rng, stages, ownStageFiles });
+  return success({
+    title: value.title,
+    edition: year,
+    rng: value.rng,
+    stages,
+    ownStageFiles,
+    ...(items.length > 0 && { items }),
+    ...(value.handout && { handout: value.handout }),
+  });
 }
 
 function textOf(file: string): string {

@@ -2,11 +2,12 @@
  * Calculates a grade from the verdicts of scenarios by a rubric. An item earns its points if all of
  * its expectations are met, and loses them if one is not. If a verdict is unknown, the points stay
  * *open* and staff decides. Earned, lost and open points always add up to the possible points.
+ * Points that staff deducts count as lost.
  */
 
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import type { Verdict } from '../run/verdict.js';
-import { sumOf } from './points.js';
+import { roundPoints, sumOf } from './points.js';
 import { type Rubric, type RubricItem, scoredExpectations } from './rubric.js';
 
 /** An expectation together with its scenario. */
@@ -24,12 +25,24 @@ export interface GradedItem extends RubricItem {
   readonly correction?: Correction;
 }
 
-/** A decision of staff about one item. */
+/** A decision of staff about one item, or a deduction. */
 export interface Correction {
   readonly points: number;
   readonly because: string;
   /** A ruling is for the whole course, and counts only where its item does not apply. */
   readonly isRuling?: true;
+  /** The points of a deduction are taken from the total. Its name is that of no item. */
+  readonly isDeduction?: true;
+}
+
+/** A deduction as it counts in a grade. */
+export interface Deduction {
+  readonly name: string;
+  /** The points that staff has named. */
+  readonly points: number;
+  /** These are fewer if the total would otherwise fall below 0. */
+  readonly deducted: number;
+  readonly because: string;
 }
 
 /** The grade of one submission. */
@@ -38,6 +51,8 @@ export interface Grade {
   readonly submission: string;
   readonly rubric: string;
   readonly items: readonly GradedItem[];
+  readonly deductions?: readonly Deduction[];
+  /** The points of all items, less the deductions. */
   readonly earned: number;
   /** Points of the undecided items. */
   readonly open: number;
@@ -92,20 +107,34 @@ export function gradeOf(
     const earned = correction?.points ?? (verdict === 'pass' ? item.points : 0);
     return { ...item, shownBy, verdict, outcomes, earned, ...(correction && { correction }) };
   });
-  const open = sumOf(items, ({ verdict, correction, points }) =>
-    verdict === 'unknown' && correction === undefined ? points : 0,
-  );
+  const open = items.filter(({ verdict, correction }) => verdict === 'unknown' && !correction);
+  const isProgramOpen = open.some(({ points, isMarkedByStaff }) => points > 0 && !isMarkedByStaff);
   return {
     submission,
     rubric: rubric.title,
     items,
     reports,
-    earned: sumOf(items, ({ earned }) => earned),
-    open,
+    ...afterDeductions(items, corrections),
+    open: sumOf(open, ({ points }) => points),
     possible: sumOf(items, ({ points }) => points),
-    // When staff has decided every item, there is a grade.
-    ...(notGraded.length > 0 && open > 0 && { notGraded }),
+    // When staff has decided every item of the program, there is a grade.
+    ...(notGraded.length > 0 && isProgramOpen && { notGraded }),
   };
+}
+
+function afterDeductions(
+  items: readonly GradedItem[],
+  corrections: ReadonlyMap<string, Correction>,
+): Pick<Grade, 'earned' | 'deductions'> {
+  let earned = sumOf(items, (item) => item.earned);
+  const deductions: Deduction[] = [];
+  for (const [name, { points, because, isDeduction }] of corrections) {
+    if (!isDeduction) continue;
+    const deducted = roundPoints(Math.min(points, earned));
+    deductions.push({ name, points, deducted, because });
+    earned = roundPoints(roundPoints(earned) - deducted);
+  }
+  return { earned, ...(deductions.length > 0 && { deductions }) };
 }
 
 /** Whether an item is open only because its situation cannot arise in the program. */
@@ -179,12 +208,16 @@ export interface Points {
   readonly open: number;
 }
 
+type ItemPoints = Points & Pick<RubricItem, 'isMarkedByStaff'>;
+
 /**
- * Whether any points are decided. While all are open there is no grade, since a platform would read
- * 0 points as one.
+ * Whether any points of the program are decided. While all are open there is no grade, since a
+ * platform would read 0 points, or those of a written report alone, as one.
  */
-export function hasGrade({ items }: { readonly items: readonly Points[] }): boolean {
-  return items.some(({ earned, lost, open }) => open === 0 && earned + lost > 0);
+export function hasGrade({ items }: { readonly items: readonly ItemPoints[] }): boolean {
+  const scored = items.filter(({ earned, lost, open }) => earned + lost + open > 0);
+  const tested = scored.filter(({ isMarkedByStaff }) => !isMarkedByStaff);
+  return (tested.length > 0 ? tested : scored).some(({ open }) => open === 0);
 }
 
 /** Milliseconds in which a scenario was running. Scenarios can overlap, or be days apart. */

@@ -14,6 +14,8 @@ export interface RubricItem {
   readonly splitFrom?: string | undefined;
   /** Whether it is a hidden stage of a course. */
   readonly isHidden?: boolean;
+  /** No program is tested for such an item, so it is open until a correction gives its points. */
+  readonly isMarkedByStaff?: true;
   /** The title. */
   readonly item: string;
   readonly points: number;
@@ -25,7 +27,7 @@ export interface RubricItem {
 export interface Rubric {
   readonly title: string;
   readonly items: readonly RubricItem[];
-  /** The rubric of a course has an item for each stage. */
+  /** The rubric of a course has an item for each stage, followed by those that staff marks. */
   readonly course?: Course;
   /** The expectations that stored results may lack, since an earlier version did not have them. */
   readonly addedExpectations?: readonly string[];
@@ -35,16 +37,19 @@ export function loadCourseRubric(file: string): Checked<Rubric> {
   const loaded = loadCourse(file);
   if (!loaded.ok) return loaded;
   const course = loaded.value;
-  const items = course.stages.map(({ id, title, points, isHidden }) => ({
+  const stages = course.stages.map(({ id, title, points, isHidden }) => ({
     isHidden,
     id,
     item: title,
     points,
     shownBy: [`${id}/passes`],
   }));
+  const marked = (course.items ?? []).map(({ id, title, points }): RubricItem => {
+    return { id, item: title, points, shownBy: [], isMarkedByStaff: true };
+  });
   return success({
     title: `${course.title}, edition ${course.edition}`,
-    items,
+    items: [...stages, ...marked],
     course,
   });
 }

@@ -17,7 +17,8 @@ const emphasis: Partial<Record<ItemView['label'], string>> = { fail: '**', unkno
 
 /** The Markdown text: the points of each item, then the explanations. */
 export function jobSummary(view: GradeView): string {
-  const { submission, rubric, items, scoreText, open, notGraded } = view;
+  const { submission, rubric, scoreText, open, notGraded } = view;
+  const items = [...view.items, ...view.deductionItems];
   const rows = items.map(({ pointsText, label, title }) => {
     const mark = emphasis[label] ?? '';
     return `| ${pointsText} | ${mark}${verdictWords[label]}${mark} | ${markdownText(title)} |`;

@@ -31,7 +31,7 @@ interface TestCase {
 export function junitXml(
   name: string,
   reports: readonly ScenarioReport[],
-  { costs, replay, items = [] }: Partial<GradeView> = {},
+  { costs, replay, items = [], deductionItems = [] }: Partial<GradeView> = {},
 ): string {
   const caseOf = (report: ScenarioReport, outcome: Outcome): TestCase => {
     const { id } = report;
@@ -51,7 +51,9 @@ export function junitXml(
     };
   };
   const cases = reports.map((report) => report.outcomes.map((one) => caseOf(report, one)));
-  const decided = items.filter(({ staffNote }) => staffNote !== undefined).map(decisionCase);
+  const decided = [...items, ...deductionItems]
+    .filter(({ staffNote, isMarkedByStaff }) => staffNote !== undefined || isMarkedByStaff)
+    .map(decisionCase);
   const suites = reports.map((report, index) => suiteOf(report.id, cases[index] ?? [], report));
   return html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="${name}" ${totalsOf([...cases.flat(), ...decided], durationOf(reports))}>
@@ -59,8 +61,8 @@ ${suites}${decided.length > 0 && suiteOf('staff', decided)}</testsuites>
 `.text;
 }
 
-function decisionCase({ title, verdict, pointsText, staffNote }: ItemView): TestCase {
-  const message = `${staffNote} (${pointsText})`;
+function decisionCase({ title, verdict, pointsText, staffNote, explanation }: ItemView): TestCase {
+  const message = `${staffNote ?? explanation} (${pointsText})`;
   const lines = [message];
   return { name: title, verdict, message, lines, output: verdict === 'pass' ? lines : [] };
 }

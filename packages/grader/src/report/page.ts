@@ -34,11 +34,12 @@ const sections = {
   unknown: html`<h2>Open</h2><p class="soft">The lab could not tell whether these are met.</p>`,
   inapplicable: html`<h2>Not applicable</h2>
 <p class="soft">The situation that these are about never arose, so staff decides.</p>`,
+  unmarked: html`<h2>Not marked yet</h2><p class="soft">Staff marks these items by hand.</p>`,
   advice: html`<h2>Advice</h2><p class="soft">These improvements do not affect your points.</p>`,
   pass: html`<h2>Met</h2>`,
 } as const;
 
-type Section = keyof typeof sections;
+type Section = ItemView['label'] | 'advice';
 
 /** Sorts items or scenarios into the sections, and leaves out the sections that stay empty. */
 function sectionsOf<T>(
@@ -72,6 +73,7 @@ staff decides.</span>`;
   const byCost = items.toSorted((a, b) => b.lost + b.open - (a.lost + a.open));
   return pageOf({ kind: rubric, title: submission, total }, [
     overviewOf(segments, open > 0 && openNote, reports),
+    view.deductionItems.map(({ staffNote }) => html`<p class="sums fail"><b>${staffNote}</b></p>`),
     notGraded.length > 0
       ? html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`
       : summaryOf(view, linkOf),

@@ -22,9 +22,9 @@ const visibleText = { output_format: 'text', visibility: 'visible' } as const;
  * autograder failed; a number or an empty list of tests would count as a zero.
  */
 export function gradescopeResults(view: GradeView) {
-  const { rubric, score, scoreText, open, items, reports, notGraded } = view;
-  const openNote =
-    'Open points are not lost: the evidence was not sufficient, and staff decides about them.';
+  const { rubric, score, scoreText, open, reports, notGraded } = view;
+  const items = [...view.items, ...view.deductionItems];
+  const openNote = 'Open points are not lost: staff decides about them.';
   const lines =
     score === undefined
       ? noGradeLines(notGraded)
@@ -50,10 +50,10 @@ function noGradeLines(notGraded: readonly string[]): string[] {
 }
 
 /** Where a platform knows only passed and failed, the name says that an item is open. */
-function testName({ title, verdict, label, points }: ItemView): string {
+function testName({ title, verdict, label, pointsText }: ItemView): string {
   if (label === 'inapplicable') return `OPEN, not applicable: ${title}`;
   if (verdict === 'unknown') return `OPEN: ${title}`;
-  return points === 0 ? `Advice: ${title}` : title;
+  return pointsText === 'advice' ? `Advice: ${title}` : title;
 }
 
 /** One box in the student's list. */
@@ -68,15 +68,17 @@ function testOf(item: ItemView) {
     output: fullExplanation,
     ...visibleText,
     ...(item.isHidden && { visibility: 'after_published' }),
-    tags: [...(isOpen ? ['open'] : []), ...(points === 0 ? ['advice'] : [])],
+    tags: [...(isOpen ? ['open'] : []), ...(item.pointsText === 'advice' ? ['advice'] : [])],
   };
 }
 
 /** Where a format has only tests, the first unmet one begins with the program's errors. */
-function withFaults({ scored, reports }: Pick<GradeView, 'scored' | 'reports'>): ItemView[] {
+function withFaults({ scored, deductionItems, reports }: GradeView): ItemView[] {
   const first = scored.find(({ verdict }) => verdict !== 'pass') ?? scored[0];
   const explanation = [...faultLines(reports), '', first?.explanation].join('\n').trim();
-  return scored.map((item) => (item === first ? { ...item, explanation } : item));
+  return [...scored, ...deductionItems].map((item) =>
+    item === first ? { ...item, explanation } : item,
+  );
 }
 
 /** The reporter has no status for an open item, so it becomes an `error`. */
@@ -93,9 +95,11 @@ const statuses = { pass: 'pass', fail: 'fail', unknown: 'error' } as const;
  */
 export function classroomResults(view: GradeView) {
   const { scored, score, possible, notGraded } = view;
+  // An item that staff has yet to mark must not fail the workflow of a correct program.
+  const isUnmarked = ({ label }: ItemView) => label === 'unmarked';
   const tests = withFaults(view).map((item) => ({
-    name: item.title,
-    status: statuses[item.verdict],
+    name: isUnmarked(item) ? testName(item) : item.title,
+    status: statuses[isUnmarked(item) ? 'pass' : item.verdict],
     message: [...(item.open > 0 ? notGraded : []), item.explanation].join('\n\n') || null,
     test_code: item.shownBy.join(' '),
     filename: '',
@@ -105,7 +109,7 @@ export function classroomResults(view: GradeView) {
   }));
   return {
     version: 1,
-    status: statuses[verdictOfAll(scored)],
+    status: statuses[verdictOfAll(scored.filter((item) => !isUnmarked(item)))],
     max_score: score === undefined ? 0 : roundPoints(possible),
     tests,
   };
@@ -121,21 +125,21 @@ export function classroomResults(view: GradeView) {
  * The content of `classroom50.json`; undefined outside of Classroom 50, and without a grade: its
  * runner then reports an error, where it would read any file as a grade.
  */
-export function classroom50Results(
-  { scored, score, reports }: GradeView,
-  environment: NodeJS.ProcessEnv,
-) {
+export function classroom50Results(view: GradeView, environment: NodeJS.ProcessEnv) {
+  const { score, reports } = view;
   const { CLASSROOM, ASSIGNMENT, SUBMISSION_TAG, COMMIT_URL, RELEASE_URL } = environment;
   const { OWNER, REVIEW_URL, ASSIGNMENT_TYPE } = environment;
   if (!CLASSROOM || !ASSIGNMENT || !SUBMISSION_TAG || !COMMIT_URL || !RELEASE_URL || !OWNER) {
     return undefined;
   }
   if (score === undefined) return undefined;
-  const factor = factorFor(scored.flatMap((item) => [item.points, item.earned]));
-  const tests = withFaults({ scored, reports }).map((item) => ({
+  const items = withFaults(view);
+  const factor = factorFor(items.flatMap((item) => [item.points, item.earned]));
+  const tests = items.map((item) => ({
     'test-name': testName(item),
     passed: item.verdict === 'pass',
-    score: Math.round(item.earned * factor),
+    // The format has no negative scores, so a deduction lowers only the total.
+    score: Math.max(0, Math.round(item.earned * factor)),
     'max-score': Math.round(item.points * factor),
     output: item.explanation,
   }));
@@ -152,7 +156,10 @@ export function classroom50Results(
     release: RELEASE_URL,
     review: REVIEW_URL || COMMIT_URL,
     datetime: `${new Date(gradedMs).toISOString().slice(0, 19)}Z`,
-    score: sumOf(tests, (test) => test.score),
+    score: Math.max(
+      0,
+      sumOf(items, ({ earned }) => Math.round(earned * factor)),
+    ),
     'max-score': sumOf(tests, (test) => test['max-score']),
     tests,
   };

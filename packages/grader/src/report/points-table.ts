@@ -19,7 +19,13 @@ import { colorize, verdictLabels } from './scenario-lines.js';
 const pointsWidth = 27;
 const itemWidthMin = 24;
 
-const words = { ...verdictLabels, part: 'PART', inapplicable: 'N/A' };
+const words = {
+  ...verdictLabels,
+  part: 'PART',
+  inapplicable: 'N/A',
+  unmarked: verdictLabels.unknown,
+  deduction: '',
+};
 
 type Row = GradeView['items'][number] | 'total';
 
@@ -29,7 +35,8 @@ export function pointsTable(
   page: string,
   { columns, colors }: TerminalStyle,
 ): string[] {
-  const { items, submission, rubric, score, scoreText, open, possible, notGradedForStaff } = view;
+  const { submission, rubric, score, scoreText, open, possible, notGradedForStaff } = view;
+  const items = [...view.items, ...view.deductionItems];
   const column = (title: keyof Points): Variant<Row> => {
     const sum = title === 'open' || score !== undefined ? formatPoints(view[title]) : '-';
     const cellOf = (points: number) => (points === 0 ? '' : formatPoints(points));
@@ -38,7 +45,7 @@ export function pointsTable(
   const total = open > 0 && score !== undefined ? scoreText : `of ${formatPoints(possible)} points`;
   const labelOf = (row: Row) => {
     if (row === 'total') return total;
-    return row.points === 0 ? `${row.item} (advice)` : row.item;
+    return row.pointsText === 'advice' ? `${row.item} (advice)` : row.item;
   };
   const room = Math.max(itemWidthMin, columns - pointsWidth);
   const table: Columns<Row> = {

@@ -38,6 +38,9 @@ test.for([
   ['edition: 2025\nhidden: [framming]', 2, '`framing`'],
   ['edition: 2025\npoints: { seeds-vote: 3 }', 2, 'seeds-vote'],
   ['edition: 2025\nversion: 2', 2, '1'],
+  ['edition: 2025\nmanual: []', 2, 'items, handout'],
+  ['edition: 2025\nitems: [{ id: logs, title: A, points: 1 }]', 2, 'rename'],
+  ['edition: 2025\nhandout: notes.md', 2, 'the text itself'],
   ['edition: 2025\nstages: [{ id: a, file: a.mjs, title: A, about: B, points: 1 }]', 2, 'a.mjs'],
 ] as const)('the course file %j is refused at its line', ([text, line, named]) => {
   expect(rubricOf(text)).toMatchObject({

@@ -41,7 +41,8 @@ export const kitCommand = command(program, async (values, cli) => {
     throw new UsageError(`the kit cannot be written: ${(error as Error).message}`);
   }
   const stages = course.stages.map(({ code, about, ...stage }) => stage);
-  const width = Math.max(...stages.map(({ id }) => id.length));
+  const { items = [] } = course;
+  const width = Math.max(...[...stages, ...items].map(({ id }) => id.length));
   const row = (number: unknown, id: string, points: unknown, title: string) =>
     [`${number}`.padStart(5), id.padEnd(width), `${points}`.padStart(6), printable(title)].join(
       '  ',
@@ -51,8 +52,9 @@ export const kitCommand = command(program, async (values, cli) => {
     ...stages.map((one) =>
       row(one.number, one.id, one.points, one.title + (one.isHidden ? ' (hidden)' : '')),
     ),
+    ...items.map((one) => row('', one.id, one.points, `${one.title} (marked by staff)`)),
   ]);
   cli.note([`Give your students the folder ${out}, which has the edition ${course.edition}.`]);
-  cli.printJson({ folder: out, edition: course.edition, stages });
+  cli.printJson({ folder: out, edition: course.edition, stages, items: course.items });
   return 0;
 });

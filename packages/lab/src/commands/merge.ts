@@ -7,7 +7,7 @@ import { type ClassShard, mergeClass, unfinishedLines } from '@hearsay/grader/cl
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
 import { loadWorksheet, writeMoodleGrades } from '@hearsay/grader/class/platforms/moodle-grades';
-import { closingLines, ungradedCount } from '@hearsay/grader/class/progress';
+import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
 import type { FoundShards } from '@hearsay/grader/class/shard-file';
 import { defaultCorrectionsFile, loadCorrections } from '@hearsay/grader/grade/corrections';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
@@ -75,6 +75,7 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
   try {
     const method = await methodFor(rubric);
     const rows = orThrow(await mergeClass(shards, out, method, corrections?.corrections));
+    new ClassProgress(cli.out, cli.style).printCorrected(rows);
     cli.print([
       ...unfinishedLines(shards),
       ...classRulingHint(rows, rubric.items),

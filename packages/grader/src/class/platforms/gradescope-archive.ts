@@ -79,9 +79,12 @@ await import('./lab.js');
   return [manifestFile(bin), textFile(bin.hearsay, launcher)];
 }
 
-export function courseContents({ title, edition, rng, stages }: Course): AutograderContents {
+export function courseContents({ title, edition, rng, stages, items }: Course): AutograderContents {
   const hidden = stages.flatMap(({ id, isHidden }) => (isHidden ? id : []));
-  const file = textFile(`${rubricFolder}/rubric.yaml`, stringify({ title, edition, rng, hidden }));
+  const file = textFile(
+    `${rubricFolder}/rubric.yaml`,
+    stringify({ title, edition, rng, hidden, items }),
+  );
   return {
     files: [file, ...stageFiles(stages)],
     packages: ['python3', 'build-essential', 'default-jdk'],

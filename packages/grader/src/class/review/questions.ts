@@ -27,10 +27,12 @@ export interface Question {
   readonly item: GradedItem;
   /** Why staff is asked, in words that other students' questions can share. */
   readonly cause: string;
-  /** What the outcomes of the item do not say: why they are doubtful, or why there are none. */
+  /** What the outcomes of the item do not say: a doubt, why there are none, or what to mark. */
   readonly doubts: readonly string[];
   /** The folder of the student's report, if there is one. */
   readonly folder: string | undefined;
+  /** What the student has handed in, by the names that the page shows. */
+  readonly handIn: readonly { readonly name: string; readonly path: string }[];
   /** The outcomes that the question is about. */
   readonly findings: readonly Finding[];
   /** Whether a ruling for the course would decide the item. */
@@ -98,7 +100,15 @@ export async function readQuestions(
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
     const submission = submissions.find((one) => one.student === student);
     const search = found && searchOf(join(out, 'submissions', basename(found.folder)), submission);
+    const handIn = handInOf(out, submission, found?.folder);
     for (const item of grade.items.filter(({ points }) => points > 0)) {
+      const subject = { student, item, folder: found?.folder, handIn };
+      if (item.isMarkedByStaff) {
+        const about = rubric.course?.items?.find(({ id }) => id === item.id)?.about;
+        const task = { cause: `To mark: ${item.item}`, doubts: about ? [about] : [] };
+        questions.push({ ...subject, ...task, findings: [], takesRuling: false });
+        continue;
+      }
       const doubts = why
         ? [why]
         : [...item.outcomes.flatMap((one) => doubtsOf(one, reports)), ...copies];
@@ -106,21 +116,25 @@ export async function readQuestions(
       if (!cause) continue;
       const findings = findingsOf(item, reports, search);
       const takesRuling = !why && isInapplicable(item);
-      questions.push({
-        student,
-        item,
-        cause,
-        doubts,
-        folder: found?.folder,
-        findings,
-        takesRuling,
-      });
+      questions.push({ ...subject, cause, doubts, findings, takesRuling });
     }
     students.push(student);
     onProgress?.(students.length, marks.length);
     isDraft ||= found?.isDraft === true;
   }
   return success({ students, questions, isDraft });
+}
+
+/** The uploads are listed too, since a written report may lie beside the program's archive. */
+function handInOf(out: string, submission?: StudentSubmission, reportFolder = '') {
+  const { folderName = basename(reportFolder), uploads = [] } = submission ?? {};
+  const unpacked = join(out, 'submissions', folderName);
+  return [
+    ...(folderName && existsSync(unpacked) ? [{ name: 'unpacked files', path: unpacked }] : []),
+    ...uploads.flatMap(({ path, kind }) =>
+      typeof kind === 'string' ? { name: basename(path), path } : [],
+    ),
+  ];
 }
 
 /** An archive was unpacked beside the reports, but a folder was graded where it is. */

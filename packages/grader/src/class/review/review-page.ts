@@ -5,7 +5,7 @@
 
 import { basename } from 'node:path';
 import { groupBy } from '@hearsay/common/group-by';
-import { html, Markup } from '@hearsay/common/html';
+import { type Content, html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
 import { rulingHint } from '../../grade/corrections.js';
 import { stableName } from '../../grade/rubric.js';
@@ -14,6 +14,7 @@ import { verdictWords } from '../../report/grade-view.js';
 import { findingRows, pageOf } from '../../report/page-parts.js';
 import { pageName } from '../../report/write-report.js';
 import { confirmedCause, type Finding, noGradeCause, type Question } from './questions.js';
+import { handInName } from './report-files.js';
 
 /** What the page says besides the questions. */
 export interface ReviewTexts {
@@ -100,15 +101,26 @@ function questionBlock([index, question]: [number, Question], files: string): Ma
   };
   return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
  data-tone="${cause.startsWith(confirmedCause) ? 'fail' : 'unknown'}"
- data-give="Staff reviewed this item and found it met."
+ data-give="Staff reviewed this item${!item.isMarkedByStaff && ' and found it met'}."
  data-take="Staff reviewed this item and found it not met.${expected}">
 <summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
 ><small></small></h3><span>${pluralize(item.points, 'point')}</span></summary><div class="body">
 ${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}
 ${findings.map((finding) => findingBlock(finding, linkTo))}
+${handInLine(question, files)}
 <p class="soft">Item <code>${stableName(item)}</code>${folder && linkTo(pageName, 'report')}</p>
 </div></details>
 `;
+}
+
+function handInLine({ handIn, item }: Question, files: string): Content {
+  const links = handIn.map(
+    ({ name, path }) => html` · <a href="${files}${encodeURIComponent(handInName(path))}"
+ target="_blank" rel="noreferrer">${name}</a>`,
+  );
+  if (links.length > 0) return html`<p class="soft">Hand-in${links}</p>`;
+  const fix = 'give the folder of the submissions to `lab review`';
+  return item.isMarkedByStaff && html`<p class="soft">The hand-in was not found: ${fix}.</p>`;
 }
 
 function findingBlock(finding: Finding, linkTo: (path: string, text: string) => Markup): Markup {

@@ -40,7 +40,6 @@ export async function serveReview(
   const path = `/?token=${newToken()}`;
   // The address of a report must not give the right to change corrections.
   const files = `/reports/${newToken()}/`;
-  const folders = questions.flatMap(({ folder }) => folder ?? []);
   const page = reviewPage(questions, texts, { script, policy, files });
   const server = await listen(
     policy,
@@ -50,7 +49,7 @@ export async function serveReview(
         send(response, status, 'text/plain', `${text}\n`);
       const { method, headers, url = '' } = request;
       if (method === 'GET' && isSecret(url.slice(0, files.length), files))
-        return sendReportFile(response, folders, url.slice(files.length));
+        return sendReportFile(response, questions, url.slice(files.length));
       if (!isSecret(url, path))
         return refuse(403, 'Open the whole address that `lab review` has printed.');
       if (method === 'GET') return send(response, 200, 'text/html', page);

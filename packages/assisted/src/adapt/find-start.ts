@@ -86,13 +86,11 @@ async function findWith(build: string | undefined, search: Search) {
   const all = new Map([...readProject(made.value), ...[...files].filter(([, text]) => text)]);
   const config = surroundings.guessSeedList(all);
   const executables = [...all.keys()].filter((file) => {
-    const [now, before] = [made.value, submission].map((at) =>
-      statSync(join(at, file), { throwIfNoEntry: false }),
-    );
+    const now = statSync(join(made.value, file), { throwIfNoEntry: false });
     const isProgram = all.get(file) === '' && !/\.(?!bin|out|exe)\w+$|CMakeFiles/.test(file);
     const canRun = !system.hasFileModes || ((now?.mode ?? 0) & 0o100) !== 0;
     // A program that came compiled may not be that of the sources.
-    return isProgram && canRun && now?.size !== before?.size;
+    return isProgram && canRun && build !== undefined;
   });
   const built = { executables, homes: surroundings.homesOf(all, config) };
   const folders = surroundings.missingFolders(all).map(quoted);

@@ -9,11 +9,12 @@ import { availableParallelism } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Address } from '@hearsay/common/address';
 import { type Result, success } from '@hearsay/common/result';
-import { machineFaultIn, memoryKills } from '@hearsay/grader/program/sandbox/machine-fault';
 import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
-import { runOneShotCommand } from '@hearsay/grader/program/sandbox/sandboxed-program';
 import { SetupError, setupFailure, trySetup } from '@hearsay/grader/program/setup-error';
-import { copySubmission, isInside } from '@hearsay/grader/program/submission/submission-files';
+import { copyProblem } from '@hearsay/grader/program/submission/file-list';
+import { missedProducts, readSource } from '@hearsay/grader/program/submission/source';
+import { prepareBuild, runBuild } from '@hearsay/grader/program/submission/source-build';
+import { isInside } from '@hearsay/grader/program/submission/submission-files';
 import type { Adapter } from '../adapters/adapter.js';
 import {
   commandWords,
@@ -78,19 +79,20 @@ export class ProgramBuilds {
     values: PlaceholderValues,
     folder: string,
   ): Promise<string> {
-    const { signal, limits } = this;
-    const copied = await copySubmission(this.submission, folder);
-    if (!copied.ok) throw copied.error;
+    const { signal, limits, supervisor } = this;
+    const place = { folder, limits, supervisor, signal };
+    const command = commandWords(this.command, { submission: folder, folder }, '`build`');
+    const refuse = (error: Error): never => {
+      throw new SetupError(copyProblem(error));
+    };
+    const source = await readSource(this.submission, this.runFolder).catch(refuse);
+    await prepareBuild(source, command, place).catch(refuse);
     await replaceAll(replace, values, folder);
     if (signal.aborted) throw new SetupError('the build was cancelled: the lab was interrupted');
-    const command = commandWords(this.command, { submission: folder, folder }, '`build`');
-    const buildCommand = { command, folder, limits, output: `${folder}.output.txt` };
-    const killsBefore = memoryKills();
-    const problem = await runOneShotCommand(buildCommand, this.supervisor, signal);
+    const problem = await runBuild(source, command, place);
     if (problem === undefined) return folder;
-    const fault = memoryKills() > killsBefore ? 'the memory was full' : machineFaultIn(problem);
-    if (fault !== undefined) throw new Error(`the build ended because ${fault}\n${problem}`);
-    throw new SetupError(`the build failed: ${this.command}\n${problem}`);
+    const lines = [problem, ...missedProducts(source, problem.split('\n'))];
+    throw new SetupError(`the build failed: ${this.command}\n${lines.join('\n')}`);
   }
 }
 

@@ -12,7 +12,9 @@ import { matchingFiles } from '@hearsay/grader/program/sandbox/log-follower';
 import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { runOneShotCommand } from '@hearsay/grader/program/sandbox/sandboxed-program';
 import { SetupError, trySetup } from '@hearsay/grader/program/setup-error';
-import { copySubmission, isInside } from '@hearsay/grader/program/submission/submission-files';
+import { copyProblem } from '@hearsay/grader/program/submission/file-list';
+import { isInside } from '@hearsay/grader/program/submission/submission-files';
+import { makeCopy, planCopy } from '@hearsay/grader/program/submission/working-copy';
 import { unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import {
@@ -172,8 +174,11 @@ export async function createNodeFolder(options: NodeFolderOptions): Promise<Fold
   const places = { 'config-file': configFile, shared: join(folder, 'shared') };
   const located = { ...values, submission, folder, ...places };
   if (adapter.copy) {
-    const copied = await copySubmission(submission, folder);
-    if (!copied.ok) throw new SetupError(copied.error.fix, submission);
+    try {
+      await makeCopy(await planCopy(submission, folder), folder);
+    } catch (error) {
+      throw new SetupError(copyProblem(error as Error), submission);
+    }
     await replaceAll(adapter.replace, located, folder);
     await clearOldLogs(adapter, located);
   } else if (adapter.replace.length > 0) {

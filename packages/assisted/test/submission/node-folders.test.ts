@@ -12,7 +12,7 @@ import {
 import { dirname, join } from 'node:path';
 import { success } from '@hearsay/common/result';
 import { setupFailure } from '@hearsay/grader/program/setup-error';
-import { copiedBytesMax } from '@hearsay/grader/program/submission/submission-files';
+import { copiedBytesMax } from '@hearsay/grader/program/submission/size-limit';
 import { beforeEach, expect, test } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { type Adapter, adapterSchema } from '../../src/adapters/adapter.js';

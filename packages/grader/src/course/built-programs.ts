@@ -1,121 +1,155 @@
 /**
- * Builds a student's seed and peer, each in a copy of the folder and only when a stage needs it. A
- * peer that does not compile therefore costs no stage of the seed.
+ * Builds a student's seed and peer from their source, and only when a stage needs them. A peer that
+ * does not compile therefore costs no stage of the seed, unless one command builds both.
  */
 
 import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { system } from '@hearsay/runtime/system/system';
-import { resolveInterpreter } from '../program/sandbox/environment.js';
 import { limitsSchema } from '../program/sandbox/limits.js';
-import { machineFaultIn, memoryKills } from '../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
-import { runOneShotCommand } from '../program/sandbox/sandboxed-program.js';
-import { filesIn } from '../program/submission/program-folder.js';
+import { copyProblem, linkFolder } from '../program/submission/file-list.js';
 import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
-import { copySubmission } from '../program/submission/submission-files.js';
+import {
+  compiledCodeWarnings,
+  missedProducts,
+  readSource,
+  type Source,
+} from '../program/submission/source.js';
+import { prepareBuild, runBuild } from '../program/submission/source-build.js';
+import { isLibraryFolder } from '../program/submission/submission-files.js';
+import {
+  type CopyPlan,
+  makeCopy,
+  planCopy,
+  withLargeFoldersLinked,
+} from '../program/submission/working-copy.js';
+import { separateBuild } from './compiling-runs.js';
+import { KeptBuilds } from './kept-builds.js';
 import { type ProgramFile, programFileName } from './program-file.js';
+import { expanded, resolveCommand, StartFailure } from './start-command.js';
 
 export const courseLimits = limitsSchema.parse({});
+/** Compilers and package managers need much more than a node. */
+const buildLimits = limitsSchema.parse({ memory: 4_096, disk: 4_096, processes: 256 });
+/** Such a build would change the student's own libraries through a link. */
+const installingPattern = /\b(install|ci|npm i|yarn|sync|-m venv|virtualenv)\b/;
+
+type Command = readonly string[];
 
 export interface BuiltProgram {
   readonly folder: string;
-  readonly command: readonly string[];
+  readonly command: Command;
+  readonly source: Source;
 }
 
-/** The student's program cannot be built. Any other error is a fault of the machine. */
-export class BuildFailure extends Error {
-  constructor(
-    message: string,
-    readonly printed: readonly string[] = [],
-  ) {
-    super(message);
-  }
+export interface BuildOptions {
+  readonly submission: string;
+  /** Whether a student tests it. Only then are builds kept, and libraries used where they are. */
+  readonly isOwnFolder?: boolean;
+  readonly supervisor: ProcessSupervisor;
+  readonly signal: AbortSignal;
 }
 
 export class BuiltPrograms {
   readonly sources: ProjectFiles;
-  private readonly builds = new Map<NodeRole, Promise<BuiltProgram>>();
+  /** The key is the list of commands, so that the seed and the peer can share a build. */
+  private readonly builds = new Map<string, Promise<CopyPlan>>();
+  private readonly kept: KeptBuilds | undefined;
+  private source: Promise<Source> | undefined;
+  readonly warnings = new Set<string>();
 
   constructor(
-    private readonly submission: string,
     private readonly file: ProgramFile,
     private readonly workFolder: string,
-    private readonly supervisor: ProcessSupervisor,
-    private readonly signal: AbortSignal,
+    private readonly options: BuildOptions,
   ) {
-    this.sources = readProject(submission);
+    this.sources = readProject(options.submission);
+    this.kept = options.isOwnFolder ? KeptBuilds.open() : undefined;
+    this.linkOuterModules(workFolder);
   }
 
   /** A new copy of the built program, so that no stage sees the files of another. */
   async copy(role: NodeRole, name: string): Promise<BuiltProgram> {
-    const building = this.builds.get(role) ?? this.build(role);
-    this.builds.set(role, building);
-    const { folder, command } = await building;
-    return { folder: await this.copyOf(folder, `${name}-${role}`), command };
+    const { build, run } = this.file[role] ?? {};
+    if (run === undefined)
+      throw new StartFailure(`${programFileName} has no \`${role}\``, 'Add its commands.');
+    const split = separateBuild(run);
+    const commands = [build, split?.build].filter((one) => one !== undefined);
+    const folder = join(this.workFolder, `${name}-${role}`);
+    try {
+      const { seed, peer } = this.file;
+      const runWords = [...seed.run, ...(peer?.run ?? [])].flatMap((word) => word.split(' '));
+      this.source ??= readSource(this.options.submission, this.workFolder, runWords);
+      const source = await this.source;
+      const key = JSON.stringify(commands);
+      const building = this.builds.get(key) ?? this.build(source, commands, role);
+      this.builds.set(key, building);
+      const plan = await building;
+      const command = await this.resolve(split?.runIn(plan.from) ?? run, plan.from, source);
+      await makeCopy(plan, folder);
+      return { folder, command, source };
+    } catch (error) {
+      throw new Error(`the folder cannot be copied: ${copyProblem(error as Error)}`);
+    }
   }
 
-  private async build(role: NodeRole): Promise<BuiltProgram> {
-    const { build, run } = this.file[role] ?? {};
-    if (run === undefined) throw new BuildFailure(`${programFileName} has no \`${role}\``);
-    const folder = await this.copyOf(this.submission, role);
-    if (build !== undefined) {
+  /** Waits for the builds, which end soon after the signal has aborted. */
+  async close(): Promise<void> {
+    await Promise.allSettled(this.builds.values());
+    this.kept?.close();
+  }
+
+  private async build(source: Source, commands: Command[], role: NodeRole): Promise<CopyPlan> {
+    let folder = join(this.workFolder, role);
+    if (this.kept === undefined || commands.length === 0) {
+      await this.buildIn(folder, source, commands);
+    } else {
+      const slot = await this.kept.slotFor(source, JSON.stringify(commands), (empty) => {
+        this.linkOuterModules(empty);
+        return this.buildIn(join(empty, 'program'), source, commands);
+      });
+      folder = join(slot, 'program');
+    }
+    for (const warning of compiledCodeWarnings(source, folder)) this.warnings.add(warning);
+    return withLargeFoldersLinked(await planCopy(folder, this.workFolder));
+  }
+
+  private async buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {
+    const { supervisor, signal, isOwnFolder = false } = this.options;
+    const place = { folder, limits: buildLimits, supervisor, signal };
+    const mayLink = isOwnFolder && !installingPattern.test(commands.flat().join(' '));
+    await prepareBuild(source, commands[0] ?? [], place, mayLink);
+    for (const build of commands) {
       // The same file then builds on the student's Windows and on the Linux of staff.
       const libraries = /^(gcc|g\+\+|clang)/.test(build[0] ?? '') ? system.socketLibraries : [];
-      const command = [
-        ...(await this.resolve(
-          build.flatMap((word) => expanded(word, folder)),
-          folder,
-        )),
-        ...libraries,
-      ];
-      const killsBefore = memoryKills();
-      const options = { command, folder, limits: courseLimits, output: `${folder}.output.txt` };
-      const printed = await runOneShotCommand(options, this.supervisor, this.signal);
-      this.signal.throwIfAborted();
-      if (printed !== undefined) {
-        const fault = memoryKills() > killsBefore ? 'the memory was full' : machineFaultIn(printed);
-        if (fault !== undefined) throw new Error(`the build ended because ${fault}`);
-        throw new BuildFailure(`the build failed: ${build.join(' ')}`, printed.split('\n'));
-      }
+      const words = [...build.flatMap((word) => expanded(word, folder)), ...libraries];
+      const printed = await runBuild(source, await this.resolve(words, folder, source), place);
+      signal.throwIfAborted();
+      if (printed === undefined) continue;
+      const lines = printed.split('\n');
+      const problem = [`the build failed: ${build.join(' ')}`, ...missedProducts(source, lines)];
+      throw new StartFailure(problem.join('; '), 'Correct the first error.', lines);
     }
-    return { folder, command: await this.resolve(run, folder) };
   }
 
-  private async copyOf(source: string, name: string): Promise<string> {
-    const folder = join(this.workFolder, name);
-    const copied = await copySubmission(source, folder);
-    if (!copied.ok) throw new Error(`the folder cannot be copied: ${copied.error.fix}`);
-    return folder;
+  /** A student may also name a command among the libraries of a parent folder. */
+  private resolve([word = '', ...rest]: Command, folder: string, source: Source) {
+    const outer = resolve(source.root, word);
+    const isOuter = word.startsWith('..') && isLibraryFolder(dirname(dirname(outer)));
+    const program = isOuter && this.options.isOwnFolder ? outer : word;
+    return resolveCommand([program, ...rest], folder, source);
   }
 
-  /** A compiler or an interpreter that this machine lacks is not the student's fault. */
-  private async resolve(
-    [word = '', ...rest]: readonly string[],
-    folder: string,
-  ): Promise<string[]> {
-    const name = /^py(thon)?$/.test(word) && !isInstalled(word) ? 'python3' : word;
-    const program = await resolveInterpreter(name, this.submission);
-    if (/[/\\]/.test(program) || isInstalled(program)) return [program, ...rest];
-    if (filesIn(folder).includes(word)) return [`./${word}`, ...rest];
-    throw new Error(`this machine has no \`${word}\`: install it, or correct ${programFileName}`);
+  /** Node also searches parent folders, so the copies in `parent` get the nearest modules. */
+  private linkOuterModules(parent: string): void {
+    if (!this.options.isOwnFolder) return;
+    for (let at = this.options.submission; at !== dirname(at); at = dirname(at)) {
+      const modules = join(dirname(at), 'node_modules');
+      if (!existsSync(modules)) continue;
+      linkFolder(modules, join(parent, 'node_modules'));
+      return;
+    }
   }
-}
-
-/** The files that a word such as `src/*.java` stands for, or else the word itself. */
-function expanded(word: string, folder: string): string[] {
-  const [, path = '', start = '', end] = /^([^*]*\/)?([^*/]*)\*([^*/]*)$/.exec(word) ?? [];
-  if (end === undefined) return [word];
-  const names = filesIn(join(folder, path)).filter(
-    (one) => one.startsWith(start) && one.endsWith(end),
-  );
-  return names.length > 0 ? names.map((name) => path + name) : [word];
-}
-
-function isInstalled(program: string): boolean {
-  const folders = (process.env.PATH ?? '').split(delimiter);
-  return folders.some((folder) =>
-    ['', '.exe'].some((end) => existsSync(join(folder, program + end))),
-  );
 }

@@ -6,7 +6,9 @@ import { basename, join, resolve } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
-import { filesBelow } from '../program/submission/program-folder.js';
+import { hasProductName, isProductFolder } from '../program/submission/build-products.js';
+import { filesBelow, subfoldersOf } from '../program/submission/program-folder.js';
+import { isBulky } from '../program/submission/size-limit.js';
 import { removeFolder, testReportFolder } from '../program/submission/submission-files.js';
 import { writeNetworkPage } from '../report/network-page.js';
 import type { ScenarioReport } from '../run/outcome.js';
@@ -24,7 +26,7 @@ export async function testFolder(
   let folder: string | undefined;
   try {
     folder = await mkdtemp(join(tmpdir(), 'hearsay-report-'));
-    const reports = await runStages({ ...run, folder, supervisor });
+    const reports = await runStages({ ...run, folder, supervisor, isOwnFolder: true });
     if (run.signal.aborted) return success(reports);
     writeNetworkPage({ submission: basename(resolve(run.submission)), reports }, folder);
     const kept = join(run.submission, testReportFolder);
@@ -48,10 +50,13 @@ const unwatchedPattern =
   /(^|\/)(\.|__pycache__\/)|(~|(?<!CMakeLists)\.txt|\.(log|out|\w*json\w*))$/;
 /** Polling also works on network drives and across WSL, where change events do not. */
 const pollMs = 150;
+/** A folder such as `build` or `vendor` with more files than this was not written by hand. */
+const watchedFilesMax = 500;
 
 /** A text that changes whenever a source file does. */
-function folderState(folder: string): string {
-  return filesBelow(folder)
+function folderState(folder: string, crowded: readonly string[]): string {
+  return filesBelow(folder, (one) => crowded.includes(one) || isProductFolder(one))
+    .filter((path) => !hasProductName(path))
     .filter((path) => !path.startsWith(`${testReportFolder}/`) && !unwatchedPattern.test(path))
     .map((path) => `${path} ${attempt(() => statSync(join(folder, path)).mtimeMs)}`)
     .join('\n');
@@ -59,6 +64,9 @@ function folderState(folder: string): string {
 
 /** Resolves when a source file has changed, or the signal has aborted. */
 export async function nextSave(folder: string, signal: AbortSignal): Promise<void> {
-  const state = folderState(folder);
-  while (!signal.aborted && folderState(folder) === state) await elapsed(pollMs);
+  const crowded = subfoldersOf(folder).filter(
+    (one) => isBulky(`${basename(one)}/`) && filesBelow(one).length > watchedFilesMax,
+  );
+  const state = folderState(folder, crowded);
+  while (!signal.aborted && folderState(folder, crowded) === state) await elapsed(pollMs);
 }

@@ -14,30 +14,30 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { system } from '@hearsay/runtime/system/system';
 import type { Edition, Stage } from '../grade/course-file.js';
 import { namespaceWarnings } from '../program/sandbox/namespace.js';
-import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { hasProcessTable } from '../program/sandbox/process-table.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { formatProblem } from '../yaml/problem.js';
-import { BuildFailure, type BuiltProgram, BuiltPrograms } from './built-programs.js';
+import { type BuildOptions, type BuiltProgram, BuiltPrograms } from './built-programs.js';
 import { hearsayWarnings } from './copies.js';
 import { loadProgramFile } from './program-file.js';
+import { SilentStarts } from './silent-starts.js';
+import { StartFailure } from './start-command.js';
 import { Tester } from './tester/tester.js';
 import { type Entry, excerpt, StageFailure, summary } from './tester/transcript.js';
 
-export interface StagesRun {
-  readonly submission: string;
+export interface StagesRun extends BuildOptions {
   readonly edition: Edition;
   readonly stages: readonly Stage[];
   /** Each stage gets a subfolder for the logs. */
   readonly folder: string;
   readonly rng: number;
   readonly stopsAtFailure?: boolean;
-  readonly supervisor: ProcessSupervisor;
-  readonly signal: AbortSignal;
   /** It is called in the order of the stages. */
   readonly onFinish: (report: ScenarioReport) => void;
 }
+
+type Playing = StagesRun & { readonly starts: SilentStarts };
 
 /** A stage mostly waits, so several run at once if the clock can see how they delay each other. */
 const laneCount = hasProcessTable ? 3 : 1;
@@ -49,7 +49,7 @@ const stageMinutesMax = 10;
 
 /** Returns the reports of the stages that have finished. Throws if the tester cannot run. */
 export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
-  const { stages, supervisor } = run;
+  const { stages } = run;
   const submission = await realpath(run.submission);
   const file = loadProgramFile(submission);
   if (!file.ok) throw new Error(file.error.map(formatProblem).join('\n'));
@@ -57,13 +57,14 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
   const signal = AbortSignal.any([run.signal, ending.signal]);
   setMaxListeners(0, signal);
   const workFolder = await realpath(await mkdtemp(join(tmpdir(), 'hearsay-course-')));
-  const programs = new BuiltPrograms(submission, file.value, workFolder, supervisor, signal);
+  const programs = new BuiltPrograms(file.value, workFolder, { ...run, submission, signal });
+  const starts = new SilentStarts(signal);
   const waiting = [...stages];
   const started = new Map<Stage, Promise<ScenarioReport>>();
   const start = (index = 0): void => {
     const [stage] = signal.aborted ? [] : waiting.splice(index, 1);
     if (stage === undefined) return;
-    const report = runStage(stage, { ...run, signal }, programs);
+    const report = runStage(stage, { ...run, signal, starts }, programs);
     started.set(stage, report);
     // The loop below throws the error.
     report.then(
@@ -89,6 +90,7 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
   } finally {
     ending.abort();
     await Promise.allSettled(started.values());
+    await programs.close();
     await removeFolder(workFolder);
   }
   return reports;
@@ -100,17 +102,17 @@ export function hasPassed({ outcomes }: ScenarioReport): boolean {
 
 async function runStage(
   stage: Stage,
-  run: StagesRun,
+  run: Playing,
   programs: BuiltPrograms,
 ): Promise<ScenarioReport> {
   const { id, number, title, about, points, isHidden } = stage;
   const beganWallMs = Date.now();
   const folder = join(run.folder, id);
-  let { tester, finding } = await playStage(stage, run, programs, 0);
+  let { tester, finding, mayBeDelay } = await playStage(stage, run, programs, 0);
   // A reply that the machine has delayed is a real miss, which the program must count.
-  if (finding !== undefined && tester.clock.delayMs > tester.shortestMs / 2) {
-    ({ tester, finding } = await playStage(stage, run, programs, repetitionSlackMs));
-    if (finding !== undefined && tester.clock.lagMs > tester.shortestMs)
+  if (mayBeDelay && tester.clock.delayMs > tester.shortestMs / 2) {
+    ({ tester, finding, mayBeDelay } = await playStage(stage, run, programs, repetitionSlackMs));
+    if (mayBeDelay && tester.clock.lagMs > tester.shortestMs)
       throw new Error(
         `the machine was too busy for stage ${number}: end other programs, and try again`,
       );
@@ -138,7 +140,7 @@ async function runStage(
       programs.sources,
       tester.programs.flatMap(({ screen }) => screen),
       tester.entries,
-    ).concat(namespaceWarnings()),
+    ).concat(namespaceWarnings(), ...programs.warnings),
     events: [...tester.events],
     factsLeftOut: 0,
     rng: run.rng,
@@ -150,13 +152,14 @@ async function runStage(
   };
 }
 
-async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, slackMs: number) {
+async function playStage(stage: Stage, run: Playing, programs: BuiltPrograms, slackMs: number) {
   const play = await loadStage(stage);
   const logsFolder = join(run.folder, stage.id);
   await removeFolder(logsFolder);
   await mkdir(logsFolder, { recursive: true });
   const copies: Partial<Record<NodeRole, BuiltProgram>> = {};
   const programOf = async (role: NodeRole) => {
+    run.starts.check(role);
     copies[role] ??= await programs.copy(role, `${stage.id}-${slackMs}`);
     return copies[role];
   };
@@ -171,10 +174,12 @@ async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, 
   } catch (error) {
     failure = error ?? 'it threw no error object';
   }
+  failure = await run.starts.explain(failure, tester);
   const entries = await tester.close();
   for (const { folder } of Object.values(copies)) await removeFolder(folder);
   return {
     tester,
+    mayBeDelay: failure instanceof StageFailure,
     finding: failure === undefined ? undefined : findingOf(failure, entries, stage),
   };
 }
@@ -204,9 +209,9 @@ function findingOf(failure: unknown, entries: readonly Entry[], { id }: Stage): 
     const { rule, hint } = failure.demand;
     return { saw: summary(entries, failure), rule, hint, conversation: excerpt(entries, failure) };
   }
-  if (failure instanceof BuildFailure) {
+  if (failure instanceof StartFailure) {
     const conversation = [...failure.printed, `← ${failure.message}`].map(escapeControlCharacters);
-    return { saw: failure.message, hint: 'Correct the first error.', conversation };
+    return { saw: failure.message, hint: failure.hint, conversation };
   }
   throw new Error(`the stage \`${id}\` cannot run: ${(failure as Error).message ?? failure}`);
 }

@@ -143,3 +143,8 @@ test.each([
   const { result } = await unpacked(bytes);
   expect(result).toMatchObject({ ok: false, error: expect.stringMatching(/^it (is|cannot)/) });
 });
+
+test('installed libraries do not count towards the limits of the source', async () => {
+  const links = names.map(({ path }) => ({ path: `node_modules/${path}a`, mode: link }));
+  expect((await zipped(...links, { path: 'seed.py', text: 'x' })).files).toEqual(['seed.py']);
+});

@@ -24,6 +24,7 @@ const exceptions: Readonly<Record<string, string>> = {
     "reads the self-test's own files",
   'assisted/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",
   'assisted/src/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
+  'grader/src/program/submission/node-modules.ts commandsOf': 'skips a package after any error',
   'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
   'lab/src/commands/gradescope.ts parsePackages': oneValue,
   'lab/src/commands/grading.ts parseShipped': oneValue,

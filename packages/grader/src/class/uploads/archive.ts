@@ -13,11 +13,8 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { readUpTo } from '@hearsay/runtime/files/text-file';
 import { Unpack } from 'tar';
 import { type Entry, getFileNameLowLevel, openPromise } from 'yauzl';
-import {
-  copiedBytesMax,
-  isInside,
-  isSystemName,
-} from '../../program/submission/submission-files.js';
+import { SizeLimit } from '../../program/submission/size-limit.js';
+import { isInside, isSystemName } from '../../program/submission/submission-files.js';
 
 /**
  * The names of archives that can be unpacked. Canvas calls the second upload of `p2p.tar.gz`
@@ -40,10 +37,6 @@ const gzipSignature = '\u001f\u008b';
  */
 const zipSignatures = ['PK\u0003\u0004', 'PK\u0005\u0006'];
 
-/**
- * Files and folders of an archive; one that includes its installed libraries has some thousands.
- */
-const entriesMax = 20_000;
 /** Bytes of metadata headers in a tar archive; a long name takes some hundred. */
 const metaBytesMax = 65_536;
 /** The file type bits of a mode, and the type of a symbolic link (POSIX). */
@@ -82,7 +75,7 @@ export async function extractArchive(
 /** Decides which entries are extracted. Throws if the whole archive must be refused. */
 class ExtractionGuard {
   entries = 0;
-  private bytes = 0;
+  private readonly limit = new SizeLimit();
 
   constructor(readonly folder: string) {}
 
@@ -95,14 +88,10 @@ class ExtractionGuard {
     // The tar library would throw where no caller can catch it.
     if (path.includes('\0')) throw new Error('it is damaged: a file name has a zero byte');
     this.entries += 1;
-    if (this.entries > entriesMax) throw new Error(`it holds more than ${entriesMax} files`);
     const isLeftOut = isLink || path.split('/').some(isSystemName);
-    if (isLeftOut) return undefined;
-    this.bytes += bytes;
-    if (this.bytes > copiedBytesMax) {
-      throw new Error(`it holds more than ${copiedBytesMax / 1_048_576} MiB`);
-    }
-    return target;
+    const exceeded = this.limit.add(path, isLeftOut ? 0 : bytes);
+    if (exceeded !== undefined) throw new Error(`it holds more than ${exceeded}`);
+    return isLeftOut ? undefined : target;
   }
 }
 

@@ -7,7 +7,8 @@ import { type Dirent, existsSync, readFileSync, statSync } from 'node:fs';
 import { cp, mkdir, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { copySubmission, isSystemName } from '../../program/submission/submission-files.js';
+import { copyFiles, listFiles } from '../../program/submission/file-list.js';
+import { isNeverCopied, isSystemName } from '../../program/submission/submission-files.js';
 import { archivePattern, extractArchive } from './archive.js';
 import { mayBeProgram, originalName, type Upload } from './find-submissions.js';
 
@@ -49,8 +50,8 @@ async function mergeUploads(
     const target = join(folder, names[index] as string);
     if (kind === 'file') await copyUnlessDifferent(path, target);
     if (kind === 'folder') {
-      const copied = await copySubmission(path, target);
-      if (!copied.ok) return failure(copied.error.fix);
+      const entries = await listFiles(path, (one) => !isNeverCopied(join(path, one.path), target));
+      await copyFiles(path, target, entries);
     }
     // The seed may be in one archive and the peer in another, and both need their common files.
     if (kind === 'archive') {

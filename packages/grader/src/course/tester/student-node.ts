@@ -1,6 +1,7 @@
 /** One running seed or peer of a student, with its output and its log file. */
 
 import { lstatSync, writeFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
@@ -12,6 +13,7 @@ import { programEnvironment } from '../../program/sandbox/environment.js';
 import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
 import { SandboxedProgram } from '../../program/sandbox/sandboxed-program.js';
 import { readProject } from '../../program/submission/project-text.js';
+import { missedProducts, type Source } from '../../program/submission/source.js';
 import { ErrorReader } from '../../run/error-reader.js';
 import { type BuiltProgram, courseLimits } from '../built-programs.js';
 import { ip } from './messages.js';
@@ -32,9 +34,11 @@ export interface NodeStart {
 }
 
 const logBytesMax = 1_048_576;
+const crashSignals = ['SIGSEGV', 'SIGBUS', 'SIGABRT', 'SIGFPE', 'SIGILL', 'SIGPIPE'] as const;
 
 export class StudentNode {
   readonly name: string;
+  readonly role: NodeRole;
   readonly port: number;
   readonly address: string;
   readonly logName: string;
@@ -44,16 +48,19 @@ export class StudentNode {
   readonly process: SandboxedProgram;
   private readonly errors: ErrorReader;
   private readonly logPath: string;
+  private readonly source: Source;
 
   /** @param logsFolder receives its output, and a copy of its log file. */
   constructor(
     { name, role, port, seeds, flags }: NodeStart,
-    { folder, command }: BuiltProgram,
+    { folder, command, source }: BuiltProgram,
     private readonly logsFolder: string,
     supervisor: ProcessSupervisor,
     onEvent: (event: LabEvent) => void,
   ) {
     this.name = name;
+    this.role = role;
+    this.source = source;
     this.port = port;
     this.address = `${ip}:${port}`;
     this.logName = `${role}log_${port}.txt`;
@@ -95,8 +102,14 @@ export class StudentNode {
     if (exit === undefined || this.isStopped) return undefined;
     if (exceededLimit !== undefined) return `${this.name} used ${exceededLimit}`;
     const { lastWords } = this.errors;
-    const how = exit.signal ?? `exit code ${exit.code}`;
-    return `${this.name} has ended with ${how}${lastWords ? `, after printing: ${lastWords}` : ''}`;
+    // A shell reports the signal that has ended its program as an exit code above 128.
+    const crash = crashSignals.find(
+      (one) => one === exit.signal || constants.signals[one] + 128 === exit.code,
+    );
+    const how = crash ? `a crash (${crash})` : (exit.signal ?? `exit code ${exit.code}`);
+    const printed = lastWords ? `, after printing: ${lastWords}` : '';
+    const remarks = missedProducts(this.source, this.screen);
+    return [`${this.name} has ended with ${how}${printed}`, ...remarks].join('; ');
   }
 
   /** Whether a connection to its port has been made, if the system lists its sockets. */

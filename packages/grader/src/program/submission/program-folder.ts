@@ -3,7 +3,7 @@ import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { withSlashes } from '@hearsay/runtime/system/files';
-import { contentHash, isSystemName, libraryFolderNames } from './submission-files.js';
+import { contentHash, isLibraryFolder, isSystemName } from './submission-files.js';
 
 /**
  * Deeper levels may hold other programs, such as the reference solution in a copy of this project,
@@ -68,7 +68,7 @@ export async function findFolderWith(
 /** The paths of the folders in a folder, without installed libraries. */
 export function subfoldersOf(folder: string): string[] {
   return entriesOf(folder)
-    .filter((entry) => entry.isDirectory() && !libraryFolderNames.has(entry.name))
+    .filter((entry) => entry.isDirectory() && !isLibraryFolder(join(folder, entry.name)))
     .map(({ name }) => join(folder, name))
     .toSorted();
 }
@@ -85,11 +85,12 @@ export function isFile(path: string): boolean {
 }
 
 /** The paths of all files from the folder on, the topmost first. Links are left out. */
-export function filesBelow(root: string): string[] {
+export function filesBelow(root: string, isSkipped?: (folder: string) => boolean): string[] {
   const folders = [root];
   // The loop also visits the folders that it adds.
   for (const folder of folders) {
-    if (folders.length < foldersMax) folders.push(...subfoldersOf(folder));
+    if (folders.length < foldersMax)
+      folders.push(...subfoldersOf(folder).filter((one) => !isSkipped?.(one)));
   }
   return folders.flatMap((folder) =>
     filesIn(folder).map((name) => withSlashes(relative(root, join(folder, name)))),

@@ -1,39 +1,16 @@
-/**
- * Copies, hashes and removes the files of submissions. A submission is untrusted: copies are
- * bounded, and contain only files, folders, and links that stay inside.
- */
+/** Says which files belong to a submission, and hashes and removes them. */
 
 import { createHash } from 'node:crypto';
-import { constants, createReadStream } from 'node:fs';
-import {
-  chmod,
-  copyFile,
-  lstat,
-  mkdir,
-  readdir,
-  readlink,
-  rm,
-  stat,
-  symlink,
-} from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { createReadStream, existsSync } from 'node:fs';
+import { chmod, readdir, readlink, rm, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { withSlashes } from '@hearsay/runtime/system/files';
-import { SetupError, setupFailure } from '../setup-error.js';
+import { copiedBytesMax, isBulky, mebibyte } from './size-limit.js';
 
-/** The most files and folders that are copied. Submissions of courses have a few dozen. */
-const copiedEntriesMax = 10_000;
-export const copiedBytesMax = 268_435_456;
-
-/** Installed libraries are large and only read, so the copy links to them. */
-export const libraryFolderNames: ReadonlySet<string> = new Set(['node_modules', '.venv', 'venv']);
 /** Where `course test` leaves its logs in a student's folder. */
 export const testReportFolder = 'hearsay-report';
 /** Neither that nor the history of a version control system is needed to run a program. */
 const excludedNames = new Set(['.git', '.hg', '.svn', testReportFolder]);
-
-/** These errors are the fault of the machine, not of the submission. */
-const resourceErrorCodes = new Set(['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE', 'ENOMEM']);
 
 /** The folder of a run begins with its time. */
 const runFolderPattern = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-/;
@@ -47,54 +24,15 @@ export function isInside(folder: string, path: string): boolean {
   );
 }
 
-/**
- * Copies the folder `from`, whose links must be resolved, to `to`. Throws if the machine lacks
- * resources.
- */
-export async function copySubmission(from: string, to: string): Promise<Result<void, SetupError>> {
-  let entries = 0;
-  let bytes = 0;
-  const copyFolder = async (below: string): Promise<void> => {
-    await mkdir(join(to, below), { recursive: true });
-    for (const name of await readdir(join(from, below))) {
-      const path = join(below, name);
-      const [source, target] = [join(from, path), join(to, path)];
-      // The lab's own runs may lie in the submission, with the copies for other nodes.
-      const isRun = runFolderPattern.test(name) && isInside(dirname(source), to);
-      if (excludedNames.has(name) || source === to || isRun) continue;
-      const status = await lstat(source);
-      entries += 1;
-      if (entries > copiedEntriesMax) throw tooLarge(`${copiedEntriesMax} files`);
-      if (status.isSymbolicLink()) {
-        await copyLink(source, target);
-      } else if (status.isDirectory()) {
-        // On Windows, only this kind of link needs no administrator.
-        await (libraryFolderNames.has(name)
-          ? symlink(source, target, 'junction')
-          : copyFolder(path));
-      } else if (status.isFile()) {
-        bytes += status.size;
-        if (bytes > copiedBytesMax) throw tooLarge(`${copiedBytesMax / 1_048_576} MiB`);
-        // Shares disk blocks until one copy changes, where the file system supports it.
-        await copyFile(source, target, constants.COPYFILE_FICLONE);
-      }
-    }
-  };
-  const copyLink = async (source: string, target: string): Promise<void> => {
-    const linkTarget = resolve(dirname(source), await readlink(source));
-    // A link to its own folder becomes `.`.
-    const relativePath = relative(dirname(source), linkTarget) || '.';
-    if (isInside(from, linkTarget)) await symlink(relativePath, target);
-  };
-  return copyFolder('').then(success, (error: NodeJS.ErrnoException) => {
-    if (error instanceof SetupError || resourceErrorCodes.has(error.code ?? ''))
-      return setupFailure(error);
-    return failure(new SetupError(`make it readable: ${error.message}`));
-  });
+/** Whether this is a `node_modules`, or a virtual environment of Python with any name. */
+export function isLibraryFolder(folder: string): boolean {
+  return basename(folder) === 'node_modules' || existsSync(join(folder, 'pyvenv.cfg'));
 }
 
-function tooLarge(limit: string): SetupError {
-  return new SetupError(`it has more than ${limit}: remove files that the programs do not need`);
+/** Whether no program needs this path. The grader's own runs may lie in the submission. */
+export function isNeverCopied(path: string, workFolder: string): boolean {
+  const isRun = runFolderPattern.test(basename(path)) && isInside(dirname(path), workFolder);
+  return excludedNames.has(basename(path)) || path === workFolder || isRun;
 }
 
 /** Files that operating systems create; not part of a submission. */
@@ -105,7 +43,7 @@ export function isSystemName(name: string): boolean {
   return systemNames.has(name) || name.startsWith('._');
 }
 
-/** The hash includes installed libraries, which are not copied, so its limit is higher. */
+/** Beyond this limit, the large files of builds and libraries count only by their sizes. */
 const hashedBytesMax = 4 * copiedBytesMax;
 /** Programs create these when they run, so the hash leaves them out. */
 const generatedNames = new Set(['__pycache__']);
@@ -116,7 +54,7 @@ const generatedNames = new Set(['__pycache__']);
  */
 export async function contentHash(folder: string): Promise<string> {
   const hash = createHash('sha256');
-  let bytes = 0;
+  let [bytes, ownBytes] = [0, 0];
   const add = async (below: string): Promise<void> => {
     const entries = await readdir(join(folder, below), { withFileTypes: true });
     for (const entry of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
@@ -126,10 +64,13 @@ export async function contentHash(folder: string): Promise<string> {
       if (entry.isDirectory()) await add(path);
       else if (entry.isSymbolicLink()) hash.update(await readlink(join(folder, path)));
       else if (entry.isFile()) {
-        bytes += (await stat(join(folder, path))).size;
-        if (bytes > hashedBytesMax)
-          throw new Error(`it has more than ${hashedBytesMax / 1_048_576} MiB`);
-        hash.update(await fileHash(join(folder, path)));
+        const { size } = await stat(join(folder, path));
+        bytes += size;
+        const isSkipped = bytes > hashedBytesMax && isBulky(path) && size > mebibyte;
+        if (!isBulky(path)) ownBytes += size;
+        if (ownBytes > hashedBytesMax)
+          throw new Error(`it has more than ${hashedBytesMax / mebibyte} MiB`);
+        hash.update(isSkipped ? String(size) : await fileHash(join(folder, path)));
       }
     }
   };

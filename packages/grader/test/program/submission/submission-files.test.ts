@@ -3,7 +3,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { folderWith, scratchFolder } from '../../../../../test/kit/folders.js';
-import { copySubmission, removeFolder } from '../../../src/program/submission/submission-files.js';
+import { removeFolder } from '../../../src/program/submission/submission-files.js';
+import { makeCopy, planCopy } from '../../../src/program/submission/working-copy.js';
 
 const folder = scratchFolder();
 const owner = process.geteuid?.();
@@ -38,7 +39,7 @@ test('a copy into a folder of the submission leaves out the runs, but not the fi
   const run = 'src/runs/2026-02-01T09-30-00-ann';
   const submission = folderWith({ 'src/peer.py': '', [`${run}/seed-1/src/peer.py`]: '' });
   const copy = join(submission, run, 'seed-2');
-  expect(await copySubmission(submission, copy)).toMatchObject({ ok: true });
+  await makeCopy(await planCopy(submission, copy), copy);
   const copied = await readdir(copy, { recursive: true });
   expect(copied.sort()).toEqual(['src', join('src', 'peer.py'), join('src', 'runs')]);
 });

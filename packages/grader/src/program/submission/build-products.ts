@@ -1,0 +1,115 @@
+/**
+ * Recognizes what a build has made. The content and the tools' own marks decide, since file times
+ * are arbitrary after an archive, and a folder called `build` or `bin` may hold source code.
+ */
+import { existsSync, lstatSync } from 'node:fs';
+import { basename, dirname, join, posix } from 'node:path';
+import { attempt } from '@hearsay/common/result';
+import { readUpTo } from '@hearsay/runtime/files/text-file';
+import { copiedBytesMax } from './size-limit.js';
+
+/** The first bytes of a regular file, one character for each. Any other path has none. */
+export function startOf(file: string, bytesMax = 512): string {
+  const status = attempt(() => lstatSync(file));
+  return status?.isFile() ? readUpTo(file, Math.min(status.size, bytesMax)).toString('latin1') : '';
+}
+
+/** Java's classes begin like the programs of macOS for several processors. */
+const signatures = [
+  ['Linux', '\x7fELF'],
+  ['Windows', 'MZ'],
+  ['macOS', '\xcf\xfa\xed\xfe'],
+  ['macOS', '\xce\xfa\xed\xfe'],
+  ['macOS', '\xca\xfe\xba\xbe'],
+] as const;
+
+/** The system for which a file with this start was compiled; undefined for any other file. */
+export function compiledFor(start: string): string | undefined {
+  const [name] = signatures.find(([, signature]) => start.startsWith(signature)) ?? [];
+  // A text may begin with MZ too.
+  return name === 'Windows' && !start.includes('\0') ? undefined : name;
+}
+
+const toolFolderPattern = /^(__pycache__|CMakeFiles|\.gradle|\.?zig-cache|.*\.dSYM)$/;
+
+/** Whether a tool has made this folder and everything in it. */
+export function isProductFolder(folder: string): boolean {
+  const [parent, name] = [dirname(folder), basename(folder)];
+  const isBeside = (file: string) => existsSync(join(parent, file));
+  if (toolFolderPattern.test(name) || isBeside('CACHEDIR.TAG')) return true;
+  if (name === '_deps') return isBeside('CMakeCache.txt');
+  return basename(parent) === 'target' && ['../Cargo.toml', '../pom.xml'].some(isBeside);
+}
+
+const productPattern =
+  /\.(o|obj|exe|class|pyc|[gp]ch|pdb|rlib|rmeta|tsbuildinfo|ninja_(log|deps))$|CMakeCache\.txt$/;
+const libraryPattern = /\.(jar|a|lib|so[.\d]*|dylib|dll|pyd|node|wasm)$/;
+/** A compiler's list of the headers that it has read, with the paths of the student's machine. */
+const dependenciesPattern = /^[^\s:]+( \S+\.d)? ?:\s+(\\|\S+\.\w+)\s/;
+
+export function hasProductName(path: string): boolean {
+  return productPattern.test(path);
+}
+
+/** A compiled library may come from another author, so the source cannot always replace it. */
+export function isCompiledLibrary(path: string): boolean {
+  return libraryPattern.test(path);
+}
+
+/** Whether a regular file shows by itself that a build has made it. */
+export function isProductFile(file: string): boolean {
+  if (hasProductName(file)) return true;
+  if (isCompiledLibrary(file)) return false;
+  const start = startOf(file);
+  if (file.endsWith('.d') && dependenciesPattern.test(start)) return true;
+  return compiledFor(start) !== undefined;
+}
+
+/**
+ * The files that were made from the others: JavaScript from TypeScript, and the student's own jars
+ * and static libraries.
+ *
+ * @param words of the commands that start the programs.
+ */
+export function productsAmong(root: string, paths: readonly string[], words: readonly string[]) {
+  const typed = new Set(paths.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path)));
+  const outFolders = paths
+    .filter((path) => typed.size > 0 && /(^|\/)tsconfig[^/]*\.json$/.test(path))
+    .flatMap((path) => outFolderOf(root, path) ?? [])
+    .filter((folder) => ![...typed].some((path) => path.startsWith(folder)));
+  const sources = paths.filter((path) => /\.(java|kt|scala|c|cc|cpp|cxx)$/.test(path));
+  const stems = sources.map((path) => `/${path.replace(/\.\w+$/, '')}`);
+  const hasSource = (name: string) => stems.some((stem) => stem.endsWith(`/${name}`));
+  const namesIn = (path: string, pattern: RegExp) =>
+    [...startOf(join(root, path), copiedBytesMax).matchAll(pattern)].map(([, name = '']) => name);
+
+  const isOwnJar = (path: string) =>
+    words.some((word, at) => words[at - 1] === '-jar' && posix.normalize(word) === path) ||
+    // The classes of a library have a package, and none of them is the program.
+    namesIn(path, jarClassPattern).some(
+      (name) => !name.includes('/') || hasSource(name) || words.includes(name.replaceAll('/', '.')),
+    );
+  const isOwnArchive = (path: string) => {
+    const members = namesIn(path, archiveMemberPattern);
+    return 2 * members.filter(hasSource).length >= Math.max(1, members.length);
+  };
+  const isTranslated = (path: string) =>
+    typed.has(path.replace(/js$/, 'ts')) || outFolders.some((folder) => path.startsWith(folder));
+
+  return paths.filter((path) => {
+    if (path.endsWith('.jar')) return isOwnJar(path);
+    if (path.endsWith('.a')) return isOwnArchive(path);
+    return /\.[cm]?js$/.test(path) && isTranslated(path);
+  });
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they begin an entry of a zip's index.
+const jarClassPattern = /PK\x01\x02.{42}([\w/]{1,200})\.class/gs;
+const archiveMemberPattern = /\b([\w-]{1,80})(?:\.\w{1,3})?\.o[/\0 ]/g;
+
+/** The folder, with a final slash, into which this tsconfig.json lets the compiler write. */
+function outFolderOf(root: string, config: string): string | undefined {
+  const text = startOf(join(root, config), 65_536).replace(/\/\/.*/g, '');
+  const [, folder] = /"outDir"\s*:\s*"([^"]+)"/.exec(text) ?? [];
+  return folder && posix.join(posix.dirname(config), folder, '/');
+}

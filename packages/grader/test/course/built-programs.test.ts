@@ -1,0 +1,234 @@
+/** The grader runs what the source makes, with its libraries, or says why it cannot. */
+import { execFileSync } from 'node:child_process';
+import {
+  existsSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { folderWith, scratchFolder } from '../../../../test/kit/folders.js';
+import { skipFor, whyMissing } from '../../../../test/kit/missing-tools.js';
+import { type BuiltProgram, BuiltPrograms } from '../../src/course/built-programs.js';
+import { separateBuild } from '../../src/course/compiling-runs.js';
+import { loadProgramFile } from '../../src/course/program-file.js';
+import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
+import { filesOf, readSource } from '../../src/program/submission/source.js';
+import { zipOf } from '../class/zip.js';
+import { play } from './solution.js';
+
+type Files = Parameters<typeof folderWith>[0];
+const machO = Buffer.from('cffaedfe0000', 'hex');
+
+function handIn(commands: { build?: string; run: string }, files: Files = {}): string {
+  return folderWith({
+    ...files,
+    'program.yaml': JSON.stringify({ seed: commands, peer: commands }),
+  });
+}
+
+function programsOf(submission: string, isOwnFolder = false): BuiltPrograms {
+  const file = loadProgramFile(submission);
+  if (!file.ok) throw new Error(JSON.stringify(file.error));
+  const supervisor = new ProcessSupervisor();
+  const options = { submission, isOwnFolder, supervisor, signal: new AbortController().signal };
+  const programs = new BuiltPrograms(file.value, scratchFolder(), options);
+  onTestFinished(() => programs.close().then(() => supervisor.close()));
+  return programs;
+}
+
+function printedBy({ folder, command: [file = '', ...words] }: BuiltProgram): string {
+  return execFileSync(file, words, { cwd: folder, encoding: 'utf8' }).trim();
+}
+
+async function outputOf(submission: string, isOwnFolder = false): Promise<string> {
+  return printedBy(await programsOf(submission, isOwnFolder).copy('seed', 'stage'));
+}
+
+test('the source has no product of a build, whatever its folders are called', async () => {
+  const sources = {
+    'bin/Main.java': '',
+    'build/main.c': '',
+    'target/a/seed.d': 'import std.stdio : writeln;\n',
+    'MZ.txt': 'MZ are my initials.',
+    'lib/other.jar': zipOf([{ path: 'org/other/Main.class' }]),
+    'lib/libother.a': '!<arch>\nother.o/ ',
+    'rust/Cargo.toml': '',
+    'tsconfig.json': '{ "compilerOptions": { "outDir": "./dist" } }',
+    'seed.ts': '',
+    'helper.js': '',
+  };
+  const products = {
+    'bin/seed': machO,
+    'bin/Gone.class': '',
+    'build/main.o': '',
+    'build/main.d': 'main.o: main.c /Library/stdio.h\n',
+    'build/CMakeCache.txt': '',
+    'lib/own.jar': zipOf([{ path: 'bin/Main.class' }]),
+    'lib/gone.jar': zipOf([{ path: 'net/Seed.class' }]),
+    'lib/libown.a': '!<arch>\nmain.o/ ',
+    'rust/target/debug/.fingerprint/seed': '',
+    '__pycache__/seed.pyc': '',
+    'dist/gone.js': '',
+    'seed.js': '',
+  };
+  const source = await readSource(folderWith({ ...sources, ...products }), scratchFolder(), [
+    'net.Seed',
+  ]);
+  expect(filesOf(source.entries).sort()).toEqual(Object.keys(sources).sort());
+});
+
+test.for(['make', './build.sh'])(
+  '%s replaces a generated script and a stamp from the future',
+  async (build, context) => {
+    skipFor(context, whyMissing('make'));
+    const rules = [
+      'out/a: new .done | out',
+      '\tcp new $@',
+      'out:',
+      '\tmkdir out',
+      '.done:',
+      '\tcp new b; touch $@',
+      '',
+    ];
+    const old = { 'out/a': 'old', b: 'old', '.done': '' };
+    const folder = handIn(
+      { build, run: 'cat out/a b' },
+      {
+        ...old,
+        new: 'new',
+        Makefile: rules.join('\r\n'),
+        'build.sh': '\ufeff#!/bin/sh\r\nmake\r\n',
+      },
+    );
+    for (const path of Object.keys(old)) utimesSync(join(folder, path), 4e9, 4e9);
+    expect(await outputOf(folder)).toBe('newnew');
+  },
+);
+
+test('a compiled library stays, and causes a warning', async () => {
+  const programs = programsOf(handIn({ run: 'ls other.so' }, { 'other.so': machO }));
+  expect(printedBy(await programs.copy('seed', 'stage'))).toBe('other.so');
+  expect([...programs.warnings]).toEqual([expect.stringMatching(/not built .* other\.so$/)]);
+});
+
+const unique = { build: "sh -c 'node -p crypto.randomUUID\\(\\) >id'", run: 'cat id' };
+
+test('a seed and a peer with the same command share one build', async () => {
+  const programs = programsOf(handIn(unique));
+  expect(printedBy(await programs.copy('peer', 'a'))).toBe(
+    printedBy(await programs.copy('seed', 'a')),
+  );
+});
+
+test("a student's build is reused until the content changes, but never for a grade", async () => {
+  const folder = handIn(unique, { 'seed.c': 'one' });
+  const otherTerminal = programsOf(folder, true);
+  const first = printedBy(await otherTerminal.copy('seed', 'a'));
+  utimesSync(join(folder, 'seed.c'), 1, 1);
+  expect(await outputOf(folder, true)).toBe(first);
+  expect(await outputOf(folder)).not.toBe(first);
+  writeFileSync(join(folder, 'seed.c'), 'two');
+  utimesSync(join(folder, 'seed.c'), 1, 1);
+  expect(await outputOf(folder, true)).not.toBe(first);
+  expect(printedBy(await otherTerminal.copy('seed', 'b'))).toBe(first);
+});
+
+test.each([true, false])(
+  'the commands of an unzipped node_modules work (own folder: %s)',
+  async (isOwn) => {
+    const command = "#!/usr/bin/env node\nconsole.log(require('./text'))";
+    const folder = handIn(
+      { run: 'node_modules/.bin/say' },
+      {
+        'node_modules/.bin/say': command,
+        'node_modules/@a/b/package.json': '{ "bin": { "say": "cli.js" } }',
+        'node_modules/@a/b/cli.js': command,
+        'node_modules/@a/b/text.js': "module.exports = 'found'",
+      },
+    );
+    expect(await outputOf(folder, isOwn)).toBe('found');
+    expect(statSync(join(folder, 'node_modules/@a/b/cli.js')).mode & 0o111).toBe(0);
+  },
+);
+
+test("only a student's own test uses modules outside the folder", async () => {
+  const parent = folderWith({
+    'node_modules/a.js': 'module.exports = 7',
+    'mine/program.yaml': `seed:\n  run: node -p "require('a') + ''"`,
+  });
+  const folder = join(parent, 'mine');
+  expect(await outputOf(folder, true)).toBe('7');
+  symlinkSync(join(parent, 'node_modules'), join(folder, 'node_modules'));
+  const graded = await programsOf(folder).copy('seed', 'a');
+  for (const path of ['node_modules', '../node_modules'])
+    expect(existsSync(join(graded.folder, path))).toBe(false);
+});
+
+test.each(['env/Scripts/python.exe', 'python3'])(
+  '%s has the packages of an environment from Windows',
+  async (python) => {
+    const folder = handIn(
+      { run: `${python} seed.py` },
+      {
+        'seed.py': 'import pure, native; print(pure.__file__, native.__file__)',
+        'env/pyvenv.cfg': 'home = C:\\Python\r\nversion = 3.1.0\r\n',
+        'env/Lib/site-packages/pure.py': '',
+        'env/Lib/site-packages/native.py': '',
+        'env/Lib/site-packages/native-1.dist-info/WHEEL': 'Tag: cp31-cp31-win_amd64\r\n',
+        'env/Lib/site-packages/native-1.dist-info/RECORD': 'native.py,,\r\n',
+      },
+    );
+    expect(await outputOf(folder)).toMatch(/site-packages\/pure\.py .*foreign\/native\.py/);
+  },
+);
+
+test('the stages share a large build folder, but no other file', async () => {
+  const folder = handIn({ run: 'true' }, { 'build/data': '', 'state/list': '' });
+  truncateSync(join(folder, 'build/data'), 257 * 2 ** 20);
+  const programs = programsOf(folder);
+  const [a, b] = [await programs.copy('seed', 'a'), await programs.copy('seed', 'b')];
+  const shared = realpathSync(join(a.folder, 'build'));
+  expect(realpathSync(join(b.folder, 'build'))).toBe(shared);
+  expect(shared).not.toContain(folder);
+  writeFileSync(join(a.folder, 'state/list'), 'changed');
+  expect(readFileSync(join(b.folder, 'state/list'), 'utf8')).toBe('');
+});
+
+test.each([
+  [
+    'go run -tags x a.go b.go seed',
+    'go build -o ./go-run.exe -tags x a.go b.go',
+    './go-run.exe seed',
+  ],
+  [
+    'cargo run -r --bin a -- -v',
+    'cargo build --target-dir target -r --bin a',
+    'target/release/a -v',
+  ],
+  ['cargo run seed', 'cargo build --target-dir target', 'target/debug/only seed'],
+])('`%s` compiles before the stages', (line, build, run) => {
+  const split = separateBuild(line.split(' '));
+  const folder = folderWith({ 'target/debug/only': '', 'target/debug/only.d': '' });
+  expect([split?.build.join(' '), split?.runIn(folder)?.join(' ')]).toEqual([build, run]);
+});
+
+test.each<[string, string, Files]>([
+  ['there is no file ./seed', './seed', {}],
+  ['seed is a binary for macOS, and no `build` makes it', './seed', { seed: machO }],
+  ['`build` must make seed anew', 'sh -c ./seed', { seed: machO }],
+  ['it has no #! line', './seed.py', { 'seed.py': 'import sys' }],
+  ['a crash (SIGSEGV)', './seed', { seed: '#!/elsewhere/sh\r\nkill -SEGV $$\r\n' }],
+  ['it may wait for input', "sh -c 'read line'", {}],
+  ['stuck in a loop', "sh -c 'while :; do :; done'", {}],
+])('the cause "%s" is named instead of the port', async (cause, run, files) => {
+  const [report] = await play(handIn({ run }, files), ['seed-listens']);
+  expect(report?.outcomes).toMatchObject([
+    { verdict: 'fail', saw: expect.stringContaining(cause) },
+  ]);
+});

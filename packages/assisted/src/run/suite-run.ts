@@ -13,6 +13,7 @@ import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import type { Verdict } from '@hearsay/grader/run/verdict';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { laterBuildsFolder, ProgramBuilds } from '../submission/build.js';
+import { unbuiltCodeWarnings } from '../submission/compiled-code.js';
 import type { ProgramRun } from '../submission/node-folders.js';
 import { oldRuntimeWarning } from '../submission/runtime-needs.js';
 import { CapacityLimiter, hasLongIntervals, processLimitFor } from './capacity-limiter.js';
@@ -106,10 +107,18 @@ async function createJobs(
   // Read once, before anything runs: a large project keeps the lab busy for half a second.
   const files = readProject(submission);
   const known = { mayPing: mayPing(files), oldRuntime: oldRuntimeWarning(files) };
-  const isPinging = submission !== resolve(projectFolder) && runsPing(files);
+  const isForeign = submission !== resolve(projectFolder);
+  // The scenarios report a submission that cannot be read.
+  const unbuilt = isForeign
+    ? await unbuiltCodeWarnings({ adapter, submission, builds, folder }).catch(() => [])
+    : [];
+  const isPinging = isForeign && runsPing(files);
   const content = isRecorded ? await contentHash(submission) : '';
-  const kept = (report: ScenarioReport) =>
-    name === undefined ? report : { ...report, events: [] };
+  const kept = (report: ScenarioReport): ScenarioReport => ({
+    ...report,
+    ...(unbuilt.length > 0 && { warnings: [...(report.warnings ?? []), ...unbuilt] }),
+    ...(name !== undefined && { events: [] }),
+  });
   let isFirstConfirmation = true;
   return scenarios.map(({ id, scenario }): Job => {
     const nodes = scenario.network.seeds + scenario.network.peers;

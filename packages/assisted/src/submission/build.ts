@@ -91,9 +91,14 @@ export class ProgramBuilds {
     if (signal.aborted) throw new SetupError('the build was cancelled: the lab was interrupted');
     const problem = await runBuild(source, command, place);
     if (problem === undefined) return folder;
-    const lines = [problem, ...missedProducts(source, problem.split('\n'))];
+    const lines = [withLimitAdvice(problem), ...missedProducts(source, problem.split('\n'))];
     throw new SetupError(`the build failed: ${this.command}\n${lines.join('\n')}`);
   }
+}
+
+/** Adds the remedy to the output of a command that has exceeded a limit. */
+export function withLimitAdvice(printed: string): string {
+  return printed.replace(/^it used more than .*/m, '$&: raise `limits` in the adapter');
 }
 
 export function outsideFolderError(path: string): SetupError {

@@ -14,7 +14,11 @@ import { runOneShotCommand } from '@hearsay/grader/program/sandbox/sandboxed-pro
 import { SetupError, trySetup } from '@hearsay/grader/program/setup-error';
 import { copyProblem } from '@hearsay/grader/program/submission/file-list';
 import { isInside } from '@hearsay/grader/program/submission/submission-files';
-import { makeCopy, planCopy } from '@hearsay/grader/program/submission/working-copy';
+import {
+  makeCopy,
+  planCopy,
+  withLargeFoldersLinked,
+} from '@hearsay/grader/program/submission/working-copy';
 import { unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import {
@@ -23,7 +27,13 @@ import {
   type PlaceholderValues,
   usesPlaceholder,
 } from '../adapters/placeholders.js';
-import { outsideFolderError, type ProgramBuilds, replaceAll, resolvesInside } from './build.js';
+import {
+  outsideFolderError,
+  type ProgramBuilds,
+  replaceAll,
+  resolvesInside,
+  withLimitAdvice,
+} from './build.js';
 import { withSeeds } from './seed-list.js';
 
 /** A submission, and where it runs. */
@@ -136,7 +146,8 @@ export class NodeFolders {
       this.run.supervisor,
       this.abortController.signal,
     );
-    if (problem !== undefined) throw new SetupError(`\`prepare\` failed: ${problem}`);
+    if (problem !== undefined)
+      throw new SetupError(`\`prepare\` failed: ${withLimitAdvice(problem)}`);
     return located;
   }
 }
@@ -175,7 +186,8 @@ export async function createNodeFolder(options: NodeFolderOptions): Promise<Fold
   const located = { ...values, submission, folder, ...places };
   if (adapter.copy) {
     try {
-      await makeCopy(await planCopy(submission, folder), folder);
+      const plan = await planCopy(submission, folder);
+      await makeCopy(withLargeFoldersLinked(plan, writtenPlaces(adapter)), folder);
     } catch (error) {
       throw new SetupError(copyProblem(error as Error), submission);
     }
@@ -186,6 +198,15 @@ export async function createNodeFolder(options: NodeFolderOptions): Promise<Fold
   }
   await writeSeedList(adapter.config, seeds, located);
   return located;
+}
+
+/** The parts of an adapter that name the places in which the grader or a program writes. */
+function writtenPlaces(adapter: Adapter): string {
+  const ofPrograms = programConfigsOf(adapter).map(({ log, run }) => [
+    log,
+    /\bcd [^;&]+/.exec(run),
+  ]);
+  return JSON.stringify([adapter.config, adapter.replace, adapter.prepare, ofPrograms]);
 }
 
 /**

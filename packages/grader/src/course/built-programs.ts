@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { system } from '@hearsay/runtime/system/system';
 import { limitsSchema } from '../program/sandbox/limits.js';
@@ -128,7 +128,7 @@ export class BuiltPrograms {
       const printed = await runBuild(source, await this.resolve(words, folder, source), place);
       signal.throwIfAborted();
       if (printed === undefined) continue;
-      const lines = printed.split('\n');
+      const lines = printed.replaceAll(folder + sep, '').split('\n');
       const problem = [`the build failed: ${build.join(' ')}`, ...missedProducts(source, lines)];
       throw new StartFailure(problem.join('; '), 'Correct the first error.', lines);
     }

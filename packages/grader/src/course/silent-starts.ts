@@ -16,6 +16,7 @@ const loopCpuSeconds = 5;
 const loopsMax = 3;
 const pollMs = 100;
 const pollsMax = 600;
+const idleCauses = `${hasProcessTable ? '' : 'use another port, '}wait for input or be in a loop`;
 const crashHint = 'Correct what ends your program. It must run until it is killed.';
 
 export class SilentStarts {
@@ -63,11 +64,8 @@ export class SilentStarts {
         .reduce((sum, one) => sum + one, 0);
       const isBusy = seconds > formerSeconds || process.processes.some(isRunnable);
       if (!isBusy) {
-        const causes = `${hasProcessTable ? '' : 'use another port, '}wait for input or be in a loop`;
-        return new StageFailure(
-          `${name} runs, but never begins to listen: it may ${causes}`,
-          demand,
-        );
+        const saw = `${name} runs, but never begins to listen: it may ${idleCauses}`;
+        return new StageFailure(saw, demand);
       }
       if (poll > 0 && seconds >= loopCpuSeconds) {
         this.loops[role] += 1;

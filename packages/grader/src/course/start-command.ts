@@ -47,7 +47,7 @@ export async function resolveCommand(
   throw new Error(`this machine has no \`${word}\`: install it, or correct ${programFileName}`);
 }
 
-/** Python and pip come from the folder's virtual environment, however its system spells the path. */
+/** Python and pip come from the folder's virtual environment, in the spelling of any system. */
 function environmentCommand(word: string, folder: string, { libraries }: Source) {
   const [, named, name = ''] = /^(?:(.+)[/\\](?:bin|Scripts)[/\\])?([^/\\]+)$/.exec(word) ?? [];
   const isPip = /^pip[\d.]*(\.exe)?$/.test(name);

@@ -88,7 +88,7 @@ test.for(['make', './build.sh'])(
   async (build, context) => {
     skipFor(context, whyMissing('make'));
     const rules = [
-      'out/a: new .done | out',
+      'out/a.py: new .done | out',
       '\tcp new $@',
       'out:',
       '\tmkdir out',
@@ -96,9 +96,9 @@ test.for(['make', './build.sh'])(
       '\tcp new b; touch $@',
       '',
     ];
-    const old = { 'out/a': 'old', b: 'old', '.done': '' };
+    const old = { 'out/a.py': 'old', b: 'old', '.done': 'today' };
     const folder = handIn(
-      { build, run: 'cat out/a b' },
+      { build, run: 'cat out/a.py b' },
       {
         ...old,
         new: 'new',
@@ -231,4 +231,9 @@ test.each<[string, string, Files]>([
   expect(report?.outcomes).toMatchObject([
     { verdict: 'fail', saw: expect.stringContaining(cause) },
   ]);
+});
+
+test('the first error of a build is shown, even after many lines of progress', async () => {
+  const folder = handIn({ build: "sh -c 'seq 50; echo error: here; exit 1'", run: 'true' });
+  await expect(outputOf(folder)).rejects.toMatchObject({ printed: ['error: here'] });
 });

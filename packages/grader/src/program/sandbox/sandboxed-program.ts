@@ -191,8 +191,9 @@ export class PromptAnswerer {
 
 /** The time limit of a command that runs to completion. Some compilers are slow. */
 const commandTimeoutMs = 120_000;
-/** The first lines of output contain the cause of an error. */
+/** The first error names the cause. Many lines of progress may come before it. */
 const linesMax = 12;
+const errorPattern = /\berror(:|\[|\]| \w)|undefined reference|\*\*\*/i;
 
 /**
  * Runs a command to completion, such as a compiler or a key generator. It may download modules, so
@@ -210,12 +211,20 @@ export async function runOneShotCommand(
 ): Promise<string | undefined> {
   if (supervisor.runOutside !== undefined) return supervisor.runOutside(command);
   const lines: string[] = [];
+  let hasError = false;
+  const onLine = ({ text }: OutputLine): void => {
+    if (!hasError && errorPattern.test(text)) {
+      hasError = true;
+      lines.splice(0, lines.length < linesMax ? lines.length - linesMax / 2 : linesMax);
+    }
+    if (lines.length < linesMax) lines.push(text);
+  };
   const program = new SandboxedProgram(
     { ...command, answers: [], environment: programEnvironment() },
     supervisor,
     {
-      onLine: ({ text }) => lines.length < linesMax && lines.push(text),
-      onLimitExceeded: (limit) => lines.push(`it used ${limit}: raise \`limits\` in the adapter`),
+      onLine,
+      onLimitExceeded: (limit) => lines.push(`it used ${limit}`),
     },
   );
   if (program.pid === undefined) {
@@ -223,7 +232,10 @@ export async function runOneShotCommand(
     throw new Error(`no process could be started for ${command.command[0]}: ${lines.join('\n')}`);
   }
   const kill = (): void => program.kill();
-  const timer = setTimeout(kill, commandTimeoutMs);
+  const timer = setTimeout(() => {
+    lines.push(`it timed out after ${commandTimeoutMs / 1_000} seconds: it may be in a loop`);
+    kill();
+  }, commandTimeoutMs);
   signal?.addEventListener('abort', kill);
   if (signal?.aborted) kill();
   const { code } = await program.exited;

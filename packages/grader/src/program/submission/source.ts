@@ -3,7 +3,7 @@
  * build starts from a copy of the source, so that a mark never comes from an old binary.
  */
 import { existsSync, lstatSync, utimesSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, extname, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import {
   isCompiledLibrary,
@@ -13,7 +13,7 @@ import {
 } from './build-products.js';
 import { copyFiles, type Entry, inTurns, listFiles } from './file-list.js';
 import { addNodeModules } from './node-modules.js';
-import { makeRunnable } from './scripts.js';
+import { makefilePattern, makeRunnable } from './scripts.js';
 import { isLibraryFolder, isNeverCopied, isSystemName } from './submission-files.js';
 import { addEnvironment } from './virtual-environment.js';
 
@@ -27,7 +27,7 @@ export interface Source {
   readonly products: readonly string[];
 }
 
-/** In a copy, what a build may have made is older than all other files, so that it is made again. */
+/** In a copy, what a build may have made is older than the rest, so that it is made again. */
 const sourceTime = new Date('2020-01-02');
 const outdatedTime = new Date('2020-01-01');
 
@@ -65,13 +65,10 @@ export function filesOf(entries: readonly Entry[]): string[] {
 /**
  * Copies the source without its libraries, and repairs its scripts.
  *
- * @param targets the files for which the build has rules. An empty one is a stamp, which would say
- * that work is done. One with text stays, because its rule may only change it.
+ * @param targets the files for which the build has rules.
  */
 export async function copySource(source: Source, folder: string, targets = new Set<string>()) {
-  const entries = source.entries.filter(
-    ({ path, status }) => !targets.has(path) || (status.size > 0 && !isCompiledLibrary(path)),
-  );
+  const entries = source.entries.filter((one) => !targets.has(one.path) || mayBeHandWritten(one));
   await copyFiles(source.root, folder, entries);
   const cmakeFolders = source.products.flatMap(
     (path) => /^.+\/(?=CMakeCache\.txt$)/.exec(path) ?? [],
@@ -85,6 +82,12 @@ export async function copySource(source: Source, folder: string, targets = new S
     const time = isOutdated ? outdatedTime : sourceTime;
     utimesSync(join(folder, path), time, time);
   }
+}
+
+/** A rule may only touch or update its target. Stamps, launchers and libraries are made anew. */
+function mayBeHandWritten({ path, status }: Entry): boolean {
+  if (makefilePattern.test(path) || basename(path) === 'configure') return true;
+  return status.size > 0 && !['', '.stamp'].includes(extname(path)) && !isCompiledLibrary(path);
 }
 
 /** Whether a command has written or removed a file since `copySource`. */

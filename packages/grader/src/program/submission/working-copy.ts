@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { copyFiles, type Entry, linkFolder, listFiles } from './file-list.js';
-import { mebibyte } from './size-limit.js';
+import { isBulky, mebibyte } from './size-limit.js';
 import { isLibraryFolder, isNeverCopied } from './submission-files.js';
 
 export interface CopyPlan {
@@ -28,17 +28,22 @@ export async function planCopy(from: string, workFolder: string): Promise<CopyPl
   return { from, copied, linked };
 }
 
-/** Also links to the large folders at the top, such as the `target` of Cargo. */
-export function withLargeFoldersLinked({ from, copied, linked }: CopyPlan): CopyPlan {
+/**
+ * Also links to the large build folders at the top, such as the `target` of Cargo.
+ *
+ * @param written a text that names the folders in which a copy has to write.
+ */
+export function withLargeFoldersLinked({ from, copied, linked }: CopyPlan, written = ''): CopyPlan {
   const topOf = (path: string) => path.split('/', 1).join();
   const sizes = new Map<string, typeof largeFolder>();
-  for (const { path, status } of copied.filter(({ path }) => path.includes('/'))) {
+  for (const { path, status } of copied.filter(({ path }) => isBulky(path))) {
     const { files = 0, bytes = 0 } = sizes.get(topOf(path)) ?? {};
     sizes.set(topOf(path), { files: files + 1, bytes: bytes + status.size });
   }
   const large = [...sizes]
     .filter(([, { files, bytes }]) => files > largeFolder.files || bytes > largeFolder.bytes)
-    .map(([name]) => name);
+    .map(([name]) => name)
+    .filter((name) => !written.includes(name));
   return {
     from,
     copied: copied.filter(({ path }) => !large.includes(topOf(path))),

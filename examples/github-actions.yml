@@ -1,5 +1,6 @@
 # Grades a class in 4 parts, and puts them together. Copy this file to .github/workflows in a private
-# repository with this project and the submissions in the folder `class`.
+# repository with this project and the submissions in the folder `class`. Commit course.yaml and the
+# stages that it names too. The runner has Python, GCC and Java 17 or later.
 name: Grade the class
 on: workflow_dispatch
 permissions:
@@ -20,7 +21,7 @@ jobs:
       # Since 24.04, Ubuntu restricts the namespaces that keep submissions off the network.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # Exit code 1 says that some submissions have no grade, so the part is complete.
-      - run: npx --no-install lab grade-all class --shard ${{ matrix.part }}/4 || [ $? = 1 ]
+      - run: npx --no-install lab grade-all class --rubric course.yaml --shard ${{ matrix.part }}/4 || [ $? = 1 ]
       # An artifact cannot have all file names that students use, but an archive can.
       - run: tar -czf part-${{ matrix.part }}.tgz runs/class-class-${{ matrix.part }}-of-4
       - uses: actions/upload-artifact@v7

@@ -1,6 +1,10 @@
 # Grades a class in 20 parts, each in a pod of its own. The volume claim `grading` has the submissions
-# in the folder `class`, and gets the parts. The image `hearsay` has this project in /hearsay, after
-# `npm ci` and `npm run build`, and the runtimes of the submissions.
+# in the folder `class`, course.yaml and the stages that it names, and gets the parts. Build the image
+# `hearsay` in the project's folder, with the compilers that the submissions need:
+#   FROM node:26-trixie
+#   RUN apt-get update && apt-get install -y python3 build-essential openjdk-21-jdk-headless
+#   COPY . /hearsay
+#   RUN cd /hearsay && npm ci && npm run build
 #
 # When the job is complete, put the parts together where the volume is mounted:
 #   npx --no-install lab merge /grading/parts/* --out /grading/marks
@@ -28,7 +32,7 @@ spec:
           # is not to be repeated.
           args:
             - >-
-              npx --no-install lab grade-all /grading/class
+              npx --no-install lab grade-all /grading/class --rubric /grading/course.yaml
               --shard "$((JOB_COMPLETION_INDEX + 1))/20"
               --out "/grading/parts/$JOB_COMPLETION_INDEX" || [ $? = 1 ]
           resources:

@@ -1,9 +1,19 @@
 /**
  * The files in examples/ start the parts of a class on other machines. Each is compared with the
- * schema of its system, and its commands run here with few parts and a class that needs no network.
+ * schema of its system, and its commands run here with few parts and a course with a stage of staff.
  */
-import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+
+import {
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { parse as parseCsv } from 'csv-parse/sync';
 import { Job } from 'kubernetes-models/batch/v1';
 import { beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -15,6 +25,16 @@ const exampleOf = (name: string): string => readFileSync(join(root, 'examples', 
 const kubernetes = exampleOf('kubernetes-job.yaml');
 const slurm = exampleOf('slurm-array.sh');
 const github = exampleOf('github-actions.yml');
+
+const courseFiles = {
+  'course.yaml': `edition: 2025
+points: { seed-listens: 7 }
+stages: [{ id: ours, file: ours.mjs, points: 30, title: Ours, about: It always passes. }]
+`,
+  'ours.mjs': 'export default async () => {};',
+};
+/** The starter passes the first stage and that of staff. */
+const totals = { Ann: '', Bo: '37', Cy: '' };
 
 let session: Session;
 /** The project's folder, beside that of the class. */
@@ -35,9 +55,13 @@ beforeEach(() => {
   ]) {
     symlinkSync(join(root, name), join(project, name));
   }
-  for (const student of ['Ann', 'Bo', 'Cy']) {
-    writeFileSync(join(session.folder, 'class', `${student}.zip`), 'I will hand it in tomorrow');
-  }
+  writeFileSync(join(session.folder, 'class/Ann.zip'), 'I will hand it in tomorrow');
+  cpSync(join(root, 'course/starters/python'), join(session.folder, 'class/Bo'), {
+    recursive: true,
+  });
+  writeFileSync(join(session.folder, 'class/Cy.zip'), 'I will hand it in tomorrow');
+  for (const [name, text] of Object.entries(courseFiles))
+    writeFileSync(join(session.folder, name), text);
 });
 
 /** Types a command in the project's folder. */
@@ -46,10 +70,11 @@ async function type(command: string): Promise<void> {
   expect(exit, transcript).toBe(0);
 }
 
-/** The students in the merged table. */
-function studentsIn(folder: string): string[] {
-  const [, ...rows] = readFileSync(join(folder, 'marks.csv'), 'utf8').trim().split('\n');
-  return rows.map((row) => row.split(',')[0] as string);
+/** The totals in the merged table, by student. */
+function totalsIn(folder: string): Record<string, string> {
+  const table = readFileSync(join(folder, 'marks.csv'));
+  const rows = parseCsv<Record<string, string>>(table, { bom: true, columns: true });
+  return Object.fromEntries(rows.map(({ student, total }) => [student, total]));
 }
 
 /** The command in the comment at the top of a file. */
@@ -66,7 +91,7 @@ test('the Kubernetes job is valid, and its pods grade the whole class', async ()
   const local = (text: string) => text.replaceAll('/grading', session.folder).replace('/20', '/2');
   for (const index of [0, 1]) await type(`export JOB_COMPLETION_INDEX=${index}; ${local(args[0])}`);
   await type(local(mergeCommandIn(kubernetes)));
-  expect(studentsIn(join(session.folder, 'marks'))).toEqual(['Ann', 'Bo', 'Cy']);
+  expect(totalsIn(join(session.folder, 'marks'))).toEqual(totals);
 });
 
 /**
@@ -98,13 +123,14 @@ test('the Slurm array has valid options, and its tasks grade the whole class', a
   writeFileSync(join(project, 'array.sh'), slurm.replace('/20', '/2'));
   for (const id of [1, 2]) await type(`SLURM_ARRAY_TASK_ID=${id} bash array.sh`);
   await type(mergeCommandIn(slurm).replace('of-20', 'of-2'));
-  expect(studentsIn(join(project, 'runs/class-class'))).toEqual(['Ann', 'Bo', 'Cy']);
+  expect(totalsIn(join(project, 'runs/class-class'))).toEqual(totals);
 });
 
 test('the GitHub workflow is valid, and its jobs grade the whole class', async () => {
-  renameSync(join(session.folder, 'class'), join(project, 'class'));
+  for (const name of ['class', ...Object.keys(courseFiles)])
+    renameSync(join(session.folder, name), join(project, name));
   rmSync(join(project, 'node_modules'));
   const artifacts = await runWorkflow(session, github, { own: project });
   await type(`tar -xzf ${artifacts}/marks/marks.tgz`);
-  expect(studentsIn(join(project, 'runs/class-class'))).toEqual(['Ann', 'Bo', 'Cy']);
+  expect(totalsIn(join(project, 'runs/class-class'))).toEqual(totals);
 });

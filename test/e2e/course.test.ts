@@ -140,6 +140,7 @@ test('a lecturer makes a kit, grades a class, corrects a mark and adds a stage',
 test("a course's autograder gives points, and no score if the tester cannot run", async () => {
   const { type, at, read } = user();
   writeFileSync(at('course.yaml'), 'edition: 2024\nhidden: [logs]\npoints: { seed-listens: 3 }\n');
+  appendFileSync(at('course.yaml'), 'items: [{ id: report, title: Report, points: 9 }]\n');
   await type('hearsay lab gradescope && python3 -m zipfile -e autograder.zip autograder/source');
   await type('hearsay course init autograder/submission && mkdir autograder/results');
   const script = read('autograder/source/run_autograder');
@@ -147,8 +148,15 @@ test("a course's autograder gives points, and no score if the tester cannot run"
   const results = async () => JSON.parse(await type('bash run >&2; cat autograder/results/*'));
   expect(await results()).toMatchObject({
     score: 3,
-    tests: { length: 17, 16: { visibility: 'after_published' } },
+    tests: { length: 18, 16: { visibility: 'after_published' }, 17: { name: 'OPEN: Report' } },
   });
+  // The other platforms show all that the folder `hearsay` has and prints.
+  await type('grep -rqw "id: logs" autograder/source/hearsay/course', 1);
+  await type('cp -r solution autograder/submission/copy');
+  const grade = 'node packages/lab/bin/lab.js grade ../../submission --rubric course/rubric.yaml';
+  const printed = await type(`cd autograder/source/hearsay && ${grade}`);
+  expect(printed).toContain('without hidden stages');
+  expect(printed).not.toMatch(/✗ 17|own work/);
   writeFileSync(at('autograder/submission/program.yaml'), 'seed: { run: no-such-language }');
   const { score, output } = await results();
   expect([score, output]).toEqual([undefined, expect.stringContaining('no-such-language')]);

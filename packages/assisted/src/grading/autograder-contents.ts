@@ -6,6 +6,7 @@ import {
   type AutograderContents,
   rubricFolder,
 } from '@hearsay/grader/class/platforms/gradescope-archive';
+import { javaPackage } from '@hearsay/grader/class/platforms/gradescope-scripts';
 import { type ArchiveFile, filesAt } from '@hearsay/grader/class/platforms/package-parts';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { parseDocument } from 'yaml';
@@ -26,7 +27,7 @@ export function scenariosWithClassic({ scenarios }: ScenarioRubric): string[] {
 const runtimePackages: readonly (readonly [programs: RegExp, name: string])[] = [
   [/^python(3[\d.]*)?$/, 'python3'],
   [/^pip3?$/, 'python3-pip'],
-  [/^(javac?|gradlew|mvnw)$/, 'default-jdk'],
+  [/^(javac?|gradlew|mvnw)$/, javaPackage],
   [/^mvn$/, 'maven'],
   [/^gradle$/, 'gradle'],
   [/^kotlinc?$/, 'kotlin'],

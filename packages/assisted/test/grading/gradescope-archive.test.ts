@@ -4,6 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { autograderFiles } from '@hearsay/grader/class/platforms/gradescope-archive';
+import { runScript, setupScript } from '@hearsay/grader/class/platforms/gradescope-scripts';
 import type { ArchiveFile } from '@hearsay/grader/class/platforms/package-parts';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
@@ -122,9 +123,9 @@ test('the setup installs what the commands of the adapter need', () => {
   if (!adapter.ok) throw new Error(adapterFile);
   expect(packagesFor(adapter.value)).toEqual(['python3']);
   const build = "sh -c 'mkdir out && javac -d out src/*.java'";
-  expect(packagesFor({ ...adapter.value, build })).toEqual(['python3', 'default-jdk']);
+  expect(packagesFor({ ...adapter.value, build })).toEqual(['python3', 'openjdk-17-jdk']);
   // The wrapper downloads Gradle, which runs on Java.
-  expect(packagesFor({ ...adapter.value, build: './gradlew jar' })).toContain('default-jdk');
+  expect(packagesFor({ ...adapter.value, build: './gradlew jar' })).toContain('openjdk-17-jdk');
   const [setup] = archiveFor(join(projectFolder, 'rubrics/2025.yaml'));
   expect(setup?.content).toContain(' python3 python3-msgpack\n');
 });
@@ -161,13 +162,12 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
-test('the script for each submission passes the result on, and fails without one', () => {
+test('the script for each submission passes the result on', () => {
   const root = folderWith({ 'submission/seed.py': '', 'results/stdout': '' });
   unpack(archiveFor(join(projectFolder, 'rubrics/2025.yaml')), root);
   // Takes the place of node: the lab itself is tested elsewhere.
   const node =
     '#!/usr/bin/env bash\necho "$*" > "$ROOT/args"\n' +
-    '[ -e "$ROOT/submission/seed.py" ] || exit 2\n' +
     'while [ $# -gt 1 ]; do shift; done\nmkdir "$1/latest"\n' +
     'echo "{}" > "$1/latest/results.json"\nexit 1\n';
   const tools = folderWith({ node });
@@ -179,8 +179,36 @@ test('the script for each submission passes the result on, and fails without one
   expect(readFileSync(join(root, 'args'), 'utf8')).toContain(
     `lab.js grade ${root}/submission --rubric course/rubric.yaml --adapter course/adapter.yaml`,
   );
-  execFileSync('rm', [join(root, 'submission/seed.py')]);
-  expect(run()).toBe(1);
+});
+
+/** What Gradescope gets if these shell commands take the place of the grader. */
+function resultsAfter(commands: string, hasHiddenStages = false): string {
+  const root = folderWith({ 'source/hearsay/README': '', 'results/stdout': '' });
+  const script = runScript('', hasHiddenStages).replaceAll('/autograder', root);
+  const env = { ...process.env, TMPDIR: root };
+  spawnSync('bash', ['-c', `node() { ${commands}; }\n${script}`], { env });
+  return readFileSync(join(root, 'results/results.json'), 'utf8');
+}
+
+test.each([
+  ['refuses', 'echo "it has no adapter.yaml" >&2; return 2', 'code 2.\nit has no adapter.yaml'],
+  ['crashes', String.raw`printf '"a\\b"\t$(id)\377' >&2; return 134`, '"a\\b"?$(id)?'],
+  ['is killed with the script', 'kill -9 $$', 'stopped before it had finished'],
+])('Gradescope gets a valid result with the reason if the grader %s', (_, commands, reason) => {
+  expect(JSON.parse(resultsAfter(commands))).toMatchObject({
+    output: expect.stringContaining(reason),
+    tests: { 0: { name: 'NOT GRADED', score: 0 } },
+  });
+});
+
+test('the message of a crash is kept from students if it could quote a hidden stage', () => {
+  const results = resultsAfter('echo secret >&2; return 1', true);
+  expect(JSON.parse(results).output).toContain('exit code 1');
+  expect(results).not.toContain('secret');
+});
+
+test.each(['openjdk-17-jdk', 'default-jdk', 'maven'])('%s makes Java 17 the default', (name) => {
+  expect(setupScript([name])).toMatch(/install .* openjdk-17-jdk.*update-alternatives/s);
 });
 
 test('the archive has the rulings where `lab grade` finds them, and no correction of a student', () => {

@@ -5,9 +5,10 @@ import { marksTable, rowOf } from '@hearsay/grader/class/marks-table';
 import { gradeOf } from '@hearsay/grader/grade/grade';
 import type { RunEvent } from '@hearsay/grader/history/run-event';
 import { gradeView } from '@hearsay/grader/report/grade-view';
+import { gradescopeResults } from '@hearsay/grader/report/gradescope-results';
 import { junitXml } from '@hearsay/grader/report/junit';
 import { gradePage } from '@hearsay/grader/report/page';
-import { classroomResults, gradescopeResults } from '@hearsay/grader/report/platform-results';
+import { classroomResults } from '@hearsay/grader/report/platform-results';
 import { pointsTable } from '@hearsay/grader/report/points-table';
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
@@ -104,9 +105,8 @@ test('no format has a zero for a submission that was not graded', () => {
   const grade = ungraded();
   const [, cells = ''] = marksTable([rowOf(grade)]).split('\n');
   expect(cells).toMatch(/^Ann,,,10,0,"?not graded: /);
-  // Gradescope reads an empty list of tests as a total of zero.
   const { score, tests, output } = gradescopeResults(gradeView(grade));
-  expect([score, tests]).toEqual([undefined, undefined]);
+  expect([score, tests[0]?.name]).toEqual([undefined, 'NOT GRADED']);
   expect(output).toContain('tried: python3 src/seed.py');
   // The reporter of GitHub Classroom skips a runner whose `max_score` is zero.
   expect(classroomResults(gradeView(grade))).toMatchObject({ status: 'error', max_score: 0 });

@@ -2,10 +2,11 @@
 import { join } from 'node:path';
 import { gradeOf } from '@hearsay/grader/grade/grade';
 import { gradeView } from '@hearsay/grader/report/grade-view';
+import { gradescopeResults } from '@hearsay/grader/report/gradescope-results';
 import { jobSummary } from '@hearsay/grader/report/job-summary';
 import { junitXml } from '@hearsay/grader/report/junit';
 import { gradePage, runPage } from '@hearsay/grader/report/page';
-import { classroomResults, gradescopeResults } from '@hearsay/grader/report/platform-results';
+import { classroomResults } from '@hearsay/grader/report/platform-results';
 import { errorGroups, missingLines } from '@hearsay/grader/report/program-faults';
 import { programFaultLines } from '@hearsay/grader/report/scenario-lines';
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';

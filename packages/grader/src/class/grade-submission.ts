@@ -35,9 +35,9 @@ export interface GradingOptions
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 8;
+const gradingVersion = 9;
 /** Versions with the same points as today, whose reports were only worded differently. */
-const samePointsVersions = [5, 6, 7, gradingVersion];
+const samePointsVersions = [5, 6, 7, 8, gradingVersion];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during

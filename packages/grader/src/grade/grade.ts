@@ -122,7 +122,7 @@ export function gradeOf(
   };
 }
 
-function afterDeductions(
+export function afterDeductions(
   items: readonly GradedItem[],
   corrections: ReadonlyMap<string, Correction>,
 ): Pick<Grade, 'earned' | 'deductions'> {

@@ -19,6 +19,7 @@ import {
 } from '../grade/grade.js';
 import type { Replay } from '../grade/grading-method.js';
 import { formatPoints, roundPoints, sumOf } from '../grade/points.js';
+import { copyWarningsOf } from '../run/outcome.js';
 import type { Verdict } from '../run/verdict.js';
 import { findingLines, formatEvent } from './event-text.js';
 import { forStudent } from './student-text.js';
@@ -68,6 +69,8 @@ export interface GradeView extends Grade, Points {
   readonly notGraded: readonly string[];
   /** The same lines with the advice for staff. */
   readonly notGradedForStaff: readonly string[];
+  /** The warnings about copies, which `reports` no longer has. */
+  readonly warningsForStaff: readonly string[];
   readonly costs: PointCosts<ItemView>;
   readonly replay: Replay | undefined;
 }
@@ -87,6 +90,7 @@ export function gradeView(given: Grade, replay?: Replay): GradeView {
     scoreText: score === undefined ? 'no grade' : pointsText(grade),
     notGraded: (grade.notGraded ?? []).map(escapeControlCharacters),
     notGradedForStaff: (given.notGraded ?? []).map(escapeControlCharacters),
+    warningsForStaff: copyWarningsOf(given.reports).map((warning) => `Warning: ${warning}`),
     costs: new PointCosts(items),
     replay,
   };

@@ -1,75 +1,18 @@
 /**
- * Writes a grade in the formats that grading platforms read. The writers only rename the fields of
- * the `GradeView`, so all platforms show the same.
+ * Writes a grade in the formats that the classrooms on GitHub read. The writers only rename the
+ * fields of the `GradeView`, so all platforms show the same.
  */
 
-import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { durationOf } from '../grade/grade.js';
 import { roundPoints, sumOf } from '../grade/points.js';
 import { verdictOfAll } from '../run/outcome.js';
 import type { GradeView, ItemView } from './grade-view.js';
 import { faultLines } from './program-faults.js';
-import { runNotes } from './run-notes.js';
-
-const visibleText = { output_format: 'text', visibility: 'visible' } as const;
-
-/**
- * Writes a grade in the format that Gradescope reads from `results.json`
- * (gradescope-autograders.readthedocs.io/en/latest/specs). Gradescope knows only passed and failed,
- * and takes a score below the maximum for a failure. So an open item has no status or maximum.
- *
- * A submission without a grade has neither a score nor tests. Gradescope then reports that the
- * autograder failed; a number or an empty list of tests would count as a zero.
- */
-export function gradescopeResults(view: GradeView) {
-  const { rubric, score, scoreText, open, reports, notGraded } = view;
-  const items = [...view.items, ...view.deductionItems];
-  const openNote = 'Open points are not lost: staff decides about them.';
-  const lines =
-    score === undefined
-      ? noGradeLines(notGraded)
-      : [...notGraded, `${scoreText} (${rubric})`, ...(open > 0 ? [openNote] : [])];
-  return {
-    ...(score !== undefined && { score: roundPoints(score), tests: items.map(testOf) }),
-    execution_time: Math.round(durationOf(reports) / 1_000),
-    output: [...faultLines(reports), ...lines, ...runNotes(reports)]
-      .map(escapeControlCharacters)
-      .join('\n'),
-    ...visibleText,
-  };
-}
-
-/** Says that a missing grade is no zero, and the reason. */
-function noGradeLines(notGraded: readonly string[]): string[] {
-  const [reason = 'the evidence was not sufficient for any item', ...more] = notGraded;
-  return [
-    'There is no grade yet. This does not mean 0 points: the teaching staff will decide.',
-    `Reason: ${reason.replace(/^not graded: /, '')}`,
-    ...more,
-  ];
-}
 
 /** Where a platform knows only passed and failed, the name says that an item is open. */
-function testName({ title, verdict, label, pointsText }: ItemView): string {
+export function testName({ title, verdict, label, pointsText }: ItemView): string {
   if (label === 'inapplicable') return `OPEN, not applicable: ${title}`;
   if (verdict === 'unknown') return `OPEN: ${title}`;
   return pointsText === 'advice' ? `Advice: ${title}` : title;
-}
-
-/** One box in the student's list. */
-function testOf(item: ItemView) {
-  const { verdict, earned, points, fullExplanation } = item;
-  const isOpen = verdict === 'unknown';
-  const status = verdict === 'pass' ? 'passed' : 'failed';
-  return {
-    name: testName(item),
-    score: roundPoints(earned),
-    ...(!isOpen && { max_score: points, status }),
-    output: fullExplanation,
-    ...visibleText,
-    ...(item.isHidden && { visibility: 'after_published' }),
-    tags: [...(isOpen ? ['open'] : []), ...(item.pointsText === 'advice' ? ['advice'] : [])],
-  };
 }
 
 /** Where a format has only tests, the first unmet one begins with the program's errors. */

@@ -79,6 +79,7 @@ export function pointsTable(
       // The details have scrolled away by now.
       ...errorGroups(view.reports).groups.map(({ head }) => `error: ${head}`),
       ...missingLines(view.reports),
+      ...view.warningsForStaff,
       ...warningsOf(view.reports),
       ...notGradedForStaff,
       ...openNotes(open).map((note) => note + remedy),

@@ -3,7 +3,7 @@
  * of the lab loses the clause that mentions it. This also works for reports that are stored.
  */
 import type { Grade } from '../grade/grade.js';
-import type { Outcome } from '../run/outcome.js';
+import { notOwnWork, type Outcome } from '../run/outcome.js';
 
 /** They are applied in this order. */
 const rewordings: readonly (readonly [RegExp, string])[] = [
@@ -23,7 +23,7 @@ export function studentText(text: string): string {
   return rest === '' ? "the lab could not observe this in the program's messages and logs" : rest;
 }
 
-/** The same grade, with all sentences of the lab as a student reads them. */
+/** The same grade as a student reads it. Only staff is told that it may be a copy. */
 export function forStudent(grade: Grade): Grade {
   const reworded = <T extends Outcome>(outcomes: readonly T[]): T[] =>
     outcomes.map((outcome) => ({ ...outcome, saw: studentText(outcome.saw) }));
@@ -34,6 +34,7 @@ export function forStudent(grade: Grade): Grade {
       ...report,
       outcomes: reworded(report.outcomes),
       notes: report.notes.map(studentText),
+      warnings: (report.warnings ?? []).filter((warning) => !warning.startsWith(notOwnWork)),
     })),
     notGraded: (grade.notGraded ?? []).map(studentText),
   };

@@ -9,22 +9,27 @@ import type { ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, selectEvents } from './event-selection.js';
 import { eventLine, truncate } from './event-text.js';
 import type { GradeView } from './grade-view.js';
+import { gradescopeResults } from './gradescope-results.js';
 import { junitXml } from './junit.js';
 import { type ReportedRun, writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
-import { classroom50Results, classroomResults, gradescopeResults } from './platform-results.js';
+import { classroom50Results, classroomResults } from './platform-results.js';
+import { publicView } from './public-view.js';
 
 /** The page for people; the other files are for programs. */
 export const pageName = 'report.html';
 
 /** Writes the report of a grade. Returns the path of the page, or why it could not be written. */
 export function writeGrade(view: GradeView, folder: string): Result<string, string> {
-  const classroom50 = classroom50Results(view, process.env);
+  // Only Gradescope can hold a result back. The other platforms show their files at once.
+  const shown = publicView(view);
+  const classroom50 = classroom50Results(shown, process.env);
   return writeFiles(folder, view, {
     ...(classroom50 && { 'classroom50.json': jsonText(classroom50) }),
     [pageName]: gradePage(view),
     'results.json': jsonText(gradescopeResults(view)),
-    'classroom.json': jsonText(classroomResults(view)),
+    'classroom.json': jsonText(classroomResults(shown)),
+    'junit.xml': junitXml(shown.submission, shown.reports, shown),
   });
 }
 
@@ -34,7 +39,8 @@ export function writeRun(
   reports: readonly ScenarioReport[],
   folder: string,
 ): Result<string, string> {
-  return writeFiles(folder, { submission: name, reports }, { [pageName]: runPage(name, reports) });
+  const files = { [pageName]: runPage(name, reports), 'junit.xml': junitXml(name, reports) };
+  return writeFiles(folder, { submission: name, reports }, files);
 }
 
 function writeFiles(
@@ -44,7 +50,6 @@ function writeFiles(
 ): Result<string, string> {
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    writeFileSync(join(folder, 'junit.xml'), junitXml(view.submission, view.reports, view));
     // Write one scenario at a time, so that the whole text is never in memory.
     const timeline = join(folder, 'timeline.txt');
     writeFileSync(timeline, '');

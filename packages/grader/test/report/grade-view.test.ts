@@ -5,14 +5,11 @@ import { describe, expect, test } from 'vitest';
 import { marksTable, rowOf } from '../../src/class/marks-table.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { gradeView } from '../../src/report/grade-view.js';
+import { gradescopeResults } from '../../src/report/gradescope-results.js';
 import { jobSummary } from '../../src/report/job-summary.js';
 import { junitXml } from '../../src/report/junit.js';
 import { gradePage } from '../../src/report/page.js';
-import {
-  classroom50Results,
-  classroomResults,
-  gradescopeResults,
-} from '../../src/report/platform-results.js';
+import { classroom50Results, classroomResults } from '../../src/report/platform-results.js';
 import { pointsTable } from '../../src/report/points-table.js';
 import { sampleReports } from './sample-reports.js';
 

@@ -7,7 +7,8 @@ import { scratchFolder } from '../../../../test/kit/folders.js';
 import { sampleReplay } from '../../../assisted/test/guides/sample-replay.js';
 import type { RunEvent } from '../../src/history/run-event.js';
 import { gradeView } from '../../src/report/grade-view.js';
-import { classroomResults, gradescopeResults } from '../../src/report/platform-results.js';
+import { gradescopeResults } from '../../src/report/gradescope-results.js';
+import { classroomResults } from '../../src/report/platform-results.js';
 import { writeGrade, writeRun } from '../../src/report/write-report.js';
 import { eventsOfRun, outcome, report, sampleGrade, sampleReports } from './sample-reports.js';
 
@@ -52,6 +53,7 @@ const gradescopeSchema = z.strictObject({
   ...shown,
   score: z.number().optional(),
   execution_time: z.number(),
+  stdout_visibility: z.literal('hidden'),
   tests: z
     .array(
       z.strictObject({
@@ -66,7 +68,7 @@ const gradescopeSchema = z.strictObject({
     .optional(),
 });
 
-test('Gradescope gets its documented fields, and without a grade neither a score nor tests', () => {
+test('Gradescope gets its documented fields, and without a grade tests that hold the total back', () => {
   const grade = sampleGrade();
   expect(gradescopeSchema.parse(gradescopeResults(gradeView(grade))).tests).toHaveLength(7);
   const items = grade.items.map((item) => ({ ...item, verdict: 'unknown' as const, earned: 0 }));
@@ -74,8 +76,11 @@ test('Gradescope gets its documented fields, and without a grade neither a score
   const results = gradescopeResults(
     gradeView({ ...grade, items, earned: 0, open: 21.3, notGraded }),
   );
-  expect(Object.keys(gradescopeSchema.parse(results)).sort()).toEqual([
-    ...['execution_time', 'output', 'output_format', 'visibility'],
+  expect(gradescopeSchema.parse(results).score).toBeUndefined();
+  expect(results.tests).toMatchObject([
+    { name: 'NOT GRADED', visibility: 'visible', output: expect.stringContaining('not start') },
+    { name: expect.stringContaining('not a mark'), visibility: 'after_published' },
+    { name: 'For staff', visibility: 'hidden' },
   ]);
 });
 

@@ -29,6 +29,7 @@ import {
 } from './grading.js';
 import { loadGradingSetup } from './grading-setup.js';
 import { labCommand, rngOption } from './lab-command.js';
+import { isWholePackage } from './package-kind.js';
 
 const program = {
   name: 'lab grade',
@@ -127,7 +128,9 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
 
   const summaryError = writeJobSummary(view, process.env);
   if (summaryError !== undefined) cli.tell(summaryError);
-  cli.print(pointsTable(view, page.ok ? relative('', page.value) : folder, cli.style));
+  // Students can read what an autograder prints in the log of a job.
+  const printed = isWholePackage ? view : { ...view, warningsForStaff: [] };
+  cli.print(pointsTable(printed, page.ok ? relative('', page.value) : folder, cli.style));
   cli.printJson({ ...grade, reports: undefined });
   if (!page.ok) return 2;
   return view.score === undefined ? 1 : 0;

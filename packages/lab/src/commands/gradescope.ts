@@ -36,7 +36,7 @@ const packagesPattern = /^[a-z\d][a-z\d+.-]*(?: +[a-z\d][a-z\d+.-]*)*$/;
 const parsePackages = (text: string) =>
   packagesPattern.test(text)
     ? success(text.split(/ +/))
-    : failure('Use names of Ubuntu packages, like "default-jdk python3-msgpack".');
+    : failure('Use names of Ubuntu packages, like "cargo python3-msgpack".');
 
 const program = {
   name: 'lab gradescope',
@@ -83,7 +83,10 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
     cli.print([`it has ${pluralize(rulings.size, 'ruling')} on items that do not apply`]);
   cli.note(contentsWarning(rubric.course ? [] : scenariosWithClassic(rubric as ScenarioRubric)));
   if (rubric.course?.stages.some(({ isHidden }) => isHidden))
-    cli.note(['It also has the hidden stages, whose results only Gradescope holds back.']);
+    cli.note([
+      'Only Gradescope runs the hidden stages: the folder `hearsay` has none.',
+      'On other platforms, make the final marks with `lab grade-all`.',
+    ]);
   return 0;
 });
 

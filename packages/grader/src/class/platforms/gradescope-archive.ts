@@ -9,7 +9,9 @@ import { defaultCorrectionsFile, rulingsKey } from '../../grade/corrections.js';
 import type { Course } from '../../grade/course-file.js';
 import type { Correction } from '../../grade/grade.js';
 import { type Rubric, stableName } from '../../grade/rubric.js';
+import { publicTitle } from '../../report/public-view.js';
 import { fingerprintsFile } from '../solution-copies.js';
+import { javaPackage, runScript, setupScript } from './gradescope-scripts.js';
 import {
   type ArchiveFile,
   filesAt,
@@ -19,6 +21,14 @@ import {
   stageFiles,
   textFile,
 } from './package-parts.js';
+
+/** The folder of the project with the course's own files. */
+export const rubricFolder = 'course';
+/**
+ * Only Gradescope can hold results back. The other platforms get the project's folder, and show all
+ * that runs there, so the hidden stages lie beside that folder.
+ */
+const hiddenFolder = 'hidden';
 
 /** What one method of grading needs: its rubric with other files, and Ubuntu's packages. */
 export interface AutograderContents {
@@ -46,8 +56,13 @@ const projectFiles = [
 
 /** All files. Throws if one cannot be read. */
 export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
-  const { contents, packages } = parts;
+  const { rubric, contents, packages } = parts;
   const hasAdapter = contents.files.some(({ path }) => path === `${rubricFolder}/adapter.yaml`);
+  const hidden = rubric.course ? hiddenFiles(rubric.course) : [];
+  const flags = [
+    `--rubric ${hidden.length > 0 ? `../${hiddenFolder}` : rubricFolder}/rubric.yaml`,
+    ...(hasAdapter ? [`--adapter ${rubricFolder}/adapter.yaml`] : []),
+  ];
   const paths = [
     ...projectFiles,
     ...modulePaths(['lab.js', 'isolated-process.js'], /^grade-\w+\.js$/),
@@ -59,12 +74,9 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
     ...rulingFiles(parts),
   ];
   return [
-    {
-      path: 'setup.sh',
-      content: setupScript([...contents.packages, ...packages]),
-      isProgram: true,
-    },
-    { path: 'run_autograder', content: runScript(hasAdapter), isProgram: true },
+    textFile('setup.sh', setupScript([...contents.packages, ...packages])),
+    textFile('run_autograder', runScript(flags.join(' '), hidden.length > 0)),
+    ...hidden,
     ...project.map((file) => ({ ...file, path: `hearsay/${file.path}` })),
   ];
 }
@@ -79,73 +91,40 @@ await import('./lab.js');
   return [manifestFile(bin), textFile(bin.hearsay, launcher)];
 }
 
-export function courseContents({ title, edition, rng, stages, items }: Course): AutograderContents {
-  const hidden = stages.flatMap(({ id, isHidden }) => (isHidden ? id : []));
-  const file = textFile(
-    `${rubricFolder}/rubric.yaml`,
-    stringify({ title, edition, rng, hidden, items }),
-  );
+export function courseContents(course: Course): AutograderContents {
+  const stages = course.stages.filter(({ isHidden }) => !isHidden);
+  const title = stages.length < course.stages.length ? publicTitle(course.title) : course.title;
+  const text = stringify({ ...settingsOf(course), title });
   return {
-    files: [file, ...stageFiles(stages)],
-    packages: ['python3', 'build-essential', 'default-jdk'],
+    files: [textFile(`${rubricFolder}/rubric.yaml`, text), ...stageFiles(stages)],
+    packages: ['python3', 'build-essential', javaPackage],
   };
+}
+
+/** The keys of a course file that affect a grade, apart from the stages. */
+function settingsOf({ title, edition, rng, items }: Course) {
+  return { title, edition, rng, items };
+}
+
+/** The hidden stages and a course file that adds them; no files if the course has none. */
+function hiddenFiles(course: Course): ArchiveFile[] {
+  const hidden = course.stages.filter(({ isHidden }) => isHidden);
+  if (hidden.length === 0) return [];
+  const stages = hidden.map(({ id, title, points, about }) => {
+    return { id, title, points, about, file: `${id}.mjs` };
+  });
+  const text = stringify({ ...settingsOf(course), stages, hidden: hidden.map(({ id }) => id) });
+  return [
+    textFile(`${hiddenFolder}/rubric.yaml`, text),
+    ...hidden.map(({ id, code }) => textFile(`${hiddenFolder}/${id}.mjs`, code)),
+  ];
 }
 
 /** Every platform runs `lab grade` in the project's folder, where it finds this file by itself. */
 function rulingFiles({ rubric, rulings }: AutograderParts): ArchiveFile[] {
   if (rulings === undefined) return [];
-  const ruled = rubric.items.filter(({ item }) => rulings.has(item));
+  const ruled = rubric.items.filter(({ item, isHidden }) => rulings.has(item) && !isHidden);
   const byName = new Map(ruled.map((one) => [stableName(one), rulings.get(one.item)]));
   const content = stringify({ [rulingsKey]: byName });
   return [{ path: defaultCorrectionsFile, content, isProgram: false }];
-}
-
-/** Where Gradescope unpacks the archive; the project has a folder of its own there. */
-const projectPath = '/autograder/source/hearsay';
-/** The folder of the project with the course's own files. */
-export const rubricFolder = 'course';
-/** The newest releases of the current LTS line of Node, which is supported until April 2029. */
-const nodeReleases = 'https://nodejs.org/dist/latest-v26.x';
-
-/**
- * Gradescope runs this script once, as root on Ubuntu, when it builds the image
- * (gradescope-autograders.readthedocs.io).
- *
- * @param packages names of Ubuntu packages.
- */
-function setupScript(packages: readonly string[]): string {
-  // From version 25 on, Node does not start without libatomic.
-  const all = [...new Set(['ca-certificates', 'curl', 'libatomic1', 'xz-utils', ...packages])];
-  return `#!/usr/bin/env bash
-# Gradescope runs this once, as root, when it builds the image.
-set -eo pipefail
-
-export DEBIAN_FRONTEND=noninteractive
-apt-get update
-apt-get install -y ${all.join(' ')}
-
-# The Node of Ubuntu's packages is too old for the lab.
-case $(uname -m) in aarch64) cpu=arm64 ;; *) cpu=x64 ;; esac
-cd "$(mktemp -d)"
-curl -fsSL ${nodeReleases}/SHASUMS256.txt | grep -- "-linux-$cpu.tar.xz$" > checksum
-read -r _ file < checksum
-curl -fsSL "${nodeReleases}/$file" > "$file"
-sha256sum --check checksum
-tar -xJf "$file" -C /usr/local --strip-components=1
-rm "$file"
-`;
-}
-
-/** @param hasAdapter whether the archive has one; otherwise each submission brings its own. */
-function runScript(hasAdapter: boolean): string {
-  const adapter = hasAdapter ? ` --adapter ${rubricFolder}/adapter.yaml` : '';
-  return `#!/usr/bin/env bash
-# Gradescope runs this for each submission. What it prints is shown to staff.
-cd ${projectPath} || exit 1
-runs=$(mktemp -d)
-node packages/lab/bin/lab.js grade /autograder/submission \\
-  --rubric ${rubricFolder}/rubric.yaml${adapter} --runs-dir "$runs"
-# Without a grade the lab ends with 1, and the file says why.
-cp "$runs/latest/results.json" /autograder/results/results.json
-`;
 }

@@ -188,6 +188,19 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     expect(studentsRunAgain(folder)).toEqual(['student-b']);
   });
 
+  test('gets files for Moodle and Canvas from the stored results', async () => {
+    const folder = copyOf(release, 'stages');
+    writeFileSync(join(folder, 'm.csv'), 'ID,Name,Grade,Maximum,Feedback\nP1,student-b,,104,\n');
+    const gradebook = 'Student,ID,Section,Lab (1)\nPoints Possible,,,52\nstudent-b,1,One,\n';
+    writeFileSync(join(folder, 'c.csv'), gradebook);
+    await gradeAll(folder, lenientLab(), '--moodle', 'm.csv', '--canvas', 'c.csv');
+    expect(read(folder, out, 'canvas.csv')).toContain('student-b,1,One,9.25');
+    const moodle = read(folder, out, 'moodle.csv');
+    expect(moodle).toMatch(/,18.5,104,.*The grader saw: .*Decided by staff: /);
+    expect(moodle + read(folder, out, 'reports/student-b/report.html')).not.toContain('own work');
+    expect(studentsRunAgain(folder)).toEqual([]);
+  });
+
   test('runs again for another edition', async () => {
     const folder = copyOf(release, 'stages');
     writeFileSync(join(folder, 'course.yaml'), read(folder, 'course.yaml').replace('2025', '2024'));

@@ -143,7 +143,7 @@ export async function mergeClass(
 }
 
 /** The corrections of all parts, by the titles of `rubric`. A part may have other titles. */
-function appliedCorrections(shards: readonly ClassShard[], { items }: Rubric): Corrections {
+export function appliedCorrections(shards: readonly ClassShard[], { items }: Rubric): Corrections {
   const applied = shards.flatMap(({ job, results }) => {
     const titles = new Map(job.rubric.items.map(({ item }, index) => [item, items[index]?.item]));
     return results.map(({ student, corrections }) => {

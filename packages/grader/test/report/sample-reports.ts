@@ -227,7 +227,7 @@ function isDeadNode(event: RunEvent): boolean {
   return event.kind === 'said' && event.message.kind === 'dead-node';
 }
 
-const rubric: Rubric = {
+export const rubric: Rubric = {
   title: 'Assignment of 2025',
   items: [
     {

@@ -14,11 +14,7 @@ import {
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { gradeClass } from '@hearsay/grader/class/grade-class';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
-import {
-  loadWorksheet,
-  oldWorksheetLines,
-  writeMoodleGrades,
-} from '@hearsay/grader/class/platforms/moodle-grades';
+import { loadSheets, writeSheets } from '@hearsay/grader/class/platforms/sheets/sheet-files';
 import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
 import {
   findSubmissions,
@@ -51,9 +47,14 @@ export function classFolder(title: string): string {
   return join('runs', `class-${title}`);
 }
 
-export const moodleOption = file('--moodle FILE', unset('none'), {
-  help: "Moodle's grading worksheet; a copy with the grades is written beside the marks",
-});
+export const sheetOptions = {
+  moodle: file('--moodle FILE', unset('none'), {
+    help: "Moodle's grading worksheet; a copy with grades and feedback is written beside the marks",
+  }),
+  canvas: file('--canvas FILE', unset('none'), {
+    help: "export of Canvas's gradebook; a file for its import is written beside the marks",
+  }),
+};
 
 const asLastTime = (otherwise: string) => `that of the last time, or ${otherwise}`;
 
@@ -89,7 +90,7 @@ const program = {
     again: file('--again NAME', unset('only what has changed'), {
       help: 'student whose submission is graded again, or `all`',
     }),
-    moodle: moodleOption,
+    ...sheetOptions,
     shard: shardOption,
     processesMax: processesOption,
     rng: gradingRngOption,
@@ -99,7 +100,7 @@ const program = {
 
 /** Exits with 0 if every submission has a grade, and with 1 if not. */
 export const gradeAllCommand = labCommand(program, async (values, cli) => {
-  const { shard, moodle, again = '', processesMax } = values;
+  const { shard, again = '', processesMax } = values;
   const [given = ''] = cli.args;
   const folder = resolve(given);
   if (!isFolder(folder)) {
@@ -136,7 +137,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     const source = files.corrections ?? defaultCorrectionsFile;
     cli.print([`${pluralize(corrections.length, 'correction')} from ${source}`]);
   }
-  const worksheet = moodle === undefined ? undefined : orThrow(loadWorksheet(moodle));
+  const sheets = orThrow(loadSheets(values, setup.rubric));
   const isAll = again === 'all';
   const chosen = findStudent(again, submissions);
   if (again !== '' && !isAll && chosen === undefined) {
@@ -148,7 +149,6 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
   }
   const signal = cli.catchInterrupt();
   const progress = new ClassProgress(cli.out, cli.style);
-  const moodleFile = join(out, 'moodle.csv');
   try {
     mkdirSync(out, { recursive: true });
     const lock = lockFolder(out);
@@ -180,9 +180,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
       ...(signal.aborted ? ['interrupted: the same command continues'] : []),
       ...classRulingHint(rows, setup.rubric.items),
       ...closingLines(rows, out),
-      ...(worksheet === undefined
-        ? oldWorksheetLines(moodleFile)
-        : writeMoodleGrades(worksheet, rows, submissions, moodleFile)),
+      ...(await writeSheets(sheets, { rows, submissions, setup, out })),
       ...(shard ? [shardLine(shard, relative('', out))] : []),
     ]);
     cli.printJson(rows);

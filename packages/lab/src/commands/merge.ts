@@ -3,10 +3,15 @@
 import { copyFileSync, existsSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { file, unset, type Values } from '@hearsay/common/options/builders';
-import { type ClassShard, mergeClass, unfinishedLines } from '@hearsay/grader/class/class-shard';
+import {
+  appliedCorrections,
+  type ClassShard,
+  mergeClass,
+  unfinishedLines,
+} from '@hearsay/grader/class/class-shard';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
-import { loadWorksheet, writeMoodleGrades } from '@hearsay/grader/class/platforms/moodle-grades';
+import { loadSheets, writeSheets } from '@hearsay/grader/class/platforms/sheets/sheet-files';
 import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
 import type { FoundShards } from '@hearsay/grader/class/shard-file';
 import { defaultCorrectionsFile, loadCorrections } from '@hearsay/grader/grade/corrections';
@@ -21,7 +26,7 @@ import { readShards } from '../read-shards.js';
 import { studies } from '../studies/studies.js';
 import { writeStudy } from '../studies/write-study.js';
 import { corpusFolder, type FuzzShard } from './fuzz.js';
-import { classFolder, moodleOption } from './grade-all.js';
+import { classFolder, sheetOptions } from './grade-all.js';
 import { correctionsOption } from './grading.js';
 import { methodFor } from './grading-setup.js';
 import { labCommand, loaded } from './lab-command.js';
@@ -38,7 +43,7 @@ const program = {
   options: {
     out: file('--out DIR', unset('as without --shard'), { help: 'folder for the result' }),
     corrections: correctionsOption('corrections.yaml, if it exists; else those of the parts'),
-    moodle: moodleOption,
+    ...sheetOptions,
     json: jsonOption,
   },
 };
@@ -67,7 +72,7 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
       ? loaded(loadCorrections(values.corrections, rubric, { submissions, areAll: true }))
       : undefined;
   cli.note(corrections?.warnings.map(formatProblem) ?? []);
-  const worksheet = values.moodle === undefined ? undefined : orThrow(loadWorksheet(values.moodle));
+  const sheets = orThrow(loadSheets(values, rubric));
   makeFolder(out);
   const lock = lockFolder(out);
   if (!lock.ok) throw new UsageError(`process ${lock.error} grades into ${relative('', out)}`);
@@ -81,8 +86,9 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
       ...classRulingHint(rows, rubric.items),
       ...closingLines(rows, out),
     ]);
-    if (worksheet)
-      cli.print(writeMoodleGrades(worksheet, rows, submissions, join(out, 'moodle.csv')));
+    const applied = corrections?.corrections ?? appliedCorrections(shards, rubric);
+    const setup = { rubric, corrections: applied };
+    cli.print(await writeSheets(sheets, { rows, submissions, setup, out }));
     cli.printJson(rows);
     return ungradedCount(rows) > 0 ? 1 : 0;
   } catch (error) {

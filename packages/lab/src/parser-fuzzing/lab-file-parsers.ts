@@ -5,7 +5,9 @@ import { parseAdapter } from '@hearsay/assisted/adapters/load-adapter';
 import { loadRubric } from '@hearsay/assisted/grading/rubric-file';
 import { parseScenario } from '@hearsay/assisted/run/scenario/load-scenarios';
 import { withLastSettings } from '@hearsay/grader/class/class-settings';
-import { fillWorksheet, readWorksheet } from '@hearsay/grader/class/platforms/moodle-grades';
+import { readGradebook } from '@hearsay/grader/class/platforms/sheets/canvas-gradebook';
+import { fillSheet } from '@hearsay/grader/class/platforms/sheets/grade-sheet';
+import { readWorksheet } from '@hearsay/grader/class/platforms/sheets/moodle-worksheet';
 import { loadReports, loadSavedGrading } from '@hearsay/grader/class/saved-grading';
 import { loadProgramFile } from '@hearsay/grader/course/program-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
@@ -110,15 +112,17 @@ export const labFileParsers: readonly Parser[] = [
   {
     name: 'worksheet',
     accepts: (text) => {
-      const worksheet = readWorksheet(bytesOf(text));
-      const grade = { student: 'Kim Jun', ids: [], earned: 3, possible: 4 };
-      return worksheet.ok && fillWorksheet(worksheet.value, [grade]).filled > 0;
+      const read = text.includes('Section') ? readGradebook : readWorksheet;
+      const worksheet = read(bytesOf(text), 'Gossip');
+      const grade = { student: 'Kim Jun', ids: [], earned: 3, possible: 4, feedback: ['Good.'] };
+      return worksheet.ok && fillSheet(worksheet.value, [grade]).filled > 0;
     },
     // The CSV library takes ten times as long for a row with too few cells.
     allowedCharacters: 2_000_000,
     samples: [
       '\xef\xbb\xbfIdentifier,Full name,Status,Grade,Maximum Grade,Feedback\r\n' +
         'Participant 7,Kim Jun,"a, b",,10.00,=1\r\n',
+      'Student,ID,Section,Gossip (5)\nPoints Possible,,,10.00\n"Kim, Jun",7,A,\n',
       'sep=;\nID;Name;Status;Grade;Maximum;Feedback\n\n7;Kim Jun;a;"1,5";"10,00";\n',
     ],
   },

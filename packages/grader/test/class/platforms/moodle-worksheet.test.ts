@@ -7,15 +7,18 @@ import { expect, test } from 'vitest';
 import { folderWith } from '../../../../../test/kit/folders.js';
 import { rowOf } from '../../../src/class/marks-table.js';
 import {
-  type FilledWorksheet,
-  fillWorksheet,
-  loadWorksheet,
-  readWorksheet,
-  type WorksheetGrade,
-  worksheetGradesOf,
-  writeMoodleGrades,
-} from '../../../src/class/platforms/moodle-grades.js';
-import { sampleGrade } from '../../report/sample-reports.js';
+  type FilledSheet,
+  fillSheet,
+  type SheetGrade,
+} from '../../../src/class/platforms/sheets/grade-sheet.js';
+import { readWorksheet } from '../../../src/class/platforms/sheets/moodle-worksheet.js';
+import { loadSheets, writeSheets } from '../../../src/class/platforms/sheets/sheet-files.js';
+import { saveReports } from '../../../src/class/saved-grading.js';
+import type { Correction } from '../../../src/grade/grade.js';
+import { rubric, sampleGrade } from '../../report/sample-reports.js';
+
+const loadWorksheet = (moodle: string) => loadSheets({ moodle }, rubric);
+const setup = { rubric, corrections: new Map() };
 
 const header =
   'Identifier,"Full name","Email address",Status,Grade,"Maximum Grade","Grade can be changed",' +
@@ -28,14 +31,14 @@ const worksheet = [
   '',
 ].join('\r\n');
 
-const grade = (more: Partial<WorksheetGrade> = {}): WorksheetGrade => {
+const grade = (more: Partial<SheetGrade> = {}): SheetGrade => {
   return { student: 'Garcia Maria', ids: [], earned: 87.5, possible: 100, ...more };
 };
 
-function fill(text: string | Buffer, ...grades: WorksheetGrade[]): FilledWorksheet {
+function fill(text: string | Buffer, ...grades: SheetGrade[]): FilledSheet {
   const read = readWorksheet(Buffer.from(text));
   if (!read.ok) throw new Error(read.error);
-  return fillWorksheet(read.value, grades);
+  return fillSheet(read.value, grades);
 }
 
 test('a grade is filled in, and all else stays as it is', () => {
@@ -123,7 +126,8 @@ test.each([
   ['line ends of two kinds', `${header}\r\n${maria}\n${jun}\r`],
   ['UTF-16', Buffer.from(worksheet, 'utf16le')],
 ])('a worksheet with %s gives the same file for Moodle as a clean one', (_, text) => {
-  expect(fill(text, grade())).toEqual(fill(worksheet, grade()));
+  // The notes name the lines that are left out.
+  expect(fill(text, grade())).toEqual({ ...fill(worksheet, grade()), notes: expect.anything() });
 });
 
 test('the separator is that of the header, also below a line for the separator', () => {
@@ -169,7 +173,7 @@ test('the refusal names a scale if the assignment has one, and a file that is mi
   expect(errorOf('none.csv')).toMatch(/none\.csv cannot be read: ENOENT/);
 });
 
-test('the lab names the students with a grade of 0, and the lines that it leaves out', () => {
+test('the grader names the students with a grade of 0, and the lines that it leaves out', async () => {
   const loaded = readWorksheet(
     Buffer.from(linesOf('sep=,', 'Title', header, maria, jun, 'End', ' ', ',,')),
   );
@@ -178,34 +182,81 @@ test('the lab names the students with a grade of 0, and the lines that it leaves
     { ...rowOf(sampleGrade('Garcia Maria')), open: 0 },
     { ...rowOf(sampleGrade('Kim Jun')), open: 0, earned: 0 },
   ];
-  const file = join(folderWith(), 'moodle.csv');
-  expect(writeMoodleGrades(loaded.value, rows, [], file).slice(1)).toEqual([
+  const out = folderWith();
+  const file = join(out, 'moodle.csv');
+  const lines = await writeSheets({ moodle: loaded.value }, { rows, submissions: [], setup, out });
+  expect(lines.slice(1)).toEqual([
     '  Moodle may skip a grade of 0, so enter it by hand for: Kim Jun',
     '  lines without a student, which are left out: 2, 6',
   ]);
   expect(readFileSync(file, 'utf8')).toContain('No submission,0,100.00,');
 });
 
-test('the marks of a class go to the rows of their files, and the lab says what it did', () => {
-  const folder = folderWith({ 'worksheet.csv': worksheet });
+test('the marks of a class go to the rows of their files, and the grader says what it did', async () => {
+  const folder = folderWith({ 'worksheet.csv': worksheet.replace('Maria Garcia', 'M. G.') });
   const names = ['Garcia Maria', 'Wu Li'];
   const rows = names.map((name) => rowOf(sampleGrade(name)));
   const submissions = names.map((student, index) => ({
     student,
     aliases: [`${student}_${48213 + 10 * index}_assignsubmission_file_p2p.zip`],
   }));
-  expect(worksheetGradesOf(rows, submissions).map(({ ids }) => ids)).toEqual([
-    ['48213'],
-    ['48223'],
-  ]);
   const loaded = loadWorksheet(join(folder, 'worksheet.csv'));
   if (!loaded.ok) throw new Error(loaded.error);
   const file = join(folder, 'moodle.csv');
-  const lines = writeMoodleGrades(loaded.value, rows, submissions as never, file);
+  const lines = await writeSheets(loaded.value, { rows, submissions, setup, out: folder });
   expect(lines[0]).toMatch(/moodle\.csv has 1 grade, scaled from 21\.3 to 100 points$/);
   expect(lines.slice(1)).toEqual([
     '  open points count as 0 there: Garcia Maria, Wu Li',
-    '  not there, or there several times: Wu Li',
+    '  no row is clearly that of: Wu Li',
+    '  these students get no grade: Jun Kim',
   ]);
   expect(readFileSync(file, 'utf8')).toContain(',46.95,100.00,');
 });
+
+test('the feedback has the losses, their reasons and the deductions, but no note for staff', async () => {
+  const decided = new Map<string, Correction>([
+    ['Each message is logged when it comes first', { points: 1, because: 'It logs <b> twice.' }],
+    ['late', { points: 2, because: 'One day late.', isDeduction: true }],
+  ]);
+  const graded = sampleGrade('Garcia Maria', decided);
+  const out = folderWith({ 'worksheet.csv': worksheet });
+  const rows = [{ ...rowOf(graded), page: 'report.html', note: 'it may be a copy' }];
+  const sheets = loadWorksheet(join(out, 'worksheet.csv'));
+  if (!sheets.ok) throw new Error(sheets.error);
+  const corrections = new Map([['Garcia Maria', decided]]);
+  const write = () =>
+    writeSheets(sheets.value, { rows, submissions: [], setup: { rubric, corrections }, out });
+  expect((await write()).at(-1)).toMatch(/lacks reasons .*: Garcia Maria/);
+  await saveReports(graded.reports, out);
+  await write();
+  const feedback = parse(readFileSync(join(out, 'moodle.csv')))[1]?.at(-1);
+  expect(feedback).toMatch(/dead \(0 of 4.2\).*seed 3 still lists peer 1/);
+  expect(feedback).toContain('It logs &lt;b&gt; twice.');
+  expect(feedback).toContain('deducted 2 points: One day late.');
+  expect(feedback).toContain('2 points are open');
+  expect(feedback).not.toMatch(/copy|ten messages/);
+});
+
+test("new feedback replaces the grader's own, keeps that of staff, and is no formula", () => {
+  const withLine = (text: string, line: string) =>
+    fill(text, grade({ ids: ['48214'], feedback: [line] })).text;
+  const first = withLine(worksheet, '=1+1');
+  expect(parse(first)[2]?.at(-1)).toMatch(/^Feedback.*=1\+1.*- see me$/);
+  for (const downloaded of [first, first.replaceAll('<br>', '')])
+    expect(withLine(downloaded, 'Better.')).toBe(withLine(worksheet, 'Better.'));
+});
+
+test.each([
+  ['Geändert,Feedback als Kommentar', '-,', 5],
+  ['最終更新日時,フィードバックコメント', '2026年 01月 5日 09:00,', 5],
+  ['Submitted,Online text,Graded,Palaute,Our notes', '-,,-,,', 7],
+  ['Submitted,Online text,Graded', `-,,${date}`, -1],
+])(
+  'feedback goes only into its own column, and staff hears if there is none: %s',
+  (titles, cells, column) => {
+    const table = `a,b,c,d,${titles}\nP1,Maria Garcia,,10,${cells}\n`;
+    const { text, notes } = fill(table, grade({ feedback: ['Good.'] }));
+    expect(parse(text)[1]?.findIndex((cell) => cell.includes('Good.'))).toBe(column);
+    expect(notes.join().includes('enable "Feedback comments"')).toBe(column < 0);
+  },
+);

@@ -90,5 +90,7 @@ async function solutionFingerprints() {
     `${folder}/seed.py`,
     `${folder}/peer.py`,
   ]);
-  return JSON.stringify(Object.fromEntries(paths.map((one) => [one, fingerprintsOf(read(one))])));
+  return JSON.stringify(
+    Object.fromEntries(paths.map((one) => [one, fingerprintsOf(one, read(one))])),
+  );
 }

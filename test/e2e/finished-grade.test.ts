@@ -1,7 +1,8 @@
 /** Staff finishes the grades of a course, with items that it marks and with deductions. */
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { root } from '../kit/folders.js';
 import { Session } from './documents-harness.js';
 
 const additions = `items:
@@ -76,4 +77,23 @@ test('staff marks a report and deducts points, and no program runs again', async
     const tests: { score: number }[] = JSON.parse(report(name)).tests;
     expect(tests.map(({ score }) => score).filter(Boolean)).toEqual([2, 7.5, -3]);
   }
+});
+
+test('only staff is shown a pair, also when it resumes a class or merges its parts', async () => {
+  const { at, type, read } = lecturer();
+  for (const name of ['first', 'second']) {
+    cpSync(join(root, 'packages/lab/submissions/one-shot'), at(`class/${name}`), {
+      recursive: true,
+    });
+    writeFileSync(at(`class/${name}/program.yaml`), 'seed: { build: "false", run: "false" }');
+  }
+  const grade = (flags = '') => type(`hearsay lab grade-all class --rubric course.yaml ${flags}`);
+  const pair = '100 % in common: first · second';
+  for (const part of [1, 2]) expect(await grade(`--shard ${part}/2`)).not.toContain('in common');
+  expect(await type('mv class away && hearsay lab merge runs/*-of-2')).toContain(pair);
+  await type('mv away class');
+  expect(await grade()).toMatch(new RegExp(`to grade now: 0.*${pair}`, 's'));
+  expect(read('runs/class-class/class.html')).toContain(pair);
+  const told = await type('grep -rlE "% in common|similarity" runs/class-class');
+  expect(told.trim()).toBe('runs/class-class/class.html');
 });

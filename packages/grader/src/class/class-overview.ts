@@ -7,6 +7,7 @@ import { classPage } from './class-page.js';
 import { type ClassRow, marksTable, rowOf } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { replaceFile } from './saved-grading.js';
+import type { Similarity } from './similar-hand-ins.js';
 
 /** The files in the folder of the class's reports. */
 export const classFiles = { table: 'marks.csv', page: 'class.html' } as const;
@@ -33,6 +34,7 @@ type GradedSubmission = Pick<
 export function rowFor(
   { student, folderName, saved, runnable, otherAttempts, problem }: GradedSubmission,
   { rubric, corrections }: GradingSetup,
+  similarity?: Similarity,
 ): ClassRow {
   const attempts = pluralize(otherAttempts, 'other attempt');
   const others =
@@ -41,12 +43,21 @@ export function rowFor(
   if (graded === undefined) {
     const row = rowOf(gradeOf(student, rubric, [], corrections.get(student)));
     const why = problem ?? (runnable.ok ? 'not graded yet' : runnable.error.why);
-    return { ...row, note: [why, ...others].join(' · ') };
+    return {
+      ...row,
+      ...(similarity && { similarity }),
+      note: [...why.split('\n'), ...others].join(' · '),
+    };
   }
   const draft = graded.isDraft ? ['draft: failures are not confirmed'] : [];
   const notes = [problem ?? graded.row.note ?? [], draft, others].flat();
   const page = `reports/${folderName}/report.html`;
-  return { ...graded.row, page, ...(notes.length > 0 && { note: notes.join(' · ') }) };
+  return {
+    ...graded.row,
+    page,
+    ...(similarity && { similarity }),
+    ...(notes.length > 0 && { note: notes.join(' · ') }),
+  };
 }
 
 /** Writes the table and the page. Throws if that fails. */

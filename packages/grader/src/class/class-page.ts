@@ -13,6 +13,7 @@ import { linesOf } from '../report/event-text.js';
 import { deductionNote } from '../report/grade-view.js';
 import { fold, pageOf, totalOf } from '../report/page-parts.js';
 import { type ClassRow, classRulingHint } from './marks-table.js';
+import { similarGroupLines } from './similar-hand-ins.js';
 
 /** Bars of the histogram of points. */
 const barCount = 10;
@@ -23,7 +24,8 @@ const classStyle = new Markup(`
 .fall li { flex: 1 1 0; text-align: center; font-size: 13px; color: var(--soft); }
 .fall i { display: block; background: var(--peer); border-radius: 4px 4px 0 0; margin: 2px 0 4px;
   min-height: 1px; }
-.sums, .costs { margin-top: 10px; }
+.sums, .costs, .similar { margin-top: 10px; }
+.similar li { padding: 8px 0; border-top: 1px solid var(--line); }
 .costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 120px; gap: 4px 16px;
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
 .costs code { display: block; width: fit-content; font-size: 13px; }
@@ -70,6 +72,7 @@ export function classPage(
 ><span><b>${graded.length}</b> of ${pluralize(rows.length, 'submission')} graded</span>
 ${openCount > 0 && openNote}</p>`,
     hint.length > 0 && fold('Some items do not apply', html`<pre>${linesOf(hint)}</pre>`),
+    similarList(rows),
     graded.length > 0 && [
       html`<h2>Distribution of points</h2>
 ${openCount > 0 && html`<p class="soft">Open points are not counted yet.</p>`}
@@ -83,6 +86,14 @@ parts are open: staff decides.</p>${lostPointsList(graded, items)}`,
 <tbody>${rows.map(rowBlock)}</tbody></table>`,
   ];
   return pageOf({ kind: rubric, title, total: graded.length > 0 && total }, body, classStyle);
+}
+
+function similarList(rows: readonly ClassRow[]): Content {
+  const groups = similarGroupLines(rows).map((line) => html`<li>${line}</li>`);
+  if (groups.length === 0) return undefined;
+  return html`<h2>Nearly the same hand-ins</h2>
+<p class="soft">Read their code before you judge. The starter does not count, no points change, and
+students are not told.</p><ul class="similar">${groups}</ul>`;
 }
 
 /** A histogram of the students' points. */

@@ -9,6 +9,7 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import { withSlashes } from '@hearsay/runtime/system/files';
+import { fingerprintsVersion } from '../course/fingerprints.js';
 import { type Corrections, correctionsOf } from '../grade/corrections.js';
 import type { Correction } from '../grade/grade.js';
 import type { GradingMethod } from '../grade/grading-method.js';
@@ -21,6 +22,7 @@ import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { loadSavedGrading } from './saved-grading.js';
 import { type FoundShards, type ShardFile, writeShardFile } from './shard-file.js';
+import { similaritiesOf } from './similar-hand-ins.js';
 
 /** A submission as the file has it. The paths in the folder of the reports are relative to it. */
 interface ShardSubmission
@@ -29,6 +31,8 @@ interface ShardSubmission
     'student' | 'aliases' | 'folderName' | 'otherAttempts' | 'runnable' | 'problem'
   > {
   readonly isGraded: boolean;
+  /** The machine that merges may not have the hand-ins. Version 0.2.0 stored no fingerprints. */
+  readonly fingerprints?: { readonly version: number; readonly hashes: readonly number[] };
   /** The decisions of staff that were applied, by item. */
   readonly corrections: readonly (readonly [string, Correction])[];
 }
@@ -68,6 +72,7 @@ export function writeClassShard(
         isInside(out, folder) ? withSlashes(relative(out, folder)) : folder,
       ),
       problem,
+      fingerprints: { version: fingerprintsVersion, hashes: one.fingerprints },
       isGraded: saved?.graded !== undefined,
       corrections: [...correctionsOf(corrections, student)],
     };
@@ -93,6 +98,18 @@ export function unfinishedLines(shards: readonly ClassShard[]): string[] {
     if (left === 0) return [];
     return `part ${shard.number} is not finished: ${pluralize(left, 'submission')} not graded yet`;
   });
+}
+
+function storedFingerprints({ fingerprints }: ShardSubmission): readonly number[] | undefined {
+  return fingerprints?.version === fingerprintsVersion ? fingerprints.hashes : undefined;
+}
+
+/** Names the parts whose hand-ins cannot be compared with others. */
+export function uncomparedLines(shards: readonly ClassShard[]): string[] {
+  const fix = 'to compare its hand-ins with the others, repeat its grade-all';
+  return shards
+    .filter(({ results }) => !results.every(storedFingerprints))
+    .map(({ shard }) => `part ${shard.number} is from another version: ${fix}`);
 }
 
 /**
@@ -125,7 +142,8 @@ export async function mergeClass(
   const { rubric } = first.job;
   const setup = { rubric, method, corrections: corrections ?? appliedCorrections(shards, rubric) };
   const rows: ClassRow[] = [];
-  for (const { folder, ...one } of all) {
+  const similarities = similaritiesOf(all.map((one) => storedFingerprints(one) ?? []));
+  for (const [index, { folder, ...one }] of all.entries()) {
     for (const kind of ['reports', 'submissions']) {
       await replaceBy(join(folder, kind, one.folderName), join(out, kind, one.folderName));
     }
@@ -136,7 +154,7 @@ export async function mergeClass(
       runnable.ok && saved
         ? await updateGrade({ ...one, reportFolder }, runnable.value, setup, saved)
         : saved;
-    rows.push(rowFor({ ...one, runnable, saved: updated }, setup));
+    rows.push(rowFor({ ...one, runnable, saved: updated }, setup, similarities[index]));
   }
   writeOverview(rows, { out, title: first.job.class, setup });
   return success(rows);

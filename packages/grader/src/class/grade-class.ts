@@ -32,6 +32,7 @@ import {
 } from './prepared-submission.js';
 import type { ClassProgress } from './progress.js';
 import { type SavedGrading, saveGrading } from './saved-grading.js';
+import { similaritiesOf } from './similar-hand-ins.js';
 import { findSubmissions } from './uploads/find-submissions.js';
 
 /** A class and how it is graded. */
@@ -57,7 +58,8 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   // Keep the complete table of an earlier run instead of writing half of one.
   if (signal.aborted) return [];
   await keepResultsOfEditedStage(submissions, setup);
-  const rows = () => submissions.map((one) => rowFor(one, setup));
+  const similarities = similaritiesOf(submissions.map(({ fingerprints }) => fingerprints));
+  const rows = () => submissions.map((one, index) => rowFor(one, setup, similarities[index]));
 
   const writeAll = (): void => {
     writeOverview(rows(), options);

@@ -13,6 +13,7 @@ import type { RubricItem } from '../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
 import { copyWarningsOf } from '../run/outcome.js';
+import type { ComparedStudent } from './similar-hand-ins.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
 export function marksTable(rows: readonly ClassRow[]): string {
@@ -50,8 +51,7 @@ interface RowItem extends Points, Pick<RubricItem, 'isMarkedByStaff'> {
 }
 
 /** The marks of one submission. */
-export interface ClassRow {
-  readonly student: string;
+export interface ClassRow extends ComparedStudent {
   /** The items that have points. */
   readonly items: readonly RowItem[];
   readonly deductions?: readonly Deduction[];

@@ -14,6 +14,7 @@ import {
   unreadable,
 } from '../grade/grading-method.js';
 import { removeFolder } from '../program/submission/submission-files.js';
+import { ownFingerprints } from './own-code.js';
 import { loadSavedGrading, type SavedGrading } from './saved-grading.js';
 import type { StudentSubmission } from './uploads/find-submissions.js';
 import { unpackSubmission } from './uploads/unpack-submission.js';
@@ -24,6 +25,8 @@ export interface PreparedSubmission extends StudentSubmission {
   readonly reportFolder: string;
   /** The folder that it was unpacked into, or why it could not be. */
   readonly unpacked: Result<string, string>;
+  /** Those of the student's own code, by which hand-ins are compared. */
+  readonly fingerprints: readonly number[];
   runnable: Result<RunnableSubmission, NotRunnable>;
   saved: SavedGrading | undefined;
   /** Why the lab could not grade it this time. */
@@ -52,7 +55,8 @@ export async function prepareSubmission(
     await adoptFormerReport(reportFolder, former, runnable.value);
   }
   const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value) : undefined;
-  return { ...submitted, reportFolder, unpacked, runnable, saved };
+  const fingerprints = unpacked.ok ? ownFingerprints(unpacked.value) : [];
+  return { ...submitted, reportFolder, unpacked, fingerprints, runnable, saved };
 }
 
 function reportFolderOf({ folderName }: StudentSubmission, out: string): string {

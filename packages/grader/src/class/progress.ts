@@ -19,6 +19,7 @@ import { restsOnFileTimes } from './compat/edited-stage.js';
 import { formatRoughly } from './duration-estimator.js';
 import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
+import { similarGroupLines } from './similar-hand-ins.js';
 
 /** Erases the current line. */
 const clearLine = '\r\u001b[K';
@@ -190,12 +191,14 @@ function rowLine(
   return [`${marks}  ${colors.bold(escapeControlCharacters(student))}`, ...rest].join(' · ');
 }
 
-/** What is said at the end: how many have no grade, and where the marks are. */
+/** What is said at the end: similar hand-ins, how many have no grade, and where the marks are. */
 export function closingLines(rows: readonly ClassRow[], out: string): string[] {
   const ungraded = ungradedCount(rows);
   const review = `${typedCommand('lab review')} ${typedPath(relative('', out) || '.')}`;
   const places = Object.values(classFiles).map((file) => relative('', join(out, file)));
+  const similar = similarGroupLines(rows).map((line) => `  ${line}`);
   return [
+    ...(similar.length > 0 ? ['nearly the same hand-ins (no points change):', ...similar] : []),
     ...(ungraded > 0 ? [`${pluralize(ungraded, 'submission')} without a grade`] : []),
     ...(rows.some(({ open }) => open > 0) ? [`to decide the open points: ${review}`] : []),
     `marks: ${places.join(' · ')}`,

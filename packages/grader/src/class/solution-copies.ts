@@ -16,11 +16,11 @@ export const fingerprintsFile = 'dist/solution-fingerprints.json';
 const copiedShare = 0.35;
 
 export function copyWarnings(submission: string): string[] {
-  const solutions: Record<string, string[]> = JSON.parse(
+  const solutions: Record<string, number[]> = JSON.parse(
     readFileSync(join(projectFolder, fingerprintsFile), 'utf8'),
   );
   const sources = [...readProject(submission)].filter(([path]) => /\.py$/i.test(path));
-  const own = new Set(sources.flatMap(([, text]) => fingerprintsOf(text)));
+  const own = new Set(sources.flatMap(([path, text]) => fingerprintsOf(path, text)));
   const copied = Object.entries(solutions).flatMap(([file, prints]) => {
     const share = prints.filter((print) => own.has(print)).length / prints.length;
     return share < copiedShare ? [] : file;

@@ -7,6 +7,7 @@ import {
   appliedCorrections,
   type ClassShard,
   mergeClass,
+  uncomparedLines,
   unfinishedLines,
 } from '@hearsay/grader/class/class-shard';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
@@ -83,6 +84,7 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
     new ClassProgress(cli.out, cli.style).printCorrected(rows);
     cli.print([
       ...unfinishedLines(shards),
+      ...uncomparedLines(shards),
       ...classRulingHint(rows, rubric.items),
       ...closingLines(rows, out),
     ]);

@@ -18,7 +18,7 @@ export function readProject(folder: string): ProjectFiles {
 }
 
 /** The text of a file; empty if it is too large or is no text. */
-function textOf(path: string): string {
+export function textOf(path: string): string {
   const text = statSync(path).size <= bytesMax ? decodeText(readFileSync(path)).text : '';
   return text.includes('\0') ? '' : text;
 }

@@ -26,6 +26,7 @@ export const layers = {
   'grader/src': '* history yaml program run grade report course class isolated-process',
   'grader/src/class': 'marks-table uploads saved-grading solution-copies platforms *',
   'grader/src/course': 'program-file built-programs tester * stages',
+  'grader/src/class/platforms': 'sheets *',
   'grader/src/program': '* sandbox submission',
   'assisted/src': 'adapters submission values judge run guides * adapt selftest',
   'assisted/src/judge': 'check * checks check-registry',

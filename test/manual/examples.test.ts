@@ -1,6 +1,6 @@
 /**
  * The files in examples/ start the parts of a class on other machines. Each is compared with the
- * schema of its system, and its commands run here with few parts and a course with a stage of staff.
+ * schema of its system, and its commands run here with few parts and a course file.
  */
 
 import {
@@ -13,7 +13,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { parse as parseCsv } from 'csv-parse/sync';
 import { Job } from 'kubernetes-models/batch/v1';
 import { beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -72,9 +71,9 @@ async function type(command: string): Promise<void> {
 
 /** The totals in the merged table, by student. */
 function totalsIn(folder: string): Record<string, string> {
-  const table = readFileSync(join(folder, 'marks.csv'));
-  const rows = parseCsv<Record<string, string>>(table, { bom: true, columns: true });
-  return Object.fromEntries(rows.map(({ student, total }) => [student, total]));
+  const lines = readFileSync(join(folder, 'marks.csv'), 'utf8').trim().split('\n');
+  const [header = [], ...rows] = lines.map((line) => line.replace(/"[^"]*"/g, '').split(','));
+  return Object.fromEntries(rows.map((cells) => [cells[0], cells[header.indexOf('total')]]));
 }
 
 /** The command in the comment at the top of a file. */

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { failure, type Result } from '@hearsay/common/result';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
+import { Launcher } from './program/sandbox/confinement/launcher.js';
 import type { TaskName } from './program/sandbox/namespace.js';
 import { ProcessSupervisor } from './program/sandbox/process-supervisor.js';
 import { connectTo } from './program/sandbox/remote-calls.js';
@@ -47,8 +48,15 @@ export function serveTasks(tasks: Tasks): void {
   });
 
   /** @param callbacks names the options that are functions, which the lab carries out. */
-  async function run(task: TaskName, data: object, callbacks: string[], hasBuilds: boolean) {
-    const supervisor = new ProcessSupervisor((command) => callLab('runOutside', command));
+  async function run(
+    task: TaskName,
+    data: object,
+    callbacks: string[],
+    hasBuilds: boolean,
+    confined?: Pick<Launcher, 'method' | 'warnings'>,
+  ) {
+    const launcher = confined && new Launcher(confined.method, confined.warnings, true);
+    const supervisor = new ProcessSupervisor(launcher, (command) => callLab('runOutside', command));
     reportUsage(callLab, supervisor);
     const options = {
       ...data,

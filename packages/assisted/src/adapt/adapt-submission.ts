@@ -4,8 +4,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { confined } from '@hearsay/grader/program/sandbox/confinement/confined';
 import { isolated } from '@hearsay/grader/program/sandbox/namespace';
-import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { codeFolder } from '@hearsay/grader/program/submission/program-folder';
 import { readProject } from '@hearsay/grader/program/submission/project-text';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
@@ -27,31 +27,36 @@ export interface AdaptOptions {
   readonly submission: string;
   /** For the copies that are run. */
   readonly folder: string;
-  readonly supervisor: ProcessSupervisor;
   readonly signal: AbortSignal;
   readonly onStep: (what: string) => void;
 }
 
 /** The error says why the program could not be watched, as lines. */
 export async function adaptSubmission(options: AdaptOptions): Promise<Result<Draft, string>> {
-  const { folder, onStep } = options;
+  const { folder, signal, onStep } = options;
   const submission = codeFolder(options.submission);
   await mkdir(folder, { recursive: true });
   const files = readProject(submission);
-  const start = await isolated('findStart', findStart, {
-    ...options,
-    submission,
-    folder: join(folder, 'starts'),
-    files,
-    onTry: (command) => onStep(`trying: ${command}`),
-  });
+  const run = { submission, results: [folder], signal };
+  const start = await confined(run, (supervisor) =>
+    isolated('findStart', findStart, {
+      ...options,
+      supervisor,
+      submission,
+      folder: join(folder, 'starts'),
+      files,
+      onTry: (command) => onStep(`trying: ${command}`),
+    }),
+  );
   if (!start.ok) return start;
   const watch = async (keys: StartKeys, name: string, death: Death = 'kill') => {
     onStep('watching three seeds and five peers');
     const adapter = adapterSchema.safeParse(keys);
     if (!adapter.success) return failure(adapter.error.message);
     const own = { submission, death, adapter: adapter.data, folder: join(folder, name) };
-    const seen = await isolated('watchProgram', watchProgram, { ...options, ...own });
+    const seen = await confined(run, (supervisor) =>
+      isolated('watchProgram', watchProgram, { ...options, ...own, supervisor }),
+    );
     if (!seen.ok) return seen;
     return success({ keys, seen: seen.value, kinds: learnMessages(seen.value).groups });
   };

@@ -83,7 +83,7 @@ async function connectionsWith(ports: readonly number[]): Promise<string[]> {
 export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
   const { adapter, role, signal } = options;
   const values = await new NodeFolders(options).prepare(options);
-  const { folder = '' } = values;
+  const { folder = '', submission: built = folder } = values;
   const config = programOf(adapter, options.name);
   const readsInput = codeStartedBy(config.run, options.files).some(([, code]) =>
     inputPattern.test(code),
@@ -95,7 +95,12 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
   const invocation = createInvocation(config, adapter, values);
   const [word = '', ...words] = invocation.command;
   const command = [await resolveInterpreter(word, options.submission), ...words];
-  const place = { folder, limits: adapter.limits, output: `${folder}.output.txt` };
+  const place = {
+    folder,
+    readable: [built],
+    limits: adapter.limits,
+    output: `${folder}.output.txt`,
+  };
   let said = '';
   let idleMs = 0;
   const onOutput = (piece: Buffer): void => {

@@ -14,7 +14,7 @@ import {
   programEnvironment,
   resolveInterpreter,
 } from '@hearsay/grader/program/sandbox/environment';
-import { callerVariable } from '@hearsay/grader/program/sandbox/fake-ping';
+import { callerVariable, type FakePing } from '@hearsay/grader/program/sandbox/fake-ping';
 import {
   type Readiness,
   waitUntilListening,
@@ -49,8 +49,7 @@ const startTimeoutFactorMax = 6;
 /** What all nodes of a run share. */
 export interface RunContext extends ProgramRun {
   readonly nodeFolders: NodeFolders;
-  /** First entries of the programs' PATH. */
-  readonly paths: readonly string[];
+  readonly ping: FakePing;
   readonly recorder: EventRecorder;
   readonly logReader: LogReader;
   readonly files: SharedFiles;
@@ -245,7 +244,7 @@ export class NodeUnderTest {
 
   /** Throws a `SetupError` if the adapter does not fit the submission. */
   private async launch(): Promise<SandboxedProgram> {
-    const { adapter, submission, supervisor, nodeFolders, paths, recorder, files } = this.context;
+    const { adapter, submission, supervisor, nodeFolders, ping, recorder, files } = this.context;
     const { name: node } = this.spec;
     const values = await nodeFolders.prepare({ ...this.spec, values: await this.spec.values() });
     const { shared } = values;
@@ -278,9 +277,15 @@ export class NodeUnderTest {
       command,
       answers,
       folder,
+      readable: [submission, values.submission ?? [], ping.folder, brake || []].flat(),
+      writable: [ping.callsFile],
       limits: adapter.limits,
       output: join(this.context.folder, output),
-      environment: programEnvironment({ [callerVariable]: node, ...environment }, paths, brake),
+      environment: programEnvironment(
+        { [callerVariable]: node, ...environment },
+        [ping.folder],
+        brake,
+      ),
     };
     return new SandboxedProgram(options, supervisor, {
       onLine: (line) => {

@@ -147,7 +147,8 @@ export async function runScenario(
     const limited = system.hasUnixTools ? 'limits' : 'none';
     const protection = options.supervisor.runOutside ? 'namespace' : limited;
     const facts = { strain, protection, tookMs, beganWallMs, factsLeftOut: 0 } as const;
-    const warnings = [options.oldRuntime ?? [], systemWarnings()].flat();
+    const unconfined = options.supervisor.confinement?.warnings ?? [];
+    const warnings = [options.oldRuntime ?? [], systemWarnings(), unconfined].flat();
     const warned = warnings.length > 0 && { warnings };
     const report = { id, title, about, folder, ...facts, ...warned };
     // Another run may show more than one that was cut short, so that leaves no recording.

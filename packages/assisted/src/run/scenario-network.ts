@@ -119,7 +119,7 @@ export class ScenarioNetwork {
       nodeFolders: new NodeFolders(run),
       logReader: new LogReader(run.adapter, codec, proxy),
       sharedLogs: new Set(),
-      paths: [this.fakePing.folder],
+      ping: this.fakePing,
     });
     const context = contextFor(options);
     this.context = context;

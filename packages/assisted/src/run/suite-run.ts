@@ -5,13 +5,15 @@
 
 import { setMaxListeners } from 'node:events';
 import { join, resolve } from 'node:path';
+import { confined } from '@hearsay/grader/program/sandbox/confinement/confined';
 import { isolated } from '@hearsay/grader/program/sandbox/namespace';
-import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
+import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { mayPing, readProject, runsPing } from '@hearsay/grader/program/submission/project-text';
 import { contentHash, removeFolder } from '@hearsay/grader/program/submission/submission-files';
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import type { Verdict } from '@hearsay/grader/run/verdict';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { classicProgram } from '../adapters/load-adapter.js';
 import { laterBuildsFolder, ProgramBuilds } from '../submission/build.js';
 import { unbuiltCodeWarnings } from '../submission/compiled-code.js';
 import type { ProgramRun } from '../submission/node-folders.js';
@@ -67,9 +69,24 @@ export async function runSuite(options: SuiteRun & ScheduleOptions): Promise<Sce
 /** Runs several suites in one schedule, and returns the reports of each. */
 export async function runSuites(
   suites: readonly SuiteRun[],
-  { processesMax, callbacks, signal }: ScheduleOptions,
+  options: ScheduleOptions,
 ): Promise<ScenarioReport[][]> {
-  const supervisor = new ProcessSupervisor();
+  const [submission, ...companions] = suites.map((suite) => suite.submission);
+  if (submission === undefined) return [];
+  const scenarios = suites.flatMap((suite) => suite.scenarios);
+  if (scenarios.some(({ scenario }) => scenario.network.classic?.length))
+    companions.push(classicProgram().submission);
+  const results = suites.map(({ folder }) => folder);
+  return confined({ submission, companions, results, signal: options.signal }, (supervisor) =>
+    scheduleSuites(suites, options, supervisor),
+  );
+}
+
+async function scheduleSuites(
+  suites: readonly SuiteRun[],
+  { processesMax, callbacks, signal }: ScheduleOptions,
+  supervisor: ProcessSupervisor,
+): Promise<ScenarioReport[][]> {
   const limiter = new CapacityLimiter(() => supervisor.usage, signal);
   const isScored = suites.some(({ scored }) => scored !== undefined);
   const scored = isScored ? new Set(suites.flatMap((one) => [...(one.scored ?? [])])) : undefined;

@@ -3,7 +3,6 @@
  * program never loses points for the system on which it was checked.
  */
 
-import { namespaceWarnings } from '@hearsay/grader/program/sandbox/namespace';
 import { type Outcome, skippedPrefix } from '@hearsay/grader/run/outcome';
 import { missingIpOf, ownIpsFor } from '@hearsay/runtime/ports/run-ports';
 import { canListSockets } from '@hearsay/runtime/system/socket-table';
@@ -41,9 +40,9 @@ export function withSkippedChecks(outcomes: readonly Outcome[]): Outcome[] {
   );
 }
 
-/** Names the limits and the isolation that this system does not enforce, if there are any. */
+/** Names the limits that this system does not enforce, if there are any. */
 export function systemWarnings(): string[] {
-  if (system.hasProc) return namespaceWarnings();
+  if (system.hasProc) return [];
   const limits = system.hasUnixTools ? 'the limits on memory and processes' : 'all resource limits';
   return [
     `on ${system.name}, the lab has skipped ${limits}, and cannot see whether a busy machine ` +

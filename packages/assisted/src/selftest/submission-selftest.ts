@@ -24,7 +24,6 @@ import { replaceFile } from '@hearsay/grader/class/saved-grading';
 import { gradeOf } from '@hearsay/grader/grade/grade';
 import { sumOf } from '@hearsay/grader/grade/points';
 import { scoredExpectations } from '@hearsay/grader/grade/rubric';
-import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { failureLines } from '@hearsay/grader/report/scenario-lines';
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import { type Checked, formatProblem, type Problem } from '@hearsay/grader/yaml/problem';
@@ -119,13 +118,12 @@ export async function runSubmissionSelftest(
   const { submissions, rng, signal, onAdapted } = options;
   const suites: SuiteRun[] = [];
   const problems = new Map<string, string>();
-  const supervisor = new ProcessSupervisor();
   // All workers take their next submission from this one iterator.
   const waiting = submissions.values();
   const work = async (): Promise<void> => {
     for (const { name, folder: submission, rubric } of waiting) {
       const run = { name, submission, folder: join(options.folder, name) };
-      const adapter = await draftAdapter({ ...run, supervisor, signal, onStep: () => {} });
+      const adapter = await draftAdapter({ ...run, signal, onStep: () => {} });
       const counted = {
         scenarios: countedPart(rubric).scenarios,
         scored: scoredExpectations(rubric),
@@ -136,7 +134,7 @@ export async function runSubmissionSelftest(
     }
   };
   const workers = availableParallelism() * watchedPerCpu;
-  await Promise.all(Array.from({ length: workers }, work)).finally(() => supervisor.close());
+  await Promise.all(Array.from({ length: workers }, work));
   const reports = await runSuites(suites, options);
   return submissions.map((submission) => {
     const own = reports[suites.findIndex(({ name }) => name === submission.name)] ?? [];

@@ -4,10 +4,12 @@
  * seeds. Programs that need no copy get an empty folder with that file.
  */
 
-import { mkdir, readFile, realpath, truncate, writeFile } from 'node:fs/promises';
+import { mkdir, realpath, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { attempt } from '@hearsay/common/result';
 import { type NodeName, roleOf } from '@hearsay/grader/history/run-event';
+import { readInside, writeInside } from '@hearsay/grader/program/sandbox/inside-folder';
 import { matchingFiles } from '@hearsay/grader/program/sandbox/log-follower';
 import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { runOneShotCommand } from '@hearsay/grader/program/sandbox/sandboxed-program';
@@ -140,7 +142,13 @@ export class NodeFolders {
     const located = await createNodeFolder({ submission, folder, adapter, values, seeds });
     if (adapter.prepare === undefined) return located;
     const command = commandWords(adapter.prepare, located, '`prepare`');
-    const prepare = { command, folder, limits: adapter.limits, output: `${folder}.prepare.txt` };
+    const prepare = {
+      command,
+      folder,
+      readable: [submission],
+      limits: adapter.limits,
+      output: `${folder}.prepare.txt`,
+    };
     const problem = await runOneShotCommand(
       prepare,
       this.run.supervisor,
@@ -246,14 +254,14 @@ async function writeSeedList(
   if (!isInside(folder, path)) throw outsideFolderError(path);
   await mkdir(dirname(path), { recursive: true });
   if (!(await resolvesInside(folder, path))) throw outsideFolderError(path);
-  await writeFile(path, lines.join('\n') + (config['last-newline'] ? '\n' : ''));
+  writeInside(folder, path, lines.join('\n') + (config['last-newline'] ? '\n' : ''));
 }
 
 /** Changes the addresses in a config file of the submission, and keeps its encoding. */
 async function fillTemplate(folder: string, name: string, seeds: readonly Address[]) {
   const path = join(folder, name);
   if (!(await resolvesInside(folder, path))) throw outsideFolderError(name);
-  const bytes = await readFile(path).catch(() => Buffer.alloc(0));
+  const bytes = attempt(() => readInside(folder, path)) ?? Buffer.alloc(0);
   const unicode = bytes.length % 2 === 0 ? unicodeEncodingOf(bytes) : 'utf-8';
   const encoding = unicode === 'utf-8' ? 'latin1' : 'utf16le';
   const inOrder = (all: Buffer): Buffer => (unicode === 'utf-16be' ? all.swap16() : all);
@@ -263,7 +271,7 @@ async function fillTemplate(folder: string, name: string, seeds: readonly Addres
     const problem = `${name} lists no seed's address: ${fix}`;
     throw new SetupError(problem, '`config.templates`');
   }
-  await writeFile(path, inOrder(Buffer.from(text, encoding)));
+  writeInside(folder, path, inOrder(Buffer.from(text, encoding)));
 }
 
 /** The lines of the file that lists the seeds. Throws a `SetupError` that names `place`. */

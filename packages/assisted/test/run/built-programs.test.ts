@@ -1,22 +1,27 @@
 /** Programs that are built get the lab's values before the compiler runs. */
-import { existsSync, readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
 import { adapterSchema } from '../../src/adapters/adapter.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { runSuite } from '../../src/run/suite-run.js';
 
-/** Stands for a compiler: the program is what it makes of the source, and logs each call. */
+/** Stands for a compiler: the program is what it makes of the source, and reports each call. */
 const compiler = `const fs = require('node:fs');
 const source = fs.readFileSync('seed.source', 'utf8');
 if (source.includes('syntax error')) throw new Error('line 1');
-fs.appendFileSync(process.env.HOME + '/builds.log', source + '\\n');
+require('node:net').connect(+process.argv[2], '127.0.0.1').end(source).resume();
 fs.writeFileSync('seed.js', source);`;
 const source = `require('node:net').createServer().listen(5000, '127.0.0.1');`;
 
 async function run(text: string, replace: readonly object[] = [], more: object = {}) {
-  const home = folderWith();
+  const builds: string[] = [];
+  const log = createServer((socket) => socket.on('data', (built) => builds.push(String(built))));
+  await once(log.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void log.close());
   const folder = folderWith();
   const submission = folderWith({ 'seed.source': text, 'compile.js': compiler });
   const steps = [{ start: 'seeds' }, { expect: 'listens', rule: 'A2' }];
@@ -24,7 +29,7 @@ async function run(text: string, replace: readonly object[] = [], more: object =
   const [report] = await runSuite({
     adapter: adapterSchema.parse({
       name: 'trial',
-      build: `sh -c 'HOME=${home} node compile.js'`,
+      build: `node compile.js ${(log.address() as AddressInfo).port}`,
       seed: { run: 'node seed.js' },
       peer: { run: 'node seed.js' },
       dialect: {},
@@ -39,8 +44,6 @@ async function run(text: string, replace: readonly object[] = [], more: object =
     callbacks: {},
     signal: new AbortController().signal,
   });
-  const log = join(home, 'builds.log');
-  const builds = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [];
   return { outcome: report?.outcomes[0], builds, folder };
 }
 

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import type { Outcome, ScenarioReport } from '@hearsay/grader/run/outcome';
 import { expect, test, vi } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
+import { useHome } from '../../../../test/kit/home.js';
 import { adapterSchema } from '../../src/adapters/adapter.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 import { combineRuns, doubtsIn } from '../../src/run/schedule.js';
@@ -30,6 +31,7 @@ interface GradedSeed {
 
 /** Grades a seed that has to keep running, and returns the reports and what was repeated. */
 async function grade({ seed, adapter, ids = ['trial'], isDraft = false }: GradedSeed) {
+  useHome(folderWith());
   const submission = folderWith({ 'seed.js': seed });
   const steps = [{ start: 'seeds' }, { expect: 'keeps-running', rule: 'A2' }, { wait: '300ms' }];
   const network = { seeds: 1, peers: 0 };

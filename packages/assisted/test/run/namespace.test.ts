@@ -1,4 +1,5 @@
 /** Scenarios run in namespaces of their own where the machine allows that. */
+
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
+import { useHome } from '../../../../test/kit/home.js';
 import { Program } from '../../../../test/kit/programs.js';
 import { until } from '../../../../test/kit/until.js';
 import { processesWithVariable } from '../../../grader/test/program/sandbox/program-runner.js';
@@ -32,13 +34,19 @@ const scenarioOf = (wait: string) => ({
 /** Runs scenarios with one seed, whose source calls `up` to listen. */
 function run(
   source: string,
-  { ids = ['one'], wait = '10ms', keys = {}, signal = new AbortController().signal } = {},
+  {
+    ids = ['one'],
+    wait = '10ms',
+    keys = {},
+    folder = folderWith(),
+    signal = new AbortController().signal,
+  } = {},
 ) {
   return runSuite({
     adapter: adapterSchema.parse({ name: 'trial', seed, peer: seed, ...keys }),
     submission: folderWith({ 'seed.js': prelude + source }),
     scenarios: ids.map((id) => ({ id, scenario: scenarioSchema.parse(scenarioOf(wait)) })),
-    folder: folderWith(),
+    folder,
     rng: 1,
     processesMax: undefined,
     scored: new Set(),
@@ -78,6 +86,7 @@ test.each([
   ['they are switched off', () => vi.stubEnv('HEARSAY_NO_NAMESPACES', '1')],
   ['unshare is refused', () => refuse('--net')],
 ])('a scenario runs without namespaces if %s, and its report says so', async (_, prepare) => {
+  useHome(folderWith());
   prepare();
   const outside = await outsideServer();
   expect(await run(dialing(outside.port))).toMatchObject([passed('limits')]);
@@ -132,19 +141,21 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
 
   /** A seed that ignores SIGTERM, and writes a file when it has started. */
   function stubbornSeed() {
-    const file = join(folderWith(), 'started');
+    const folder = folderWith();
     const source = `process.on('SIGTERM', () => {}); up();
-      require('node:fs').writeFileSync('${file}', process.env.HEARSAY_CONTROL_DIR);`;
-    vi.stubEnv('STAGE', file);
-    const left = () => processesWithVariable(`STAGE=${file}`);
-    return { source, file, left, started: () => until(() => existsSync(file)) };
+      require('node:fs').mkdirSync(process.env.HEARSAY_CONTROL_DIR, { recursive: true });
+      require('node:fs').writeFileSync('started', process.env.HEARSAY_CONTROL_DIR);`;
+    vi.stubEnv('STAGE', folder);
+    const left = () => processesWithVariable(`STAGE=${folder}`);
+    const files = ['one', 'latest/long'].map((run) => join(folder, run, 'seed-1/started'));
+    return { source, folder, left, started: () => until(() => files.find(existsSync)) };
   }
 
   test('an interruption ends the run, and leaves no process and no control folder', async () => {
-    const { source, file, left, started } = stubbornSeed();
+    const { source, folder, left, started } = stubbornSeed();
     const interruption = new AbortController();
-    const reports = run(source, { wait: '100s', signal: interruption.signal });
-    await started();
+    const reports = run(source, { wait: '100s', signal: interruption.signal, folder });
+    const file = await started();
     expect(left()).not.toEqual([]);
     interruption.abort();
     const [report] = await reports;
@@ -155,7 +166,7 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
 
   test.each(kinds)('%s, no process survives a lab that is killed', async (_, prepare) => {
     prepare();
-    const { source, left, started } = stubbornSeed();
+    const { source, folder: runs, left, started } = stubbornSeed();
     const folder = folderWith({
       'seed.js': prelude + source,
       'adapter.yaml': JSON.stringify({ name: 'trial', seed, peer: seed }),
@@ -163,7 +174,7 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
     });
     const command = fileURLToPath(new URL('../../../lab/bin/lab.js', import.meta.url));
     const words = ['run', 'long.yaml', '--adapter', 'adapter.yaml', '--submission', '.'];
-    const lab = new Program([process.execPath, command, ...words, '--runs-dir', folderWith()], {
+    const lab = new Program([process.execPath, command, ...words, '--runs-dir', runs], {
       cwd: folder,
     }).child;
     await started();

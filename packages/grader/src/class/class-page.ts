@@ -12,7 +12,7 @@ import type { RubricItem } from '../grade/rubric.js';
 import { linesOf } from '../report/event-text.js';
 import { deductionNote } from '../report/grade-view.js';
 import { fold, pageOf, totalOf } from '../report/page-parts.js';
-import { type ClassRow, classRulingHint } from './marks-table.js';
+import { type ClassRow, classRulingHint, exposureWarnings } from './marks-table.js';
 import { similarGroupLines } from './similar-hand-ins.js';
 
 /** Bars of the histogram of points. */
@@ -71,6 +71,7 @@ export function classPage(
     html`<p class="sums"
 ><span><b>${graded.length}</b> of ${pluralize(rows.length, 'submission')} graded</span>
 ${openCount > 0 && openNote}</p>`,
+    exposureWarnings(rows).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`),
     hint.length > 0 && fold('Some items do not apply', html`<pre>${linesOf(hint)}</pre>`),
     similarList(rows),
     graded.length > 0 && [

@@ -6,8 +6,8 @@ import { runStages } from '../course/run-stages.js';
 import { stageLines } from '../course/stage-lines.js';
 import type { Course } from '../grade/course-file.js';
 import { type GradingMethod, unreadable } from '../grade/grading-method.js';
+import { confined } from '../program/sandbox/confinement/confined.js';
 import { isolated } from '../program/sandbox/namespace.js';
-import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { contentHash } from '../program/submission/submission-files.js';
 import { formatProblem } from '../yaml/problem.js';
 import { migrateStageResults } from './compat/stages-of-0.2.0.js';
@@ -31,9 +31,10 @@ export function courseMethod(course: Course): GradingMethod {
     },
     estimate: () => ({ firstMs: courseMs, confirmationMs: 0 }),
     run({ submission }, { folder, rng, signal, callbacks: { onFinish } }) {
-      const supervisor = new ProcessSupervisor();
-      const options = { ...course, submission, folder, rng, supervisor, signal, onFinish };
-      return isolated('runStages', runStages, options).finally(() => supervisor.close());
+      const options = { ...course, submission, folder, rng, signal, onFinish };
+      return confined({ submission, results: [folder], signal }, (supervisor) =>
+        isolated('runStages', runStages, { ...options, supervisor }),
+      );
     },
     // A stage's report has the conversation that explains its failure.
     explain: () => ({ notGraded: [] }),

@@ -12,7 +12,7 @@ import { formatPoints, roundPoints, sumOf } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
-import { copyWarningsOf } from '../run/outcome.js';
+import { copyWarningsOf, unconfinedPrefix } from '../run/outcome.js';
 import type { ComparedStudent } from './similar-hand-ins.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
@@ -23,14 +23,14 @@ export function marksTable(rows: readonly ClassRow[]): string {
   const hasDeductions = rows.some(({ deductions }) => deductions !== undefined);
   if (hasDeductions) titles.push('deducted');
   const header = ['student', ...titles, 'total', 'open', 'corrected', 'note'];
-  const lines = rows.map(({ student, items, earned, open, note, deductions = [] }) => [
+  const lines = rows.map(({ student, items, earned, open, note, exposure, deductions = [] }) => [
     escapeName(student),
     ...items.map((item) => (item.open > 0 ? '' : roundPoints(item.earned))),
     ...(hasDeductions ? [roundPoints(sumOf(deductions, ({ deducted }) => deducted))] : []),
     hasGrade({ items }) ? roundPoints(earned) : '',
     roundPoints(open),
     items.filter(({ isCorrected }) => isCorrected).length,
-    escapeName([note ?? [], deductions.map(deductionNote)].flat().join(' · ')),
+    escapeName([note ?? [], deductions.map(deductionNote), exposure ?? []].flat().join(' · ')),
   ]);
   // Students choose the names of archives, so `=HYPERLINK(…)` must be escaped. The byte order mark
   // tells spreadsheets that the file is UTF-8.
@@ -65,6 +65,8 @@ export interface ClassRow extends ComparedStudent {
   readonly page?: string;
   /** A note for staff: that it does not start, or why it could not be graded. */
   readonly note?: string;
+  /** The warning that the machine could not keep the submission in its folder. */
+  readonly exposure?: string;
 }
 
 /** The note of a program that has started, but whose items are all open. */
@@ -94,6 +96,8 @@ export function rowOf(grade: Grade): ClassRow {
       ...reason,
     };
   });
+  const warnings = grade.reports.flatMap((report) => report.warnings ?? []);
+  const exposure = warnings.find((warning) => warning.startsWith(unconfinedPrefix));
   return {
     student: submission,
     earned,
@@ -102,7 +106,14 @@ export function rowOf(grade: Grade): ClassRow {
     items,
     ...(deductions && { deductions }),
     ...(note && { note }),
+    ...(exposure && { exposure }),
   };
+}
+
+/** Says once for the whole class that its submissions were not confined, if that is so. */
+export function exposureWarnings(rows: readonly ClassRow[]): string[] {
+  const warnings = new Set(rows.flatMap(({ exposure }) => exposure ?? []));
+  return [...warnings].map((warning) => `Warning: ${escapeName(warning)}`);
 }
 
 /** Tells staff how to rule on the items that are open in a class because they do not apply. */

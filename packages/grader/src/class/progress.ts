@@ -17,7 +17,7 @@ import { deductionNote } from '../report/grade-view.js';
 import { classFiles } from './class-overview.js';
 import { restsOnFileTimes } from './compat/edited-stage.js';
 import { formatRoughly } from './duration-estimator.js';
-import type { ClassRow } from './marks-table.js';
+import { type ClassRow, exposureWarnings } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { similarGroupLines } from './similar-hand-ins.js';
 
@@ -201,6 +201,7 @@ export function closingLines(rows: readonly ClassRow[], out: string): string[] {
     ...(similar.length > 0 ? ['nearly the same hand-ins (no points change):', ...similar] : []),
     ...(ungraded > 0 ? [`${pluralize(ungraded, 'submission')} without a grade`] : []),
     ...(rows.some(({ open }) => open > 0) ? [`to decide the open points: ${review}`] : []),
+    ...exposureWarnings(rows),
     `marks: ${places.join(' · ')}`,
   ];
 }

@@ -40,6 +40,8 @@ type Command = readonly string[];
 
 export interface BuiltProgram {
   readonly folder: string;
+  /** The folder of the build, to which the copy may link. */
+  readonly build: string;
   readonly command: Command;
   readonly source: Source;
 }
@@ -89,7 +91,7 @@ export class BuiltPrograms {
       const plan = await building;
       const command = await this.resolve(split?.runIn(plan.from) ?? run, plan.from, source);
       await makeCopy(plan, folder);
-      return { folder, command, source };
+      return { folder, build: plan.from, command, source };
     } catch (error) {
       throw new Error(`the folder cannot be copied: ${copyProblem(error as Error)}`);
     }

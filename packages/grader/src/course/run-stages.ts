@@ -13,7 +13,6 @@ import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { system } from '@hearsay/runtime/system/system';
 import type { Edition, Stage } from '../grade/course-file.js';
-import { namespaceWarnings } from '../program/sandbox/namespace.js';
 import { hasProcessTable } from '../program/sandbox/process-table.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
@@ -140,7 +139,7 @@ async function runStage(
       programs.sources,
       tester.programs.flatMap(({ screen }) => screen),
       tester.entries,
-    ).concat(namespaceWarnings(), ...programs.warnings),
+    ).concat(run.supervisor.confinement?.warnings ?? [], ...programs.warnings),
     events: [...tester.events],
     factsLeftOut: 0,
     rng: run.rng,

@@ -13,7 +13,7 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { archivePattern } from '@hearsay/grader/class/uploads/archive';
 import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
-import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
+import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
@@ -57,9 +57,8 @@ export const adaptCommand = labCommand(program, async ({ out, runs, json }, cli)
   const name = basename(submission).replace(archivePattern, '');
   const folder = createRunFolder(runs, `adapt-${name}`, Date.now());
   const signal = cli.catchInterrupt();
-  const supervisor = new ProcessSupervisor();
-  cli.atEnd(() => supervisor.close());
-  const options = { folder, supervisor, signal, onStep: (step: string) => showStep(step, cli) };
+  hideFromSubmissions([submission, runs]);
+  const options = { folder, signal, onStep: (step: string) => showStep(step, cli) };
   try {
     const students =
       !isArchive && isClassFolder(submission) ? findSubmissions(submission, folder) : undefined;

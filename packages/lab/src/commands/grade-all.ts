@@ -23,6 +23,7 @@ import {
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
 import { defaultCourseFile } from '@hearsay/grader/grade/course-file';
 import { findStudent, unknownStudentFix } from '@hearsay/grader/grade/student-lookup';
+import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { itemsOfShard, shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';
@@ -122,6 +123,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
   }
   const correctable = { submissions, areAll: true, firstMarks: readFirstMarks(out) };
   const uploads = submissions.flatMap((one) => one.uploads.map(({ path }) => path));
+  hideFromSubmissions([folder, ...uploads, out, values.moodle, values.canvas]);
   // A class that has been graded by the default rubric keeps it.
   const isSettled = files.rubric !== undefined || existsSync(join(out, 'reports'));
   const wasImplied =

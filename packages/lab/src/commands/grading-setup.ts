@@ -8,12 +8,14 @@ import type { ScenarioRubric } from '@hearsay/assisted/grading/rubric-file';
 import { courseMethod } from '@hearsay/grader/class/course-method';
 import {
   type CorrectableSubmissions,
+  defaultCorrectionsFile,
   type LoadedCorrections,
   loadCorrections,
 } from '@hearsay/grader/grade/corrections';
 import { isCourseFile } from '@hearsay/grader/grade/course-file';
 import type { GradingMethod } from '@hearsay/grader/grade/grading-method';
 import { loadCourseRubric, type Rubric } from '@hearsay/grader/grade/rubric';
+import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
 import type { GradingSetup } from '@hearsay/grader/report/grading-setup';
 import { loaded } from './lab-command.js';
 
@@ -44,5 +46,7 @@ export async function loadGradingSetup(
 ): Promise<GradingSetup & LoadedCorrections> {
   const rubric = await readRubric(files.rubric);
   const corrections = loaded(loadCorrections(files.corrections, rubric, submissions));
+  const stageFiles = rubric.course?.ownStageFiles ?? [];
+  hideFromSubmissions([files.rubric, files.corrections ?? defaultCorrectionsFile, ...stageFiles]);
   return { rubric, method: await methodFor(rubric, files.adapter), ...corrections };
 }

@@ -6,6 +6,7 @@ import { loadScenarios } from '@hearsay/assisted/run/scenario/load-scenarios';
 import { runSuite } from '@hearsay/assisted/run/suite-run';
 import { findProgramFolder } from '@hearsay/assisted/submission/adapter-files';
 import { described, file } from '@hearsay/common/options/builders';
+import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { formatEvent } from '@hearsay/grader/report/event-text';
 import { warningsOf } from '@hearsay/grader/report/run-notes';
@@ -48,6 +49,7 @@ export const runCommand = labCommand(program, async (values, cli) => {
   const adapter = loaded(loadAdapter(values.adapter ?? (await defaultAdapter(values.submission))));
   const { scenarios, skippedFiles } = loaded(loadScenarios(cli.args.map(ownOrShipped)));
   const beganMs = performance.now();
+  hideFromSubmissions([values.runs]);
   const folder = createRunFolder(values.runs, adapter.name, Date.now());
   const submission = await findProgramFolder(resolve(values.submission), adapter);
   const skipped = skippedFiles.join(', ');

@@ -19,7 +19,10 @@ export class LogReader {
   private chunk: Buffer | undefined;
 
   /** @param path the file need not exist yet. */
-  constructor(public path: string) {}
+  constructor(
+    public path: string,
+    private readonly open: (path: string, flags: number) => number = openSync,
+  ) {}
 
   /**
    * Reads new data, up to about `bytesMax`, so that a long file does not delay the others. The file
@@ -63,7 +66,7 @@ export class LogReader {
   /** Opens the file if necessary. Returns undefined if it is no regular file, and may throw. */
   protected readInto(target: Buffer, offset: number, flags = openFlags): Buffer | undefined {
     if (this.file === undefined) {
-      this.file = openSync(this.path, flags);
+      this.file = this.open(this.path, flags);
       if (!fstatSync(this.file).isFile()) return void this.close();
     }
     return target.subarray(0, readSync(this.file, target, 0, target.length, offset));

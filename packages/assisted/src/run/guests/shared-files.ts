@@ -5,10 +5,13 @@
  */
 
 import { createHash } from 'node:crypto';
-import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { mkdir, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
+import { attempt } from '@hearsay/common/result';
 import type { NodeName } from '@hearsay/grader/history/run-event';
+import { writeInside } from '@hearsay/grader/program/sandbox/inside-folder';
 import { fileHash } from '@hearsay/grader/program/submission/submission-files';
 import { removePath } from '@hearsay/runtime/system/files';
 import { generateContent } from '@hearsay/simulator/cluster/generated-content';
@@ -46,7 +49,7 @@ export class SharedFiles {
       if (!at.includes(node)) continue;
       const path = join(folder, file);
       this.correctPaths.push(path);
-      await writeFile(path, generateContent(file, bytes));
+      writeInside(dirname(folder), path, generateContent(file, bytes));
       this.recorder.add({ kind: 'has-file', node, file, bytes, isRight: true });
     }
   }
@@ -76,7 +79,9 @@ export class SharedFiles {
    */
   close(): void {
     this.abortController.abort();
-    for (const path of this.correctPaths) removePath(path);
+    // A program may have replaced its shared folder with a link.
+    const isDirect = (path: string) => attempt(() => realpathSync(path)) === path;
+    for (const path of this.correctPaths.filter(isDirect)) removePath(path);
   }
 
   private async watchFile(node: NodeName, file: string, path: string): Promise<void> {

@@ -51,7 +51,9 @@ const projectFiles = [
   ...runnerPaths,
   fingerprintsFile,
   'packages/lab/former-scenario-texts.json',
-  ...['brake.c', 'lab.js', 'namespace.sh', 'ping.sh'].map((name) => `packages/lab/bin/${name}`),
+  ...['brake.c', 'confine.sh', 'lab.js', 'namespace.sh', 'ping.sh', 'restore-modes.cjs'].map(
+    (name) => `packages/lab/bin/${name}`,
+  ),
 ];
 
 /** All files. Throws if one cannot be read. */

@@ -1,15 +1,16 @@
 /** One running seed or peer of a student, with its output and its log file. */
 
-import { lstatSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
-import { decodeText, readUpTo } from '@hearsay/runtime/files/text-file';
+import { decodeText } from '@hearsay/runtime/files/text-file';
 import { removePath } from '@hearsay/runtime/system/files';
 import { listSockets } from '@hearsay/runtime/system/socket-table';
 import type { LabEvent } from '../../history/run-event.js';
 import { programEnvironment } from '../../program/sandbox/environment.js';
+import { readInside, writeInside } from '../../program/sandbox/inside-folder.js';
 import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
 import { SandboxedProgram } from '../../program/sandbox/sandboxed-program.js';
 import { readProject } from '../../program/submission/project-text.js';
@@ -53,7 +54,7 @@ export class StudentNode {
   /** @param logsFolder receives its output, and a copy of its log file. */
   constructor(
     { name, role, port, seeds, flags }: NodeStart,
-    { folder, command, source }: BuiltProgram,
+    { folder, build, command, source }: BuiltProgram,
     private readonly logsFolder: string,
     supervisor: ProcessSupervisor,
     onEvent: (event: LabEvent) => void,
@@ -67,7 +68,7 @@ export class StudentNode {
     this.logPath = join(folder, this.logName);
     const [config, output] = [`config_${port}.txt`, `${role}_${port}.output.txt`];
     for (const old of [this.logPath, join(folder, config)]) removePath(old);
-    writeFileSync(join(folder, config), seeds.map((seed) => `${seed}\n`).join(''));
+    writeInside(folder, join(folder, config), seeds.map((seed) => `${seed}\n`).join(''));
     this.errors = new ErrorReader(
       output,
       () => readProject(folder),
@@ -76,6 +77,7 @@ export class StudentNode {
     const options = {
       command: [...command, '--port', String(port), '--config', config, ...flags],
       folder,
+      readable: [build],
       environment: programEnvironment(),
       answers: [],
       limits: courseLimits,
@@ -89,10 +91,10 @@ export class StudentNode {
     });
   }
 
-  /** The lines of its log file so far. Reading anything but a regular file could block. */
+  /** The lines of its log file so far. */
   get log(): string[] {
     const path = this.logPath;
-    const bytes = attempt(() => lstatSync(path).isFile() && readUpTo(path, logBytesMax));
+    const bytes = attempt(() => readInside(dirname(path), path, logBytesMax));
     return bytes ? decodeText(bytes).text.split(/\r?\n/).filter(Boolean) : [];
   }
 

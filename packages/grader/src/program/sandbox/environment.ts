@@ -4,7 +4,7 @@
  */
 
 import { execFile, execFileSync } from 'node:child_process';
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '@hearsay/common/result';
@@ -97,8 +97,11 @@ export function resolveInterpreter(
 
 async function askInterpreter(word: string, cwd: string): Promise<string> {
   if (system.otherPythons.length === 0 && !isScript(word)) return word;
+  // This Python is not confined, so the folder must supply neither a module nor, through a version
+  // manager that accepts paths, the interpreter itself.
+  if (existsSync(join(cwd, '.tool-versions')) && system.hasNamespaces) return word;
   const words = ['-c', printExecutableScript];
-  const env = { ...process.env, ...system.pythonVariables };
+  const env = { ...process.env, ...system.pythonVariables, PYTHONSAFEPATH: '1' };
   for (const name of new Set([word, ...system.otherPythons])) {
     const asked = promisify(execFile)(name, words, { cwd, env, timeout: answerTimeoutMs });
     const path = (await asked.catch(() => undefined))?.stdout.trim();

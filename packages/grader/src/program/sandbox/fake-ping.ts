@@ -23,6 +23,8 @@ export const callerVariable = 'PING_CALLER';
 const script = join(projectFolder, 'packages/lab/bin/ping.sh');
 
 export class FakePing {
+  /** The programs must be able to write to it. */
+  readonly callsFile: string;
   private readonly calls: LogFollower;
 
   /**
@@ -37,6 +39,8 @@ export class FakePing {
     const command = join(folder, 'ping');
     copyFileSync(script, command);
     chmodSync(command, 0o755);
+    this.callsFile = join(folder, 'calls');
+    writeFileSync(this.callsFile, '');
     this.setUnreachable([]);
     this.calls = new LogFollower(folder, ['calls'], ({ text }) => {
       const [ip = '', answer, ...caller] = text.split(' ');
@@ -49,6 +53,7 @@ export class FakePing {
     const file = join(this.folder, 'dead');
     // Renamed into place, so that a reader never sees half a list.
     writeFileSync(`${file}.new`, ips.map((ip) => `${ip}\n`).join(''));
+    chmodSync(`${file}.new`, 0o644);
     renamePath(`${file}.new`, file);
   }
 

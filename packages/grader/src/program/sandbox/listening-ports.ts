@@ -4,12 +4,12 @@
  * systems, the lab looks whether the ports that it has given to the program are open.
  */
 
-import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
 import { addressInProc, listSockets } from '@hearsay/runtime/system/socket-table';
-import { hasProcessTable } from './process-table.js';
+import { hasProcessTable, socketsOf } from './process-table.js';
 import type { SandboxedProgram } from './sandboxed-program.js';
 
 /** Socket states in /proc/net; UDP sockets have only one. */
@@ -63,15 +63,6 @@ function addressesOf(inodes: readonly string[], type: SocketType, family: 'ipv4'
       if (state === listeningStates[type]) table.addressByInode.set(inode, address);
   }
   return inodes.flatMap((inode) => table.addressByInode.get(inode) ?? []).map(addressInProc);
-}
-
-/** Inodes of the process's open sockets. */
-function socketsOf(pid: number): string[] {
-  const folder = `/proc/${pid}/fd`;
-  // The process may exit, or close a file, in the meantime.
-  const names = attempt(() => readdirSync(folder)) ?? [];
-  const targets = names.map((name) => attempt(() => readlinkSync(`${folder}/${name}`)) ?? '');
-  return targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []);
 }
 
 function listeningAt(processes: readonly number[], socketType: SocketType): Address[] {

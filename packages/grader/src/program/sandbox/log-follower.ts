@@ -10,6 +10,7 @@ import { basename, dirname, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { LogReader } from '@hearsay/runtime/log/log-reader';
 import { withSlashes } from '@hearsay/runtime/system/files';
+import { openInside } from './inside-folder.js';
 import {
   lineText,
   OutputLimiter,
@@ -107,6 +108,7 @@ export class LogFollower {
         this.onLine({ file, number: lineCount + time, text, isComplete });
     };
     const splitter = new OutputSplitter(limiter, onLine, (bytes) => limiter.countSkipped(bytes));
-    this.files.set(file, { reader: new LogReader(join(this.folder, file)), splitter });
+    const reader = new LogReader(join(this.folder, file), (path) => openInside(this.folder, path));
+    this.files.set(file, { reader, splitter });
   }
 }

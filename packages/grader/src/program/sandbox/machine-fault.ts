@@ -13,6 +13,8 @@ const processPattern =
   /(fork|thread|spawn|clone|exec).*(EAGAIN|temporarily unavailable)|can't start new thread|unable to create (new )?native thread|failed to create new OS thread/i;
 const memoryPattern =
   /ENOMEM|cannot allocate memory|memory exhausted|insufficient memory for the java|errno = ?12/i;
+/** `bin/confine.sh` prints this. */
+const sandboxFault = 'the sandbox could not be set up';
 
 /** If more of the memory is free, a program that got none had asked for too much. */
 const fullMemoryShare = 0.1;
@@ -31,6 +33,7 @@ export function machineFaultIn(
   freeMemoryShare: number = freemem() / totalmem(),
 ): string | undefined {
   if (reportsPortInUse(text)) return 'a port was in use';
+  if (text.includes(sandboxFault)) return sandboxFault;
   if (diskPattern.test(text)) return 'the disk was full';
   if (processPattern.test(text)) return 'the machine could start no more processes';
   if (memoryPattern.test(text) && freeMemoryShare < fullMemoryShare) return 'the memory was full';

@@ -29,33 +29,40 @@ interface TaskOptions {
 
 const script = join(projectFolder, 'packages/lab/bin/namespace.sh');
 const isolatedEntry = join(projectFolder, 'dist/tools/isolated-process.js');
-const probeTimeoutMs = 10_000;
+export const probeTimeoutMs = 10_000;
 const restriction = 'apparmor_restrict_unprivileged_userns';
+
+/** The flags of `unshare` for a user namespace and for a PID namespace. Either may be empty. */
+export type NamespaceFlags = Readonly<Record<'user' | 'pid', readonly string[]>>;
+
+/** The flags that may work on this machine, the best first. */
+export function namespaceChoices(): NamespaceFlags[] {
+  if (!system.hasNamespaces || process.env.HEARSAY_NO_NAMESPACES) return [];
+  const asUser = ['--user', '--map-root-user'];
+  // In a user namespace, root loses its access to the files of other users.
+  const users = process.getuid?.() === 0 ? [[], asUser] : [asUser];
+  // Some containers allow namespaces, but no new /proc.
+  const pids = [['--pid', '--fork', '--mount-proc'], []];
+  return users.flatMap((user) => pids.map((pid) => ({ user, pid })));
+}
 
 /** The flags of `unshare` that work, by PATH; undefined if there are none. */
 const knownFlags = new Map<string | undefined, string[] | undefined>();
 
 function workingFlags(): string[] | undefined {
-  const { PATH, HEARSAY_NO_NAMESPACES } = process.env;
-  if (!system.hasNamespaces || HEARSAY_NO_NAMESPACES) return undefined;
-  // In a user namespace, root would lose its access to the files of other users.
-  const network = process.getuid?.() === 0 ? ['--net'] : ['--user', '--map-root-user', '--net'];
-  // Some containers allow a network namespace, but no new /proc.
-  const choices = [[...network, '--pid', '--fork', '--mount-proc'], network];
+  const { PATH } = process.env;
+  const choices = namespaceChoices().map(({ user, pid }) => [...user, '--net', ...pid]);
+  if (choices.length === 0) return undefined;
   const works = (flags: string[]): boolean =>
     spawnSync('unshare', wordsFor(flags, 'true'), { timeout: probeTimeoutMs }).status === 0;
   if (!knownFlags.has(PATH)) knownFlags.set(PATH, choices.find(works));
   return knownFlags.get(PATH);
 }
 
-/** Names the remedy if AppArmor keeps this user from using namespaces, as on Ubuntu 24.04. */
-export function namespaceWarnings(): string[] {
-  if (process.getuid?.() === 0 || process.env.HEARSAY_NO_NAMESPACES) return [];
-  if (!isRestrictedByAppArmor() || workingFlags() !== undefined) return [];
-  return [
-    "the programs could reach this machine's network, because AppArmor restricts namespaces: " +
-      `to allow them until the next boot, type \`sudo sysctl -w kernel.${restriction}=0\``,
-  ];
+/** The remedy if AppArmor keeps users from using namespaces, as on Ubuntu 24.04. */
+export function appArmorRemedy(): string | undefined {
+  if (!isRestrictedByAppArmor()) return undefined;
+  return `to allow them until the next boot, type \`sudo sysctl -w kernel.${restriction}=0\``;
 }
 
 function isRestrictedByAppArmor(): boolean {
@@ -78,7 +85,10 @@ export async function isolated<Options extends TaskOptions, Value>(
 ): Promise<Value> {
   brakeLibrary(); // Compiling it during a run would delay the proxy.
   const flags = workingFlags();
-  return flags === undefined ? task(options) : runInChild(flags, name, options);
+  // A user namespace has no second user.
+  const isAnotherUser = options.supervisor.confinement?.method.kind === 'other-user';
+  if (flags === undefined || (isAnotherUser && flags.includes('--user'))) return task(options);
+  return runInChild(flags, name, options);
 }
 
 /** Resolves when the child has exited. */
@@ -118,7 +128,10 @@ async function runInChild<Value>(
   signal.addEventListener('abort', abort);
   if (signal.aborted) abort();
   try {
-    const result = call<Value>('run', task, data, Object.keys(callbacks), builds !== undefined);
+    const { confinement } = supervisor;
+    const confined = confinement && { method: confinement.method, warnings: confinement.warnings };
+    const names = Object.keys(callbacks);
+    const result = call<Value>('run', task, data, names, builds !== undefined, confined);
     return await Promise.race([result, endedEarly]);
   } finally {
     // `disconnect` would never take effect if a message of the child has arrived in part.

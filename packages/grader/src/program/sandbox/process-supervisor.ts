@@ -16,11 +16,33 @@ import { ProcessTracker } from './process-tracker.js';
 import { nextPoll } from './shared-timer.js';
 import { Watchdog } from './watchdog.js';
 
-export interface SandboxCommand {
-  /** Words, with all placeholders filled in. */
-  readonly command: readonly string[];
+/** The files that a confined program needs besides the submission and the machine's tools. */
+export interface FileNeeds {
   /** Working directory; data written there counts towards the disk limit. */
   readonly folder: string;
+  readonly readable?: readonly string[];
+  readonly writable?: readonly string[];
+}
+
+export interface Launch {
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** A build runs to completion, and only its success matters. */
+  readonly isBuild?: boolean | undefined;
+}
+
+/** Keeps the programs of one submission in their folders (confinement/confined.ts). */
+export interface Confinement {
+  /** Plain data, from which another process can create the same confinement. */
+  readonly method: { readonly kind: string };
+  /** What it cannot prevent on this machine. */
+  readonly warnings: readonly string[];
+  confine(launch: Launch, needs: FileNeeds): Launch;
+}
+
+export interface SandboxCommand extends FileNeeds {
+  /** Words, with all placeholders filled in. */
+  readonly command: readonly string[];
   readonly limits: Limits;
   /**
    * File that receives its output, preferably outside its folder, where it would count towards the
@@ -106,8 +128,14 @@ export class ProcessSupervisor {
   private lastScanMs = 0;
   private lastDiskCheckMs = 0;
 
-  /** @param runOutside is given in a namespace, and runs a command with the machine's network. */
-  constructor(readonly runOutside?: (command: SandboxCommand) => Promise<string | undefined>) {}
+  /**
+   * @param confinement is left out for the user's own programs.
+   * @param runOutside is given in a namespace, and runs a command with the machine's network.
+   */
+  constructor(
+    readonly confinement?: Confinement,
+    readonly runOutside?: (command: SandboxCommand) => Promise<string | undefined>,
+  ) {}
 
   /** Includes another process of the lab in `usage`, and kills its group if this one dies. */
   adopt(group: number): { usage: Usage; release(): void } {

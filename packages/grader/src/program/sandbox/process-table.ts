@@ -1,11 +1,23 @@
 /** Reads the process table of Linux from /proc. Other systems have none. */
-import { closeSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { setPriority } from 'node:os';
 import { attempt } from '@hearsay/common/result';
 import * as entries from '@hearsay/runtime/process/process-entry';
 import { system } from '@hearsay/runtime/system/system';
 
 export const hasProcessTable = system.hasProc;
+
+/** Runs submissions where namespaces are forbidden. Distributions give no account this number. */
+export const submissionUser = { uid: 60_999, gid: 60_999 } as const;
 
 /** The IDs of all processes, in ascending order; empty if the system does not list them. */
 export function processIds(): number[] {
@@ -56,7 +68,28 @@ function threadsOf(pid: number): number[] {
 
 /** Returns undefined if this user may not read it. */
 export function readEnvironment(pid: number): Buffer | undefined {
-  return attempt(() => readFileSync(`/proc/${pid}/environ`));
+  const path = `/proc/${pid}/environ`;
+  return attempt(() => readFileSync(path)) ?? readAsOwner(['/bin/cat'], path);
+}
+
+/** The inodes of the process's open sockets. */
+export function socketsOf(pid: number): string[] {
+  const folder = `/proc/${pid}/fd`;
+  // The process may exit, or close a file, in the meantime.
+  const names = attempt(() => readdirSync(folder)) ?? [];
+  const targets = names.flatMap((name) => attempt(() => readlinkSync(`${folder}/${name}`)) ?? []);
+  const listed = targets.join('\n') || String(readAsOwner(['/bin/ls', '-n'], folder) ?? '');
+  return listed.match(/(?<=socket:\[)\d+(?=\]$)/gm) ?? [];
+}
+
+/** In most containers, even root may not look into the processes of another user. */
+function readAsOwner([command = '', ...flags]: string[], path: string): Buffer | undefined {
+  if (attempt(() => statSync(path).uid) !== submissionUser.uid) return undefined;
+  // A program of that user could freeze the command.
+  const options = { env: {}, timeout: 1_000, killSignal: 'SIGKILL' } as const;
+  return (
+    spawnSync(command, [...flags, path], { ...submissionUser, ...options }).stdout ?? undefined
+  );
 }
 
 /** Nice values that leave a tenth of the processor time: programs start at 5, sessions at 0. */

@@ -80,7 +80,7 @@ export class ProcessTracker {
     if (entry.startTicks < this.startTicks || entry.pid === process.pid) return undefined;
     const known = this.tracked.get(entry.pid);
     if (known?.startTicks === entry.startTicks) return known.node;
-    return this.nodeByMarker(entry.pid) ?? this.nodeByFamily(entry);
+    return this.nodeByFamily(entry) ?? this.nodeByMarker(entry.pid);
   }
 
   private nodeByMarker(pid: number): number | undefined {

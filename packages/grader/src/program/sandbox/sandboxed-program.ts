@@ -16,7 +16,12 @@ import { programEnvironment } from './environment.js';
 import { diskLimitText, withLimits } from './limits.js';
 import { type OutputPipe, openOutputPipe } from './output-pipe.js';
 import { type OutputLine, OutputRecorder } from './output-recorder.js';
-import type { ProcessSupervisor, SandboxCommand, SupervisedNode } from './process-supervisor.js';
+import type {
+  Launch,
+  ProcessSupervisor,
+  SandboxCommand,
+  SupervisedNode,
+} from './process-supervisor.js';
 
 /** A line that is typed when the program has printed a prompt. */
 interface Answer {
@@ -24,7 +29,7 @@ interface Answer {
   readonly type: string;
 }
 
-export interface SandboxedProgramOptions extends SandboxCommand {
+export interface SandboxedProgramOptions extends SandboxCommand, Launch {
   /** The complete environment (`programEnvironment`). */
   readonly environment: Readonly<Record<string, string>>;
   readonly answers: readonly Answer[];
@@ -63,6 +68,8 @@ export class SandboxedProgram extends RunningProcess {
     private readonly callbacks: ProgramCallbacks = {},
   ) {
     super(graceMs);
+    const limited = { ...options, command: withLimits(options.command, options.limits) };
+    const launch = supervisor.confinement?.confine(limited, options) ?? limited;
     this.output = new OutputRecorder(options.output, (line) => callbacks.onLine?.(line));
     this.prompts = new PromptAnswerer(options.answers);
     const pipe = openOutputPipe();
@@ -73,10 +80,10 @@ export class SandboxedProgram extends RunningProcess {
       isUp: () => callbacks.isUp?.() ?? false,
     };
     this.node = supervisor.start(supervised, (markerVariables) => {
-      const [file = '', ...words] = withLimits(options.command, options.limits);
+      const [file = '', ...words] = launch.command;
       this.child = spawn(file, words, {
         cwd: options.folder,
-        env: { ...options.environment, ...markerVariables },
+        env: { ...launch.environment, ...markerVariables },
         // Many programs exit or spin when their input is closed.
         stdio: ['pipe', pipe.stdio, pipe.stdio],
         ...groupOptions,
@@ -197,7 +204,7 @@ const errorPattern = /\berror(:|\[|\]| \w)|undefined reference|\*\*\*/i;
 
 /**
  * Runs a command to completion, such as a compiler or a key generator. It may download modules, so
- * it does not run in a namespace.
+ * it keeps the machine's network.
  *
  * Returns the output if the command failed, otherwise undefined. Throws if the machine lacks
  * resources.
@@ -220,7 +227,7 @@ export async function runOneShotCommand(
     if (lines.length < linesMax) lines.push(text);
   };
   const program = new SandboxedProgram(
-    { ...command, answers: [], environment: programEnvironment() },
+    { ...command, answers: [], environment: programEnvironment(), isBuild: true },
     supervisor,
     {
       onLine,

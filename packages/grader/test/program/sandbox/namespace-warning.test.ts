@@ -1,6 +1,7 @@
 /** Imitates an ordinary user on a kernel with AppArmor's restriction of user namespaces. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { namespaceWarnings } from '../../../src/program/sandbox/namespace.js';
+import { folderWith } from '../../../../../test/kit/folders.js';
+import { confined } from '../../../src/program/sandbox/confinement/confined.js';
 
 const machine = vi.hoisted(() => ({ restriction: '1\n', unshareStatus: 1 }));
 
@@ -28,13 +29,24 @@ if (process.platform === 'linux') {
   test.each([
     ['AppArmor refuses namespaces', '1\n', 1, '', [expect.stringContaining(remedy)]],
     ['a profile of AppArmor allows them', '1\n', 0, '', []],
-    ['they fail for another reason', '0\n', 1, '', []],
-    ['the user has turned them off', '1\n', 1, '1', []],
-  ])('the remedy is named only where it helps: %s', (name, restriction, status, off, warnings) => {
-    Object.assign(machine, { restriction, unshareStatus: status });
-    vi.spyOn(process, 'getuid').mockReturnValue(1_000);
-    vi.stubEnv('HEARSAY_NO_NAMESPACES', off);
-    vi.stubEnv('PATH', name); // The lab tries `unshare` once for each PATH.
-    expect(namespaceWarnings()).toEqual(warnings);
-  });
+    ['they fail for another reason', '0\n', 1, '', [expect.stringMatching(/grade as root$/)]],
+    [
+      'the user has turned them off',
+      '1\n',
+      1,
+      '1',
+      [expect.stringMatching(/: unset HEARSAY_NO_NAMESPACES$/)],
+    ],
+  ])(
+    'the remedy is named only where it helps: %s',
+    async (_, restriction, status, off, warnings) => {
+      Object.assign(machine, { restriction, unshareStatus: status });
+      vi.spyOn(process, 'getuid').mockReturnValue(1_000);
+      vi.stubEnv('HEARSAY_NO_NAMESPACES', off);
+      const run = { submission: folderWith(), results: [], signal: new AbortController().signal };
+      expect(await confined(run, async ({ confinement }) => confinement?.warnings)).toEqual(
+        warnings,
+      );
+    },
+  );
 }

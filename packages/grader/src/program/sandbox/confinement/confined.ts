@@ -1,0 +1,76 @@
+/**
+ * Keeps a submission in its folder. Its builds and runs can write only to their own copy and to
+ * private temporary folders, and see nothing of staff or of classmates. The grader takes the first
+ * method that works: a mount namespace, another user, or a warning beside the marks.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { system } from '@hearsay/runtime/system/system';
+import { unconfinedPrefix } from '../../../run/outcome.js';
+import { removeFolder } from '../../submission/submission-files.js';
+import { appArmorRemedy, namespaceChoices, probeTimeoutMs } from '../namespace.js';
+import { ProcessSupervisor } from '../process-supervisor.js';
+import { Launcher, type Method } from './launcher.js';
+import { otherUserFlags, takeTurn } from './other-user.js';
+import { createPlan, type Plan, type RunFolders } from './plan.js';
+
+export interface ConfinedRun extends RunFolders {
+  readonly signal: AbortSignal;
+}
+
+type Task<Value> = (supervisor: ProcessSupervisor) => Promise<Value>;
+
+/** Confines all that a task starts with the given supervisor. Calls must not be nested. */
+export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Promise<Value> {
+  const { submission, results, signal } = run;
+  const runWith = (method: Method, warnings: readonly string[] = []): Promise<Value> => {
+    const supervisor = new ProcessSupervisor(new Launcher(method, warnings));
+    return task(supervisor).finally(() => supervisor.close());
+  };
+  // Hearsay's own nodes are worth neither a warning nor a change of file modes.
+  const isHearsay = resolve(submission) === resolve(projectFolder);
+  const runUnconfined = () => runWith({ kind: 'none' }, isHearsay ? [] : [unconfinedWarning()]);
+  if (!system.hasNamespaces) return runUnconfined();
+  for (const folder of results) mkdirSync(folder, { recursive: true });
+  const plan = createPlan(run);
+  try {
+    const method = namespaceChoices()
+      .map((flags): Method => ({ kind: 'namespace', plan, flags }))
+      .find((one) => works(one, plan));
+    if (method !== undefined) return await runWith(method);
+    const turn = !isHearsay && canChangeUser() && (await takeTurn(plan, signal));
+    if (!turn) return await runUnconfined();
+    const warnings = exposureWarnings(turn.exposed);
+    return await runWith({ kind: 'other-user', plan }, warnings).finally(turn.end);
+  } finally {
+    await removeFolder(plan.scratch);
+  }
+}
+
+function works(method: Method, { temporary }: Plan): boolean {
+  // Some versions of `mount` and `setpriv` fail silently. 402 stands for the kept capabilities.
+  const check = 'test -w . && test ! -w / && grep -q "^CapEff:.0*402$" /proc/self/status';
+  const trial = { command: ['/bin/sh', '-c', check], environment: {}, isBuild: true };
+  const launch = new Launcher(method, []).confine(trial, { folder: temporary });
+  const [file = '', ...words] = launch.command;
+  return spawnSync(file, words, { env: launch.environment, timeout: probeTimeoutMs }).status === 0;
+}
+
+function canChangeUser(): boolean {
+  return spawnSync('setpriv', [...otherUserFlags, '/bin/sh', '-c', ':']).status === 0;
+}
+
+function exposureWarnings(paths: readonly string[]): string[] {
+  const remedy = 'move the class and your files into a folder of their own on a writable disk';
+  return paths.length === 0 ? [] : [`${unconfinedPrefix} read ${paths.join(', ')}: ${remedy}`];
+}
+
+function unconfinedWarning(): string {
+  const risk = `${unconfinedPrefix} read and change your files, including the marks`;
+  if (!system.hasNamespaces) return `${risk}: to prevent that, ${system.linuxAdvice}`;
+  if (process.env.HEARSAY_NO_NAMESPACES) return `${risk}: unset HEARSAY_NO_NAMESPACES`;
+  const remedy = appArmorRemedy() ?? 'allow them and install util-linux, or grade as root';
+  return `${risk}, because namespaces do not work here: ${remedy}`;
+}

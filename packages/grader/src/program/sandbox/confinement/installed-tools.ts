@@ -1,0 +1,90 @@
+/**
+ * Finds the compilers, interpreters and libraries of this machine, which a submission may read. It
+ * looks only at the grader's own environment, since a submission could name any folder.
+ */
+import { readdirSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { attempt } from '@hearsay/common/result';
+import { isInside } from '../../submission/submission-files.js';
+import { hearsayFolders, realPaths, type StaffFiles } from './staff-files.js';
+
+const systemPaths = [
+  ...['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/etc', '/opt'],
+  ...['/nix/store', '/gnu/store', '/snap', '/var/lib/gems', '/var/lib/ghc'],
+  ...['/sys/devices/system/cpu', '/var/lib/ca-certificates'],
+  // This is often a link into /run.
+  '/etc/resolv.conf',
+];
+
+/** What version managers install in a home folder. Their commands look for it there. */
+export const homeTools = [
+  ...['.rustup', '.pyenv', '.nvm', '.volta', '.sdkman', '.jdks', '.rbenv', '.ghcup', 'sdk'],
+  ...['.asdf', '.tool-versions', '.conda/envs', '.config/mise', '.node_modules'],
+  ...['mise', 'uv/python', 'fnm', 'gem'].map((name) => `.local/share/${name}`),
+];
+
+/** The variables that name installations, libraries, certificates and settings of tools. */
+const variablePatterns = [
+  /^(JAVA|JDK|MAVEN|M2|GRADLE|RUSTUP|VOLTA)_HOME$|^(GO|PYENV_|RBENV_|DOTNET_|EB)ROOT/,
+  /^(NVM|SDKMAN|ASDF|ASDF_DATA|MISE_DATA)_DIR$|^(CONDA_PREFIX|VIRTUAL_ENV|PYTHONHOME)$/,
+  /^(PYTHON|CLASS|C|NODE_|GEM_|PKG_CONFIG_|CMAKE_PREFIX_|\w*LIBRARY_|\w+_INCLUDE_)PATH$/,
+  /SSL_CERT_|_CA_?(BUNDLE|CERTS|INFO)|^PIP_(CERT|CONFIG_FILE|FIND_LINKS)$/,
+];
+
+/** The folder above one with such a name is the installation to which its commands belong. */
+const commandFolderPattern = /^(s?bin|shims|condabin)$/;
+/** What belongs to the tools in a folder that also holds other things, such as a home folder. */
+const installationParts = ['lib', 'lib64', 'libexec', 'include', 'pyvenv.cfg'];
+
+/** The absolute paths in a list such as PATH. */
+export function pathsIn(list = ''): string[] {
+  return list.split(':').flatMap((path) => (isAbsolute(path) ? resolve(path) : []));
+}
+
+/**
+ * Returns existing paths, which may lead through links.
+ *
+ * @param configured the paths that the settings of package managers name.
+ */
+export function installedTools(staff: StaffFiles, configured: readonly string[]): string[] {
+  const hidden = [...staff.secrets, ...staff.surroundings];
+  const commandFolders = [...pathsIn(process.env.PATH), dirname(process.execPath)];
+  const links = realPaths(commandFolders).flatMap(linksIn);
+  const folders = new Set([...commandFolders, ...realPaths(links).map((path) => dirname(path))]);
+  const variables = Object.keys(process.env).filter((name) =>
+    variablePatterns.some((pattern) => pattern.test(name)),
+  );
+  const paths = new Set([
+    ...systemPaths,
+    ...commandFolders,
+    ...links.filter((link) => !realPaths([link])[0]?.startsWith('/usr/')),
+    ...[...folders].flatMap((folder) => installationOf(folder, hidden)),
+    ...homeTools.map((name) => join(homedir(), name)),
+    ...variables.flatMap((name) => pathsIn(process.env[name])),
+    ...configured,
+  ]);
+  // A link to the command `hearsay` leads to the solutions.
+  const ownCode = hearsayFolders().flatMap((one) => [
+    join(one, 'packages'),
+    join(one, 'node_modules'),
+  ]);
+  const isShowable = (real: string): boolean =>
+    real !== '/' && !hidden.includes(real) && !ownCode.some((one) => isInside(one, real));
+  return [...paths].filter((path) => realPaths([path]).some(isShowable));
+}
+
+function installationOf(commandFolder: string, hidden: readonly string[]): string[] {
+  if (!commandFolderPattern.test(basename(commandFolder))) return [];
+  const root = dirname(commandFolder);
+  // These two hold the user's trash and passwords.
+  const holdsMore =
+    ['.local', '.cargo'].includes(basename(root)) ||
+    realPaths([root]).some((real) => hidden.some((path) => isInside(real, path)));
+  return holdsMore ? [commandFolder, ...installationParts.map((one) => join(root, one))] : [root];
+}
+
+function linksIn(folder: string): string[] {
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.filter((entry) => entry.isSymbolicLink()).map(({ name }) => join(folder, name));
+}

@@ -24,7 +24,8 @@ export const layers = {
   'library/src': '* testing',
   'web/src': 'axis-ticks colors model read review-messages page *',
   'grader/src': '* history yaml program run grade report course class isolated-process',
-  'grader/src/class': 'marks-table uploads saved-grading solution-copies platforms *',
+  'grader/src/class':
+    'similar-hand-ins marks-table uploads saved-grading solution-copies platforms *',
   'grader/src/course': 'program-file built-programs tester * stages',
   'grader/src/class/platforms': 'sheets *',
   'grader/src/program': '* sandbox submission',

@@ -36,7 +36,7 @@ export function handInName(path: string): string {
   return `${jsonHash(path).slice(0, 8)}+${basename(path)}`;
 }
 
-/** @param url begins with the name of a report's folder or of a hand-in, and goes on with a path. */
+/** @param url begins with the name of a report's folder or of a hand-in. A path may follow. */
 export async function sendReportFile(
   response: ServerResponse,
   questions: readonly Question[],

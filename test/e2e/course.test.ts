@@ -150,13 +150,12 @@ test("a course's autograder gives points, and no score if the tester cannot run"
     score: 3,
     tests: { length: 18, 16: { visibility: 'after_published' }, 17: { name: 'OPEN: Report' } },
   });
-  // The other platforms show all that the folder `hearsay` has and prints.
-  await type('grep -rqw "id: logs" autograder/source/hearsay/course', 1);
+  // The other platforms show all that the grader prints.
   await type('cp -r solution autograder/submission/copy');
   const grade = 'node packages/lab/bin/lab.js grade ../../submission --rubric course/rubric.yaml';
   const printed = await type(`cd autograder/source/hearsay && ${grade}`);
-  expect(printed).toContain('without hidden stages');
-  expect(printed).not.toMatch(/✗ 17|own work/);
+  expect(printed).toContain('✗ 17');
+  expect(printed).not.toContain('own work');
   writeFileSync(at('autograder/submission/program.yaml'), 'seed: { run: no-such-language }');
   const { score, output } = await results();
   expect([score, output]).toEqual([undefined, expect.stringContaining('no-such-language')]);

@@ -8,7 +8,6 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { truncate } from './event-text.js';
 import { type GradeView, type ItemView, openNotes, verdictWords } from './grade-view.js';
 import { faultLines } from './program-faults.js';
-import { publicView } from './public-view.js';
 import { runNotes } from './run-notes.js';
 
 /** A summary has room for 1 MiB. */
@@ -54,7 +53,7 @@ export function writeJobSummary(
 ): string | undefined {
   if (file === undefined || file === '') return undefined;
   try {
-    appendFileSync(file, jobSummary(publicView(view)));
+    appendFileSync(file, jobSummary(view));
     return undefined;
   } catch (error) {
     return `the job summary could not be written: ${(error as Error).message}`;

@@ -8,11 +8,6 @@ import { sumOf } from '../grade/points.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { type GradeView, gradeView } from './grade-view.js';
 
-/** The title says that the points below it are not the whole grade. */
-export function publicTitle(title: string): string {
-  return `${title}, without hidden stages`;
-}
-
 export function publicView(view: GradeView): GradeView {
   const hidden = view.items.filter(({ isHidden }) => isHidden);
   if (hidden.length === 0) return view;
@@ -24,7 +19,7 @@ export function publicView(view: GradeView): GradeView {
   );
   const grade = {
     ...view,
-    rubric: publicTitle(view.rubric),
+    rubric: `${view.rubric}, without hidden stages`,
     items,
     reports: view.reports.filter(isPublic),
     ...afterDeductions(items, new Map(deductions)),

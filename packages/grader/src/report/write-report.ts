@@ -14,22 +14,18 @@ import { junitXml } from './junit.js';
 import { type ReportedRun, writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
 import { classroom50Results, classroomResults } from './platform-results.js';
-import { publicView } from './public-view.js';
 
 /** The page for people; the other files are for programs. */
 export const pageName = 'report.html';
 
 /** Writes the report of a grade. Returns the path of the page, or why it could not be written. */
 export function writeGrade(view: GradeView, folder: string): Result<string, string> {
-  // Only Gradescope can hold a result back. The other platforms show their files at once.
-  const shown = publicView(view);
-  const classroom50 = classroom50Results(shown, process.env);
+  const classroom50 = classroom50Results(view, process.env);
   return writeFiles(folder, view, {
     ...(classroom50 && { 'classroom50.json': jsonText(classroom50) }),
     [pageName]: gradePage(view),
     'results.json': jsonText(gradescopeResults(view)),
-    'classroom.json': jsonText(classroomResults(shown)),
-    'junit.xml': junitXml(shown.submission, shown.reports, shown),
+    'classroom.json': jsonText(classroomResults(view)),
   });
 }
 
@@ -39,8 +35,7 @@ export function writeRun(
   reports: readonly ScenarioReport[],
   folder: string,
 ): Result<string, string> {
-  const files = { [pageName]: runPage(name, reports), 'junit.xml': junitXml(name, reports) };
-  return writeFiles(folder, { submission: name, reports }, files);
+  return writeFiles(folder, { submission: name, reports }, { [pageName]: runPage(name, reports) });
 }
 
 function writeFiles(
@@ -50,6 +45,7 @@ function writeFiles(
 ): Result<string, string> {
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    writeFileSync(join(folder, 'junit.xml'), junitXml(view.submission, view.reports, view));
     // Write one scenario at a time, so that the whole text is never in memory.
     const timeline = join(folder, 'timeline.txt');
     writeFileSync(timeline, '');

@@ -29,18 +29,24 @@ function viewOf(
   return gradeView(gradeOf('student-a', rubric, reports, corrections));
 }
 
-/** All that the platforms show at once. */
+/** All that Gradescope shows at once. */
 function shownOf(view: GradeView): string {
+  const { score: _, tests, ...rest } = gradescopeResults(view);
+  return JSON.stringify([rest, tests.filter(({ visibility }) => visibility === 'visible')]);
+}
+
+/** The files for the platforms that cannot hold a result back. */
+function otherFilesOf(view: GradeView): string[] {
   const folder = folderWith();
   writeGrade(view, folder);
   writeJobSummary(view, { GITHUB_STEP_SUMMARY: join(folder, 'summary.md') });
-  const { score: _, tests, ...rest } = gradescopeResults(view);
-  const files = ['summary.md', 'junit.xml', 'classroom.json'];
-  return [
-    JSON.stringify([rest, tests.filter(({ visibility }) => visibility === 'visible')]),
-    ...files.map((name) => readFileSync(join(folder, name), 'utf8')),
-  ].join('\n');
+  const names = ['summary.md', 'junit.xml', 'classroom.json'];
+  return names.map((name) => readFileSync(join(folder, name), 'utf8'));
 }
+
+test('a hidden stage counts on the other platforms too', () => {
+  for (const text of otherFilesOf(viewOf({}, {}))) expect(text).toContain('secret');
+});
 
 test('a student sees the same whether a hidden stage passes or fails', () => {
   const error = { kind: 'errored', atMs: 1, node: 'peer 1', text: 'KeyError', printedAt: 'out:1' };
@@ -70,7 +76,7 @@ test('only staff reads why a hidden stage cannot run', () => {
 
 test('only staff reads a warning about a copy', () => {
   const view = viewOf({ warnings: [notOwnWork] }, {});
-  expect(shownOf(view) + gradePage(view)).not.toContain('own work');
+  expect(shownOf(view) + gradePage(view) + otherFilesOf(view).join()).not.toContain('own work');
   expect(gradescopeResults(view).tests.at(-1)).toMatchObject({
     visibility: 'hidden',
     output: `Warning: ${notOwnWork}`,

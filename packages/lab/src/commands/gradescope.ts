@@ -83,10 +83,7 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
     cli.print([`it has ${pluralize(rulings.size, 'ruling')} on items that do not apply`]);
   cli.note(contentsWarning(rubric.course ? [] : scenariosWithClassic(rubric as ScenarioRubric)));
   if (rubric.course?.stages.some(({ isHidden }) => isHidden))
-    cli.note([
-      'Only Gradescope runs the hidden stages: the folder `hearsay` has none.',
-      'On other platforms, make the final marks with `lab grade-all`.',
-    ]);
+    cli.note(['It also has the hidden stages, whose results only Gradescope holds back.']);
   return 0;
 });
 

@@ -9,7 +9,6 @@ import { defaultCorrectionsFile, rulingsKey } from '../../grade/corrections.js';
 import type { Course } from '../../grade/course-file.js';
 import type { Correction } from '../../grade/grade.js';
 import { type Rubric, stableName } from '../../grade/rubric.js';
-import { publicTitle } from '../../report/public-view.js';
 import { fingerprintsFile } from '../solution-copies.js';
 import { javaPackage, runScript, setupScript } from './gradescope-scripts.js';
 import {
@@ -24,11 +23,6 @@ import {
 
 /** The folder of the project with the course's own files. */
 export const rubricFolder = 'course';
-/**
- * Only Gradescope can hold results back. The other platforms get the project's folder, and show all
- * that runs there, so the hidden stages lie beside that folder.
- */
-const hiddenFolder = 'hidden';
 
 /** What one method of grading needs: its rubric with other files, and Ubuntu's packages. */
 export interface AutograderContents {
@@ -60,9 +54,9 @@ const projectFiles = [
 export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
   const { rubric, contents, packages } = parts;
   const hasAdapter = contents.files.some(({ path }) => path === `${rubricFolder}/adapter.yaml`);
-  const hidden = rubric.course ? hiddenFiles(rubric.course) : [];
+  const hasHiddenStages = rubric.items.some(({ isHidden }) => isHidden);
   const flags = [
-    `--rubric ${hidden.length > 0 ? `../${hiddenFolder}` : rubricFolder}/rubric.yaml`,
+    `--rubric ${rubricFolder}/rubric.yaml`,
     ...(hasAdapter ? [`--adapter ${rubricFolder}/adapter.yaml`] : []),
   ];
   const paths = [
@@ -77,8 +71,7 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
   ];
   return [
     textFile('setup.sh', setupScript([...contents.packages, ...packages])),
-    textFile('run_autograder', runScript(flags.join(' '), hidden.length > 0)),
-    ...hidden,
+    textFile('run_autograder', runScript(flags.join(' '), hasHiddenStages)),
     ...project.map((file) => ({ ...file, path: `hearsay/${file.path}` })),
   ];
 }
@@ -93,39 +86,19 @@ await import('./lab.js');
   return [manifestFile(bin), textFile(bin.hearsay, launcher)];
 }
 
-export function courseContents(course: Course): AutograderContents {
-  const stages = course.stages.filter(({ isHidden }) => !isHidden);
-  const title = stages.length < course.stages.length ? publicTitle(course.title) : course.title;
-  const text = stringify({ ...settingsOf(course), title });
+export function courseContents({ title, edition, rng, stages, items }: Course): AutograderContents {
+  const hidden = stages.flatMap(({ id, isHidden }) => (isHidden ? id : []));
+  const text = stringify({ title, edition, rng, hidden, items });
   return {
     files: [textFile(`${rubricFolder}/rubric.yaml`, text), ...stageFiles(stages)],
     packages: ['python3', 'build-essential', javaPackage],
   };
 }
 
-/** The keys of a course file that affect a grade, apart from the stages. */
-function settingsOf({ title, edition, rng, items }: Course) {
-  return { title, edition, rng, items };
-}
-
-/** The hidden stages and a course file that adds them; no files if the course has none. */
-function hiddenFiles(course: Course): ArchiveFile[] {
-  const hidden = course.stages.filter(({ isHidden }) => isHidden);
-  if (hidden.length === 0) return [];
-  const stages = hidden.map(({ id, title, points, about }) => {
-    return { id, title, points, about, file: `${id}.mjs` };
-  });
-  const text = stringify({ ...settingsOf(course), stages, hidden: hidden.map(({ id }) => id) });
-  return [
-    textFile(`${hiddenFolder}/rubric.yaml`, text),
-    ...hidden.map(({ id, code }) => textFile(`${hiddenFolder}/${id}.mjs`, code)),
-  ];
-}
-
 /** Every platform runs `lab grade` in the project's folder, where it finds this file by itself. */
 function rulingFiles({ rubric, rulings }: AutograderParts): ArchiveFile[] {
   if (rulings === undefined) return [];
-  const ruled = rubric.items.filter(({ item, isHidden }) => rulings.has(item) && !isHidden);
+  const ruled = rubric.items.filter(({ item }) => rulings.has(item));
   const byName = new Map(ruled.map((one) => [stableName(one), rulings.get(one.item)]));
   const content = stringify({ [rulingsKey]: byName });
   return [{ path: defaultCorrectionsFile, content, isProgram: false }];

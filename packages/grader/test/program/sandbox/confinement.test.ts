@@ -58,7 +58,17 @@ function submit(home: string, scripts: readonly string[], variables = {}) {
   return confined({ submission, results: [results], signal }, async (supervisor) => {
     const folder = join(results, 'the copy');
     mkdirSync(folder, { recursive: true });
-    const place = { folder, limits: courseLimits, output: `${folder}.txt`, answers: [] };
+    // The grader's files are as private as this if the user's umask is 077.
+    const build = join(results, 'build');
+    mkdirSync(build, { recursive: true, mode: 0o700 });
+    writeFileSync(join(build, 'library'), 'library\n', { mode: 0o600 });
+    const place = {
+      readable: [build],
+      folder,
+      limits: courseLimits,
+      output: `${folder}.txt`,
+      answers: [],
+    };
     const environment = programEnvironment({ STAFF: home, ...variables });
     const [lines, exits]: [string[], unknown[]] = [[], []];
     for (const [index, script] of scripts.entries()) {
@@ -157,6 +167,11 @@ for (const [method, isPossible, switchedOff] of [
       expect((await submit(home, ['echo "$TEXT" >text'], variables)).exits).toEqual([0]);
       expect(readFileSync(join(home, 'runs/now/the copy/text'), 'utf8')).toBe(`${text}\n`);
       expect(String(execFileSync('ls', [home]))).not.toContain('loaded');
+    });
+
+    test('a node can read its build, but not change it', async () => {
+      const script = 'cat ../build/library; rm -f ../build/library 2>/dev/null';
+      expect((await submit(prepare(), [script, script])).lines).toEqual(['library', 'library']);
     });
 
     test('the grader sees exit codes and signals', async () => {

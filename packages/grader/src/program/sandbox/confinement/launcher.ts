@@ -52,7 +52,12 @@ export class Launcher implements Confinement {
       HEARSAY_EXPORTS: exportsFor(launch, method.plan),
     };
     if (method.kind === 'other-user') {
-      const command = [...handOver(needs), ...unprivileged, ...otherUserFlags, ...program];
+      const command = [
+        ...handOver(needs, method.plan),
+        ...unprivileged,
+        ...otherUserFlags,
+        ...program,
+      ];
       return { command, environment };
     }
     this.view ??= new FileView(method.plan);

@@ -116,17 +116,18 @@ function entriesOf(folder: string): string[] {
  * Gives the user what the grader has created for one program. None of it is a file of staff. Work
  * on whole folders would delay the tester, so the returned words do that before a command.
  */
-export function handOver({ folder, readable = [], writable = [] }: FileNeeds): string[] {
-  const [shown, owned] = [realPaths(readable), realPaths([folder, ...writable])];
-  const add = (path: string, permissions: number): void => {
-    const status = lstatSync(path);
-    if (status.uid !== uid && (permissionsAt(path) & permissions) !== permissions)
-      chmodSync(path, status.mode | permissions);
-  };
-  for (const way of new Set([...shown, ...owned].flatMap(foldersAbove))) add(way, mayEnter);
-  for (const path of shown) add(path, mayRead | mayEnter);
-  // The grader makes further copies of a finished build, so no program may put links there.
-  const builds = shown.filter((path) => lstatSync(path).uid === uid);
+export function handOver(
+  { folder, readable = [], writable = [] }: FileNeeds,
+  plan: Plan,
+): string[] {
+  const originals = realPaths([plan.submission, ...plan.companions]);
+  const shown = realPaths(readable).filter((path) => !originals.includes(path));
+  const owned = realPaths([folder, ...writable]);
+  for (const way of new Set([...shown, ...owned].flatMap(foldersAbove))) {
+    if (!(permissionsAt(way) & mayEnter)) chmodSync(way, lstatSync(way).mode | mayEnter);
+  }
+  // Root takes a finished build back, since a program could otherwise put links into later copies.
+  const pending = shown.filter((path) => lstatSync(path).uid !== 0 || lstatSync(path).gid !== gid);
   const step = (script: string) => (path: string) => [
     '/bin/sh',
     '-c',
@@ -134,7 +135,7 @@ export function handOver({ folder, readable = [], writable = [] }: FileNeeds): s
     path,
   ];
   return [
-    ...builds.flatMap(step(`chmod -R g=rX,o-w "$0"; chown -hR 0:${gid} "$0"`)),
+    ...pending.flatMap(step(`chmod -R g=rX,o-w "$0"; chown -hR 0:${gid} "$0"`)),
     ...owned.flatMap(step(`chown -hR ${uid}:${gid} "$0"`)),
   ];
 }

@@ -28,7 +28,7 @@ export const layers = {
     'similar-hand-ins marks-table uploads saved-grading solution-copies platforms *',
   'grader/src/course': 'program-file built-programs tester * stages',
   'grader/src/class/platforms': 'sheets *',
-  'grader/src/program': '* sandbox submission',
+  'grader/src/program': '* sandbox submission confinement',
   'assisted/src': 'adapters submission values judge run guides * adapt selftest',
   'assisted/src/judge': 'check * checks check-registry',
   'assisted/src/run': 'event-recorder proxy scenario guests *',

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { failure, type Result } from '@hearsay/common/result';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
-import { Launcher } from './program/sandbox/confinement/launcher.js';
+import { Launcher } from './program/confinement/launcher.js';
 import type { TaskName } from './program/sandbox/namespace.js';
 import { ProcessSupervisor } from './program/sandbox/process-supervisor.js';
 import { connectTo } from './program/sandbox/remote-calls.js';

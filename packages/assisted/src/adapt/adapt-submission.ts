@@ -4,7 +4,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { confined } from '@hearsay/grader/program/sandbox/confinement/confined';
+import { confined } from '@hearsay/grader/program/confinement/confined';
 import { isolated } from '@hearsay/grader/program/sandbox/namespace';
 import { codeFolder } from '@hearsay/grader/program/submission/program-folder';
 import { readProject } from '@hearsay/grader/program/submission/project-text';

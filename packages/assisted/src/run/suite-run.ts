@@ -5,7 +5,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { join, resolve } from 'node:path';
-import { confined } from '@hearsay/grader/program/sandbox/confinement/confined';
+import { confined } from '@hearsay/grader/program/confinement/confined';
 import { isolated } from '@hearsay/grader/program/sandbox/namespace';
 import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { mayPing, readProject, runsPing } from '@hearsay/grader/program/submission/project-text';

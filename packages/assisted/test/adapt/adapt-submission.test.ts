@@ -8,7 +8,7 @@ import { type Notation, notations, talkIn } from './notations.js';
 
 const { isolated } = vi.hoisted(() => ({ isolated: vi.fn() }));
 vi.mock('@hearsay/grader/program/sandbox/namespace', () => ({ isolated }));
-vi.mock('@hearsay/grader/program/sandbox/confinement/confined', () => ({
+vi.mock('@hearsay/grader/program/confinement/confined', () => ({
   confined: (_: unknown, task: () => unknown) => task(),
 }));
 vi.mock('../../src/run/suite-run.js', () => ({ runSuite: async () => [] }));

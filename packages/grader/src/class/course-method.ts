@@ -6,7 +6,7 @@ import { runStages } from '../course/run-stages.js';
 import { stageLines } from '../course/stage-lines.js';
 import type { Course } from '../grade/course-file.js';
 import { type GradingMethod, unreadable } from '../grade/grading-method.js';
-import { confined } from '../program/sandbox/confinement/confined.js';
+import { confined } from '../program/confinement/confined.js';
 import { isolated } from '../program/sandbox/namespace.js';
 import { contentHash } from '../program/submission/submission-files.js';
 import { formatProblem } from '../yaml/problem.js';

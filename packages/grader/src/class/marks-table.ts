@@ -10,9 +10,10 @@ import { rulingHint } from '../grade/corrections.js';
 import { type Deduction, type Grade, hasGrade, type Points } from '../grade/grade.js';
 import { formatPoints, roundPoints, sumOf } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
+import { unconfinedPrefix } from '../program/confinement/confined.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
-import { copyWarningsOf, unconfinedPrefix } from '../run/outcome.js';
+import { copyWarningsOf } from '../run/outcome.js';
 import type { ComparedStudent } from './similar-hand-ins.js';
 
 /** The whole file. The columns are the rubric's items with their points. */

@@ -30,9 +30,6 @@ export const protectionTexts = {
   none: "The programs ran without resource limits, and with access to the machine's network.",
 };
 
-/** A warning begins like this if the machine could not keep the programs in their folder. */
-export const unconfinedPrefix = 'submissions were not confined, and could';
-
 type Protection = keyof typeof protectionTexts;
 
 export interface ScenarioReport {

@@ -13,7 +13,7 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { archivePattern } from '@hearsay/grader/class/uploads/archive';
 import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
-import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
+import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';

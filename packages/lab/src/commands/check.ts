@@ -14,7 +14,7 @@ import { systemWarnings } from '@hearsay/assisted/run/system-gaps';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
-import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
+import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { programFaultLines } from '@hearsay/grader/report/scenario-lines';
 import { isSkipped, type ScenarioReport } from '@hearsay/grader/run/outcome';

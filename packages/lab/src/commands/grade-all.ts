@@ -23,7 +23,7 @@ import {
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
 import { defaultCourseFile } from '@hearsay/grader/grade/course-file';
 import { findStudent, unknownStudentFix } from '@hearsay/grader/grade/student-lookup';
-import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
+import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { itemsOfShard, shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';

@@ -7,7 +7,7 @@ import { withCopyWarnings } from '@hearsay/grader/class/solution-copies';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { findCourseFolder } from '@hearsay/grader/course/program-file';
 import type { Explanation } from '@hearsay/grader/grade/grading-method';
-import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
+import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import { asDraft, gradeAndWrite } from '@hearsay/grader/report/grading-setup';
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';
 import { pointsTable } from '@hearsay/grader/report/points-table';

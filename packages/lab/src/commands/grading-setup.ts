@@ -15,7 +15,7 @@ import {
 import { isCourseFile } from '@hearsay/grader/grade/course-file';
 import type { GradingMethod } from '@hearsay/grader/grade/grading-method';
 import { loadCourseRubric, type Rubric } from '@hearsay/grader/grade/rubric';
-import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
+import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import type { GradingSetup } from '@hearsay/grader/report/grading-setup';
 import { loaded } from './lab-command.js';
 

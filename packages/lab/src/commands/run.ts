@@ -6,7 +6,7 @@ import { loadScenarios } from '@hearsay/assisted/run/scenario/load-scenarios';
 import { runSuite } from '@hearsay/assisted/run/suite-run';
 import { findProgramFolder } from '@hearsay/assisted/submission/adapter-files';
 import { described, file } from '@hearsay/common/options/builders';
-import { hideFromSubmissions } from '@hearsay/grader/program/sandbox/confinement/staff-files';
+import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { formatEvent } from '@hearsay/grader/report/event-text';
 import { warningsOf } from '@hearsay/grader/report/run-notes';

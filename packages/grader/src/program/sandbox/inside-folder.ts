@@ -11,10 +11,9 @@ import {
   realpathSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { system } from '@hearsay/runtime/system/system';
-import { isInside } from '../submission/submission-files.js';
 
 /** Opening a named pipe would block. Windows has neither flag. */
 const safeFlags = (constants.O_NOFOLLOW ?? 0) | (constants.O_NONBLOCK ?? 0);
@@ -26,7 +25,7 @@ export function openInside(folder: string, path: string, flags = constants.O_RDO
   const held = system.hasProc ? openSync(dirname(real), constants.O_DIRECTORY) : undefined;
   try {
     const parent = held === undefined ? dirname(real) : `/proc/self/fd/${held}`;
-    if (!isInside(realpathSync.native(folder), realpathSync.native(parent)))
+    if (!(realpathSync.native(parent) + sep).startsWith(realpathSync.native(folder) + sep))
       throw new Error(`${path} is a link that leads out of the program's folder`);
     return openSync(join(parent, basename(real)), flags | safeFlags);
   } finally {

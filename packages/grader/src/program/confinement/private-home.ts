@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { homeTools } from './installed-tools.js';
 
@@ -87,6 +87,15 @@ export function createHome(home: string): string[] {
     named.push(modules);
   }
   return named;
+}
+
+/** Lets other tools find their installation through HOME, unless the submission writes there. */
+export function linkTools(home: string, tools: readonly string[]): void {
+  const written = Object.values(writtenFolders).map((path) => path.split('/')[0]);
+  for (const tool of tools.filter((path) => dirname(path) === homedir())) {
+    const link = join(home, basename(tool));
+    if (!written.includes(basename(tool)) && !existsSync(link)) symlinkSync(tool, link);
+  }
 }
 
 /** The variables that make tools use this home folder. */

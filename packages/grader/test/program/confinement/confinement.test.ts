@@ -17,8 +17,8 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { folderWith, root } from '../../../../../test/kit/folders.js';
 import { useHome } from '../../../../../test/kit/home.js';
 import { courseLimits } from '../../../src/course/built-programs.js';
-import { confined } from '../../../src/program/sandbox/confinement/confined.js';
-import { hideFromSubmissions } from '../../../src/program/sandbox/confinement/staff-files.js';
+import { confined } from '../../../src/program/confinement/confined.js';
+import { hideFromSubmissions } from '../../../src/program/confinement/staff-files.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import { SandboxedProgram } from '../../../src/program/sandbox/sandboxed-program.js';
 
@@ -41,7 +41,8 @@ function staffHome(): string {
     "class/Kim O'Neil/own.txt": 'own\n',
     'compiler/bin/compile': '#!/bin/sh\ncat "$(dirname "$(readlink -f "$0")")/../data/version"',
     'compiler/data/version': 'compiler 1.0\n',
-    '.local/bin/other': '',
+    '.local/bin/wrapper': '#!/bin/sh\nsh "$HOME/.wrapped/bin/tool"',
+    '.wrapped/bin/tool': 'echo wrapped',
   });
   chmodSync(join(home, 'compiler/bin/compile'), 0o755);
   symlinkSync('../../compiler/bin/compile', join(home, '.local/bin/compile'));
@@ -134,7 +135,8 @@ for (const [method, isPossible, switchedOff] of [
       const home = prepare();
       const name = `${basename(home)}-left`;
       const each = (command: string) =>
-        `for one in /tmp /var/tmp /dev/shm $TMPDIR $HOME; do ${command} $one/${name} 2>/dev/null; done`;
+        `for one in /tmp /var/tmp /dev/shm $TMPDIR $HOME
+        do ${command} $one/${name} 2>/dev/null; done`;
       expect((await submit(home, [each('echo left >'), each('cat')])).lines).toEqual(
         Array(5).fill('left'),
       );
@@ -153,7 +155,9 @@ for (const [method, isPossible, switchedOff] of [
       onTestFinished(() => void registry.close());
       await once(registry.listen(0, '127.0.0.1'), 'listening');
       const { port } = registry.address() as AddressInfo;
-      const settings = `registry=http://localhost:${port}\ncache=${home}/cache\nupdate-notifier=false`;
+      const settings = `registry=http://localhost:${port}
+        cache=${home}/cache
+        update-notifier=false`;
       writeFileSync(join(home, '.npmrc'), settings, { mode: 0o600 });
       const { lines } = await submit(home, ['npm view gossip version', 'ls ~/.npm']);
       expect(lines).toEqual(expect.arrayContaining(['1.2.3', '_cacache']));
@@ -167,6 +171,11 @@ for (const [method, isPossible, switchedOff] of [
       expect((await submit(home, ['echo "$TEXT" >text'], variables)).exits).toEqual([0]);
       expect(readFileSync(join(home, 'runs/now/the copy/text'), 'utf8')).toBe(`${text}\n`);
       expect(String(execFileSync('ls', [home]))).not.toContain('loaded');
+    });
+
+    test('a script on PATH can start a tool elsewhere in the home folder', async () => {
+      const { lines } = await submit(prepare(), ['sh "$STAFF/.local/bin/wrapper"']);
+      expect(lines).toEqual(['wrapped']);
     });
 
     test('a node can read its build, but not change it', async () => {

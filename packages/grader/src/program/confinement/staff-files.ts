@@ -4,7 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { isInside } from '../../submission/submission-files.js';
+import { isInside } from '../submission/submission-files.js';
 
 /** All paths exist, and contain no links. */
 export interface StaffFiles {

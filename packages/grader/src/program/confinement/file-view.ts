@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
-import type { FileNeeds } from '../process-supervisor.js';
+import type { FileNeeds } from '../sandbox/process-supervisor.js';
 import type { Plan } from './plan.js';
 import { foldersAbove, realPaths, temporaryFolders } from './staff-files.js';
 

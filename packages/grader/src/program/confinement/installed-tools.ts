@@ -2,11 +2,13 @@
  * Finds the compilers, interpreters and libraries of this machine, which a submission may read. It
  * looks only at the grader's own environment, since a submission could name any folder.
  */
+
 import { readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
-import { isInside } from '../../submission/submission-files.js';
+import { startOf } from '../submission/build-products.js';
+import { isInside } from '../submission/submission-files.js';
 import { hearsayFolders, realPaths, type StaffFiles } from './staff-files.js';
 
 const systemPaths = [
@@ -50,7 +52,7 @@ export function pathsIn(list = ''): string[] {
 export function installedTools(staff: StaffFiles, configured: readonly string[]): string[] {
   const hidden = [...staff.secrets, ...staff.surroundings];
   const commandFolders = [...pathsIn(process.env.PATH), dirname(process.execPath)];
-  const links = realPaths(commandFolders).flatMap(linksIn);
+  const links = [...new Set(realPaths(commandFolders).flatMap(redirectionsIn))];
   const folders = new Set([...commandFolders, ...realPaths(links).map((path) => dirname(path))]);
   const variables = Object.keys(process.env).filter((name) =>
     variablePatterns.some((pattern) => pattern.test(name)),
@@ -84,7 +86,15 @@ function installationOf(commandFolder: string, hidden: readonly string[]): strin
   return holdsMore ? [commandFolder, ...installationParts.map((one) => join(root, one))] : [root];
 }
 
-function linksIn(folder: string): string[] {
+/** The commands in a folder that are links, and the commands that scripts there start. */
+function redirectionsIn(folder: string): string[] {
   const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
-  return entries.filter((entry) => entry.isSymbolicLink()).map(({ name }) => join(folder, name));
+  return entries.flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isSymbolicLink()) return path;
+    // Under WSL, PATH names thousands of files on the slow drives of Windows.
+    if (!entry.isFile() || /^\/(usr\/s?bin|mnt\/\w\/)/.test(folder)) return [];
+    const script = (attempt(() => startOf(path)) ?? '').replace(/\$HOME|\$\{HOME\}|~/g, homedir);
+    return (script.startsWith('#!') && script.match(/\/[\w./+-]+\/bin\/[\w.+-]+/g)) || [];
+  });
 }

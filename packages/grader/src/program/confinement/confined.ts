@@ -8,10 +8,9 @@ import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { system } from '@hearsay/runtime/system/system';
-import { unconfinedPrefix } from '../../../run/outcome.js';
-import { removeFolder } from '../../submission/submission-files.js';
-import { appArmorRemedy, namespaceChoices, probeTimeoutMs } from '../namespace.js';
-import { ProcessSupervisor } from '../process-supervisor.js';
+import { appArmorRemedy, namespaceChoices, probeTimeoutMs } from '../sandbox/namespace.js';
+import { ProcessSupervisor } from '../sandbox/process-supervisor.js';
+import { removeFolder } from '../submission/submission-files.js';
 import { Launcher, type Method } from './launcher.js';
 import { otherUserFlags, takeTurn } from './other-user.js';
 import { createPlan, type Plan, type RunFolders } from './plan.js';
@@ -19,6 +18,9 @@ import { createPlan, type Plan, type RunFolders } from './plan.js';
 export interface ConfinedRun extends RunFolders {
   readonly signal: AbortSignal;
 }
+
+/** A warning begins like this if the machine could not keep the programs in their folder. */
+export const unconfinedPrefix = 'submissions were not confined, and could';
 
 type Task<Value> = (supervisor: ProcessSupervisor) => Promise<Value>;
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { installedTools } from './installed-tools.js';
-import { createHome } from './private-home.js';
+import { createHome, linkTools } from './private-home.js';
 import { type StaffFiles, staffFiles } from './staff-files.js';
 
 export interface RunFolders {
@@ -31,5 +31,6 @@ export function createPlan({ submission, companions = [], results }: RunFolders)
   mkdirSync(temporary);
   const staff = staffFiles([submission, ...companions], results);
   const tools = installedTools(staff, createHome(home));
+  linkTools(home, tools);
   return { ...staff, scratch, home, temporary, tools, submission, companions, results };
 }

@@ -12,9 +12,9 @@ import { dirname, join, resolve } from 'node:path';
 import type { Writable } from 'node:stream';
 import { attempt } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { isInside, removeFolder } from '../../submission/submission-files.js';
-import type { FileNeeds } from '../process-supervisor.js';
-import { submissionUser } from '../process-table.js';
+import type { FileNeeds } from '../sandbox/process-supervisor.js';
+import { submissionUser } from '../sandbox/process-table.js';
+import { isInside, removeFolder } from '../submission/submission-files.js';
 import type { Plan } from './plan.js';
 import { foldersAbove, realPaths, temporaryFolders } from './staff-files.js';
 

@@ -1,7 +1,7 @@
 /** Imitates an ordinary user on a kernel with AppArmor's restriction of user namespaces. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { folderWith } from '../../../../../test/kit/folders.js';
-import { confined } from '../../../src/program/sandbox/confinement/confined.js';
+import { confined } from '../../../src/program/confinement/confined.js';
 
 const machine = vi.hoisted(() => ({ restriction: '1\n', unshareStatus: 1 }));
 

@@ -12,6 +12,11 @@ const startPattern =
   /\bhearsay(\.js)?["',\s]+(seed|peer)\b|(from|require|import)[\s(]+["']hearsay["']|packages.(seed|peer).bin/;
 const commentPattern = /"""[\s\S]*?"""|\/\*[\s\S]*?\*\/|(#|\/\/).*/g;
 
+/** Whether a program has printed the first log record of a node of Hearsay. */
+export function printsLikeHearsay(screen: readonly string[]): boolean {
+  return screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line));
+}
+
 /**
  * A program may hide how it starts Hearsay. The node then still shows itself by its first log
  * record, or by an offer of extensions that is no copy of the tester's line.
@@ -27,7 +32,7 @@ export function hearsayWarnings(
   const offer = entries.find(({ kind }) => kind === 'extensions');
   const isHearsay =
     sources.some(([, text]) => startPattern.test(text.replace(commentPattern, ''))) ||
-    screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line)) ||
+    printsLikeHearsay(screen) ||
     /^(your|peer) /.test(offer?.from ?? '');
   return isHearsay ? [`${notOwnWork}: it starts Hearsay's own seed or peer`] : [];
 }

@@ -6,11 +6,11 @@
 - id: seed-lists
   title: The seed keeps a Peer List
   points: 8
-  about: Several peers register, one of them twice, and one closes its connection (A2).
+  about: 100 peers register. Some register again, and some close their connections (A2).
 - id: seed-removes
   title: The seed removes a reported peer
   points: 6
-  about: Peers die and are reported in each form, and one comes back (A12).
+  about: Peers die and are reported in each form, some twice. One is unknown, and one comes back (A12).
 - id: registers
   title: A peer registers with a majority
   points: 7
@@ -26,15 +26,15 @@
 - id: generates
   title: A peer generates ten messages
   points: 7
-  about: Your peer starts once with two neighbors, and once alone (A7).
+  about: Your peer starts once with two neighbors, and twice alone (A7).
 - id: forwards
   title: A peer forwards to all but the sender
   points: 9
-  about: Each neighbor sends gossip of distant peers, in each form (A8).
+  about: Eight neighbors send gossip in each form (A8).
 - id: duplicates
   title: A peer forwards a message only once
   points: 7
-  about: Neighbors repeat messages, send similar ones, and return your peer's own (A8, A9).
+  about: Neighbors repeat messages, send similar ones and over 2,000 others, and return your peer's own (A8, A9).
 - id: framing
   title: Split, glued and unknown lines
   points: 5
@@ -42,19 +42,19 @@
 - id: liveness
   title: A peer asks for and answers liveness
   points: 6
-  about: A neighbor and a stranger send requests, and three neighbors wait for yours (A10).
+  about: Neighbors and many strangers send requests, and eight neighbors wait for yours (A10).
 - id: three-misses
   title: A peer reports after three misses
   points: 8
-  about: One neighbor freezes, one talks without replying, and one replies after every two misses (A11).
+  about: One neighbor freezes, one talks without replying, and two reply after every two misses (A11).
 - id: closed-links
   title: A closed connection counts as misses
   points: 4
-  about: One neighbor is killed, and another ends its link with a refusal (A5, A11).
+  about: Neighbors are killed or end their links with a refusal, and one comes back (A5, A11).
 - id: seeds-down
   title: A peer copes with seeds that are down
   points: 4
-  about: First a minority of the seeds is down, then a majority, and at last a connected seed dies (A3).
+  about: A minority of the seeds is down, and then a majority. Seeds come up late, and a connected one dies (A3, A11).
 - id: random-choice
   title: A peer draws seeds and peers at random
   points: 4
@@ -76,4 +76,4 @@
 - id: whole-network
   title: A whole network survives a death
   points: 5
-  about: Your own seeds and peers form a network, which is quiet for six seconds. The best-connected peer is killed, and a new one joins (A8, A11, A12).
+  about: Your own seeds and peers form a network. A peer is killed, and a new one joins. Some connections are quiet for ten seconds (A8, A9, A11, A12).

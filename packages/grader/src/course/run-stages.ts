@@ -39,7 +39,7 @@ export interface StagesRun extends BuildOptions {
 type Playing = StagesRun & { readonly starts: SilentStarts };
 
 /** A stage mostly waits, so several run at once if the clock can see how they delay each other. */
-const laneCount = hasProcessTable ? 3 : 1;
+const laneCount = hasProcessTable ? 4 : 1;
 /** It takes as long as all others together, so it gets a lane of its own if all have to run. */
 const longestStage = 'whole-network';
 /** How much longer the short intervals are when a delay may have caused a failure. */
@@ -178,7 +178,7 @@ async function playStage(stage: Stage, run: Playing, programs: BuiltPrograms, sl
   for (const { folder } of Object.values(copies)) await removeFolder(folder);
   return {
     tester,
-    mayBeDelay: failure instanceof StageFailure,
+    mayBeDelay: failure instanceof StageFailure && !failure.isCertain,
     finding: failure === undefined ? undefined : findingOf(failure, entries, stage),
   };
 }

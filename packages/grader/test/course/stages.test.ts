@@ -3,7 +3,6 @@
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { expect, test } from 'vitest';
 import { stageLines } from '../../src/course/stage-lines.js';
-import { defects } from './defects.js';
 import { courseOf, failuresOf, play, solutionWith, withVotes } from './solution.js';
 
 test('the solution passes every stage of 2026', async () => {
@@ -41,10 +40,23 @@ test('only 2024 allows a report without the port, and only 2025 demands a power 
   expect(Object.keys(failuresOf(await play(folder, ids, 2025)))).toEqual(ids);
 });
 
-test('a report without the port fails if the seed cannot find the dead peer', async () => {
-  const folder = solutionWith(['peer.py', 'Node:{neighbor.address}', 'Node:127.0.0.1']);
-  const [report] = await play(folder, ['three-misses'], 2024);
-  expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: 'A12' }]);
+test('a peer may poll, round its times, begin at once and use the strongest power law', async () => {
+  const folder = solutionWith(
+    ['node.py', ':.6f', ':.1f'],
+    ['node.py', 'TCP_NODELAY, 1', 'TCP_NODELAY, 0'],
+    ['peer.py', '1 / position', 'position ** -3'],
+    ['peer.py', 'wanted = 3', 'wanted = 2'],
+    ['peer.py', 'has_neighbor.wait()', 'while not neighbors: time.sleep(0.05)'],
+    ['peer.py', 'sleep(options.gossip_interval)', 'sleep(options.gossip_interval * (number > 1))'],
+    [
+      'peer.py',
+      'link.send("New Connect Accepted")',
+      'if len(neighbors) >= 8: return link.send("New Connect Refused:full")\n' +
+        '        link.send("New Connect Accepted")',
+    ],
+    ['seed.py', 'if dead in peers and', 'if not probe(dead) and'],
+  );
+  expect(failuresOf(await play(folder))).toEqual({});
 });
 
 test('a peer may be slow, probe before it connects, and log more', async () => {
@@ -63,19 +75,6 @@ test('a peer may be slow, probe before it connects, and log more', async () => {
     ],
   );
   expect(failuresOf(await play(folder, ['connects', 'accepts', 'logs']))).toEqual({});
-});
-
-test('every stage has a defect that it must find', () => {
-  expect(new Set(defects.map(([id]) => id))).toEqual(
-    new Set(courseOf(2026).stages.map(({ id }) => id)),
-  );
-});
-
-test.for(defects)('the stage %s fails a program that %s', async ([id, , rule, ...change]) => {
-  const hasVotes = rule === 'A16';
-  const folder = solutionWith(change, ...(hasVotes ? [withVotes] : []));
-  const [report] = await play(folder, [id], hasVotes ? 2026 : 2025);
-  expect(report?.outcomes).toMatchObject([{ verdict: 'fail', rule: rule || undefined }]);
 });
 
 test('four unrelated mistakes cost their own stages, and no later one', async () => {

@@ -1,50 +1,90 @@
 /** The peer accepts eight neighbors, and passes over peers that refuse or are down. */
+import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
+  await testRequests(t);
+  await t.stop();
+  await testRefusals(t);
+  await t.stop();
+  await testDeadPeers(t);
+}
+
+async function testRequests(t: Tester): Promise<void> {
   t.rule('A5', 'Accept at least eight neighbors. A request may end with ":Hearsay/1".');
   await t.startPeer(await t.seeds(3));
-  for (const [index, peer] of (await t.peers(8)).entries()) {
+  const [first, stranger] = [await t.peer(), await t.peer()];
+  await stranger.say(stranger.request());
+  for (const [index, peer] of [first, ...(await t.peers(6)), await t.lookalike(first)].entries()) {
     await peer.say(peer.connectRequest(index === 1 ? ':Hearsay/1' : ''));
     t.never(() => peer.got('refused')[0], 'the peer has fewer than eight neighbors');
-    await peer.expect('New Connect Accepted', 'the peer must accept this request');
+    const answer = await peer.expect('New Connect Accepted', 'the peer must accept this request');
+    t.check(answer.link === peer.link, 'the answer must use the connection of the request', answer);
+    t.check(answer === peer.firstLine, 'the first line back must be the answer', peer.firstLine);
     t.never(() => peer.hangUp, 'the connection must stay open');
+    t.never(() => peer.got('connect')[0], 'neighbors use one connection in both directions');
   }
-  await t.stop();
+}
 
-  // Whichever peers are drawn first refuse.
+async function testRefusals(t: Tester): Promise<void> {
   t.rule('A5', 'Send nothing more until a peer accepts. After a refusal, draw another peer.');
-  const peers = await t.peers(14);
-  const refusing = new Set<unknown>();
-  for (const peer of peers) {
+  const [common, rare, seeds] = [await t.peers(14), await t.peers(5), await t.seeds(5)];
+  for (const [index, seed] of seeds.entries())
+    seed.list = [...common, ...rare.slice(index, index + 1)];
+  const peers = [...common, ...rare];
+  // Only the peer that is drawn after twelve others accepts.
+  const drawn: PlayedNode[] = [];
+  for (const [index, peer] of peers.entries()) {
     peer.answers.connect = () => {
-      if (refusing.size < 12) refusing.add(peer);
-      return refusing.has(peer) ? 'New Connect Refused:full' : 'New Connect Accepted';
+      if (!drawn.includes(peer)) drawn.push(peer);
+      const reason = index % 2 === 0 ? 'full' : 'not Accepted';
+      return drawn[12] === peer ? 'New Connect Accepted' : `New Connect Refused:${reason}`;
     };
   }
   const livenessMs = t.interval(100);
-  await t.startPeer(await t.seeds(3, peers), { livenessMs });
+  const { address } = await t.startPeer(seeds, { livenessMs });
   const neighbor = await t.until(
     () => peers.find(({ link }) => link),
     'the peer has stopped drawing, although other listed peers would accept',
   );
   await neighbor.say(t.gossip());
-  for (const peer of peers.filter((one) => refusing.has(one)))
+  for (const peer of peers.filter((one) => one !== neighbor))
     t.never(
       () =>
         peer.got('gossip')[0] ??
         peer.got('liveness-request').find(({ link }) => link === peer.greeting?.link),
       `${peer.name} has refused`,
     );
-  await t.idle(2 * livenessMs);
-  await t.stop();
 
+  t.rule('A5', 'Draw from the lists of all your seeds, until two have accepted or none is left.');
+  const expectDrawn = async (listed: readonly PlayedNode[]) => {
+    const [request, saw] = [`New Connect Request From:${address}`, 'only one peer has accepted'];
+    for (const peer of listed) await peer.expect(request, saw, () => peer.greeting);
+  };
+  await expectDrawn(common);
+  await t.idle(2 * livenessMs);
+  // A peer that uses only one list loses the points of another stage.
+  if (rare.filter(({ greeting }) => greeting).length > 1)
+    await expectDrawn(seeds.flatMap(({ link, list }) => (link ? list : [])));
+}
+
+async function testDeadPeers(t: Tester): Promise<void> {
+  const livenessMs = t.interval(100);
   t.rule('A5', 'A list may name dead peers. If a connection fails or ends, draw another.');
   const [dead, live] = [await t.peers(t.downNodesMax), await t.peer()];
   for (const peer of dead) peer.die();
   const dying = await t.peers(Math.min(8, t.downNodesMax));
-  for (const peer of dying) peer.onLine = () => peer.die('dies before it answers');
-  const seeds = await t.seeds(3, [...dying, ...dead, live]);
+  for (const [index, peer] of dying.entries()) {
+    peer.onLine = ({ link }) => {
+      peer.remark('ends the connection without an answer');
+      if (index % 2 === 0) link.close();
+      else link.reset();
+    };
+    peer.answers = {};
+  }
+  const full = await t.peer();
+  full.answers.connect = () => 'New Connect Refused:full';
+  const seeds = await t.seeds(3, [...dying, full, ...dead, live]);
   const dueMs = (dead.length + dying.length) * t.refusalMs;
   const reports = () => seeds.flatMap((seed) => seed.got('dead-node'));
   // A peer that gives up may still draw the live peer first, but not three times.
@@ -54,12 +94,13 @@ export default async function (t: Tester): Promise<void> {
       () => reports().find(({ text }) => !text.includes(live.address)),
       'a peer that was no neighbor is not reported',
     );
-    const saw = `only ${live.name} is up, at ${live.address}`;
+    const saw = `only ${live.name} would accept, at ${live.address}`;
     await live.expect(
       `New Connect Request From:${address}`,
       saw,
       () => live.got('connect')[0],
-      dueMs,
+      // Hearsay's peer limits the rate of its connect requests.
+      t.isHearsay ? dueMs + 20_000 : dueMs,
     );
   }
   await t.idle(5 * livenessMs);

@@ -5,9 +5,10 @@ import type { Tester } from '../tester/tester.js';
 export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(150);
   t.rule('A10', 'The peer must first send liveness requests.');
-  const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs, gossipMs: livenessMs });
+  const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs, gossipMs: 1.5 * livenessMs });
   const [c, d, e] = [await t.peer(), await t.peer(), await t.peer()];
   for (const one of [c, d, e]) await t.join(one);
+  const others = await t.guests(3);
   const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
   const expectRequest = (one: PlayedNode, index = one.requests.length) =>
     one.expect(
@@ -18,6 +19,8 @@ export default async function (t: Tester): Promise<void> {
     );
   const leave = async (one: PlayedNode) => {
     t.rule('A5', 'Forget a neighbor that sends "New Connect Refused" on its link.', one);
+    // A peer that replaces lost neighbors may ask again.
+    one.answers.connect = () => 'New Connect Refused:leaving';
     await one.say('New Connect Refused:leaving');
     t.never(() => reportOf(one), `${one.name} has ended the link`);
   };
@@ -27,7 +30,9 @@ export default async function (t: Tester): Promise<void> {
   const early = t.gossip();
   await b.say(early);
   await expectRequest(a, a.requests.length + 1);
+  const lastAnsweredMs = new Map([a, d].map((one) => [one, lastDueMs(one, livenessMs)]));
   await leave(c);
+  await t.idle();
   c.die();
   const [isForwarding, asksGuests] = [e.copies(early)[0], e.requests[0]];
   const handlesStrangers = visitor.received.length === 1 && visitor.got('liveness-reply')[0];
@@ -68,7 +73,8 @@ export default async function (t: Tester): Promise<void> {
     const graceMs = livenessMs / 3;
     await t.idle(graceMs);
     const due = b.requests.slice(before).filter(({ atMs }) => atMs <= report.atMs + graceMs);
-    t.check(due.length >= 2, 'three requests cannot have been due yet', report);
+    const isDue = report.atMs > (lastAnsweredMs.get(one) ?? 0) + 2.5 * livenessMs;
+    t.check(isDue && due.length >= 2, 'three requests cannot have been due yet', report);
     return report;
   };
   const namesPort = (await expectReport(a)).text.includes(a.address);
@@ -76,10 +82,15 @@ export default async function (t: Tester): Promise<void> {
 
   t.rule('A11', 'An error on one connection must not end the work on the others.', b);
   await expectRequest(b);
-  const hadMessagesLeft = /\D[1-6]$/.test(generated.at(-1)?.text ?? '');
+  const hadMessagesLeft = /\D[1-7]$/.test(generated.at(-1)?.text ?? '');
   if (hadMessagesLeft) {
     const saw = 'the peer must go on with its ten messages';
-    await b.expect(`TIME:${peer.address}:GOSSIPn`, saw, () => own()[generated.length + 2]);
+    await b.expect(
+      `TIME:${peer.address}:GOSSIPn`,
+      saw,
+      () => own()[generated.length + 2],
+      5 * livenessMs,
+    );
   }
   await leave(b);
   const isLeftAlone = await t.retry(async () => {
@@ -87,10 +98,42 @@ export default async function (t: Tester): Promise<void> {
     return !(await t.happens(() => b.requests[count], 2 * livenessMs));
   });
   t.check(isLeftAlone, `${b.name} has ended the link`, b.requests.at(-1));
+  const late = t.gossip();
+  await e.say(late);
+  t.never(() => b.copies(late)[0], `${b.name} has ended the link`);
+  t.rule('A11', 'Report a neighbor only once, and then forget it.');
+  const second = namesPort ? seeds.flatMap((seed) => seed.reportsOf(a).slice(1))[0] : undefined;
+  t.check(!second, 'this seed has the report already', second);
   if (!asksGuests) return;
-  t.rule('A11', 'Forget a reported neighbor and its misses, so that it can come back.', a);
-  await a.listen();
+
+  t.rule('A5', 'A neighbor that has left or died makes room for a new one.');
+  for (const one of others.length === 3 ? await t.peers(d.isAlive ? 2 : 3) : []) {
+    await one.say(one.connectRequest());
+    await one.expect('New Connect Accepted', 'the peer has fewer than eight neighbors');
+  }
+
+  t.rule('A11', 'Forget a reported neighbor and its misses. It can come back, and die again.', a);
+  const reports = () => seeds.flatMap((seed) => seed.reportsOf(a));
+  const count = reports().length;
+  a.freeze('comes back, but answers no request');
   await a.dial();
   await t.join(a);
-  await expectRequest(a, 2);
+  for (let index = 0; index < 2; index += 1) await expectRequest(a, index);
+  const missing = {
+    from: peer.name,
+    to: 'its seeds',
+    text: `Dead Node:${a.address}:TIME:${peer.address}`,
+  };
+  await t.until(
+    () => reports()[count],
+    `${a.name} is dead again`,
+    missing,
+    3 * livenessMs + t.checkMs,
+  );
+}
+
+/** When the last request was due. The request that was delayed least tells this best. */
+function lastDueMs({ requests }: PlayedNode, intervalMs: number): number {
+  const estimates = requests.toReversed().map(({ atMs }, index) => atMs + index * intervalMs);
+  return estimates.length > 0 ? Math.min(...estimates) : 0;
 }

@@ -2,62 +2,148 @@
 import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
+/** Together they are more than the sizes that programs usually give to a fixed table. */
+const [batchCount, batchSize] = [21, 100];
+/** The hash may be of any kind, so a few of that many messages may share one. */
+const collisionsMax = 2;
+
 export default async function (t: Tester): Promise<void> {
-  const gossipMs = t.interval(100);
   t.rule('A8', 'The peer must first forward messages.');
-  const { peer, a, b } = await t.startLinkedPeer({ gossipMs });
+  const { a, b } = await t.startLinkedPeer();
   const c = await t.peer();
   await t.join(c);
   await t.warmUp(a, b);
-  const forbidCopies = (message: string) => {
-    for (const one of [a, b, c])
-      t.never(() => one.copies(message)[1], `${one.name} has got this message already`);
-  };
-  const pass = async (message: string, from: PlayedNode, to: PlayedNode) => {
-    from.sayNow([message]);
-    await to.expect(message, 'this message is new');
-  };
 
   t.rule('A9', 'Keep the hashes of whole lines in one list for all links, and never drop one.');
   const first = t.gossip().replace(/\d+$/, '1');
-  forbidCopies(first);
+  forbidCopies(t, first, [a, b, c]);
   await pass(first, a, b);
   for (const sender of [a, b, c]) await sender.say(first);
   await t.idle();
-  // On some systems, TCP holds each small write back, so the number depends on the time.
-  const endMs = t.clock.nowMs + 800;
-  for (let count = 0; count < 300 && t.clock.nowMs < endMs; count += 1)
-    await pass(t.gossip(), a, b);
-  t.clock.forgetDelays();
-  await a.say(first);
-  await t.idle();
-
-  t.rule('A8', 'Hash the whole line, because two messages may differ in any one field.');
-  await pass(first.replace(':', '1:'), a, b);
-  await pass(first.replace(':7', ':8'), a, b);
-  await pass(`${first}0`, a, b);
-  // A peer that forwards no texts loses the points of another stage.
-  const withText = t.gossip(`${'-'.repeat(300)}12`);
-  a.sayNow([withText]);
-  if (await t.happens(() => b.copies(withText)[0])) await pass(withText.replace(/12$/, '21'), a, b);
+  await testSimilar(t, first, a, b);
 
   t.rule('A9', 'Look a hash up and add it under one lock, before you log or forward.');
   for (let count = 0; count < 10; count += 1) {
     const message = t.gossip();
-    forbidCopies(message);
+    forbidCopies(t, message, [a, b, c]);
     await c.say(message);
     await pass(message, a, b);
   }
+  await testMany(t, a, b, c);
+  await testChanges(t);
+}
 
-  t.rule('A9', 'Add your own messages to the Message List too.');
-  const isOwn = ({ text }: { text: string }) =>
-    text.includes(peer.address) || text.split(':').length === 3;
-  const own = await t.happens(() => b.got('gossip').find(isOwn), 3 * gossipMs);
-  if (own !== undefined) {
-    forbidCopies(own.text);
-    await a.say(own.text);
+function forbidCopies(t: Tester, message: string, receivers: readonly PlayedNode[]): void {
+  for (const one of receivers) {
+    const saw = `${one.name} has got this message already`;
+    t.never(() => one.copies(message)[1], saw, { isCertain: true });
   }
-  // When this message arrives, the peer has read all earlier ones.
+}
+
+async function pass(message: string, from: PlayedNode, to: PlayedNode): Promise<void> {
+  from.sayNow([message]);
+  await to.expect(message, 'this message is new');
+}
+
+/** Sends messages again. When a new one has passed after them, the peer has read them all. */
+async function repeat(t: Tester, messages: readonly string[], from: PlayedNode, to: PlayedNode) {
+  for (const message of messages) {
+    forbidCopies(t, message, [to]);
+    await from.say(message);
+  }
   await t.idle();
-  await pass(t.gossip(), a, b);
+  await pass(t.gossip(), from, to);
+}
+
+async function testSimilar(t: Tester, first: string, a: PlayedNode, b: PlayedNode): Promise<void> {
+  t.rule('A8', 'Hash the whole line as it is, because two messages may differ in any one byte.');
+  // A peer that does not forward such lines at all loses the points of another stage.
+  const passed: string[] = [];
+  const passAfter = async (sample: string, ...similar: string[]) => {
+    a.sayNow([sample]);
+    if (!(await t.happens(() => b.copies(sample)[0]))) return;
+    passed.push(sample);
+    for (const message of similar) await pass(message, a, b);
+  };
+  for (const digit of '10') await pass(first.replace(':', `${digit}:`), a, b);
+  await pass(first.replace(':7', ':8'), a, b);
+  await pass(first.replace(t.ip, '127.0.0.2'), a, b);
+  await pass(`${first}0`, a, b);
+  const literal = (message: string) => message.replace(/\d+:GOSSIP/, '');
+  await passAfter(literal(t.gossip('', 1_000)), literal(`${first}0`), literal(first));
+  const texts = ['ab ', 'ab', 'aB', 'ab:c', 'abé', 'Hearsay/1'];
+  await passAfter(t.gossip('é: '), ...texts.map((text) => `${first}:${text}`));
+  const long = t.gossip('-').padEnd(1_021, '-');
+  await passAfter(`${long}12`, `${long}21`);
+  t.rule('A9', 'Add messages of every form and age to the Message List.');
+  await passAfter(t.gossip('', 61_000));
+  await repeat(t, passed, a, b);
+}
+
+async function testMany(t: Tester, a: PlayedNode, b: PlayedNode, c: PlayedNode): Promise<void> {
+  const arrived = new Set<string>();
+  const awaited = new Set<string>();
+  b.onLine = (line) => {
+    if (line.kind !== 'gossip') return;
+    if (arrived.has(line.text)) t.failForCertain(`${b.name} has got this message already`, line);
+    arrived.add(line.text);
+    awaited.delete(line.text);
+  };
+  const passBatch = async (...senders: PlayedNode[]) => {
+    const batch = Array.from({ length: batchSize }, () => t.gossip());
+    for (const message of batch) awaited.add(message);
+    for (const sender of senders) sender.sayNow(batch);
+    // Each message gets the whole patience.
+    while (awaited.size > collisionsMax) {
+      const { size } = arrived;
+      if (!(await t.happens(() => arrived.size > size))) return false;
+    }
+    return true;
+  };
+  const readsBatches = await passBatch(a, c);
+
+  t.rule('A9', 'Let the Message List grow without a limit, and never drop or shorten a hash.');
+  if (readsBatches) {
+    for (let count = 1; count < batchCount; count += 1)
+      if (!(await passBatch(a))) await b.expect(`${[...awaited][0]}`, 'this message is new');
+  } else {
+    // A peer that cannot read several lines at once loses the points of another stage.
+    for (let count = 0; count < 3 * batchSize; count += 1) await pass(t.gossip(), a, b);
+  }
+  const known = [...arrived];
+  await repeat(t, [...known.slice(0, 3), ...known.slice(-2)], a, b);
+}
+
+/** The peer generates its messages, while intervals pass and neighbors come and go. */
+async function testChanges(t: Tester): Promise<void> {
+  const intervalMs = t.interval(100);
+  await t.startPeer(await t.seeds(3), { gossipMs: intervalMs, livenessMs: 1.5 * intervalMs });
+  t.rule('A9', 'Keep every hash, even without a receiver, and when neighbors come and go.');
+  const [a, b, dying] = [await t.peer(), await t.peer(), await t.peer()];
+  // A peer that accepts no neighbors, or generates nothing, loses the points of another stage.
+  if (!(await t.join(a))) return;
+  const [lonely, shared] = [t.gossip(), t.gossip()];
+  const own = () => a.got('gossip').filter(({ text }) => ![lonely, shared].includes(text));
+  await a.say(lonely);
+  await t.idle();
+  for (const one of [b, dying]) await t.join(one);
+  await a.say(shared);
+  dying.freeze();
+  await t.happens(() => own()[9], 15 * intervalMs);
+  const generated = own().map(({ text }) => text);
+  const expectIgnored = async (messages: readonly string[]) => {
+    for (const message of messages) {
+      const count = b.copies(message).length;
+      t.never(() => b.copies(message)[count], 'the peer knows this message already');
+    }
+    await repeat(t, messages, a, b);
+  };
+  await t.idle(60);
+  await expectIgnored([lonely, shared]);
+  t.rule('A9', 'Add each of your own messages to the Message List too.');
+  await expectIgnored([...generated.slice(0, 2), ...generated.slice(-1)]);
+  // Hearsay's peer takes the next line for a forgery.
+  if (t.isHearsay) return;
+  t.rule('A8', 'Only the Message List says whether a line is new, even if it has your address.');
+  await pass(t.gossip('', 60_000).replace(/:.*:/, `:${t.program.address}:`), a, b);
 }

@@ -1,16 +1,24 @@
 /** Each neighbor sends messages, and all others get them unchanged. */
+import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
   t.rule('A8', 'Forward the line as it is to all neighbors, also those that connected to you.');
-  const { a, b } = await t.startLinkedPeer();
-  const guests = await t.peers(1 + t.random.below(2));
-  for (const guest of guests) await t.join(guest);
-  const neighbors = [a, b, ...guests];
+  const { a, b, seeds } = await t.startLinkedPeer();
+  const similar = await t.lookalike(a);
+  // A peer that accepts too few neighbors loses the points of another stage.
+  const neighbors = [a, b, ...((await t.join(similar)) ? [similar] : []), ...(await t.guests(5))];
   for (const other of neighbors.slice(1)) await t.warmUp(a, other);
   await t.warmUp(b, a);
 
+  t.rule('A8', 'Send gossip only to neighbors.');
+  t.never(() => seeds.flatMap((seed) => seed.got('gossip'))[0], 'a seed is no neighbor');
+
+  const writtenBy = ({ address }: PlayedNode) => t.gossip().replace(/:.*:/, `:${address}:`);
   const messages = [
+    // A sends the first of these, and B the second. Hearsay's peer spares the author a copy.
+    t.isHearsay ? t.gossip() : writtenBy(b),
+    writtenBy(b),
     ...neighbors.map(() => t.gossip()),
     t.gossip().replace(/\d+:GOSSIP/, ''),
     t.gossip().replace(':', '120000:'),
@@ -18,14 +26,20 @@ export default async function (t: Tester): Promise<void> {
     t.gossip(`at 12:${10 + t.random.below(50)}, 100%s of  the café `),
     t.gossip('', 60_000),
     t.gossip('Liveness Request:Dead Node:Hearsay/1'),
+    t.gossip('New Connect Refused:Liveness Reply:GOSSIP1'),
+    t.gossip('"a\\n" 🙂::'),
+    `${t.gossip()}:`,
+    t.gossip().replace(/\d+:GOSSIP\d/, '10'),
   ];
   for (const [index, message] of messages.entries()) {
     const sender = neighbors[index % neighbors.length] ?? a;
-    t.rule('A8', 'Forward each new line, whatever its form, number and age. Do not trim it.');
+    t.rule('A8', 'Forward each new line, whatever its form, author and age. Do not trim it.');
     await sender.say(message);
     for (const other of neighbors.filter((one) => one !== sender))
       await other.expect(message, `${other.name} must get this message unchanged`);
     t.rule('A8', 'Skip the connection on which the message came. The author is another peer.');
     t.never(() => sender.copies(message)[0], `${sender.name} sent this message`);
   }
+  // TCP may still hold back a wrong copy of the last message.
+  await t.idle(60);
 }

@@ -1,12 +1,12 @@
 /** Both programs get split lines, glued lines, unknown lines and broken connections. */
-import type { PlayedNode } from '../tester/played-node.js';
+import type { Line, PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 const bufferHint =
   'Keep a buffer of bytes for each connection. Take all complete lines from it, and keep the rest.';
 const unknownHint = 'Ignore a line that is unknown or lacks a field, and read the next one.';
 const brokenHint = 'Catch the errors of each connection, and drop its unfinished line.';
-const unknownLines = [
+const unknownLines = new Set([
   'Extensions:none',
   '',
   'hello',
@@ -17,7 +17,15 @@ const unknownLines = [
   'Liveness Request',
   'Liveness Reply:',
   'New Connect Request',
-];
+  'New Connect Request From:',
+  'Liveness Request:',
+  '127.0.0.1',
+  '127.0.0.1:',
+  '1798316301.828:127.0.0.1',
+  '1798316301.828:127.0.0.1:7001:',
+  'GOSSIP3',
+  'café '.padEnd(1_022, 'x'),
+]);
 
 export default async function (t: Tester): Promise<void> {
   await testSeed(t);
@@ -40,13 +48,14 @@ async function testSeed(t: Tester): Promise<void> {
   t.rule(undefined, unknownHint);
   await c.say(...unknownLines);
   await t.idle();
-  t.check(!c.got('addresses')[0], 'none of these lines is a registration', c.got('addresses')[0]);
+  t.check(!c.firstLine, 'none of these lines is a registration', c.firstLine);
   t.check(!c.hangUp, 'the connection must stay open', c.hangUp);
   await t.register(c);
   t.rule(undefined, bufferHint);
   const hasty = await t.peer();
   await hasty.say('hello', hasty.address);
   await t.expectList([c, hasty]);
+  await testReports(t, hasty);
 
   t.rule(undefined, brokenHint);
   const [d, e] = [await t.peer(), await t.peer()];
@@ -61,6 +70,24 @@ async function testSeed(t: Tester): Promise<void> {
   await t.register(await t.peer());
 }
 
+async function testReports(t: Tester, reporter: PlayedNode): Promise<void> {
+  const [a, b, c, d] = [await t.peer(), await t.peer(), await t.peer(), await t.peer()];
+  for (const one of [a, b, c, d]) await t.register(one);
+  const isListed = async ({ address }: PlayedNode) => {
+    await t.idle();
+    return (await t.register(await t.peer())).addresses.includes(address);
+  };
+  // A seed that removes the wrong peers, or none, loses the points of another stage.
+  for (const one of [a, b, c, d]) one.die();
+  await reporter.say(reporter.report(a));
+  const removes = await t.retry(async () => !(await isListed(a)));
+  if (!removes || !(await isListed(d)) || reporter.hangUp) return;
+  await reporter.say(`Dead Node:${d.address}`, reporter.report(b), reporter.report(c));
+  await t.expectList([], [b, c], t.refusalMs);
+  t.rule(undefined, unknownHint);
+  await t.expectList([d]);
+}
+
 /** A peer that does not forward yet can still show by its log that it has read a message. */
 function hasRead({ program }: Tester, receiver: PlayedNode, message: string): boolean {
   const isReceipt = (line: string) => line.includes(`Received ${message} from`);
@@ -69,24 +96,46 @@ function hasRead({ program }: Tester, receiver: PlayedNode, message: string): bo
 
 async function expectRead(t: Tester, receiver: PlayedNode, ...messages: string[]): Promise<void> {
   for (const text of messages) {
+    if (hasRead(t, receiver, text)) continue;
     const missing = { from: t.program.name, to: receiver.name, text };
     await t.until(() => hasRead(t, receiver, text), 'the peer must read this whole line', missing);
   }
 }
 
+async function isRead(t: Tester, sender: PlayedNode, receiver: PlayedNode, message = t.gossip()) {
+  await sender.say(message);
+  return t.happens(() => hasRead(t, receiver, message), 1_000);
+}
+
 async function testNeighbors(t: Tester): Promise<void> {
   t.rule('A8', 'The peer must first forward or log messages.');
   const { a, b, seeds } = await t.startLinkedPeer();
-  const isRead = async (sender: PlayedNode, message = t.gossip()) => {
-    await sender.say(message);
-    return t.happens(() => hasRead(t, b, message), 1_000);
-  };
+  if (!(await isRead(t, a, b))) {
+    const message = t.gossip();
+    await a.say(message);
+    await expectRead(t, b, message);
+  }
+  t.rule(undefined, unknownHint);
+  for (const seed of seeds.filter(({ link, hangUp }) => link?.isOpen && !hangUp)) {
+    seed.sayNow(['hello']);
+    t.never(() => seed.hangUp, 'the connection must stay open');
+  }
+  await t.idle();
+  await testLink(t, a, b);
+
+  // A peer that accepts no neighbors loses the points of another stage.
+  const guest = await t.peer();
+  if (!(await t.join(guest)) || !(await isRead(t, guest, b))) return;
+  await testLink(t, guest, b);
+  await testNewcomers(t, a, b);
+}
+
+/** A sends the lines, and B shows whether the peer has read them. */
+async function testLink(t: Tester, a: PlayedNode, b: PlayedNode): Promise<void> {
   const pass = async (...messages: string[]) => {
     await a.say(...messages);
     await expectRead(t, b, ...messages);
   };
-  if (!(await isRead(a))) await pass(t.gossip());
-
   t.rule(undefined, bufferHint);
   await pass(...Array.from({ length: 3 + t.random.below(3) }, () => t.gossip()));
   const [whole, split, cut] = [t.gossip(), t.gossip(), 5 + t.random.below(25)];
@@ -98,28 +147,24 @@ async function testNeighbors(t: Tester): Promise<void> {
   await pass(...Array.from({ length: 120 }, () => t.gossip()));
 
   // A peer that reads no texts loses the points of another stage.
-  if (await isRead(a, t.gossip('é'))) {
-    await pass(t.gossip('x').padEnd(1_023, 'x'));
+  if (await isRead(t, a, b, t.gossip('é🙂'))) {
+    await pass(...[...'xyz'].map((letter) => t.gossip(letter).padEnd(1_023, letter)));
     t.rule(undefined, 'Decode only whole lines, because a piece can end inside a character.');
-    const accented = t.gossip('é');
+    const accented = t.gossip('é🙂');
     const bytes = Buffer.from(`${accented}\n`);
-    await a.sayPiece(bytes.subarray(0, -2));
-    await a.sayPiece(bytes.subarray(-2));
+    for (const piece of [bytes.subarray(0, -6), bytes.subarray(-6, -3), bytes.subarray(-3)])
+      await a.sayPiece(piece);
     await expectRead(t, b, accented);
   }
 
   t.rule(undefined, unknownHint);
+  const count = a.received.length;
   await a.say(...unknownLines);
-  for (const line of unknownLines) t.never(() => b.copies(line)[0], 'this line is not gossip');
-  for (const seed of seeds.filter(({ link, hangUp }) => link?.isOpen && !hangUp)) {
-    seed.sayNow(['hello']);
-    t.never(() => seed.hangUp, 'the connection must stay open');
-  }
+  const isAnswer = ({ kind }: Line) => ['other', 'liveness-reply', 'accepted'].includes(kind);
+  t.never(() => a.received.slice(count).find(isAnswer), 'none of these lines needs an answer');
+  const isUnknown = ({ text }: Line) => unknownLines.has(text);
+  t.never(() => b.received.find(isUnknown), 'this line is not gossip');
   await pass(t.gossip());
-
-  // The same holds for a peer that accepts no neighbors.
-  const usual = await t.peer();
-  if ((await t.join(usual)) && (await isRead(usual))) await testNewcomers(t, a, b);
 }
 
 async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<void> {
@@ -137,7 +182,7 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
   await hasty.say(hasty.connectRequest(), message);
   await expectRead(t, b, message);
 
-  t.rule(undefined, 'Neighbors can join while you forward. Guard their list with a lock.');
+  t.rule(undefined, 'Neighbors can join while you forward. Answer and add each under one lock.');
   for (const guest of await t.peers(3)) {
     await guest.dial();
     await t.idle();
@@ -146,8 +191,10 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
     guest.sayNow([guest.connectRequest()]);
     await expectRead(t, b, ...messages);
     // A log shows the receipt even if the forwarding was cut short.
-    if (b.copies(message)[0])
-      for (const text of messages) await b.expect(text, `${b.name} must get every message`);
+    const lacking = b.copies(message)[0] ? messages.filter((text) => !b.copies(text)[0]) : [];
+    for (const text of lacking) await b.expect(text, `${b.name} must get every message`);
+    if ((await expectAnswer(guest)) !== guest.firstLine)
+      t.failForCertain('the first line back must be the answer', guest.firstLine);
   }
 
   t.rule(undefined, 'Accept only a connect request. Ignore other first lines, and keep reading.');
@@ -166,6 +213,7 @@ async function testNewcomers(t: Tester, a: PlayedNode, b: PlayedNode): Promise<v
     await broken.dial();
     await broken.sayPiece(piece);
     await t.idle();
+    t.check(!broken.got('accepted')[0], 'this request lacks the port', broken.got('accepted')[0]);
     broken.link?.reset();
     broken.remark('resets its connection');
   }
@@ -216,4 +264,16 @@ async function testAnswers(t: Tester): Promise<void> {
   await expectRead(t, b, message);
   const logged = peer.screen.find((line) => line.includes(`Peer List ${list.slice(0, 100)}`));
   t.check(!logged || logged.includes(list.slice(0, -20)), 'the peer has cut a long Peer List off');
+  // Hearsay's peer limits the rate of its connect requests.
+  if (!t.isHearsay) await testLongList(t, listed);
+}
+
+async function testLongList(t: Tester, listed: readonly PlayedNode[]): Promise<void> {
+  for (const one of listed) one.answers.connect = () => 'New Connect Refused:full';
+  const { address } = await t.startPeer(await t.seeds(2, listed));
+  t.rule(undefined, 'Keep all peers of a Peer List. It may have 100.');
+  // A peer that stops after refusals loses the points of another stage.
+  if (!(await t.happens(() => listed.filter(({ greeting }) => greeting)[14]))) return;
+  const request = `New Connect Request From:${address}`;
+  for (const one of listed) await one.expect(request, 'no peer has accepted', () => one.greeting);
 }

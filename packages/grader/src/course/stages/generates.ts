@@ -1,56 +1,81 @@
 /** A lone peer waits. With neighbors, it sends them ten numbered messages. */
-import type { PlayedNode } from '../tester/played-node.js';
+import type { Line, PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
   const gossipMs = t.interval(100);
-  const expectMessage = (peer: PlayedNode, number: number) =>
-    peer.expect(
-      `TIME:${t.program.address}:GOSSIP${number}`,
-      `the peer must send its message ${number}`,
-      () => peer.got('gossip')[number - 1],
-    );
-
   t.rule('A7', 'Send all neighbors a message in each --gossip-interval, which is in seconds.');
   const { a, b } = await t.startLinkedPeer({ gossipMs });
   // The first messages may have gone only to the first neighbor.
-  await expectMessage(a, 1);
-  await expectMessage(b, 1);
+  const firsts = [await expectMessage(t, a, 1), await expectMessage(t, b, 1)];
   const isShared = () => a.got('gossip').some(({ text }) => b.copies(text).length > 0);
   await t.until(isShared, `${a.name} and ${b.name} must get the same line`);
+  for (const line of firsts) t.checkForm(line, 'gossip');
+  t.check(firsts.map(numberOf).includes(1), 'a neighbor must get message 1 first', firsts[0]);
 
+  await testTenMessages(t, gossipMs);
+  await testBeginning(t);
+}
+
+/** The tester's own gossip has this text. */
+const foreignText = 'from afar';
+
+function ownMessages(receiver: PlayedNode): Line[] {
+  return receiver.got('gossip').filter(({ text }) => !text.endsWith(foreignText));
+}
+
+function numberOf({ text }: Line): number {
+  return Number(/\d+$/.exec(text)?.[0]);
+}
+
+function expectMessage(t: Tester, receiver: PlayedNode, number: number, dueMs = 0): Promise<Line> {
+  return receiver.expect(
+    `TIME:${t.program.address}:GOSSIP${number}`,
+    `the peer must send its message ${number}`,
+    () => ownMessages(receiver)[number - 1],
+    dueMs,
+  );
+}
+
+async function testTenMessages(t: Tester, gossipMs: number): Promise<void> {
   t.rule(
     'A7',
     'Wait for the first neighbor, also one that connects to you. Then count from 1 to 10.',
   );
-  await t.startPeer(await t.seeds(3), { gossipMs });
-  await t.idle(2.5 * gossipMs);
-  const [c, d, e] = [await t.peer(), await t.peer(), await t.peer()];
-  const joinedMs = performance.now();
-  await t.join(c);
-  const beganMs = t.clock.nowMs;
-  const times = new Set<string>();
+  const [c, d, e, down] = [await t.peer(), await t.peer(), await t.peer(), await t.peer()];
+  await t.stop();
+  down.die();
+  await t.startPeer(await t.seeds(3, [down]), { gossipMs });
+  const stranger = await t.peer();
+  await stranger.say(stranger.request());
+  await t.idle(2.5 * gossipMs + t.refusalMs);
+  await c.dial();
+  const joinedWallMs = Date.now();
+  c.sayNow([c.connectRequest()]);
   for (let number = 1; number <= 10; number += 1) {
-    const line = await expectMessage(c, number);
+    const line = await expectMessage(t, c, number);
+    t.check(line !== c.firstLine, 'the first line back must be the answer', line);
     t.checkForm(line, 'gossip');
-    t.check(/\d+$/.exec(line.text)?.[0] === `${number}`, `this must be message ${number}`, line);
-    t.check(t.clock.nowMs - beganMs < number * gossipMs + 1_500, 'this message is overdue', line);
+    t.check(numberOf(line) === number, `this must be message ${number}`, line);
     if (number === 2) await t.join(d);
-    times.add(line.text.slice(0, line.text.indexOf(':')));
+    if (number === 4) c.sayNow([t.gossip(foreignText)]);
   }
-  const last = c.got('gossip')[9];
-  t.never(() => c.got('gossip')[10], 'a peer generates only ten messages');
-  await d.expect(`${last?.text}`, `${d.name} has become a neighbor too`);
+  t.never(() => ownMessages(c)[10], 'a peer generates only ten messages');
+  const messages = ownMessages(c).slice(0, 10);
+  const last = messages[9] as Line;
+  await d.expect(last.text, `${d.name} has become a neighbor too`);
+  for (const { text } of messages.slice(messages.findIndex(({ text }) => d.copies(text)[0])))
+    await d.expect(text, `${d.name} has become a neighbor too`);
 
+  t.rule('A7', 'Wait for one --gossip-interval between two messages. It can be as short as 0.1.');
   // No delay can make messages come too early.
-  t.rule('A7', 'Wait for one --gossip-interval between two messages. It can be a fraction.');
-  t.check(
-    performance.now() - joinedMs > 7 * gossipMs,
-    'ten messages must take nine intervals',
-    last,
-  );
-  t.rule('A7', 'Read the clock for each message, and print the seconds with decimals.');
-  t.check(times.size > 3, 'each message must have the current time, with decimals', last);
+  if (last.wallMs - joinedWallMs < 7.5 * gossipMs)
+    t.failForCertain('ten messages must take nine intervals', last);
+  t.timing.checkPace(messages, gossipMs, `the messages must be ${gossipMs} ms apart, and not more`);
+  t.rule('A7', 'Read the clock for each message. Print the decimals with their leading zeros.');
+  t.timing.checkDecimals(messages);
+  for (const [index, line] of messages.entries())
+    t.timing.checkTime(line, joinedWallMs + (index - 2) * gossipMs);
   await t.idle(1.5 * gossipMs);
 
   t.rule('A7', 'Generate the ten messages only once, whichever neighbors come and go.');
@@ -59,4 +84,16 @@ export default async function (t: Tester): Promise<void> {
   await t.join(e);
   t.never(() => e.got('gossip')[0], 'a peer generates only ten messages');
   await t.idle(1.5 * gossipMs);
+}
+
+/** The interval is longer here, because a peer may need a moment to notice its neighbor. */
+async function testBeginning(t: Tester): Promise<void> {
+  const gossipMs = t.interval(450);
+  t.rule('A7', 'Send message 1 at most one --gossip-interval after you get your first neighbor.');
+  await t.startPeer(await t.seeds(3), { gossipMs });
+  const guest = await t.peer();
+  const acceptance = await t.join(guest);
+  const first = await expectMessage(t, guest, 1, gossipMs);
+  const saw = `this message was due within ${gossipMs} ms`;
+  if (acceptance) t.timing.checkWaits([[acceptance, first]], 1.5 * gossipMs, saw);
 }

@@ -2,79 +2,119 @@
 import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
+/** A slower reply would be a miss at the shortest interval, with room for TCP's own delay. */
+const replyMs = 160;
+/** These are more than a usual pool has threads. */
+const strangerCount = 33;
+
 export default async function (t: Tester): Promise<void> {
+  await testReplies(t);
+  await testWhileWaiting(t);
+  await t.stop();
+  await testRequests(t);
+}
+
+/** Resolves to the reply, and to the time for which the peer was idle before it. */
+async function ask(t: Tester, asker: PlayedNode, request = asker.request()) {
+  const count = asker.got('liveness-reply').length;
+  await asker.say(request);
+  const askedMs = t.clock.nowMs;
+  const right = [t.program.address, t.ip].map((sender) => asker.replyTo({ text: request }, sender));
+  const find = () => asker.got('liveness-reply')[count];
+  const reply = await asker.expect(`${right[0]}`, 'the peer must answer', find);
+  t.check(right.includes(reply.text), `the reply must be ${right[0]}`, reply);
+  t.check(reply.link === asker.link, 'the reply must use the connection of the request', reply);
+  return { reply, waitedMs: reply.idleMs - askedMs };
+}
+
+async function testReplies(t: Tester): Promise<void> {
   t.rule('A5', 'The peer must first connect to neighbors.');
   const { a, b } = await t.startLinkedPeer();
-  const ask = async (asker: PlayedNode, request: string) => {
-    const count = asker.got('liveness-reply').length;
-    await asker.say(request);
-    const echo = request.replace('Request', 'Reply');
-    // The assignment's literal reply has no port at all.
-    const right = [
-      `${echo}:${t.program.address}`,
-      `${echo}:${t.ip}`,
-      `${echo.replace(/:\d+$/, '')}:${t.ip}`,
-    ];
-    const find = () => asker.got('liveness-reply')[count];
-    const reply = await asker.expect(`${right[0]}`, 'the peer must answer', find);
-    t.check(right.includes(reply.text), `the reply must be ${right[0]}`, reply);
-    t.check(reply.link === asker.link, 'the reply must use the connection of the request', reply);
-    t.never(() => b.copies(request)[0], 'a liveness request is not gossip');
+  const askInEachForm = async (asker: PlayedNode) => {
+    const long = asker.request().replace(/\.\d+/, `$&${1_000 + t.random.below(9_000)}00`);
+    const short = asker.request(t.ip).replace(/(\.\d)\d+/, '$1');
+    const answers = [];
+    for (const request of [long, short, short]) {
+      answers.push(await ask(t, asker, request));
+    }
+    t.never(() => b.copies(long)[0], 'a liveness request is not gossip');
+    const late = answers.filter(({ waitedMs }) => waitedMs > replyMs)[1];
+    t.check(!late, 'the peer must reply at once', late?.reply);
   };
-  t.rule('A10', 'Answer every request. Repeat its text as it is, and add your address.', a);
-  await ask(a, a.request().replace(/\.\d+/, `.${t.random.below(10_000)}00`));
-  await ask(a, a.request(t.ip));
+  for (const one of [a, ...(await t.guests(1))]) {
+    t.rule('A10', 'Answer every request. Repeat its text as it is, and add your address.', one);
+    await askInEachForm(one);
+  }
   const stranger = await t.peer();
   t.rule(
     'A10',
     'Answer on every connection. A seed probes you without a connect request.',
     stranger,
   );
-  for (let count = 0; count < 2; count += 1) await ask(stranger, stranger.request());
+  await askInEachForm(stranger);
   t.rule('A5', 'A connection belongs to a neighbor only after a connect request.', stranger);
   await a.say(t.gossip());
   t.never(
     () => stranger.got('accepted')[0] ?? stranger.got('gossip')[0],
     `${stranger.name} is no neighbor`,
   );
-  t.rule('A10', 'Answer a stranger also if you have no room for another neighbor.', stranger);
-  for (const one of await t.peers(6)) if (!(await t.join(one))) break;
+  await t.guests(5);
   await t.idle();
-  await stranger.dial();
-  await ask(stranger, stranger.request());
+  for (const one of await t.peers(strangerCount)) {
+    t.rule('A10', 'Answer any number of strangers, also if you have eight neighbors.', one);
+    await ask(t, one);
+  }
+}
 
+async function testWhileWaiting(t: Tester): Promise<void> {
+  const [seeds, slow, stranger] = [await t.seeds(1), await t.peer(), await t.peer()];
   t.rule(
     'A10',
     'Serve connections while you register. A seed may probe you before it answers.',
     stranger,
   );
-  const seeds = await t.seeds(1);
   for (const seed of seeds) seed.answers = {};
-  await t.startPeer(seeds);
-  await ask(stranger, stranger.request());
-  await t.stop();
+  slow.answers.connect = () => undefined;
+  const peer = await t.startPeer(seeds);
+  await ask(t, stranger);
+  t.rule('A10', 'Serve connections while you wait for the answer to a connect request.', stranger);
+  for (const seed of seeds) seed.answerFromNowOn(`${slow.address},${peer.address}`);
+  await t.happens(() => slow.greeting);
+  await ask(t, stranger);
+}
 
-  const livenessMs = t.interval(150);
-  const linked = await t.startLinkedPeer({ livenessMs });
-  const guest = await t.peer();
-  const joinedMs = performance.now();
-  await t.join(guest);
-  for (const one of [guest, linked.a, linked.b]) {
+async function testRequests(t: Tester): Promise<void> {
+  const livenessMs = t.interval(100);
+  const { peer, a, b } = await t.startLinkedPeer({ livenessMs });
+  const neighbors = [a, b, ...(await t.guests(6))];
+  // Other traffic does not replace a request.
+  a.onLine = ({ kind }) => kind === 'liveness-request' && b.sayNow([t.gossip()]);
+  for (const one of neighbors) {
     t.rule(
       'A10',
       'In each --liveness-interval, send a request on the link to every neighbor.',
       one,
     );
-    const request = `Liveness Request:TIME:${t.program.address}`;
-    const saw = `${one.name} needs a request in each interval`;
-    const last = await one.expect(request, saw, () => one.requests[2], 3 * livenessMs);
-    for (const line of one.requests) t.checkForm(line, 'liveness-request');
-    t.check(last.text !== one.requests[0]?.text, 'each request must have the current time', last);
+    const request = `Liveness Request:TIME:${peer.address}`;
+    const saw = `${one.name} needs a request every ${livenessMs} ms`;
+    for (let count = 0; count < 9; count += 1)
+      t.checkForm(await one.expect(request, saw, () => one.requests[count]), 'liveness-request');
+    t.check(
+      one.requests[0] !== one.firstLine || one.got('connect')[0],
+      'the first line back must be the answer',
+      one.firstLine,
+    );
+    t.timing.checkPace(one.requests, livenessMs, saw);
+
+    t.rule('A10', 'Wait for one --liveness-interval between requests. It can be a fraction.', one);
+    const linkedWallMs = one.greeting?.wallMs ?? 0;
+    const earliestWallMs = (index: number) => linkedWallMs + (index - 2) * livenessMs;
+    const surplus = one.requests.find(({ wallMs }, index) => wallMs < earliestWallMs(index));
+    t.check(!surplus, 'a neighbor gets only one request in each interval', surplus);
+
+    t.rule('A10', 'Read the clock for each request, and print the seconds with decimals.', one);
+    t.timing.checkDecimals(one.requests);
+    for (const [index, line] of one.requests.entries())
+      t.timing.checkTime(line, earliestWallMs(index));
   }
-  // No delay can make requests come too often.
-  t.rule('A10', 'Wait for one --liveness-interval between requests. It can be a fraction.', guest);
-  await t.idle(4 * livenessMs);
-  const dueCount = Math.ceil((performance.now() - joinedMs) / livenessMs) + 2;
-  const surplus = guest.requests[dueCount];
-  t.check(!surplus, 'a neighbor gets only one request in each interval', surplus);
 }

@@ -2,6 +2,8 @@
 import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
+const slowReplyMs = 550;
+
 export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(150);
   t.rule('A10', 'The peer must first send liveness requests.');
@@ -18,13 +20,26 @@ export default async function (t: Tester): Promise<void> {
   t.never(() => isVouchedFor && (reportOf(a) ?? a.hangUp), `${b.name} can still reach ${a.name}`);
   t.never(() => reportOf(b) ?? reportOf(c), 'this neighbor has answered every request');
 
+  t.rule('A16', 'Ask only the other neighbors, and keep the checks of two suspects apart.');
+  t.never(() => a.copies(`Check Request:${a.address}`)[0], `${a.name} is the suspect`);
+  const questionsAboutD = () => c.copies(`Check Request:${d.address}`);
+  t.never(() => questionsAboutD()[1], `no neighbor has said that ${d.name} is alive`);
+
   const [live, dead] = [await t.peer(), await t.peer()];
   const expectCheck = (suspect: PlayedNode) => {
-    t.rule('A16', 'Probe every suspect over a new connection, even a neighbor of yours.', suspect);
+    t.rule(
+      'A16',
+      'Probe every suspect, even a neighbor, for a second on a new connection.',
+      suspect,
+    );
     const text = `Check Reply:${suspect.address}:${suspect.isAlive ? 'alive' : 'dead'}`;
     return c.expect(text, 'the peer must tell the result of its probe', undefined, 1_000);
   };
   dead.die();
+  live.answers['liveness-request'] = (line) => {
+    setTimeout(() => live.sayNow([live.replyTo(line, t.ip)], line.link), slowReplyMs);
+    return undefined;
+  };
   for (const suspect of [live, dead, d]) await c.say(`Check Request:${suspect.address}`);
 
   t.rule('A16', 'Ask all other neighbors. After one "alive", count the misses from zero.', a);
@@ -60,5 +75,9 @@ export default async function (t: Tester): Promise<void> {
       missing,
       t.checkMs,
     );
+    await t.until(() => one.hangUp, `the link to ${one.name} is still open`);
   }
+  t.rule('A16', 'Give a neighbor that has not answered the whole two seconds.');
+  const waitedMs = (reportOf(d)?.atMs ?? 0) - (questionsAboutD()[0]?.atMs ?? 0);
+  t.check(waitedMs > 0.7 * t.checkMs, `${b.name} could still have answered`, reportOf(d));
 }

@@ -18,6 +18,8 @@ const pauseMs = 200;
  */
 const decisiveLogOdds = Math.log(100_000);
 const weakestAlpha = 0.5;
+/** A second test compares the strongest allowed preference with one that is too strong. */
+const [strongestAlpha, excessiveAlpha] = [3, 5];
 const startsMax = 80;
 
 export default async function (t: Tester): Promise<void> {
@@ -36,6 +38,7 @@ export default async function (t: Tester): Promise<void> {
   const seedChoices: PlayedNode[][] = [];
   const peerChoices: PlayedNode[][] = [];
   let logOdds = 0;
+  let excessLogOdds = 0;
   // A peer that stops after refusals needs more starts, and loses the points of another stage.
   let givesUp = false;
 
@@ -55,15 +58,18 @@ export default async function (t: Tester): Promise<void> {
     peerChoices.push(draws);
     // Many equal draws come from the same random numbers, and are no new evidence.
     const isEvidence = !isRepeated || draws.length <= 4;
-    if (isEvidence && logOdds < decisiveLogOdds)
-      logOdds += logOddsOf(draws.map((peer) => peers.indexOf(peer) + 1));
+    const positions = draws.map((peer) => peers.indexOf(peer) + 1);
+    const oddsOf = (alpha: number, other: number) =>
+      isEvidence ? logChanceOf(positions, alpha) - logChanceOf(positions, other) : 0;
+    if (logOdds < decisiveLogOdds) logOdds += oddsOf(weakestAlpha, 0);
+    // A few requests at once do not show the order in which they were drawn.
+    if (!givesUp) excessLogOdds += oddsOf(excessiveAlpha, strongestAlpha);
 
     // The single requests would explain nothing, so a failure shows only a summary.
     await t.stop();
-    const positions = draws.slice(0, 12).map((peer) => peers.indexOf(peer) + 1);
     t.record({
       from: 'your peer',
-      text: `last drew the positions ${positions.join(', ')} of ${listLength}`,
+      text: `last drew the positions ${positions.slice(0, 12).join(', ')} of ${listLength}`,
     });
     const areSeedsRandom = differ(seedChoices) || seedChoices.at(-1)?.length === seeds.length;
     const mayGoOn = starts < equalChoicesMax;
@@ -74,9 +80,12 @@ export default async function (t: Tester): Promise<void> {
     t.rule('A6', 'Keep the order of the list, and give position j the weight 1/j in every draw.');
     const needsPreference = t.edition === 2025 && logOdds < decisiveLogOdds;
     t.check(!needsPreference || logOdds > -decisiveLogOdds, 'the draws do not prefer old peers');
+    const mayExceed = t.edition === 2025 && !givesUp && excessLogOdds > -decisiveLogOdds / 2;
+    const isExcessive = mayExceed && differ(peerChoices) && excessLogOdds > decisiveLogOdds;
+    t.check(!isExcessive, 'the draws prefer old peers more than α = 3 allows');
     t.entries.length = 0;
     if (!areSeedsRandom || !differ(peerChoices) || !isEvidence) await t.idle(pauseMs);
-    else if (!needsPreference) return;
+    else if (!needsPreference && !mayExceed) return;
   }
 }
 
@@ -86,16 +95,13 @@ function differ(choices: readonly PlayedNode[][]): boolean {
   return choices.some((a) => choices.some((b) => exceeds(a, b) && exceeds(b, a)));
 }
 
-/** How much likelier these draws without replacement are with the preference, as a logarithm. */
-function logOddsOf(positions: readonly number[]): number {
-  let weightLeft = 0;
-  for (let position = 1; position <= listLength; position += 1)
-    weightLeft += position ** -weakestAlpha;
-  let logOdds = 0;
-  for (const [count, position] of positions.entries()) {
-    const weight = position ** -weakestAlpha;
-    logOdds += Math.log((weight / weightLeft) * (listLength - count));
-    weightLeft -= weight;
+/** The logarithm of the chance of these draws without replacement. */
+function logChanceOf(positions: readonly number[], alpha: number): number {
+  const weights = Array.from({ length: listLength }, (_, index) => (index + 1) ** -alpha);
+  let logChance = 0;
+  for (const position of positions) {
+    logChance += Math.log(position ** -alpha / weights.reduce((sum, weight) => sum + weight));
+    weights[position - 1] = 0;
   }
-  return logOdds;
+  return logChance;
 }

@@ -3,7 +3,7 @@ import type { Tester } from '../tester/tester.js';
 
 export default async function (t: Tester): Promise<void> {
   // Among many seeds, a peer that draws with replacement almost surely draws one twice.
-  for (const count of [3 + 2 * t.random.below(3), 2, 38 + 2 * t.random.below(2)]) {
+  for (const count of [3 + 2 * t.random.below(3), 2, 40]) {
     const majority = Math.floor(count / 2) + 1;
     const seeds = await t.seeds(count);
     const asked = () => seeds.filter(({ received }) => received.length > 0);
@@ -14,6 +14,7 @@ export default async function (t: Tester): Promise<void> {
     const peer = await t.startPeer(seeds);
     const missing = { from: peer.name, to: 'a seed', text: peer.address };
     t.check(asked().length > 0, 'the peer must register', missing);
+    for (const line of asked()[0]?.received.slice(0, 1) ?? []) t.checkForm(line, 'registration');
     t.rule('A3', 'Listen at your port before you register.');
     await (await t.peer()).dial();
 
@@ -23,10 +24,11 @@ export default async function (t: Tester): Promise<void> {
     for (const seed of seeds) seed.answerFromNowOn(peer.address);
     for (let done = 0; done < majority; done += 1) {
       const saw = `the peer has registered with ${done} of ${count} seeds, and needs ${majority}`;
-      const seed = await t.until(() => asked()[done], saw, missing);
-      for (const line of seed.received.slice(0, 1)) t.checkForm(line, 'registration');
+      await t.until(() => asked()[done], saw, missing);
     }
     await t.idle(100);
+    for (const line of seeds.flatMap(({ received }) => received.slice(0, 1)))
+      t.checkForm(line, 'registration');
     await t.stop();
   }
 }

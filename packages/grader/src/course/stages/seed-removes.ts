@@ -1,38 +1,63 @@
 /** Reports in each form remove exactly the dead peer, which can then return. */
 import type { Tester } from '../tester/tester.js';
 
+/** A seed may first probe a reported peer, and wait so long for its answer. */
+const probeMs = 3_000;
+
 export default async function (t: Tester): Promise<void> {
   await t.startSeed();
   const [a, b, c, d] = [await t.peer(), await t.peer(), await t.peer(), await t.peer()];
+  t.rule('A2', 'The seed must first answer registrations.');
+  const only = await t.peer();
+  await t.register(only);
+  t.rule('A12', 'Accept a report on any connection, from any node. The list may become empty.');
+  only.die();
+  await a.say(a.report(only));
+  await t.expectList([], [only]);
+  await a.dial();
+
   t.rule('A2', 'The seed must first answer registrations.');
   const bystanders = await t.peers(3 + t.random.below(2));
   const all = [b, ...t.random.shuffle([a, c, d]), ...bystanders];
   for (const peer of all) await t.register(peer);
   // Only a seed that has the right order now can be blamed for losing it.
   const before = await t.expectList(all);
-  const hasOrder = before.text.startsWith(all.map(({ address }) => address).join());
+  const hasOrder = before.text.includes(all.map(({ address }) => address).join());
+  // The same holds for a seed that keeps its connections, and that lists similar addresses.
+  const similar = await t.lookalike(b);
+  if ((await t.register(similar)).addresses.includes(similar.address)) all.push(similar);
+  const keepsConnections = !a.hangUp;
+  const report = async (text: string) => {
+    if (a.hangUp && !keepsConnections) await a.dial();
+    await a.say(text);
+    await t.idle();
+    t.check(!keepsConnections || !a.hangUp, 'the connection must stay open', a.hangUp);
+  };
 
   t.rule('A12', 'Remove the peer whose IP and port follow "Dead Node:", and no other.');
   b.die();
-  if (a.hangUp) await a.dial();
-  await a.say(a.report(b));
+  await report(a.report(b));
   const answer = await t.expectList(all.slice(1), [b]);
   t.rule('A12', 'A removal must leave the other peers in their order.');
-  if (hasOrder) t.checkOrder(answer, before.addresses.slice(1));
+  if (hasOrder)
+    t.checkOrder(
+      answer,
+      before.addresses.filter((one) => one !== b.address),
+    );
 
-  t.rule('A12', 'A report may name a peer that is not listed. Compare whole addresses.');
-  const newest = await t.peer();
+  t.rule(
+    'A12',
+    'A report may name a peer that is not listed, or no longer. Keep reading after it.',
+  );
+  const [newest, unknown] = [await t.peer(), await t.peer()];
   await t.register(newest);
-  if (a.hangUp) await a.dial();
-  await a.say(a.report(b));
-  await a.say(a.report({ address: a.address.slice(0, -1) }));
-  await a.say(a.report({ address: `127.0.0.2:${a.port}` }));
-  await t.expectList([...all.slice(1), newest], [b]);
+  unknown.die('is down, and has never registered');
+  for (const dead of [b, unknown, { address: `127.0.0.2:${a.port}` }]) await report(a.report(dead));
+  await t.expectList([...all.slice(1), newest], [b, unknown]);
 
-  t.rule('A12', 'Read a report from the left, because the number of its last fields varies.');
+  t.rule('A12', 'Read every report, and from the left, because the number of its fields varies.');
   c.die();
-  if (a.hangUp) await a.dial();
-  await a.say(a.report(c, t.ip));
+  await report(a.report(c, t.ip));
   await t.expectList([a, d], [c]);
 
   t.rule('A12', 'Accept a report on any connection, and also if it ends with ":Hearsay/1".');
@@ -41,15 +66,21 @@ export default async function (t: Tester): Promise<void> {
   await a.say(`${a.report(d)}:Hearsay/1`);
   await t.expectList([a], [d]);
 
-  t.rule('A12', 'Forget a removed peer completely, so that it can register again.');
+  t.rule('A12', 'Forget a removed peer completely, so that it can register again as the newest.');
   await b.listen();
   await b.dial();
   await t.register(b);
-  await t.expectList([a, b], [c, d]);
-  // A seed that closes all connections loses the points of another stage.
-  t.check(!b.hangUp || newest.hangUp, 'the connection must stay open', b.hangUp);
-  b.die();
-  if (a.hangUp) await a.dial();
-  await a.say(a.report(b));
-  await t.expectList([a], [b]);
+  const afterReturn = await t.expectList([a, newest, b], [c, d]);
+  if (hasOrder) t.checkOrder(afterReturn, [newest.address, b.address]);
+  t.check(!keepsConnections || !b.hangUp, 'the connection must stay open', b.hangUp);
+
+  t.rule('A12', 'Compare whole addresses. A report in the literal form may end with ":Hearsay/1".');
+  similar.die();
+  await report(`${a.report(similar, t.ip)}:Hearsay/1`);
+  await t.expectList([a, b, ...bystanders], [similar]);
+
+  t.rule('A12', 'Remove a peer each time that it dies, even if its connection is still open.');
+  b.freeze();
+  await report(a.report(b));
+  await t.expectList([a], [b], probeMs);
 }

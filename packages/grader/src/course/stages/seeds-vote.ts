@@ -2,6 +2,8 @@
 import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
+const slowReplyMs = 550;
+
 export default async function (t: Tester): Promise<void> {
   // Of an even number of seeds, half are no majority.
   const half = 2 + t.random.below(2);
@@ -24,8 +26,9 @@ export default async function (t: Tester): Promise<void> {
   for (const peer of [a, b, d]) await t.register(peer);
   const answer = await t.register(c);
   t.check(answer.addresses.includes(c.address), 'a rejected peer must find itself', answer);
-  for (const seed of others.slice(0, half))
-    await seed.expect(`Vote Request:add:${b.address}`, 'the seed must ask for votes');
+  t.check(answer.addresses.includes(a.address), 'a rejected peer gets the whole list', answer);
+  for (const seed of others)
+    await seed.expect(`Vote Request:add:${b.address}`, 'the seed must ask every other seed');
   await t.expectList([a, b, d], [c]);
   t.rule('A16', 'Your own vote depends on your own probe, and counts like any other.');
   const [rejected, carried] = [await t.peer(), await t.peer()];
@@ -54,6 +57,12 @@ export default async function (t: Tester): Promise<void> {
   };
   for (const [motion, vote] of votes) await expectVote(motion, vote);
   await t.expectList([a, b], [c]);
+  t.rule('A16', 'Give a probed peer one second, and understand its reply in either form.', c);
+  c.answers['liveness-request'] = (line) => {
+    setTimeout(() => c.sayNow([c.replyTo(line, t.ip)], line.link), slowReplyMs);
+    return undefined;
+  };
+  await expectVote(`add:${c.address}`, 'yes');
 
   t.rule('A16', 'Hold a vote on each report. Your own vote depends on your own probe.');
   support.set(`remove:${b.address}`, half - 1).set(`remove:${d.address}`, half);
@@ -63,6 +72,8 @@ export default async function (t: Tester): Promise<void> {
   await expectVote(`remove:${c.address}`, 'yes');
   t.rule('A16', 'Hold a vote on each report. Your own vote depends on your own probe.');
   await t.expectList([a, b, d]);
+  for (const seed of others)
+    await seed.expect(`Vote Request:remove:${b.address}`, 'the seed must ask every other seed');
 
   t.rule('A16', 'A seed that is down does not vote, but it still counts in n.');
   others.at(-1)?.die();
@@ -73,4 +84,24 @@ export default async function (t: Tester): Promise<void> {
   support.set(`add:${e.address}`, half - 1);
   await t.register(e);
   await t.expectList([a], [e]);
+
+  t.rule('A16', 'Vote on a rejected peer again. Answer it afterwards, and serve others meanwhile.');
+  const votesHeld: (() => void)[] = [];
+  let isHolding = true;
+  for (const seed of others) {
+    seed.answers['vote-request'] = ({ text, link }) => {
+      const vote = `${text.replace('Request', 'Reply')}:yes`;
+      if (!isHolding) return vote;
+      votesHeld.push(() => seed.sayNow([vote], link));
+      return undefined;
+    };
+  }
+  await e.dial();
+  await e.say(e.address);
+  await t.until(() => votesHeld[0], 'the seed must ask for votes', undefined, t.refusalMs);
+  await expectVote(`remove:${a.address}`, 'no');
+  t.check(!e.firstLine, 'no other seed has voted yet', e.firstLine);
+  isHolding = false;
+  for (const send of votesHeld) send();
+  await t.expectList([a, e]);
 }

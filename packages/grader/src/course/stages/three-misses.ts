@@ -6,30 +6,41 @@ export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(150);
   t.rule('A10', 'The peer must first send liveness requests.');
   const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs });
-  const c = await t.peer();
+  const c = await t.lookalike(b);
   await t.join(c, ':Hearsay/1');
   const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
   const checkOf = ({ address }: PlayedNode) =>
     [a, b, c].flatMap((one) => one.copies(`Check Request:${address}`))[0];
 
-  t.rule(
-    'A11',
-    'Count misses for each neighbor, when the next request is due. A reply in either form clears them.',
-    b,
-  );
-  let asked = 0;
-  b.remark('answers only every third request');
-  b.answers['liveness-request'] = (line) =>
-    line.link !== b.link || ++asked % 3 === 0
-      ? b.replyTo(line, asked % 2 === 0 ? t.ip : b.address)
-      : undefined;
-  t.never(
-    () => b.isAlive && (reportOf(b) ?? checkOf(b) ?? b.hangUp),
-    `${b.name} has never missed three in a row`,
-  );
+  const staying = new Set<PlayedNode>();
+  const answerRarely = (one: PlayedNode) => {
+    const hint = 'Count misses for each neighbor, when the next request is due.';
+    t.rule('A11', `${hint} A reply in either form clears them.`, one);
+    let asked = 0;
+    staying.add(one);
+    one.remark('answers only every third request');
+    one.answers['liveness-request'] = (line) =>
+      line.link !== one.link || ++asked % 3 === 0
+        ? one.replyTo(line, asked % 2 === 0 ? t.ip : one.address)
+        : undefined;
+    t.never(
+      () => staying.has(one) && (reportOf(one) ?? checkOf(one) ?? one.hangUp),
+      `${one.name} has never missed three in a row`,
+    );
+    return () => asked > 6 && asked % 3 === 0;
+  };
+  const hasJustReplied = answerRarely(b);
+  const guests = await t.guests(1);
+  for (const guest of guests) answerRarely(guest);
+  const talkWithoutReplying = (one: PlayedNode) => {
+    one.freeze('sends messages, but no replies');
+    one.onLine = ({ kind }) =>
+      kind === 'liveness-request' && one.sayNow([t.gossip(), one.request()]);
+  };
 
   const expectDeath = async (dead: PlayedNode) => {
     const answered = dead.requests.length;
+    const diedWallMs = Date.now();
     t.never(() => dead.requests[answered + 3], `${dead.name} has missed three requests already`);
     const text = `Dead Node:${dead.address}:TIME:${peer.address}`;
     const missing = { from: peer.name, to: 'its seeds', text };
@@ -51,6 +62,8 @@ export default async function (t: Tester): Promise<void> {
       t.never(() => seed.reportsOf(dead)[1], `${seed.name} has this report already`);
     }
     await t.until(() => dead.hangUp, `the link to ${dead.name} is still open`);
+    t.rule('A11', 'Read the clock for each report, and print the seconds with decimals.');
+    t.timing.checkTime(first, diedWallMs + livenessMs);
   };
   t.rule('A11', 'Do not wait for a reply or an error. Count the requests that have no reply.', a);
   a.freeze();
@@ -63,16 +76,23 @@ export default async function (t: Tester): Promise<void> {
       'Only a reply clears the misses. Report the address from the connect request.',
       c,
     );
-    c.freeze('sends messages, but no replies');
-    c.onLine = ({ kind }) => kind === 'liveness-request' && c.sayNow([t.gossip(), c.request()]);
+    talkWithoutReplying(c);
     await expectDeath(c);
   }
   t.rule('A11', 'Go on with the other neighbors after a report.', b);
   const [text, saw] = [`Liveness Request:TIME:${peer.address}`, `${b.name} is still a neighbor`];
-  const hasJustReplied = () => (asked > 6 && asked % 3 === 0 ? b.requests.at(-1) : undefined);
-  await b.expect(text, saw, hasJustReplied, 6 * livenessMs);
-  b.freeze();
+  await b.expect(
+    text,
+    saw,
+    () => (hasJustReplied() ? b.requests.at(-1) : undefined),
+    6 * livenessMs,
+  );
+  talkWithoutReplying(b);
+  // B dies as the last neighbor.
+  for (const guest of guests) guest.sayNow(['New Connect Refused:leaving']);
+  staying.clear();
   await expectDeath(b);
+  t.timing.checkDecimals(seeds.flatMap((seed) => seed.got('dead-node')));
   if (!reportOf(b)?.text.includes(b.address)) await testSearch(t);
 }
 

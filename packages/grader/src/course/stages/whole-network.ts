@@ -3,10 +3,12 @@ import type { Intervals, StudentNode } from '../tester/student-node.js';
 import type { Tester } from '../tester/tester.js';
 
 /** This is longer than the timeouts that programs usually set for a connect, and then forget. */
-const quietMs = 5_600;
+const quietMs = 10_200;
+const quietHint = 'Remove the timeout from a socket that you keep. Silence does not end a link.';
 
 export default async function (t: Tester): Promise<void> {
   const livenessMs = t.interval(400);
+  const wakeQuietPeer = await startQuietPeer(t);
   const network = t.network();
   const join = async (intervals: Intervals = { gossipMs: livenessMs, livenessMs }) => {
     t.rule('A5', 'Find the last line between your own seeds and peers that got no right answer.');
@@ -19,15 +21,11 @@ export default async function (t: Tester): Promise<void> {
     await t.idle(100);
     return peer;
   };
-  /** Sends messages until each of these peers has got one, or has passed one on. */
-  const expectSpread = async (
-    send: (text: string) => void,
-    peers: StudentNode[],
-    end: 'to' | 'from',
-  ) => {
+  /** Sends messages until each of these peers has got one. */
+  const expectSpread = async (send: (text: string) => void, peers: StudentNode[]) => {
     const sent = new Set<string>();
     const lines = () => network.lines('gossip').filter(({ text }) => sent.has(text));
-    const unreached = () => peers.find(({ name }) => !lines().some((line) => line[end] === name));
+    const unreached = () => peers.find(({ name }) => !lines().some((line) => line.to === name));
     await t.retry(() => {
       const message = t.gossip();
       sent.add(message);
@@ -36,41 +34,26 @@ export default async function (t: Tester): Promise<void> {
     });
     const missing = {
       from: 'a neighbor',
-      to: 'a neighbor',
-      [end]: unreached()?.name,
+      to: `${unreached()?.name}`,
       text: `${[...sent].at(-1)}`,
     };
     t.check(!unreached(), 'the message must pass through the whole network', missing);
   };
 
-  // The first two peers have such long intervals that their connections stay quiet.
+  // The first peer has such long intervals that its connections to the seeds stay quiet.
   await network.startSeeds(3);
-  const [first, second] = [await join({}), await join({})];
-  const [toFirst, toSecond] = [await network.visit(first), await network.visit(second)];
-  t.rule('A8', 'The peer must first forward messages.');
-  await expectSpread(toFirst, [second], 'from');
-  t.rule(
-    undefined,
-    'Remove the timeout from a socket that you keep. Silence does not end a connection.',
-  );
-  t.record({ from: 'the network', text: 'is quiet for six seconds' });
-  const count = t.events.length;
-  const hangUp = await t.happens(
-    () => t.events.slice(count).find((event) => event.kind === 'hung-up'),
-    quietMs,
-  );
-  t.check(!hangUp, `${hangUp?.from} has closed its quiet connection to ${hangUp?.to}`);
-  await expectSpread(toFirst, [second], 'from');
-  await expectSpread(toSecond, [first], 'from');
-
-  t.clock.forgetDelays();
-  for (let left = 3 + t.random.below(2); left > 0; left -= 1) await join();
+  const first = await join({});
+  const [quietSinceMs, eventCount] = [performance.now(), t.events.length];
+  const toFirst = await network.visit(first);
+  for (let left = 4; left > 0; left -= 1) await join();
   const degreeOf = (peer: StudentNode) => network.neighborsOf(peer).length;
-  const victim = network.peers.toSorted((a, b) => degreeOf(b) - degreeOf(a))[0] as StudentNode;
+  const victim = network.peers
+    .slice(1)
+    .toSorted((a, b) => degreeOf(b) - degreeOf(a))[0] as StudentNode;
   const expectDelivery = () => {
     t.rule('A8', 'Look in the replay for the peer at which the message stops.');
     const live = network.peers.filter(({ isStopped }) => !isStopped);
-    return expectSpread(victim === first ? toSecond : toFirst, live, 'to');
+    return expectSpread(toFirst, live);
   };
   await expectDelivery();
 
@@ -101,4 +84,42 @@ export default async function (t: Tester): Promise<void> {
     }
     t.check(!isStale(), `this list must not name ${victim.name}, ${victim.address}`, list);
   }
+
+  // A timeout runs in real time, whether or not the programs are busy.
+  t.rule(undefined, quietHint);
+  while (performance.now() < quietSinceMs + quietMs) await t.idle();
+  for (const event of t.events.slice(eventCount)) {
+    if (event.kind === 'hung-up' && event.from.startsWith('seed') && event.to === first.name)
+      t.fail(`${event.from} has closed its quiet connection to ${event.to}`);
+  }
+  await wakeQuietPeer();
+}
+
+/** Starts a peer beside the network, and leaves it alone. The result tests that it still works. */
+async function startQuietPeer(t: Tester): Promise<() => Promise<void>> {
+  t.rule('A8', 'The peer must first forward messages.');
+  const { peer, a, b, seeds } = await t.startLinkedPeer();
+  const [guests, stranger, old] = [await t.guests(1), await t.peer(), t.gossip()];
+  await stranger.say(stranger.request());
+  await t.warmUp(a, b);
+  for (let count = 0; count < 2; count += 1) await a.say(old);
+  await t.warmUp(a, b);
+  // What does not work now costs the points of another stage.
+  const open = [a, b, ...guests, stranger, ...seeds].filter(({ link }) => link?.isOpen);
+  const ignoresCopies = b.copies(old).length === 1;
+  t.entries.length = 0;
+
+  return async () => {
+    t.record({ from: peer.name, text: 'runs beside the network, and has had ten quiet seconds' });
+    const closed = open.find(({ hangUp }) => hangUp);
+    t.check(!closed, `${peer.name} has closed its quiet connection to ${closed?.name}`);
+    for (const sender of [a, ...guests]) await t.warmUp(sender, b);
+    if (!ignoresCopies) return;
+    t.rule('A9', 'Never drop a hash from the Message List, however old it is.');
+    await a.say(old);
+    t.never(() => b.copies(old)[1], `${b.name} got this message ten seconds ago`, {
+      isCertain: true,
+    });
+    await t.warmUp(a, b);
+  };
 }

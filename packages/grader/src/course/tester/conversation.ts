@@ -9,7 +9,9 @@ import { IdleClock } from './idle-clock.js';
 import { type Demand, type Entry, StageFailure } from './transcript.js';
 
 /** The contract gives a program one second to act on a line. */
-const patienceMs = 1_500;
+const patienceMs = hasProcessTable ? 1_250 : 1_500;
+/** By this much, a line may be late if the contract makes the program wait before it. */
+const graceMs = 750;
 /** After this idle time, a program has read what was sent. Without /proc, that is only likely. */
 const settleMs = hasProcessTable ? 25 : 80;
 const entriesMax = 20_000;
@@ -38,7 +40,7 @@ export abstract class Conversation {
 
   /** Returns false if the transcript is full. */
   record(entry: Entry): boolean {
-    this.clock.wake();
+    this.clock.noteEvent();
     return this.entries.length < entriesMax && this.entries.push(entry) > 0;
   }
 
@@ -46,16 +48,21 @@ export abstract class Conversation {
     throw new StageFailure(saw, this.demand, marked);
   }
 
+  /** Fails for a fault that no delay can explain. A repetition could only hide it. */
+  failForCertain(saw: string, marked?: Entry): never {
+    throw new StageFailure(saw, this.demand, marked, true);
+  }
+
   check(condition: unknown, otherwise: string, marked?: Entry): void {
     if (!condition) this.fail(otherwise, marked);
   }
 
   /** Fails the stage as soon as `find` returns a line, from now until the program is stopped. */
-  never(find: () => Entry | Falsy, saw: string): void {
+  never(find: () => Entry | Falsy, saw: string, { isCertain = false } = {}): void {
     const { demand } = this;
     this.guards.push(() => {
       const found = find();
-      if (found) throw new StageFailure(saw, demand, found);
+      if (found) throw new StageFailure(saw, demand, found, isCertain);
     });
   }
 
@@ -93,7 +100,7 @@ export abstract class Conversation {
    * @param dueMs the time that the contract makes the program wait first.
    */
   async until<T>(find: () => T | Falsy, otherwise: string, missing?: Entry, dueMs = 0): Promise<T> {
-    const withinMs = Math.max(patienceMs, dueMs + patienceMs / 2);
+    const withinMs = Math.max(patienceMs, dueMs + graceMs);
     return (await this.happens(find, withinMs)) ?? this.fail(otherwise, missing);
   }
 

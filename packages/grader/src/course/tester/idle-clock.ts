@@ -8,6 +8,8 @@ import { EventEmitter, once } from 'node:events';
 import { isRunnable, readProcess } from '../../program/sandbox/process-table.js';
 
 const tickMs = 10;
+/** A longer pause of the tester may have been one of the whole machine. */
+const creditMsMax = 200;
 /** Busy time counts a little, so that every wait ends. */
 const busyShare = 0.1;
 /** A process that computes so long without a rest is spinning, and no longer stops the clock. */
@@ -23,6 +25,10 @@ export class IdleClock {
   /** The processor time that each busy process had used when it became busy. */
   private readonly busySince = new Map<number, number>();
   private busyMs = 0;
+  /** The ticks since a program was last busy, or anything was said. */
+  private quietTicks = 0;
+  /** The part of the last tick that has not counted, because the tester was late. */
+  private withheldMs = 0;
   private lastTickMs = performance.now();
   private readonly events = new EventEmitter().setMaxListeners(0);
   private readonly timer = setInterval(() => this.tick(), tickMs);
@@ -36,6 +42,11 @@ export class IdleClock {
 
   wake(): void {
     this.events.emit('change');
+  }
+
+  noteEvent(): void {
+    this.quietTicks = 0;
+    this.wake();
   }
 
   /** Call this after work that has delayed no reply, such as a program's start. */
@@ -63,7 +74,12 @@ export class IdleClock {
     const elapsedMs = performance.now() - this.lastTickMs;
     this.lastTickMs += elapsedMs;
     const isBusy = this.processIds().filter((pid) => this.isWorking(pid)).length > 0;
-    this.nowMs += Math.min(elapsedMs, 2 * tickMs) * (isBusy ? busyShare : 1);
+    const countedMs = Math.min(elapsedMs, 2 * tickMs);
+    this.nowMs += countedMs * (isBusy ? busyShare : 1);
+    this.quietTicks = isBusy ? 0 : this.quietTicks + 1;
+    // If all was quiet before and after a late tick, the programs did not wait for the tester.
+    if (this.quietTicks > 2) this.nowMs += this.withheldMs;
+    this.withheldMs = Math.min(elapsedMs - countedMs, creditMsMax);
     this.lagMs = Math.max(this.lagMs, elapsedMs);
     this.delayMs = Math.max(this.delayMs, this.busyMs + elapsedMs);
     this.busyMs = isBusy ? this.busyMs + elapsedMs : 0;

@@ -16,6 +16,10 @@ export interface Line extends Entry {
   readonly link: Link;
   /** When the line arrived, in real time, which a busy program does not stretch. */
   readonly atMs: number;
+  /** The same moment by the tester's idle clock. */
+  readonly idleMs: number;
+  /** The same moment in milliseconds since 1970. */
+  readonly wallMs: number;
   /** The addresses in the line. In a report, the first is that of the dead peer. */
   readonly addresses: readonly string[];
 }
@@ -42,6 +46,9 @@ export class PlayedNode {
   received: Line[] = [];
   /** The remark that the program has closed `link`, if it has. */
   hangUp: Entry | undefined;
+  /** The guards look for copies at every tick, among thousands of lines. */
+  private readonly linesByText = new Map<string, Line[]>();
+  private indexedCount = 0;
   private links: Link[] = [];
   private server: Server | undefined;
 
@@ -60,7 +67,10 @@ export class PlayedNode {
 
   /** The received lines with exactly this text. */
   copies(text: string): Line[] {
-    return this.received.filter((line) => line.text === text);
+    const { received } = this;
+    // A stage may have taken lines out of `received`.
+    if (received.length !== this.indexedCount) return received.filter((line) => line.text === text);
+    return [...(this.linesByText.get(text) ?? [])];
   }
 
   /** The received reports about a peer. */
@@ -71,6 +81,11 @@ export class PlayedNode {
   /** The line that is meant as a registration or a connect request. A probe may precede it. */
   get greeting(): Line | undefined {
     return this.received.find(({ kind }) => kind !== 'liveness-request');
+  }
+
+  /** The first line that has come on `link`. */
+  get firstLine(): Line | undefined {
+    return this.received.find(({ link }) => link === this.link);
   }
 
   /** The liveness requests on `link`. Probes over other connections do not count. */
@@ -165,6 +180,8 @@ export class PlayedNode {
   forget(): void {
     for (const link of this.links) link.reset();
     [this.links, this.received, this.link, this.hangUp] = [[], [], undefined, undefined];
+    this.linesByText.clear();
+    this.indexedCount = 0;
   }
 
   /** Records what the program has sent without a line end, which is a common mistake. */
@@ -205,9 +222,13 @@ export class PlayedNode {
     const isVague = kind === 'dead-node' && lacksDeadPort(text);
     const addresses = isVague ? [tester.lastVictim?.address ?? ip] : addressesIn(text);
     const entry = { from: tester.program.name, to: this.name, text, note: this.nameOf(link) };
-    const line = { ...entry, kind, link, atMs: performance.now(), addresses };
+    const times = { atMs: performance.now(), idleMs: tester.clock.nowMs, wallMs: Date.now() };
+    const line = { ...entry, ...times, kind, link, addresses };
     if (!tester.record(line)) return link.close();
     if (this.received.push(line) === 1) tester.progressMs = tester.clock.nowMs;
+    if (!this.linesByText.has(text)) this.linesByText.set(text, []);
+    this.linesByText.get(text)?.push(line);
+    this.indexedCount += 1;
     this.onLine(line);
     this.answer(line);
   }

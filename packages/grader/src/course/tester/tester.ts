@@ -8,7 +8,8 @@
  * - Import only types, because each stage is bundled alone.
  * - Demand only what the handout says.
  * - Skip a check whose precondition belongs to another stage.
- * - Give each new check a defect in grader/test/course/defects.ts.
+ * - Send a number of lines, and never for a time. A slow machine must not weaken a check.
+ * - Give each new check a defect in grader/test/course/defects.yaml.
  */
 
 import type { NodeRole } from '@hearsay/common/address';
@@ -20,12 +21,14 @@ import { machineFaultIn, reportsPortInUse } from '../../program/sandbox/machine-
 import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
 import { hasProcessTable } from '../../program/sandbox/process-table.js';
 import type { BuiltProgram } from '../built-programs.js';
+import { printsLikeHearsay } from '../copies.js';
 import { Conversation } from './conversation.js';
 import { Link } from './link.js';
 import { type Form, formProblem, ip, timestamp } from './messages.js';
 import { type Line, PlayedNode } from './played-node.js';
 import { StagePorts } from './stage-ports.js';
 import { type Intervals, type NodeStart, StudentNode } from './student-node.js';
+import { Timing } from './timing.js';
 import { WholeNetwork } from './whole-network.js';
 
 export interface TesterOptions {
@@ -54,6 +57,7 @@ export class Tester extends Conversation {
   readonly downNodesMax = system.refusalMs > 0 ? 1 : 50;
   readonly random: Random;
   readonly ports: StagePorts;
+  readonly timing = new Timing(this);
   /** The errors of the programs, and the events of a whole network. */
   readonly events: RunEvent[] = [];
   readonly programs: StudentNode[] = [];
@@ -63,6 +67,7 @@ export class Tester extends Conversation {
   shortestMs = 1_000;
   private readonly played: PlayedNode[] = [];
   private readonly beganMs = performance.now();
+  private partner: StudentNode | undefined;
   private gossipCount: number;
   private peerCount = 0;
 
@@ -76,11 +81,19 @@ export class Tester extends Conversation {
     this.gossipCount = this.random.below(9_000);
   }
 
-  /** The program that was started last. */
+  /** The program that the played nodes talk to. A whole network can run beside it. */
   get program(): StudentNode {
-    const program = this.programs.at(-1);
+    const program = this.partner?.isStopped === false ? this.partner : this.programs.at(-1);
     if (program === undefined) throw new Error('the stage must call startSeed or startPeer first');
     return program;
+  }
+
+  /**
+   * Whether the program calls itself Hearsay, which earns a submission a warning. Hearsay's nodes
+   * depart from the contract in a few details, such as rate limits, whose checks they are spared.
+   */
+  get isHearsay(): boolean {
+    return this.programs.some(({ screen }) => printsLikeHearsay(screen));
   }
 
   /** A short interval. It is longer when a stage is repeated on a busy machine. */
@@ -99,13 +112,12 @@ export class Tester extends Conversation {
 
   /** Plays a peer. The peers are named A, B, C and so on. */
   async peer(): Promise<PlayedNode> {
-    const [round, letter] = [Math.floor(this.peerCount / 26), this.peerCount % 26];
-    this.peerCount += 1;
-    const peer = await this.play(`${String.fromCharCode(65 + letter)}${round || ''}`);
-    peer.answers.connect = () => 'New Connect Accepted';
-    peer.answers['check-request'] = ({ addresses: [address] }) =>
-      `Check Reply:${address}:${this.isAlive(address) ? 'alive' : 'dead'}`;
-    return peer;
+    return this.playPeer(await this.ports.take());
+  }
+
+  /** Plays a peer whose address is the start of another one, unless that port is not to be had. */
+  async lookalike({ port }: { port: number }): Promise<PlayedNode> {
+    return this.playPeer(Math.floor(port / 10)).catch(() => this.peer());
   }
 
   async peers(count: number): Promise<PlayedNode[]> {
@@ -118,7 +130,7 @@ export class Tester extends Conversation {
   async seeds(count: number, list: readonly PlayedNode[] = []): Promise<PlayedNode[]> {
     const seeds = [];
     while (seeds.length < count) {
-      const seed = await this.play(`seed ${seeds.length + 1}`);
+      const seed = await this.play(`seed ${seeds.length + 1}`, await this.ports.take());
       seed.list = list;
       seed.answers.addresses = () => [...seed.list, this.program].map((one) => one.address).join();
       seed.answers['dead-node'] = ({ addresses: [dead] }) => {
@@ -140,7 +152,8 @@ export class Tester extends Conversation {
     const port = await this.ports.take();
     const addresses = (others ?? (await this.seeds(2))).map(({ address }) => address);
     const seeds = this.random.shuffle([...addresses, `${ip}:${port}`]);
-    return this.launch({ name: 'your seed', role: 'seed', port, seeds });
+    this.partner = await this.launch({ name: 'your seed', role: 'seed', port, seeds });
+    return this.partner;
   }
 
   /** Stops the last program, starts the student's peer, and waits for its first line. */
@@ -152,6 +165,7 @@ export class Tester extends Conversation {
       { name: 'your peer', role: 'peer', port, seeds: config },
       intervals,
     );
+    this.partner = peer;
     if (!seeds.some(({ isAlive }) => isAlive)) return peer;
     await this.started(() => seeds.some(({ received }) => received.length > 0));
     this.clock.forgetDelays();
@@ -173,6 +187,16 @@ export class Tester extends Conversation {
   async join(peer: PlayedNode, suffix = ''): Promise<Line | undefined> {
     await peer.say(peer.connectRequest(suffix));
     return this.happens(() => peer.got('accepted').find(({ link }) => link === peer.link));
+  }
+
+  /** Lets new peers join until one is not accepted, and resolves to those that were. */
+  async guests(countMax: number): Promise<PlayedNode[]> {
+    const guests = [];
+    for (const guest of await this.peers(countMax)) {
+      if (!(await this.join(guest))) break;
+      guests.push(guest);
+    }
+    return guests;
   }
 
   /**
@@ -204,17 +228,20 @@ export class Tester extends Conversation {
   }
 
   /** Lets new peers register until the seed's answer names all of `listed` and none of `absent`. */
-  async expectList(listed: readonly PlayedNode[], absent: readonly PlayedNode[] = []) {
+  async expectList(listed: readonly PlayedNode[], absent: readonly PlayedNode[] = [], dueMs = 0) {
     let answer: Line | undefined;
     const has = ({ address }: PlayedNode) => answer?.addresses.includes(address);
     const mistake = () => listed.find((one) => !has(one)) ?? absent.find(has);
     let first: Line | undefined;
-    await this.retry(async () => {
-      await this.idle(first && 200);
-      answer = await this.register(await this.peer());
-      first ??= answer;
-      return mistake() === undefined;
-    }, 1_100 + this.refusalMs);
+    await this.retry(
+      async () => {
+        await this.idle(first && 200);
+        answer = await this.register(await this.peer());
+        first ??= answer;
+        return mistake() === undefined;
+      },
+      1_100 + dueMs + this.refusalMs,
+    );
     const wrong = mistake();
     if (wrong === undefined) return answer as Line;
     // The first answer is the shortest, and stands next to what has caused it.
@@ -234,7 +261,7 @@ export class Tester extends Conversation {
   checkForm(line: Line, form: Form): void {
     const context = { me: this.program.address, edition: this.edition, wallMs: Date.now() };
     const problem = formProblem(line.text, form, context);
-    if (problem !== undefined) this.fail(problem, line);
+    if (problem !== undefined) this.failForCertain(problem, line);
   }
 
   /** A network in which all seeds and peers are the student's. */
@@ -311,16 +338,26 @@ export class Tester extends Conversation {
       // The tester has reserved the port, so a program that finds it in use has taken another.
       const fault = reportsPortInUse(ending) ? undefined : machineFaultIn(ending);
       if (fault !== undefined || process.pid === undefined) throw new Error(fault ?? ending);
-      this.fail(ending);
+      this.failForCertain(ending);
     }
     super.runGuards();
   }
 
-  private async play(name: string): Promise<PlayedNode> {
-    const node = new PlayedNode(name, await this.ports.take(), this);
+  private async playPeer(port: number): Promise<PlayedNode> {
+    const [round, letter] = [Math.floor(this.peerCount / 26), this.peerCount % 26];
+    this.peerCount += 1;
+    const peer = await this.play(`${String.fromCharCode(65 + letter)}${round || ''}`, port);
+    peer.answers.connect = () => 'New Connect Accepted';
+    peer.answers['check-request'] = ({ addresses: [address] }) =>
+      `Check Reply:${address}:${this.isAlive(address) ? 'alive' : 'dead'}`;
+    return peer;
+  }
+
+  private async play(name: string, port: number): Promise<PlayedNode> {
+    const node = new PlayedNode(name, port, this);
     node.answers['liveness-request'] = (line) => node.replyTo(line);
-    this.played.push(node);
     await node.listen();
+    this.played.push(node);
     return node;
   }
 

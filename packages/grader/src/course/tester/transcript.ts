@@ -24,11 +24,15 @@ export interface Demand {
 
 /** Ends a stage, because the program has broken the contract. */
 export class StageFailure extends Error {
-  /** @param marked the wrong line, or the missing one, which is not in the transcript. */
+  /**
+   * @param marked the wrong line, or the missing one, which is not in the transcript.
+   * @param isCertain whether no delay can have caused it, so that the stage is not repeated.
+   */
   constructor(
     saw: string,
     readonly demand: Demand,
     readonly marked?: Entry,
+    readonly isCertain = false,
   ) {
     super(saw);
   }

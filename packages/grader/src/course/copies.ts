@@ -5,17 +5,13 @@
 
 import { isDescription, type ProjectFiles } from '../program/submission/project-text.js';
 import { notOwnWork } from '../run/outcome.js';
+import { printsLikeHearsay } from './tester/messages.js';
 import type { Entry } from './tester/transcript.js';
 
 /** A command or an import that starts a node of Hearsay. */
 const startPattern =
   /\bhearsay(\.js)?["',\s]+(seed|peer)\b|(from|require|import)[\s(]+["']hearsay["']|packages.(seed|peer).bin/;
 const commentPattern = /"""[\s\S]*?"""|\/\*[\s\S]*?\*\/|(#|\/\/).*/g;
-
-/** Whether a program has printed the first log record of a node of Hearsay. */
-export function printsLikeHearsay(screen: readonly string[]): boolean {
-  return screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line));
-}
 
 /**
  * A program may hide how it starts Hearsay. The node then still shows itself by its first log

@@ -21,10 +21,9 @@ import { machineFaultIn, reportsPortInUse } from '../../program/sandbox/machine-
 import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
 import { hasProcessTable } from '../../program/sandbox/process-table.js';
 import type { BuiltProgram } from '../built-programs.js';
-import { printsLikeHearsay } from '../copies.js';
 import { Conversation } from './conversation.js';
 import { Link } from './link.js';
-import { type Form, formProblem, ip, timestamp } from './messages.js';
+import { type Form, formProblem, ip, printsLikeHearsay, timestamp } from './messages.js';
 import { type Line, PlayedNode } from './played-node.js';
 import { StagePorts } from './stage-ports.js';
 import { type Intervals, type NodeStart, StudentNode } from './student-node.js';

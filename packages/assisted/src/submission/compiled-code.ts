@@ -5,6 +5,7 @@ import {
   compiledCodeWarnings,
   filesOf,
   readSource,
+  unbuiltPrefix,
 } from '@hearsay/grader/program/submission/source';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import type { ProgramRun } from './node-folders.js';
@@ -20,7 +21,7 @@ export async function unbuiltCodeWarnings(run: Omit<ProgramRun, 'supervisor'>): 
     (path) => words.has(basename(path, '.class')),
   );
   if (started === undefined) return [];
-  return [`${started} was handed in compiled, and may differ from the source: add a \`build\``];
+  return [`${unbuiltPrefix}, because the adapter has no \`build\`: ${started}`];
 }
 
 /** The names of the files, folders and Java classes in the commands that start the programs. */

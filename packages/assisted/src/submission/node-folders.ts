@@ -17,6 +17,7 @@ import { SetupError, trySetup } from '@hearsay/grader/program/setup-error';
 import { copyProblem } from '@hearsay/grader/program/submission/file-list';
 import { isInside } from '@hearsay/grader/program/submission/submission-files';
 import {
+  buildsAtStart,
   makeCopy,
   planCopy,
   withLargeFoldersLinked,
@@ -195,7 +196,8 @@ export async function createNodeFolder(options: NodeFolderOptions): Promise<Fold
   if (adapter.copy) {
     try {
       const plan = await planCopy(submission, folder);
-      await makeCopy(withLargeFoldersLinked(plan, writtenPlaces(adapter)), folder);
+      const isWhole = programConfigsOf(adapter).some(({ run }) => buildsAtStart(run, plan));
+      await makeCopy(isWhole ? plan : withLargeFoldersLinked(plan, writtenPlaces(adapter)), folder);
     } catch (error) {
       throw new SetupError(copyProblem(error as Error), submission);
     }

@@ -11,5 +11,5 @@ test.each([
   const submission = folderWith({ peer: '\x7fELF', 'net/Peer.class': '', 'peer.py': '' });
   const adapter = adapterSchema.parse({ name: 'trial', peer: { run } });
   const warnings = await unbuiltCodeWarnings({ adapter, submission, folder: scratchFolder() });
-  expect(warnings.map((one) => one.split(' was handed in compiled')[0])).toEqual(files);
+  expect(warnings.map((one) => one.split('has no `build`: ')[1])).toEqual(files);
 });

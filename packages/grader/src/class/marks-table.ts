@@ -11,6 +11,7 @@ import { type Deduction, type Grade, hasGrade, type Points } from '../grade/grad
 import { formatPoints, roundPoints, sumOf } from '../grade/points.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { unconfinedPrefix } from '../program/confinement/confined.js';
+import { unbuiltPrefix } from '../program/submission/source.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
 import { copyWarningsOf } from '../run/outcome.js';
@@ -77,7 +78,11 @@ export const allOpenNote = 'not graded: no item could be judged; the report says
 export function rowOf(grade: Grade): ClassRow {
   const { submission, scored, score, earned, open, possible, deductions } = gradeView(grade);
   const why = score === undefined ? [allOpenNote] : [];
-  const note = [...(grade.notGraded ?? why), ...copyWarningsOf(grade.reports)].join(' · ');
+  const warnings = grade.reports.flatMap((report) => report.warnings ?? []);
+  const unbuilt = new Set(warnings.filter((warning) => warning.startsWith(unbuiltPrefix)));
+  const note = [...(grade.notGraded ?? why), ...copyWarningsOf(grade.reports), ...unbuilt].join(
+    ' · ',
+  );
   const items = scored.map(({ earned, lost, open, item, points, correction, label }) => {
     const { outcomes = [], isMarkedByStaff } = grade.items.find((one) => one.item === item) ?? {};
     const unknown =
@@ -97,7 +102,6 @@ export function rowOf(grade: Grade): ClassRow {
       ...reason,
     };
   });
-  const warnings = grade.reports.flatMap((report) => report.warnings ?? []);
   const exposure = warnings.find((warning) => warning.startsWith(unconfinedPrefix));
   return {
     student: submission,

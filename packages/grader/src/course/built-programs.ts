@@ -20,6 +20,7 @@ import {
 import { prepareBuild, runBuild } from '../program/submission/source-build.js';
 import { isLibraryFolder } from '../program/submission/submission-files.js';
 import {
+  buildsAtStart,
   type CopyPlan,
   makeCopy,
   planCopy,
@@ -90,7 +91,8 @@ export class BuiltPrograms {
       this.builds.set(key, building);
       const plan = await building;
       const command = await this.resolve(split?.runIn(plan.from) ?? run, plan.from, source);
-      await makeCopy(plan, folder);
+      const isWhole = buildsAtStart(command.join(' '), plan);
+      await makeCopy(isWhole ? plan : withLargeFoldersLinked(plan), folder);
       return { folder, build: plan.from, command, source };
     } catch (error) {
       throw new Error(`the folder cannot be copied: ${copyProblem(error as Error)}`);
@@ -115,7 +117,7 @@ export class BuiltPrograms {
       folder = join(slot, 'program');
     }
     for (const warning of compiledCodeWarnings(source, folder)) this.warnings.add(warning);
-    return withLargeFoldersLinked(await planCopy(folder, this.workFolder));
+    return planCopy(folder, this.workFolder);
   }
 
   private async buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {

@@ -237,3 +237,10 @@ test('the first error of a build is shown, even after many lines of progress', a
   const folder = handIn({ build: "sh -c 'seq 50; echo error: here; exit 1'", run: 'true' });
   await expect(outputOf(folder)).rejects.toMatchObject({ printed: ['error: here'] });
 });
+
+test('a script that starts its program through a build tool gets a build folder of its own', async () => {
+  const submission = handIn({ run: './run.sh' }, { 'run.sh': 'cargo run', 'target/data': '' });
+  truncateSync(join(submission, 'target/data'), 17 * 2 ** 20);
+  const { folder } = await programsOf(submission).copy('seed', 'a');
+  expect(realpathSync(join(folder, 'target'))).toBe(join(folder, 'target'));
+});

@@ -6,10 +6,14 @@ import { compiledFor, startOf } from './build-products.js';
 export const makefilePattern = /(^|\/)(GNUm|[Mm])akefile$/;
 const bomPattern = /^\xef\xbb\xbf/;
 
+export function isShellScript(path: string, start: string): boolean {
+  return path.endsWith('.sh') || /^#!.*sh\b/.test(start);
+}
+
 /** Changes a regular file of a copy, if it is a script, a makefile or a program. */
 export function makeRunnable(file: string): void {
   const start = startOf(file).replace(bomPattern, '');
-  const isShell = file.endsWith('.sh') || /^#!.*sh\b/.test(start);
+  const isShell = isShellScript(file, start);
   const isScript = isShell || start.startsWith('#!');
   const isMakefile = makefilePattern.test(basename(file)) || file.endsWith('.mk');
   if (isScript || compiledFor(start) !== undefined) chmodSync(file, 0o755);

@@ -105,13 +105,16 @@ export async function addLibraries({ root, libraries }: Source, folder: string, 
   }
 }
 
+/** The beginning of the warnings about compiled code, which staff sees beside the mark. */
+export const unbuiltPrefix = 'not built from the source';
+
 /** Tells staff about compiled code that the build in this folder has not replaced. */
 export function compiledCodeWarnings({ entries }: Source, folder: string): string[] {
   const kept = filesOf(entries)
     .filter((path) => isCompiledLibrary(path) && !/(gradle|maven)-wrapper\.jar$/.test(path))
     .filter((path) => !wasChanged(join(folder, path)));
   if (kept.length === 0) return [];
-  return [`not built from the source, so check that these are only libraries: ${someOf(kept)}`];
+  return [`${unbuiltPrefix}, which is fine only for libraries: ${someOf(kept)}`];
 }
 
 const notFoundPattern = /not found|no such file|(not|n't) (find|open)|unable to access|no rule to/i;

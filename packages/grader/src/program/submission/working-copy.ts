@@ -1,8 +1,10 @@
 /** Makes the copies in which programs run. What is large is only read, so a copy links to it. */
 import { statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { attempt } from '@hearsay/common/result';
+import { startOf } from './build-products.js';
 import { copyFiles, type Entry, linkFolder, listFiles } from './file-list.js';
+import { isShellScript } from './scripts.js';
 import { isBulky, mebibyte } from './size-limit.js';
 import { isLibraryFolder, isNeverCopied } from './submission-files.js';
 
@@ -49,6 +51,18 @@ export function withLargeFoldersLinked({ from, copied, linked }: CopyPlan, writt
     copied: copied.filter(({ path }) => !large.includes(topOf(path))),
     linked: [...large, ...linked.filter((path) => !large.includes(topOf(path)))],
   };
+}
+
+const buildToolPattern = /\b(cargo|mvnw?|gradlew?|c?make|dotnet|npm|tsc|javac)\s/;
+
+/** Whether a command or its script calls a build tool, which must be able to write its folder. */
+export function buildsAtStart(command: string, { from, copied }: CopyPlan): boolean {
+  const words = command.split(/[\s'"]+/).map(posix.normalize);
+  const scripts = copied
+    .filter(({ path }) => words.includes(path))
+    .map(({ path }) => ({ path, text: startOf(join(from, path), 8_192) }))
+    .filter(({ path, text }) => isShellScript(path, text));
+  return [command, ...scripts.map(({ text }) => text)].some((text) => buildToolPattern.test(text));
 }
 
 export async function makeCopy({ from, copied, linked }: CopyPlan, to: string): Promise<void> {

@@ -26,7 +26,8 @@ export const layers = {
   'grader/src': '* history yaml program run grade report course class isolated-process',
   'grader/src/class':
     'similar-hand-ins marks-table uploads saved-grading solution-copies platforms *',
-  'grader/src/course': 'program-file built-programs tester * stages',
+  'grader/src/course':
+    'program-file start-command kept-builds compiling-runs built-programs tester * stages',
   'grader/src/class/platforms': 'sheets *',
   'grader/src/program': '* sandbox submission confinement',
   'assisted/src': 'adapters submission values judge run guides * adapt selftest',

@@ -89,7 +89,7 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
 
 function contentsWarning(classicScenarios: readonly string[]): string[] {
   return [
-    'warning: Classroom 50 publishes this archive, and on any platform a submission',
+    'warning: Classroom 50 publishes this archive, and a submission that is not confined',
     "can read it. It has the rubric, its scenarios, your adapter and the grader's",
     'code, with the guest nodes that speak the protocol.',
     ...(classicScenarios.length === 0

@@ -5,7 +5,6 @@
 
 import { isDescription, type ProjectFiles } from '../program/submission/project-text.js';
 import { notOwnWork } from '../run/outcome.js';
-import { printsLikeHearsay } from './tester/messages.js';
 import type { Entry } from './tester/transcript.js';
 
 /** A command or an import that starts a node of Hearsay. */
@@ -28,7 +27,7 @@ export function hearsayWarnings(
   const offer = entries.find(({ kind }) => kind === 'extensions');
   const isHearsay =
     sources.some(([, text]) => startPattern.test(text.replace(commentPattern, ''))) ||
-    printsLikeHearsay(screen) ||
+    screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line)) ||
     /^(your|peer) /.test(offer?.from ?? '');
   return isHearsay ? [`${notOwnWork}: it starts Hearsay's own seed or peer`] : [];
 }

@@ -99,8 +99,7 @@ async function testDeadPeers(t: Tester): Promise<void> {
       `New Connect Request From:${address}`,
       saw,
       () => live.got('connect')[0],
-      // Hearsay's peer limits the rate of its connect requests.
-      t.isHearsay ? dueMs + 20_000 : dueMs,
+      dueMs,
     );
   }
   await t.idle(5 * livenessMs);

@@ -142,8 +142,6 @@ async function testChanges(t: Tester): Promise<void> {
   await expectIgnored([lonely, shared]);
   t.rule('A9', 'Add each of your own messages to the Message List too.');
   await expectIgnored([...generated.slice(0, 2), ...generated.slice(-1)]);
-  // Hearsay's peer takes the next line for a forgery.
-  if (t.isHearsay) return;
   t.rule('A8', 'Only the Message List says whether a line is new, even if it has your address.');
   await pass(t.gossip('', 60_000).replace(/:.*:/, `:${t.program.address}:`), a, b);
 }

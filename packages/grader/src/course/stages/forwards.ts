@@ -16,8 +16,8 @@ export default async function (t: Tester): Promise<void> {
 
   const writtenBy = ({ address }: PlayedNode) => t.gossip().replace(/:.*:/, `:${address}:`);
   const messages = [
-    // A sends the first of these, and B the second. Hearsay's peer spares the author a copy.
-    t.isHearsay ? t.gossip() : writtenBy(b),
+    // A sends the first of these, and B the second.
+    writtenBy(b),
     writtenBy(b),
     ...neighbors.map(() => t.gossip()),
     t.gossip().replace(/\d+:GOSSIP/, ''),

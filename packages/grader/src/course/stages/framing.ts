@@ -264,8 +264,7 @@ async function testAnswers(t: Tester): Promise<void> {
   await expectRead(t, b, message);
   const logged = peer.screen.find((line) => line.includes(`Peer List ${list.slice(0, 100)}`));
   t.check(!logged || logged.includes(list.slice(0, -20)), 'the peer has cut a long Peer List off');
-  // Hearsay's peer limits the rate of its connect requests.
-  if (!t.isHearsay) await testLongList(t, listed);
+  await testLongList(t, listed);
 }
 
 async function testLongList(t: Tester, listed: readonly PlayedNode[]): Promise<void> {

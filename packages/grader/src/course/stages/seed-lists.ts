@@ -1,5 +1,5 @@
 /** Peers register, register again and disconnect, and each gets the right list. */
-import type { Line, PlayedNode } from '../tester/played-node.js';
+import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
 const peersMax = 100;
@@ -8,14 +8,6 @@ export default async function (t: Tester): Promise<void> {
   await t.startSeed();
   const [a, b, c] = [await t.peer(), await t.peer(), await t.peer()];
   const oldestFirst = new Set<string>();
-  const checkOrder = (answer: Line, asker: PlayedNode) => {
-    // Hearsay's seed always names the asker last.
-    const exempt = t.isHearsay ? asker.address : undefined;
-    t.checkOrder(
-      answer,
-      [...oldestFirst].filter((address) => address !== exempt),
-    );
-  };
   const register = async (peer: PlayedNode, suffix = '') => {
     oldestFirst.add(peer.address);
     // A seed may still be probing the last peer.
@@ -31,7 +23,7 @@ export default async function (t: Tester): Promise<void> {
     t.check(!lost, `this list lacks ${lost}`, answer);
     const { demand } = t;
     t.rule('A2', 'Keep the peers in the order of their first registration. A set has no order.');
-    checkOrder(answer, peer);
+    t.checkOrder(answer, [...oldestFirst]);
     t.demand = demand;
   };
 
@@ -85,5 +77,5 @@ export default async function (t: Tester): Promise<void> {
   const full = await t.register(a);
   const lost = [a, ...staying, ...hasty].find(({ address }) => !full.addresses.includes(address));
   t.check(!lost, `this list lacks ${lost?.name}, ${lost?.address}`, full);
-  checkOrder(full, a);
+  t.checkOrder(full, [...oldestFirst]);
 }

@@ -2,9 +2,6 @@
 import type { PlayedNode } from '../tester/played-node.js';
 import type { Tester } from '../tester/tester.js';
 
-/** Hearsay's peer makes growing pauses between its attempts to reach a seed. */
-const hearsayPauseMs = 10_000;
-
 export default async function (t: Tester): Promise<void> {
   const knowsMajority = await withMinorityDown(t);
   await withAllDown(t, knowsMajority);
@@ -42,12 +39,7 @@ async function withAllDown(t: Tester, knowsMajority: boolean): Promise<void> {
   const early = services();
   for (const seed of late) await seed.listen();
   const hasEnough = () => late.filter(({ link }) => link)[knowsMajority ? 1 : 0];
-  await t.until(
-    hasEnough,
-    'the peer lacks a majority',
-    missing,
-    retryMs + (t.isHearsay ? hearsayPauseMs : 0),
-  );
+  await t.until(hasEnough, 'the peer lacks a majority', missing, retryMs);
   t.rule(
     'A3',
     'Draw neighbors from all lists, whether you have reached their seeds early or late.',
@@ -98,8 +90,6 @@ async function withSeedsComingSingly(t: Tester): Promise<void> {
     seed.onLine = ({ link }) => seed.isAlive || link.close();
   }
   const peer = await t.startPeer(seeds, { livenessMs });
-  // Hearsay's peer makes growing pauses between its attempts.
-  if (t.isHearsay) return;
   const [guest] = await t.guests(1);
   guest?.freeze();
   for (const seed of late) {

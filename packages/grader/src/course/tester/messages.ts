@@ -47,11 +47,6 @@ export function lacksDeadPort(report: string): boolean {
   return /^\D*[\d.]+:\d{6}/.test(report);
 }
 
-/** Whether a program has printed the first log record of a node of Hearsay. */
-export function printsLikeHearsay(screen: readonly string[]): boolean {
-  return screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line));
-}
-
 /** A timestamp of the contract. */
 export function timestamp(wallMs: number): string {
   return (wallMs / 1_000).toFixed(3);

@@ -23,7 +23,7 @@ import { hasProcessTable } from '../../program/sandbox/process-table.js';
 import type { BuiltProgram } from '../built-programs.js';
 import { Conversation } from './conversation.js';
 import { Link } from './link.js';
-import { type Form, formProblem, ip, printsLikeHearsay, timestamp } from './messages.js';
+import { type Form, formProblem, ip, timestamp } from './messages.js';
 import { type Line, PlayedNode } from './played-node.js';
 import { StagePorts } from './stage-ports.js';
 import { type Intervals, type NodeStart, StudentNode } from './student-node.js';
@@ -85,14 +85,6 @@ export class Tester extends Conversation {
     const program = this.partner?.isStopped === false ? this.partner : this.programs.at(-1);
     if (program === undefined) throw new Error('the stage must call startSeed or startPeer first');
     return program;
-  }
-
-  /**
-   * Whether the program calls itself Hearsay, which earns a submission a warning. Hearsay's nodes
-   * depart from the contract in a few details, such as rate limits, whose checks they are spared.
-   */
-  get isHearsay(): boolean {
-    return this.programs.some(({ screen }) => printsLikeHearsay(screen));
   }
 
   /** A short interval. It is longer when a stage is repeated on a busy machine. */

@@ -219,6 +219,10 @@ demands:
     seed-lists A2, lists the newest peer first:
       [seed.py, "peers.append(peer)", "peers.insert(0, peer)"]
     seed-removes A12, reorders its list at a removal: [seed.py, "!= dead]", "!= dead][::-1]"]
+    seed-removes A12, moves the newest peer into the place of a removed one:
+      - seed.py
+      - "peers[:] = [peer for peer in peers if peer != dead]"
+      - "peers[peers.index(dead)] = peers[-1]; peers.pop()"
 
   "including the asker":
     seed-lists A2, leaves the asker out: [seed.py, "join(peers if", "join(peers[:-1] if"]

@@ -25,7 +25,8 @@ export default async function (t: Tester): Promise<void> {
   const hasOrder = before.text.includes(all.map(({ address }) => address).join());
   // The same holds for a seed that keeps its connections, and that lists similar addresses.
   const similar = await t.lookalike(b);
-  if ((await t.register(similar)).addresses.includes(similar.address)) all.push(similar);
+  const { addresses } = await t.register(similar);
+  if (addresses.includes(similar.address)) all.push(similar);
   const keepsConnections = !a.hangUp;
   const report = async (text: string) => {
     if (a.hangUp && !keepsConnections) await a.dial();
@@ -42,7 +43,7 @@ export default async function (t: Tester): Promise<void> {
   if (hasOrder)
     t.checkOrder(
       answer,
-      before.addresses.filter((one) => one !== b.address),
+      addresses.filter((one) => one !== b.address),
     );
 
   t.rule(

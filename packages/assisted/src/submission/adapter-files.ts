@@ -3,7 +3,7 @@
  * checks that the files that the adapter names are there.
  */
 
-import { basename, extname, join } from 'node:path';
+import { basename, extname, isAbsolute, join } from 'node:path';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import { splitShellWords } from '@hearsay/grader/program/shell-words';
 import {
@@ -72,4 +72,14 @@ function similarFiles(file: string, files: readonly string[]): readonly string[]
   if (same.length > 0) return same;
   const alike = files.map(nameOf).filter((name) => extname(name) === extname(nameOf(file)));
   return suggestNames(nameOf(file), [...new Set(alike)]).flatMap(named);
+}
+
+/** The absolute paths in the adapter's commands, such as an interpreter or a class path. */
+export function outsidePathsOf(adapter: Adapter): string[] {
+  const { build = '', prepare = '' } = adapter;
+  return [build, prepare, ...programConfigsOf(adapter).map(({ run }) => run)]
+    .map((command) => splitShellWords(command))
+    .flatMap((words) => (words.ok ? words.value : []))
+    .flatMap((word) => [word, ...word.split(/[\s=:;]|^-[IL]/)])
+    .filter((word) => isAbsolute(word));
 }

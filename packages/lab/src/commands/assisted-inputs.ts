@@ -5,7 +5,8 @@ import { basename, dirname } from 'node:path';
 import type { Adapter } from '@hearsay/assisted/adapters/adapter';
 import { loadAdapter } from '@hearsay/assisted/adapters/load-adapter';
 import { recordingsFolder } from '@hearsay/assisted/run/recording';
-import { findProgramFolder } from '@hearsay/assisted/submission/adapter-files';
+import { findProgramFolder, outsidePathsOf } from '@hearsay/assisted/submission/adapter-files';
+import { showToSubmissions } from '@hearsay/grader/program/confinement/installed-tools';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
@@ -21,7 +22,7 @@ export async function loadSubmission(given: string, adapterGiven: string | undef
     const fix = `use --adapter, or draft one: ${typedCommand('lab adapt')} ${typedPath(given)}`;
     throw new UsageError(`${given} has no adapter.yaml: ${fix}`);
   }
-  const adapter = readAdapter(adapterFile);
+  const adapter = adapterGiven ? readAdapter(adapterGiven) : loaded(loadAdapter(adapterFile));
   const root = adapterGiven === undefined ? dirname(adapterFile) : folder;
   const submission = await findProgramFolder(root, adapter);
   return { name: basename(folder), submission, adapterFile, adapter };
@@ -35,7 +36,9 @@ export function earlierGrading(folder: string): string {
   );
 }
 
-/** Throws a {@link UsageError}. */
+/** Reads the file of `--adapter`, whose tools submissions may use. Throws a {@link UsageError}. */
 export function readAdapter(file: string): Adapter {
-  return loaded(loadAdapter(file));
+  const adapter = loaded(loadAdapter(file));
+  showToSubmissions(outsidePathsOf(adapter));
+  return adapter;
 }

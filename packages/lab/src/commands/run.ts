@@ -21,6 +21,7 @@ import { exitCodeOf, type ScenarioReport, verdictOfTested } from '@hearsay/grade
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { jsonOption } from '@hearsay/runtime/cli/command';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { readAdapter } from './assisted-inputs.js';
 import { adapterOption, ownOrShipped, processesOption, runsOption } from './grading.js';
 import { labCommand, loaded, rngOption } from './lab-command.js';
 
@@ -46,7 +47,9 @@ const program = {
 };
 
 export const runCommand = labCommand(program, async (values, cli) => {
-  const adapter = loaded(loadAdapter(values.adapter ?? (await defaultAdapter(values.submission))));
+  const adapter = values.adapter
+    ? readAdapter(values.adapter)
+    : loaded(loadAdapter(await defaultAdapter(values.submission)));
   const { scenarios, skippedFiles } = loaded(loadScenarios(cli.args.map(ownOrShipped)));
   const beganMs = performance.now();
   hideFromSubmissions([values.runs]);

@@ -66,6 +66,22 @@ describe.runIf(canImitate)('with and without namespaces', () => {
     expect(JSON.parse(stdout)).toMatchObject([{ notes: [], outcomes: [{ verdict: 'pass' }] }]);
   });
 
+  test("a script outside the submission runs only if staff's adapter names it", async () => {
+    const tools = folderWith({
+      'seed.js': "require('net').createServer().listen(+process.argv[2], '127.0.0.1');",
+    });
+    const adapter = `name: A\nseed: { run: "node ${tools}/seed.js {port}" }\npeer: { run: none }\n`;
+    const cwd = folderWith({
+      'Kim/adapter.yaml': adapter,
+      'ours.yaml': adapter,
+      'one.yaml': `{ title: A seed runs, network: { seeds: 1, peers: 0 },
+        steps: [{ start: seeds }, { expect: keeps-running, rule: A2 }] }`,
+    });
+    const run = [...commands.lab, 'run', 'one.yaml', '--submission', 'Kim'];
+    expect((await runToEnd(run, { cwd })).stdout).toContain('Cannot find module');
+    expect((await runToEnd([...run, '--adapter', 'ours.yaml'], { cwd })).exit).toBe(0);
+  });
+
   test("staff's files get their modes back even if the grader is killed", async () => {
     const cwd = folderWith({
       'course.yaml': 'edition: 2025\n',

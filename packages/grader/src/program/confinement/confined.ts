@@ -31,9 +31,9 @@ export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Prom
     const supervisor = new ProcessSupervisor(new Launcher(method, warnings));
     return task(supervisor).finally(() => supervisor.close());
   };
-  // Hearsay's own nodes are worth neither a warning nor a change of file modes.
-  const isHearsay = resolve(submission) === resolve(projectFolder);
-  const runUnconfined = () => runWith({ kind: 'none' }, isHearsay ? [] : [unconfinedWarning()]);
+  // Hearsay's own nodes need no confinement, because the grader runs the same code.
+  if (resolve(submission) === resolve(projectFolder)) return runWith({ kind: 'none' });
+  const runUnconfined = () => runWith({ kind: 'none' }, [unconfinedWarning()]);
   if (!system.hasNamespaces) return runUnconfined();
   for (const folder of results) mkdirSync(folder, { recursive: true });
   const plan = createPlan(run);
@@ -42,7 +42,7 @@ export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Prom
       .map((flags): Method => ({ kind: 'namespace', plan, flags }))
       .find((one) => works(one, plan));
     if (method !== undefined) return await runWith(method);
-    const turn = !isHearsay && canChangeUser() && (await takeTurn(plan, signal));
+    const turn = canChangeUser() && (await takeTurn(plan, signal));
     if (!turn) return await runUnconfined();
     const warnings = exposureWarnings(turn.exposed);
     return await runWith({ kind: 'other-user', plan }, warnings).finally(turn.end);

@@ -1,6 +1,7 @@
 /**
  * Finds the compilers, interpreters and libraries of this machine, which a submission may read. It
- * looks only at the grader's own environment, since a submission could name any folder.
+ * looks only at the grader's own environment and at what staff names, since a submission could name
+ * any folder.
  */
 
 import { readdirSync } from 'node:fs';
@@ -39,6 +40,13 @@ const commandFolderPattern = /^(s?bin|shims|condabin)$/;
 /** What belongs to the tools in a folder that also holds other things, such as a home folder. */
 const installationParts = ['lib', 'lib64', 'libexec', 'include', 'pyvenv.cfg'];
 
+const namedByStaff = new Set<string>();
+
+/** Shows these tools to all later submissions, unless they are among staff's secret files. */
+export function showToSubmissions(paths: readonly string[]): void {
+  for (const path of paths) namedByStaff.add(resolve(path));
+}
+
 /** The absolute paths in a list such as PATH. */
 export function pathsIn(list = ''): string[] {
   return list.split(':').flatMap((path) => (isAbsolute(path) ? resolve(path) : []));
@@ -53,7 +61,10 @@ export function installedTools(staff: StaffFiles, configured: readonly string[])
   const hidden = [...staff.secrets, ...staff.surroundings];
   const commandFolders = [...pathsIn(process.env.PATH), dirname(process.execPath)];
   const links = [...new Set(realPaths(commandFolders).flatMap(redirectionsIn))];
-  const folders = new Set([...commandFolders, ...realPaths(links).map((path) => dirname(path))]);
+  const isSecret = (real: string) => staff.secrets.some((secret) => isInside(secret, real));
+  const named = [...namedByStaff].filter((path) => !realPaths([path]).some(isSecret));
+  const commands = [...named, ...realPaths([...links, ...named])];
+  const folders = new Set([...commandFolders, ...commands.map((path) => dirname(path))]);
   const variables = Object.keys(process.env).filter((name) =>
     variablePatterns.some((pattern) => pattern.test(name)),
   );
@@ -65,6 +76,7 @@ export function installedTools(staff: StaffFiles, configured: readonly string[])
     ...homeTools.map((name) => join(homedir(), name)),
     ...variables.flatMap((name) => pathsIn(process.env[name])),
     ...configured,
+    ...named,
   ]);
   // A link to the command `hearsay` leads to the solutions.
   const ownCode = hearsayFolders().flatMap((one) => [

@@ -39,11 +39,15 @@ export function withoutTexts({ id, scenario }: NamedScenario): unknown {
   return { id, scenario: rest };
 }
 
-/** @param content the hash of the submission's files. */
+/**
+ * @param content the hash of the submission's files.
+ * @param formerContent that of earlier versions, if it can differ.
+ */
 export function runHashesOf(
   content: string,
   adapter: Adapter,
   scenarios: readonly NamedScenario[],
+  formerContent?: string,
 ): RunHashes {
   const hashOf = (hashed: readonly unknown[], described: unknown = adapter) =>
     jsonHash({ content, adapter: described, scenarios: hashed, judge: firstJudgeHash });
@@ -54,6 +58,10 @@ export function runHashesOf(
   const released = scenarios.map(asReleased);
   const forms = [scenarios, released, released.map(withoutTexts), ...withFormerTexts(released)];
   const hashes = forms.flatMap((hashed) => adapters.map((described) => hashOf(hashed, described)));
+  if (formerContent !== undefined) {
+    const former = runHashesOf(formerContent, adapter, scenarios);
+    hashes.push(former.runHash, ...former.earlierRunHashes);
+  }
   const earlierRunHashes = [...new Set(hashes)];
   return { runHash, earlierRunHashes };
 }

@@ -40,7 +40,8 @@ export function assistedMethod(
       const program = await findProgram(upload, commonAdapter);
       if (!program.ok) return program;
       const { submission, adapter } = program.value;
-      const hashes = runHashesOf(await contentHash(submission), adapter, scenarios);
+      const former = await upload.formerContent(submission);
+      const hashes = runHashesOf(await contentHash(submission), adapter, scenarios, former);
       return success({ submission, adapter, ...hashes, judgeHash });
     },
     checkStart: ({ submission, adapter }, run) => checkStart({ ...run, submission, adapter }),

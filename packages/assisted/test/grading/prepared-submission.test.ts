@@ -1,10 +1,11 @@
 /** Finds the program, the adapter and the saved results of a submission. */
 
 import { execFileSync } from 'node:child_process';
-import { readdirSync, symlinkSync } from 'node:fs';
+import { readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { courseMethod } from '@hearsay/grader/class/course-method';
 import { rowOf } from '@hearsay/grader/class/marks-table';
-import { prepareSubmission } from '@hearsay/grader/class/prepared-submission';
+import { prepareAgain, prepareSubmission } from '@hearsay/grader/class/prepared-submission';
 import { saveGrading } from '@hearsay/grader/class/saved-grading';
 import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import type { GradingMethod } from '@hearsay/grader/grade/grading-method';
@@ -12,6 +13,7 @@ import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folde
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
+import { courseOf } from '../../../grader/test/course/solution.js';
 import { sampleGrade } from '../../../grader/test/report/sample-reports.js';
 import { parseAdapter } from '../../src/adapters/load-adapter.js';
 import { assistedMethod } from '../../src/grading/assisted-method.js';
@@ -40,17 +42,49 @@ test.each([
   const out = join(folder, 'out');
   const options = { folder, out, method: methodWith([]) };
   const [submission] = findSubmissions(folder, out);
-  const prepareAgain = async () => submission && (await prepareSubmission(submission, options));
-  const first = await prepareAgain();
+  const prepare = async () => submission && (await prepareSubmission(submission, options));
+  const first = await prepare();
   if (!first?.runnable.ok) throw new Error('it cannot be run');
   const { runHash } = first.runnable.value;
   const graded = { tookMs: 1, weightHash: 'x', row: rowOf(sampleGrade()) };
   // A version in between has tried the submission, but not graded it.
   saveGrading(first.reportFolder, { runHash, trouble: null });
   saveGrading(join(out, 'reports', old), { runHash, trouble: null, graded });
-  expect((await prepareAgain())?.saved?.graded?.tookMs).toBe(1);
+  expect((await prepare())?.saved?.graded?.tookMs).toBe(1);
   expect(readdirSync(join(out, 'reports'))).toEqual([submission?.folderName]);
 });
+
+test.each([
+  ['scenarios', () => methodWith([])],
+  ['stages', () => courseMethod(courseOf(2025))],
+])(
+  'a grading by %s stays valid if it had links to the libraries of merged uploads',
+  async (_, methodOf) => {
+    const upload = 'Kim_1_assignsubmission_file';
+    const folder = folderWith({
+      [`${upload}_app/seed.py`]: 'x',
+      [`${upload}_app/peer.py`]: 'x',
+      [`${upload}_app/venv/library.py`]: 'x',
+      [`${upload}_notes.py`]: 'x',
+    });
+    const options = { folder, out: join(folder, 'out'), method: methodOf() };
+    const [submission] = findSubmissions(folder, options.out);
+    if (submission === undefined) throw new Error('the class cannot be read');
+    const earlier = await prepareSubmission(submission, options);
+    if (!earlier.runnable.ok) throw new Error('it cannot be run');
+    const { runHash, submission: copy } = earlier.runnable.value;
+    // This is the copy that version 0.2.0 made and hashed.
+    rmSync(join(copy, 'venv'), { recursive: true });
+    symlinkSync(join(folder, `${upload}_app/venv`), join(copy, 'venv'));
+    await prepareAgain(earlier, options);
+    expect(earlier.runnable.value.runHash).not.toBe(runHash);
+    saveGrading(earlier.reportFolder, { runHash: earlier.runnable.value.runHash, trouble: null });
+    expect((await prepareSubmission(submission, options)).saved).toEqual({
+      runHash,
+      trouble: null,
+    });
+  },
+);
 
 test('links that lead to themselves do not keep a submission from being read', async () => {
   const folder = folderWith({ 'Kim/seed.py': 'x', 'Kim/peer.py': 'x' });
@@ -70,8 +104,8 @@ test('a grading stays valid when the texts of its scenarios are reworded', async
   const out = join(folder, 'out');
   const options = { folder, out, method: methodWith(scenarios) };
   const [submission] = findSubmissions(folder, out);
-  const prepareAgain = async () => submission && (await prepareSubmission(submission, options));
-  const first = await prepareAgain();
+  const prepare = async () => submission && (await prepareSubmission(submission, options));
+  const first = await prepare();
   if (!first?.runnable.ok) throw new Error('it cannot be run');
   const { earlierRunHashes } = first.runnable.value;
   // Today's scenarios, and the released ones with today's texts, the former texts and no texts.
@@ -79,10 +113,10 @@ test('a grading stays valid when the texts of its scenarios are reworded', async
   expect(new Set(earlierRunHashes).size).toBe(4 * 2);
   for (const runHash of earlierRunHashes) {
     saveGrading(first.reportFolder, { runHash, trouble: null });
-    expect((await prepareAgain())?.saved).toMatchObject({ trouble: null });
+    expect((await prepare())?.saved).toMatchObject({ trouble: null });
   }
   saveGrading(first.reportFolder, { runHash: 'another run', trouble: null });
-  expect((await prepareAgain())?.saved).toBeUndefined();
+  expect((await prepare())?.saved).toBeUndefined();
 });
 
 test.each(['graph', 'files'])(

@@ -21,13 +21,15 @@ export function courseMethod(course: Course): GradingMethod {
     judgeName: 'the stages',
     reportCount: course.stages.length,
     confirmsFailures: false,
-    async prepare({ folder, reportFolder }) {
+    async prepare({ folder, reportFolder, formerContent }) {
       const submission = await findCourseFolder(folder);
       const program = loadProgramFile(submission);
       if (!program.ok) return unreadable(program.error.map(formatProblem).join('\n'));
       const content = await contentHash(submission);
-      migrateStageResults(reportFolder, content, course);
-      return success({ submission, ...courseHashes(content, course), earlierRunHashes: [] });
+      const former = (await formerContent(submission)) ?? content;
+      migrateStageResults(reportFolder, former, course);
+      const earlierRunHashes = [courseHashes(former, course).runHash];
+      return success({ submission, ...courseHashes(content, course), earlierRunHashes });
     },
     estimate: () => ({ firstMs: courseMs, confirmationMs: 0 }),
     run({ submission }, { folder, rng, signal, callbacks: { onFinish } }) {

@@ -14,6 +14,7 @@ import {
   unreadable,
 } from '../grade/grading-method.js';
 import { removeFolder } from '../program/submission/submission-files.js';
+import { formerContentHash } from './compat/linked-libraries.js';
 import { ownFingerprints } from './own-code.js';
 import { loadSavedGrading, type SavedGrading } from './saved-grading.js';
 import type { StudentSubmission } from './uploads/find-submissions.js';
@@ -114,6 +115,7 @@ async function makeRunnable(
       folder: unpacked.value,
       names: [submitted.student, ...files],
       classFolder: folder,
+      formerContent: (program) => formerContentHash(submitted.uploads, unpacked.value, program),
       reportFolder: reportFolderOf(submitted, out),
     });
   } catch (error) {

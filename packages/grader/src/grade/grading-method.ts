@@ -42,6 +42,8 @@ export interface UnpackedUpload {
   readonly classFolder: string;
   /** It may have the results of an earlier version. */
   readonly reportFolder: string;
+  /** The hash that earlier versions gave the files of this program, if it can differ. */
+  formerContent(program: string): Promise<string | undefined>;
 }
 
 export type RunnableSubmission<Program extends GradedProgram = GradedProgram> = Program &

@@ -78,7 +78,7 @@ async function copyUnlessDifferent(from: string, to: string): Promise<void> {
 }
 
 /** The students' names for the files, unless two would be equal. */
-function originalNames(uploads: readonly Upload[]): string[] {
+export function originalNames(uploads: readonly Upload[]): string[] {
   const names = uploads.map(({ file }) => file);
   const first = uploads.map(({ file, canvasNumber }) =>
     canvasNumber > 0 ? originalName(file) : file,

@@ -51,8 +51,13 @@ const generatedNames = new Set(['__pycache__']);
 /**
  * SHA-256 of all names and contents below a folder, in hexadecimal. Throws if the folder is too
  * large: hashing terabytes would take hours.
+ *
+ * @param asLink returns a target for each folder that is to count as a link.
  */
-export async function contentHash(folder: string): Promise<string> {
+export async function contentHash(
+  folder: string,
+  asLink?: (folder: string) => string | undefined,
+): Promise<string> {
   const hash = createHash('sha256');
   let [bytes, ownBytes] = [0, 0];
   const add = async (below: string): Promise<void> => {
@@ -61,7 +66,9 @@ export async function contentHash(folder: string): Promise<string> {
       if (isSystemName(entry.name) || generatedNames.has(entry.name)) continue;
       const path = withSlashes(join(below, entry.name));
       hash.update(`${JSON.stringify(path)}\n`);
-      if (entry.isDirectory()) await add(path);
+      const link = entry.isDirectory() ? asLink?.(join(folder, path)) : undefined;
+      if (link !== undefined) hash.update(link);
+      else if (entry.isDirectory()) await add(path);
       else if (entry.isSymbolicLink()) hash.update(await readlink(join(folder, path)));
       else if (entry.isFile()) {
         const { size } = await stat(join(folder, path));

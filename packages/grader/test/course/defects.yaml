@@ -5,6 +5,12 @@
 #
 # The stage must fail and cite the rule, if one is given. A defect may have a list of changes.
 demands:
+  "so `build` must make it":
+    seed-listens, runs a binary that no build makes: [program.yaml, "python3 seed.py", "./seed"]
+
+  "Hand them in, or let `build` install them":
+    seed-listens A1, lacks a library: [seed.py, "peers: list", "import left_at_home\npeers: list"]
+
   "Both programs get `--port 6001 --config FILE`":
     seed-listens A1, listens at another port: [seed.py, "options.port", "0"]
 
@@ -624,6 +630,7 @@ demands:
 others:
   - "`program.yaml` has the commands"
   - "`build` is optional"
+  - "virtual environment or jars stay"
   - "The seed may keep a reported peer"
   - "If lists differ, use any"
   - "You need not replace a lost seed"

@@ -151,6 +151,10 @@ test('the lab plays a scenario, and names one that this system cannot play as sk
 
 test("a course's starter passes stage 1, and shows what stage 2 is missing", async () => {
   await outputOf(hearsay('course init mine --language javascript'));
+  // Wine cannot link to a folder, so the grader must copy this library.
+  mkdirSync('mine/node_modules/tiny', { recursive: true });
+  writeFileSync('mine/node_modules/tiny/index.js', '');
+  writeFileSync('mine/seed.mjs', "import 'tiny';\n", { flag: 'a' });
   const tester = hearsay('course test mine');
   assert.deepEqual(await tester.closed, [1, null], tester.printed);
   assert.match(tester.printed, /^✓ 1 .*\n✗ 2 (.*\n)+.*← missing/);

@@ -9,7 +9,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import { system } from '@hearsay/runtime/system/system';
 import { limitsSchema } from '../program/sandbox/limits.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
-import { copyProblem, linkFolder } from '../program/submission/file-list.js';
+import { copyProblem, tryToLink } from '../program/submission/file-list.js';
 import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
 import {
   compiledCodeWarnings,
@@ -152,7 +152,8 @@ export class BuiltPrograms {
     for (let at = this.options.submission; at !== dirname(at); at = dirname(at)) {
       const modules = join(dirname(at), 'node_modules');
       if (!existsSync(modules)) continue;
-      linkFolder(modules, join(parent, 'node_modules'));
+      // Most programs need none of these modules, so they are not worth a copy.
+      tryToLink(modules, join(parent, 'node_modules'));
       return;
     }
   }

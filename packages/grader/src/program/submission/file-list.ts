@@ -15,7 +15,7 @@ import {
   utimesSync,
 } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
-import { dirname, join, posix, relative, resolve } from 'node:path';
+import { basename, dirname, join, posix, relative, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SetupError } from '../setup-error.js';
 import { mebibyte, SizeLimit } from './size-limit.js';
@@ -28,6 +28,7 @@ export interface Entry {
 }
 
 const turnMs = 5;
+const linklessErrorCodes = new Set(['ENOTSUP', 'EPERM', 'EINVAL', 'EISDIR', 'UNKNOWN']);
 
 /**
  * Yields the items, and lets running stages go on in between. For many small files, synchronous
@@ -96,9 +97,23 @@ export async function copyFiles(from: string, to: string, entries: readonly Entr
   }
 }
 
-export function linkFolder(folder: string, link: string): void {
-  // On Windows, only this kind of link needs no administrator.
-  symlinkSync(folder, link, 'junction');
+/** Returns false if there can be no such link, as to a network drive of Windows. */
+export function tryToLink(folder: string, link: string): boolean {
+  try {
+    // On Windows, only this kind of link needs no administrator.
+    symlinkSync(folder, link, 'junction');
+    return true;
+  } catch (error) {
+    if (linklessErrorCodes.has((error as NodeJS.ErrnoException).code ?? '')) return false;
+    throw error;
+  }
+}
+
+/** Copies the folder if it cannot be linked. Both paths must end with the same name. */
+export async function linkFolder(folder: string, link: string): Promise<void> {
+  if (tryToLink(folder, link)) return;
+  const [parent, name] = [dirname(folder), basename(folder)];
+  await copyFiles(parent, dirname(link), await listFiles(parent, () => true, [name]));
 }
 
 /** These errors are the fault of the machine, not of the submission. */

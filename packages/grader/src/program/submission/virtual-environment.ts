@@ -37,7 +37,7 @@ export async function addEnvironment(original: string, copy: string, mayLink: bo
   if (from === undefined || to === undefined) return;
   if (mayLink) {
     rmdirSync(to);
-    linkFolder(from, to);
+    await linkFolder(from, to);
   } else {
     const entries = await listFiles(dirname(from), () => true, [basename(from)]);
     await copyFiles(dirname(from), dirname(to), entries);

@@ -67,5 +67,5 @@ export function buildsAtStart(command: string, { from, copied }: CopyPlan): bool
 
 export async function makeCopy({ from, copied, linked }: CopyPlan, to: string): Promise<void> {
   await copyFiles(from, to, copied);
-  for (const path of linked) linkFolder(join(from, path), join(to, path));
+  for (const path of linked) await linkFolder(join(from, path), join(to, path));
 }

@@ -3,10 +3,11 @@
  * they wait in order, as in a kernel; a slow process needs time for each; after its death they are
  * dropped.
  */
+import { Fifo } from '@hearsay/common/fifo';
 import type { VirtualClock } from './virtual-clock.js';
 
 export class ProcessInbox {
-  private readonly waiting: (() => void)[] = [];
+  private waiting = new Fifo<() => void>();
   private state: 'running' | 'suspended' | 'dead' = 'running';
   /** Milliseconds that the process needs per delivery. */
   private paceMs = 0;
@@ -64,7 +65,7 @@ export class ProcessInbox {
   /** Drops all waiting deliveries, and those to come. */
   kill(): void {
     this.state = 'dead';
-    this.waiting.length = 0;
+    this.waiting = new Fifo();
   }
 
   private get isBusy(): boolean {
@@ -87,7 +88,7 @@ export class ProcessInbox {
   private drain(): void {
     this.isDrainScheduled = false;
     while (this.state === 'running' && !this.isBusy) {
-      const delivery = this.waiting[0];
+      const delivery = this.waiting.at(0);
       if (delivery === undefined) break;
       this.deliver(delivery);
       this.waiting.shift();

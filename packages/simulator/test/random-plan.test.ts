@@ -120,3 +120,8 @@ test('shrinking without any runs returns the original plan', async () => {
   const [plan = parsePlan({})] = plans;
   expect(await shrinkPlan(plan, 0, async () => true)).toBe(plan);
 });
+
+test('a plan with queries has room for a long answer and a receipt on each connection', () => {
+  // This random seed draws a queue of 2,105 bytes, which one answer fills.
+  expect(randomPlan(17_062_820).limits.linkQueueBytesMax).toBeGreaterThan(4_000);
+});

@@ -88,13 +88,15 @@ export function randomPlan(rng: number): Plan {
   const plan = randomNetworkPlan(rng);
   if (rng % 5 > 1 || plan.peer.diffusionMs !== undefined) return plan;
   const { oneOf, between } = drawsFrom(rng ^ 0xa6e7);
-  // The requests for blocks must fit into the queue of a connection, as with the default limits.
-  const blockBytesMax = limitsOf(plan).linkQueueBytesMax / 32;
+  // As with the default limits, the queue of a connection must hold a long answer with a receipt,
+  // and the requests for blocks.
+  const linkQueueBytesMax = Math.max(limitsOf(plan).linkQueueBytesMax, 4_096);
+  const blockBytesMax = linkQueueBytesMax / 32;
   const contentBlockBytes = Math.floor(Math.min(oneOf(1_024, 32_768), blockBytesMax));
   return parsePlan({
     ...plan,
     peer: { ...plan.peer, startsEarly: plan.seeds > 0 },
-    limits: { ...plan.limits, contentBlockBytes },
+    limits: { ...plan.limits, linkQueueBytesMax, contentBlockBytes },
     agent: {
       topics: between(1, 3),
       callIntervalMs: [10, oneOf(1_000, 5_000)],

@@ -5,6 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { confined } from '@hearsay/grader/program/confinement/confined';
+import { wouldReveal } from '@hearsay/grader/program/confinement/installed-tools';
 import { isolated } from '@hearsay/grader/program/sandbox/namespace';
 import { codeFolder } from '@hearsay/grader/program/submission/program-folder';
 import { readProject } from '@hearsay/grader/program/submission/project-text';
@@ -13,6 +14,7 @@ import { system } from '@hearsay/runtime/system/system';
 import { adapterSchema } from '../adapters/adapter.js';
 import { parseAdapter } from '../adapters/load-adapter.js';
 import { runSuite } from '../run/suite-run.js';
+import { outsidePathsOf } from '../submission/adapter-files.js';
 import { oldRuntimeWarning } from '../submission/runtime-needs.js';
 import { type Draft, draftAdapter } from './draft.js';
 import { findStart, type StartKeys, withOwnIps } from './find-start.js';
@@ -53,6 +55,10 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
     onStep('watching three seeds and five peers');
     const adapter = adapterSchema.safeParse(keys);
     if (!adapter.success) return failure(adapter.error.message);
+    // A draft counts as staff's adapter, but its commands come from the student's files.
+    const outside = outsidePathsOf(adapter.data).find(wouldReveal);
+    if (outside !== undefined)
+      return failure(`its commands name ${outside} outside its folder: write its adapter by hand`);
     const own = { submission, death, adapter: adapter.data, folder: join(folder, name) };
     const seen = await confined(run, (supervisor) =>
       isolated('watchProgram', watchProgram, { ...options, ...own, supervisor }),

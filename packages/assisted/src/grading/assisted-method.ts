@@ -11,6 +11,7 @@ import {
   unreadable,
 } from '@hearsay/grader/grade/grading-method';
 import { scoredExpectations } from '@hearsay/grader/grade/rubric';
+import { showToSubmissions } from '@hearsay/grader/program/confinement/installed-tools';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import { contentHash } from '@hearsay/grader/program/submission/submission-files';
 import { scenarioLines } from '@hearsay/grader/report/scenario-lines';
@@ -20,7 +21,7 @@ import { runHashesOf } from '../compat/run-hashes.js';
 import { ScenarioReplay } from '../guides/page-replay.js';
 import { judgeHash } from '../judge/judge-hash.js';
 import { runSuite } from '../run/suite-run.js';
-import { adapterMisfit, findProgramFolder } from '../submission/adapter-files.js';
+import { adapterMisfit, findProgramFolder, outsidePathsOf } from '../submission/adapter-files.js';
 import { estimateConfirmationMs, estimateDurationMs } from './duration-estimates.js';
 import type { ScenarioRubric } from './rubric-file.js';
 import { checkStart } from './start-check.js';
@@ -87,6 +88,7 @@ async function findProgram(
   const loaded = loadAdapter(file);
   if (!loaded.ok) return unreadable(loaded.error.map(formatProblem).join('\n'));
   const adapter = loaded.value;
+  if (staffAdapter !== undefined) showToSubmissions(outsidePathsOf(adapter));
   const root = ownAdapter === undefined ? upload.folder : dirname(ownAdapter);
   return success({ submission: await findProgramFolder(root, adapter), adapter });
 }

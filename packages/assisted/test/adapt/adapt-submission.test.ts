@@ -1,7 +1,7 @@
 /** The runs from which an adapter is drafted. No program runs here. */
 import { success } from '@hearsay/common/result';
 import { expect, test, vi } from 'vitest';
-import { scratchFolder } from '../../../../test/kit/folders.js';
+import { folderWith, scratchFolder } from '../../../../test/kit/folders.js';
 import { type AdaptOptions, adaptSubmission } from '../../src/adapt/adapt-submission.js';
 import type { Death } from '../../src/adapt/watch.js';
 import { type Notation, notations, talkIn } from './notations.js';
@@ -34,4 +34,17 @@ test.each<[Death, Death[]]>([
   const draft = await adaptSubmission(options as unknown as AdaptOptions);
   expect(draft.ok && draft.value.yaml).toContain('dead-node: "Dead Node:127.0.0.1:20139');
   expect(deaths).toEqual(expected);
+});
+
+test("a draft never names a folder of staff that the student's instructions mention", async () => {
+  const seed = { run: `./seed {port} --data=${folder}` };
+  isolated.mockImplementation(async (task: string) =>
+    success(task === 'findStart' ? { ...start, seed } : talk),
+  );
+  const { signal } = new AbortController();
+  const options = { name: 'mine', submission: folderWith(), folder, signal, onStep: () => {} };
+  expect(await adaptSubmission(options)).toEqual({
+    ok: false,
+    error: expect.stringContaining(folder),
+  });
 });

@@ -33,7 +33,7 @@ export function ownFingerprints(folder: string): number[] {
   const own = new Set<number>();
   for (const path of filesBelow(folder, isForeignFolder).filter(isSourceFile).slice(0, filesMax)) {
     if (own.size > fingerprintsMax) break;
-    const text = attempt(() => textOf(join(folder, path))) ?? '';
+    const text = attempt(() => textOf(folder, path)) ?? '';
     if (!isAboutAssignment(path, text)) continue;
     for (const print of fingerprintsOf(path, text)) if (!starterPrints.has(print)) own.add(print);
   }

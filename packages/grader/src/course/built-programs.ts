@@ -41,8 +41,8 @@ type Command = readonly string[];
 
 export interface BuiltProgram {
   readonly folder: string;
-  /** The folder of the build, to which the copy may link. */
-  readonly build: string;
+  /** The copy may link to these folders, and must not change them. */
+  readonly builds: readonly string[];
   readonly command: Command;
   readonly source: Source;
 }
@@ -75,25 +75,22 @@ export class BuiltPrograms {
 
   /** A new copy of the built program, so that no stage sees the files of another. */
   async copy(role: NodeRole, name: string): Promise<BuiltProgram> {
-    const { build, run } = this.file[role] ?? {};
+    const { run } = this.file[role] ?? {};
     if (run === undefined)
       throw new StartFailure(`${programFileName} has no \`${role}\``, 'Add its commands.');
-    const split = separateBuild(run);
-    const commands = [build, split?.build].filter((one) => one !== undefined);
     const folder = join(this.workFolder, `${name}-${role}`);
     try {
       const { seed, peer } = this.file;
       const runWords = [...seed.run, ...(peer?.run ?? [])].flatMap((word) => word.split(' '));
       this.source ??= readSource(this.options.submission, this.workFolder, runWords);
       const source = await this.source;
-      const key = JSON.stringify(commands);
-      const building = this.builds.get(key) ?? this.build(source, commands, role);
-      this.builds.set(key, building);
-      const plan = await building;
-      const command = await this.resolve(split?.runIn(plan.from) ?? run, plan.from, source);
+      const exposed = await this.finishExposedBuilds(source);
+      const plan = await this.buildOnce(source, role);
+      const words = separateBuild(run)?.runIn(plan.from) ?? run;
+      const command = await this.resolve(words, plan.from, source);
       const isWhole = buildsAtStart(command.join(' '), plan);
       await makeCopy(isWhole ? plan : withLargeFoldersLinked(plan), folder);
-      return { folder, build: plan.from, command, source };
+      return { folder, builds: [plan.from, ...exposed], command, source };
     } catch (error) {
       throw new Error(`the folder cannot be copied: ${copyProblem(error as Error)}`);
     }
@@ -103,6 +100,30 @@ export class BuiltPrograms {
   async close(): Promise<void> {
     await Promise.allSettled(this.builds.values());
     this.kept?.close();
+  }
+
+  /**
+   * Programs that run as the same other user can write to each other's builds, and so could leave
+   * links there for the grader to follow. All builds then end, one by one, before a node starts.
+   */
+  private async finishExposedBuilds(source: Source): Promise<string[]> {
+    if (this.options.supervisor.confinement?.method.kind !== 'other-user') return [];
+    const folders: string[] = [];
+    for (const role of ['seed', 'peer'] as const) {
+      // The stages of a role report why its build has failed.
+      const plan = await this.buildOnce(source, role).catch(() => undefined);
+      if (plan !== undefined) folders.push(plan.from);
+    }
+    return folders;
+  }
+
+  private buildOnce(source: Source, role: NodeRole): Promise<CopyPlan> {
+    const { build, run } = this.file[role] ?? {};
+    const commands = [build, run && separateBuild(run)?.build].filter((one) => one !== undefined);
+    const key = JSON.stringify(commands);
+    const building = this.builds.get(key) ?? this.build(source, commands, role);
+    this.builds.set(key, building);
+    return building;
   }
 
   private async build(source: Source, commands: Command[], role: NodeRole): Promise<CopyPlan> {

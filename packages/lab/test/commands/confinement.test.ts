@@ -82,6 +82,35 @@ describe.runIf(canImitate)('with and without namespaces', () => {
     expect((await runToEnd([...run, '--adapter', 'ours.yaml'], { cwd })).exit).toBe(0);
   });
 
+  test("in a class, staff's adapter for one student can name a script outside", async () => {
+    const tools = folderWith({
+      'node.js': "require('net').createServer().listen(+process.argv[2], '127.0.0.1');",
+    });
+    const program = `{ run: "node ${tools}/node.js {port}" }`;
+    const cwd = folderWith({
+      'class/Kim/seed.js': '',
+      'class/Kim.yaml': `name: A\nseed: ${program}\npeer: ${program}\n`,
+      'one.yaml': `{ title: A seed runs, network: { seeds: 1, peers: 0 },
+        steps: [{ start: seeds }, { expect: keeps-running, rule: A2 }] }`,
+      'rubric.yaml': `{ title: One item, scenarios: .,
+        items: [{ item: It runs, points: 1, shown-by: [one/keeps-running] }] }`,
+    });
+    const words = ['grade-all', 'class', '--rubric', 'rubric.yaml', '--out', 'out'];
+    expect((await runWell([...commands.lab, ...words], { cwd })).stdout).toContain('1 of 1  Kim');
+  });
+
+  test("as another user, a seed cannot change the peer's build", async () => {
+    const cwd = folderWith({
+      'course.yaml': 'edition: 2025\n',
+      'Kim/program.yaml': 'seed: { run: sh look.sh }\npeer: { build: touch built, run: "true" }\n',
+      'Kim/look.sh': 'exec 2>/dev/null; ls ../peer/built; touch ../peer/link && echo changed',
+    });
+    useHome(cwd);
+    await runToEnd([...container, ...forbidden, ...commands.lab, 'grade', 'Kim'], { cwd });
+    const seen = await runWell('cat runs/latest/seed-listens/*.output.txt', { cwd });
+    expect(seen.stdout).toBe('../peer/built\n');
+  });
+
   test("staff's files get their modes back even if the grader is killed", async () => {
     const cwd = folderWith({
       'course.yaml': 'edition: 2025\n',

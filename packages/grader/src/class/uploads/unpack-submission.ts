@@ -39,12 +39,17 @@ export async function unpackSubmission(
   }
 }
 
+/** A classmate's program may be running as another user while a submission is unpacked. */
+async function makeClosedFolder(folder: string): Promise<void> {
+  await mkdir(folder, { recursive: true, mode: 0o770 });
+}
+
 /** Collects files that were submitted separately in one folder. */
 async function mergeUploads(
   uploads: readonly Upload[],
   folder: string,
 ): Promise<Result<string, string>> {
-  await mkdir(folder, { recursive: true });
+  await makeClosedFolder(folder);
   const names = originalNames(uploads);
   for (const [index, { path, kind }] of uploads.entries()) {
     const target = join(folder, names[index] as string);
@@ -95,6 +100,7 @@ async function unwrapNested(
   let archive = kind === 'archive' ? path : undefined;
   for (let count = 1; count <= nestingMax; count += 1) {
     if (archive !== undefined) {
+      await makeClosedFolder(unpackTo);
       at = join(unpackTo, String(count));
       const unpacked = await extractArchive(archive, at);
       if (!unpacked.ok) return unpacked;

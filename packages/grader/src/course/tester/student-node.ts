@@ -54,7 +54,7 @@ export class StudentNode {
   /** @param logsFolder receives its output, and a copy of its log file. */
   constructor(
     { name, role, port, seeds, flags }: NodeStart,
-    { folder, build, command, source }: BuiltProgram,
+    { folder, builds, command, source }: BuiltProgram,
     private readonly logsFolder: string,
     supervisor: ProcessSupervisor,
     onEvent: (event: LabEvent) => void,
@@ -77,7 +77,7 @@ export class StudentNode {
     const options = {
       command: [...command, '--port', String(port), '--config', config, ...flags],
       folder,
-      readable: [build],
+      readable: builds,
       environment: programEnvironment(),
       answers: [],
       limits: courseLimits,

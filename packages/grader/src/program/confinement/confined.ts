@@ -8,7 +8,12 @@ import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { system } from '@hearsay/runtime/system/system';
-import { appArmorRemedy, namespaceChoices, probeTimeoutMs } from '../sandbox/namespace.js';
+import {
+  appArmorRemedy,
+  hidesProcesses,
+  namespaceChoices,
+  probeTimeoutMs,
+} from '../sandbox/namespace.js';
 import { ProcessSupervisor } from '../sandbox/process-supervisor.js';
 import { removeFolder } from '../submission/submission-files.js';
 import { Launcher, type Method } from './launcher.js';
@@ -39,9 +44,12 @@ export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Prom
   const plan = createPlan(run);
   try {
     const method = namespaceChoices()
-      .map((flags): Method => ({ kind: 'namespace', plan, flags }))
+      .map((flags) => ({ kind: 'namespace', plan, flags }) as const)
       .find((one) => works(one, plan));
-    if (method !== undefined) return await runWith(method);
+    if (method !== undefined) {
+      const isSeparate = method.flags.user.length > 0 || hidesProcesses();
+      return await (isSeparate ? runWith(method) : afterOthers(() => runWith(method)));
+    }
     const turn = canChangeUser() && (await takeTurn(plan, signal));
     if (!turn) return await runUnconfined();
     const warnings = exposureWarnings(turn.exposed);
@@ -49,6 +57,15 @@ export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Prom
   } finally {
     await removeFolder(plan.scratch);
   }
+}
+
+let lastRun: Promise<unknown> = Promise.resolve();
+
+/** With neither a user nor a PID namespace, running submissions would reach each other in /proc. */
+function afterOthers<Value>(run: () => Promise<Value>): Promise<Value> {
+  const result = lastRun.then(run, run);
+  lastRun = result;
+  return result;
 }
 
 function works(method: Method, { temporary }: Plan): boolean {

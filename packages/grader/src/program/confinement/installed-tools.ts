@@ -10,7 +10,7 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { startOf } from '../submission/build-products.js';
 import { isInside } from '../submission/submission-files.js';
-import { hearsayFolders, realPaths, type StaffFiles } from './staff-files.js';
+import { hearsayFolders, realPaths, type StaffFiles, temporaryFolders } from './staff-files.js';
 
 const systemPaths = [
   ...['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/etc', '/opt'],
@@ -47,6 +47,13 @@ export function showToSubmissions(paths: readonly string[]): void {
   for (const path of paths) namedByStaff.add(resolve(path));
 }
 
+/** Whether a submission could read more than the system's folders if staff named this path. */
+export function wouldReveal(path: string): boolean {
+  const [real] = realPaths([resolve(path)]);
+  if (real === undefined || realPaths(['/', ...temporaryFolders]).includes(real)) return false;
+  return !realPaths([...systemPaths, '/dev/null']).some((one) => isInside(one, real));
+}
+
 /** The absolute paths in a list such as PATH. */
 export function pathsIn(list = ''): string[] {
   return list.split(':').flatMap((path) => (isAbsolute(path) ? resolve(path) : []));
@@ -62,7 +69,7 @@ export function installedTools(staff: StaffFiles, configured: readonly string[])
   const commandFolders = [...pathsIn(process.env.PATH), dirname(process.execPath)];
   const links = [...new Set(realPaths(commandFolders).flatMap(redirectionsIn))];
   const isSecret = (real: string) => staff.secrets.some((secret) => isInside(secret, real));
-  const named = [...namedByStaff].filter((path) => !realPaths([path]).some(isSecret));
+  const named = [...namedByStaff].filter((path) => realPaths([path]).some((one) => !isSecret(one)));
   const commands = [...named, ...realPaths([...links, ...named])];
   const folders = new Set([...commandFolders, ...commands.map((path) => dirname(path))]);
   const variables = Object.keys(process.env).filter((name) =>

@@ -59,6 +59,11 @@ function workingFlags(): string[] | undefined {
   return knownFlags.get(PATH);
 }
 
+/** Whether `isolated` keeps the programs of a task from seeing other processes. */
+export function hidesProcesses(): boolean {
+  return workingFlags()?.includes('--pid') ?? false;
+}
+
 /** The remedy if AppArmor keeps users from using namespaces, as on Ubuntu 24.04. */
 export function appArmorRemedy(): string | undefined {
   if (!isRestrictedByAppArmor()) return undefined;

@@ -44,7 +44,7 @@ function createPipes(): PipeEnds[] {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-pipe-'));
   const paths = Array.from({ length: poolSize }, (_, index) => join(folder, String(index)));
   try {
-    // A program of another user may open /dev/stdout. Nobody else can enter the folder.
+    // A program of another user may open /dev/stdout. Only the grader can enter the folder.
     execFileSync('mkfifo', ['-m', '622', ...paths]);
     return paths.map((path) => {
       // Without O_NONBLOCK, opening one end waits for the other.

@@ -1,9 +1,9 @@
 /** Reads the text files of a submission. */
 
-import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { decodeText } from '@hearsay/runtime/files/text-file';
+import { readInside } from '../sandbox/inside-folder.js';
 import { filesBelow } from './program-folder.js';
 
 /** The text files of a submission by their paths, with slashes. */
@@ -14,12 +14,13 @@ const bytesMax = 262_144;
 
 export function readProject(folder: string): ProjectFiles {
   const paths = filesBelow(folder).slice(0, filesMax);
-  return new Map(paths.map((path) => [path, attempt(() => textOf(join(folder, path))) ?? '']));
+  return new Map(paths.map((path) => [path, attempt(() => textOf(folder, path)) ?? '']));
 }
 
 /** The text of a file; empty if it is too large or is no text. */
-export function textOf(path: string): string {
-  const text = statSync(path).size <= bytesMax ? decodeText(readFileSync(path)).text : '';
+export function textOf(folder: string, path: string): string {
+  const bytes = readInside(folder, join(folder, path), bytesMax + 1);
+  const text = bytes.length <= bytesMax ? decodeText(bytes).text : '';
   return text.includes('\0') ? '' : text;
 }
 

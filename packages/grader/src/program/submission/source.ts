@@ -5,6 +5,7 @@
 import { existsSync, lstatSync, utimesSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
+import { formatNames } from '../../history/excerpts.js';
 import {
   isCompiledLibrary,
   isProductFile,
@@ -114,7 +115,7 @@ export function compiledCodeWarnings({ entries }: Source, folder: string): strin
     .filter((path) => isCompiledLibrary(path) && !/(gradle|maven)-wrapper\.jar$/.test(path))
     .filter((path) => !wasChanged(join(folder, path)));
   if (kept.length === 0) return [];
-  return [`${unbuiltPrefix}, which is fine only for libraries: ${someOf(kept)}`];
+  return [`${unbuiltPrefix}, which is fine only for libraries: ${formatNames(kept)}`];
 }
 
 const notFoundPattern = /not found|no such file|(not|n't) (find|open)|unable to access|no rule to/i;
@@ -126,11 +127,5 @@ export function missedProducts({ products }: Source, printed: readonly string[])
   const words = new Set([...complaints.split(/[^\w.-]+/), ...classes]);
   const missed = products.filter((path) => words.has(basename(path, '.class')));
   if (missed.length === 0) return [];
-  return [`only source counts, so \`build\` must make ${someOf(missed)} anew`];
-}
-
-function someOf(paths: readonly string[]): string {
-  const namedMax = 5;
-  const more = paths.length > namedMax ? ` and ${paths.length - namedMax} more` : '';
-  return paths.slice(0, namedMax).join(', ') + more;
+  return [`only source counts, so \`build\` must make ${formatNames(missed)} anew`];
 }

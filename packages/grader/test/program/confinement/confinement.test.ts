@@ -16,8 +16,11 @@ import { basename, join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { folderWith, root } from '../../../../../test/kit/folders.js';
 import { useHome } from '../../../../../test/kit/home.js';
+import type { Upload } from '../../../src/class/uploads/find-submissions.js';
+import { unpackSubmission } from '../../../src/class/uploads/unpack-submission.js';
 import { courseLimits } from '../../../src/course/built-programs.js';
 import { confined } from '../../../src/program/confinement/confined.js';
+import { otherUserFlags } from '../../../src/program/confinement/other-user.js';
 import { hideFromSubmissions } from '../../../src/program/confinement/staff-files.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import { SandboxedProgram } from '../../../src/program/sandbox/sandboxed-program.js';
@@ -201,3 +204,37 @@ test.runIf(isRoot)(
     expect(warnings).toEqual([expect.stringContaining('could read /tmp:')]);
   },
 );
+
+test.runIf(isRoot)('another user cannot read a classmate who is unpacked meanwhile', async () => {
+  const home = folderWith({ 'seed.py': 'SECRET\n' });
+  chmodSync(home, 0o755);
+  execFileSync('tar', ['-cf', 'Lee.tar', 'seed.py'], { cwd: home });
+  const uploads = { archive: 'Lee.tar', file: 'seed.py' };
+  for (const kind of ['archive', 'file'] as const) {
+    const upload = { kind, file: uploads[kind], path: join(home, uploads[kind]) } as Upload;
+    expect((await unpackSubmission([upload], join(home, kind))).ok).toBe(true);
+  }
+  const search = spawnSync('setpriv', [...otherUserFlags, 'find', '-name', 'seed.py'], {
+    cwd: home,
+  });
+  expect(String(search.stdout)).toBe('./seed.py\n');
+});
+
+test.runIf(isRoot && hasNamespaces)('without a PID namespace, submissions take turns', async () => {
+  const home = staffHome();
+  // The nodes get their PID namespace together with their network, which needs this command.
+  writeFileSync(join(home, '.local/bin/ip'), '#!/bin/sh\nexit 1', { mode: 0o755 });
+  vi.stubEnv('PATH', `${home}/.local/bin:${process.env.PATH}`);
+  const steps: string[] = [];
+  const grade = () =>
+    confined(
+      { submission: folderWith(), results: [], signal: new AbortController().signal },
+      async () => {
+        steps.push('begins');
+        await new Promise(setImmediate);
+        steps.push('ends');
+      },
+    );
+  await Promise.all([grade(), grade()]);
+  expect(steps).toEqual(['begins', 'ends', 'begins', 'ends']);
+});

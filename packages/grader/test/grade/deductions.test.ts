@@ -5,6 +5,7 @@ import { folderWith } from '../../../../test/kit/folders.js';
 import { loadCorrections } from '../../src/grade/corrections.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { gradeView } from '../../src/report/grade-view.js';
+import { classroom50Results } from '../../src/report/platform-results.js';
 import { sampleRubric } from '../class/sample-results.js';
 
 function load(text: string) {
@@ -29,6 +30,18 @@ test('deductions count as lost points, and stop at a total of 0', () => {
     lost: 5,
     deductionItems: [{ lost: 1.5 }, { lost: 2.5, staffNote: expect.stringContaining('at 0') }],
   });
+});
+
+test('in Classroom 50, a deduction lowers the total, and no score is negative', () => {
+  const names = ['CLASSROOM', 'ASSIGNMENT', 'SUBMISSION_TAG', 'COMMIT_URL', 'RELEASE_URL', 'OWNER'];
+  const environment = Object.fromEntries(names.map((name) => [name, 'x']));
+  const view = viewOf(
+    'lists: { points: 4, because: Seen. }',
+    'late: { deduct: 1, because: Late. }',
+  );
+  const results = classroom50Results(view, environment);
+  expect(results).toMatchObject({ score: 3, 'max-score': 8 });
+  expect(results?.tests.at(-1)).toMatchObject({ score: 0, 'max-score': 0, passed: false });
 });
 
 test('a deduction alone makes no grade', () => {

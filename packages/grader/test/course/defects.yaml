@@ -356,6 +356,8 @@ demands:
   "has the weight 1/j^α":
     random-choice A6, counts the positions from the end:
       [peer.py, 'answer.split(",")', 'answer.split(",")[::-1]']
+    random-choice A6, counts the positions in a sorted list:
+      [peer.py, 'answer.split(",")', 'sorted(answer.split(","))']
 
   "Choose α between 0.5 and 3":
     random-choice A6, uses the exponent 0.1: [peer.py, "1 / position", "position ** -0.1"]

@@ -23,7 +23,7 @@ const [strongestAlpha, excessiveAlpha] = [3, 5];
 const startsMax = 80;
 
 export default async function (t: Tester): Promise<void> {
-  const peers = await t.peers(listLength);
+  const peers = fromMiddlePort(await t.peers(listLength));
   const seeds = await t.seeds(11, peers);
   // If the peer's own place in a sorted list varied, fixed draws would look random.
   t.ports.beginRange();
@@ -87,6 +87,13 @@ export default async function (t: Tester): Promise<void> {
     if (!areSeedsRandom || !differ(peerChoices) || !isEvidence) await t.idle(pauseMs);
     else if (!needsPreference && !mayExceed) return;
   }
+}
+
+/** In this order, a program that sorts the addresses cannot prefer the old peers by chance. */
+function fromMiddlePort(peers: readonly PlayedNode[]): PlayedNode[] {
+  const sorted = peers.toSorted((a, b) => a.port - b.port);
+  const distanceOf = (peer: PlayedNode) => Math.abs(sorted.indexOf(peer) - sorted.length / 2);
+  return sorted.toSorted((a, b) => distanceOf(a) - distanceOf(b));
 }
 
 /** Whether two of the choices each have a node that the other lacks. */

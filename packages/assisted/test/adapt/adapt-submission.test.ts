@@ -36,8 +36,11 @@ test.each<[Death, Death[]]>([
   expect(deaths).toEqual(expected);
 });
 
-test("a draft never names a folder of staff that the student's instructions mention", async () => {
-  const seed = { run: `./seed {port} --data=${folder}` };
+test.each([
+  ['a folder of staff', folder],
+  ['a file in /etc', '/etc/passwd'],
+])("a draft never names %s that the student's instructions mention", async (_, path) => {
+  const seed = { run: `/bin/sh seed.sh {port} /dev/null --data=${path}` };
   isolated.mockImplementation(async (task: string) =>
     success(task === 'findStart' ? { ...start, seed } : talk),
   );
@@ -45,6 +48,6 @@ test("a draft never names a folder of staff that the student's instructions ment
   const options = { name: 'mine', submission: folderWith(), folder, signal, onStep: () => {} };
   expect(await adaptSubmission(options)).toEqual({
     ok: false,
-    error: expect.stringContaining(folder),
+    error: expect.stringContaining(path),
   });
 });

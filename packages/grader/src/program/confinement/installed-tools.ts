@@ -47,11 +47,14 @@ export function showToSubmissions(paths: readonly string[]): void {
   for (const path of paths) namedByStaff.add(resolve(path));
 }
 
-/** Whether a submission could read more than the system's folders if staff named this path. */
+/** Other folders of the system, such as /etc and /opt, may have hidden parts. */
+const publicPattern = /^(\/usr(\/local)?)?\/(s?bin|lib\w*|include|share\/java)(\/|$)|^\/dev\/null$/;
+
+/** Whether a submission could read more than the system's tools if staff named this path. */
 export function wouldReveal(path: string): boolean {
   const [real] = realPaths([resolve(path)]);
   if (real === undefined || realPaths(['/', ...temporaryFolders]).includes(real)) return false;
-  return !realPaths([...systemPaths, '/dev/null']).some((one) => isInside(one, real));
+  return !publicPattern.test(real);
 }
 
 /** The absolute paths in a list such as PATH. */

@@ -58,7 +58,9 @@ export interface BuildOptions {
 export class BuiltPrograms {
   readonly sources: ProjectFiles;
   /** The key is the list of commands, so that the seed and the peer can share a build. */
-  private readonly builds = new Map<string, Promise<CopyPlan>>();
+  private readonly builds = new Map<string, Promise<string>>();
+  /** The key is the folder of a build. */
+  private readonly plans = new Map<string, Promise<CopyPlan>>();
   private readonly kept: KeptBuilds | undefined;
   private source: Promise<Source> | undefined;
   readonly warnings = new Set<string>();
@@ -85,7 +87,7 @@ export class BuiltPrograms {
       this.source ??= readSource(this.options.submission, this.workFolder, runWords);
       const source = await this.source;
       const exposed = await this.finishExposedBuilds(source);
-      const plan = await this.buildOnce(source, role);
+      const plan = await this.planOnce(await this.buildOnce(source, role));
       const words = separateBuild(run)?.runIn(plan.from) ?? run;
       const command = await this.resolve(words, plan.from, source);
       const isWhole = buildsAtStart(command.join(' '), plan);
@@ -98,26 +100,34 @@ export class BuiltPrograms {
 
   /** Waits for the builds, which end soon after the signal has aborted. */
   async close(): Promise<void> {
-    await Promise.allSettled(this.builds.values());
+    await Promise.allSettled([...this.builds.values(), ...this.plans.values()]);
     this.kept?.close();
   }
 
   /**
    * Programs that run as the same other user can write to each other's builds, and so could leave
-   * links there for the grader to follow. All builds then end, one by one, before a node starts.
+   * links there for the grader to follow. All builds then end, one by one, before the grader lists
+   * their files or starts a node.
    */
   private async finishExposedBuilds(source: Source): Promise<string[]> {
     if (this.options.supervisor.confinement?.method.kind !== 'other-user') return [];
     const folders: string[] = [];
     for (const role of ['seed', 'peer'] as const) {
       // The stages of a role report why its build has failed.
-      const plan = await this.buildOnce(source, role).catch(() => undefined);
-      if (plan !== undefined) folders.push(plan.from);
+      const folder = await this.buildOnce(source, role).catch(() => undefined);
+      if (folder !== undefined) folders.push(folder);
     }
     return folders;
   }
 
-  private buildOnce(source: Source, role: NodeRole): Promise<CopyPlan> {
+  private planOnce(build: string): Promise<CopyPlan> {
+    const plan = this.plans.get(build) ?? planCopy(build, this.workFolder);
+    this.plans.set(build, plan);
+    return plan;
+  }
+
+  /** Returns the folder of the build. */
+  private buildOnce(source: Source, role: NodeRole): Promise<string> {
     const { build, run } = this.file[role] ?? {};
     const commands = [build, run && separateBuild(run)?.build].filter((one) => one !== undefined);
     const key = JSON.stringify(commands);
@@ -126,7 +136,7 @@ export class BuiltPrograms {
     return building;
   }
 
-  private async build(source: Source, commands: Command[], role: NodeRole): Promise<CopyPlan> {
+  private async build(source: Source, commands: Command[], role: NodeRole): Promise<string> {
     let folder = join(this.workFolder, role);
     if (this.kept === undefined || commands.length === 0) {
       await this.buildIn(folder, source, commands);
@@ -138,7 +148,7 @@ export class BuiltPrograms {
       folder = join(slot, 'program');
     }
     for (const warning of compiledCodeWarnings(source, folder)) this.warnings.add(warning);
-    return planCopy(folder, this.workFolder);
+    return folder;
   }
 
   private async buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {

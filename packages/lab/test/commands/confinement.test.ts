@@ -111,6 +111,21 @@ describe.runIf(canImitate)('with and without namespaces', () => {
     expect(seen.stdout).toBe('../peer/built\n');
   });
 
+  test("as another user, the peer's build cannot make the grader copy a file of staff", async () => {
+    const cwd = folderWith({
+      'course.yaml': 'edition: 2025 # SECRET\n',
+      'Kim/program.yaml': `{ seed: { build: touch data, run: sh look.sh },
+        peer: { build: sh link.sh, run: "true" } }`,
+      'Kim/link.sh': 'ln -sf "$STAFF/course.yaml" ../seed/data',
+      'Kim/look.sh': 'echo started; cat data 2>/dev/null',
+    });
+    useHome(cwd);
+    const grade = [...container, ...forbidden, ...commands.lab, 'grade', 'Kim'];
+    await runToEnd(grade, { cwd, variables: { STAFF: cwd } });
+    const seen = await runWell('cat runs/latest/seed-listens/*.output.txt', { cwd });
+    expect(seen.stdout).toBe('started\n');
+  });
+
   test("staff's files get their modes back even if the grader is killed", async () => {
     const cwd = folderWith({
       'course.yaml': 'edition: 2025\n',

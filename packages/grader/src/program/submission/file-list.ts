@@ -4,6 +4,7 @@
  */
 import {
   chmodSync,
+  closeSync,
   constants,
   copyFileSync,
   lstatSync,
@@ -17,6 +18,8 @@ import {
 import { copyFile } from 'node:fs/promises';
 import { basename, dirname, join, posix, relative, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { system } from '@hearsay/runtime/system/system';
+import { openInside } from '../sandbox/inside-folder.js';
 import { SetupError } from '../setup-error.js';
 import { mebibyte, SizeLimit } from './size-limit.js';
 import { isInside } from './submission-files.js';
@@ -88,12 +91,24 @@ export async function copyFiles(from: string, to: string, entries: readonly Entr
       // A link to its own folder becomes `.`.
       symlinkSync(relative(dirname(source), targetOf(source)) || '.', target);
     } else {
-      const copy = status.size > mebibyte ? copyFile : copyFileSync;
-      // Shares disk blocks until one copy changes, where the file system supports it.
-      await copy(source, target, constants.COPYFILE_FICLONE);
+      await copyInside(from, source, target, status.size);
       chmodSync(target, status.mode & 0o111 ? 0o755 : 0o644);
       utimesSync(target, status.atime, status.mtime);
     }
+  }
+}
+
+/** A running program may have replaced the file with a link since it was listed. */
+async function copyInside(folder: string, source: string, target: string, bytes: number) {
+  const copy = bytes > mebibyte ? copyFile : copyFileSync;
+  // Only Linux confines programs.
+  const held = system.hasProc ? openInside(folder, source) : undefined;
+  try {
+    const checked = held === undefined ? source : `/proc/self/fd/${held}`;
+    // Shares disk blocks until one copy changes, where the file system supports it.
+    await copy(checked, target, constants.COPYFILE_FICLONE);
+  } finally {
+    if (held !== undefined) closeSync(held);
   }
 }
 

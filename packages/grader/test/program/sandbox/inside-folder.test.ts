@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../../test/kit/folders.js';
 import { writeInside } from '../../../src/program/sandbox/inside-folder.js';
 import { LogFollower } from '../../../src/program/sandbox/log-follower.js';
+import { copyFiles, listFiles } from '../../../src/program/submission/file-list.js';
 
 function linkedFolders() {
   const [staff, own] = [folderWith({ secret: 'SECRET\n' }), folderWith({ real: 'own\n' })];
@@ -33,3 +34,15 @@ test.each(['file', 'new', 'folder/new'])(
     expect(readFileSync(join(staff, 'secret'), 'utf8')).toBe('SECRET\n');
   },
 );
+
+test.runIf(process.platform === 'linux').each([
+  ['data/secret', 'file'],
+  ['data', 'folder'],
+])('a copy is refused if %s becomes a link after it was listed', async (path, link) => {
+  const [build, copy] = [folderWith({ 'data/secret': 'own\n' }), folderWith()];
+  const entries = await listFiles(build, () => true);
+  rmSync(join(build, path), { recursive: true });
+  symlinkSync(join(linkedFolders().own, link), join(build, path));
+  await expect(copyFiles(build, copy, entries)).rejects.toThrow();
+  expect(readdirSync(join(copy, 'data'))).toEqual([]);
+});

@@ -87,7 +87,7 @@ describe('a quick run of all benchmarks', () => {
     const { rows = [], leftOut = [] } = results.find((one) => one.name === name) ?? {};
     const trials = benchmark.points('quick');
     const lacking = trials.filter((trial) => missingRequirementOf(trial) !== undefined);
-    expect(leftOut, stderrText).toHaveLength(lacking.length);
+    expect(leftOut, leftOut.join('\n')).toHaveLength(lacking.length);
     for (const trial of trials) {
       const own = rowsWith(rows, trial);
       const title = `${JSON.stringify(trial)}\n${stderrText}`;

@@ -1,13 +1,25 @@
 // A NATS server with default settings, and the adapter for its official client.
+import { writeFileSync } from 'node:fs';
 import { connect } from 'nats';
 import { startServer } from './server.js';
 
 /** Resolves with the address of the server. With a certificate and its key, it requires TLS. */
 export async function startBroker(pemFile) {
-  const tls = pemFile === undefined ? [] : ['--tls', '--tlscert', pemFile, '--tlskey', pemFile];
+  const tls = pemFile === undefined ? [] : ['--config', writeTlsConfig(pemFile)];
   const flags = ['--addr', '127.0.0.1', '--port', '-1', ...tls];
   const listening = /Listening for client connections on (\S+:\d+)\s/;
   return (await startServer('nats-server', flags, listening))[1];
+}
+
+/**
+ * On a busy machine, a client's TLS handshake can take longer than the two seconds that the server
+ * allows by default. Only a configuration file can raise that limit. Returns the file's path.
+ */
+function writeTlsConfig(pemFile) {
+  const file = `${pemFile}.conf`;
+  const tls = { cert_file: pemFile, key_file: pemFile, timeout: 60 };
+  writeFileSync(file, JSON.stringify({ tls }, undefined, 2));
+  return file;
 }
 
 export async function startClient({ node, others, certificate }, onMessage) {

@@ -1,5 +1,6 @@
 /** The program that uses the service of one peer in a story. */
 import type { Agent } from '@hearsay/service/agent';
+import { lossText } from '@hearsay/service/handover/loss-text';
 import type { Done } from '@hearsay/service/types';
 
 export class StoryUser {
@@ -22,6 +23,21 @@ export class StoryUser {
 
   publish(topic: string, texts: readonly string[]): void {
     for (const text of texts) this.agent.publish(text, { topic }, this.tellFailure);
+  }
+
+  subscribe(topic: string): void {
+    this.tellFailure(this.agent.subscribe(topic));
+  }
+
+  sync(): void {
+    this.agent.topics.afterRoundTrip(() => this.tell('the round trip is complete'));
+  }
+
+  close(): void {
+    this.agent.handOver((loss) => {
+      this.tell(loss === undefined ? 'nothing is lost' : lossText(loss));
+      this.agent.leave();
+    });
   }
 
   write(words: readonly string[]): void {

@@ -13,6 +13,7 @@ import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { Random } from '@hearsay/common/random';
 import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
+import { withPreset } from '@hearsay/peer/settings/presets';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { type Machine, realMachine } from '@hearsay/runtime/machine';
@@ -126,6 +127,24 @@ const commands: readonly Command[] = [
     meaning: 'publishes each further word on the topic, all in one turn',
     pattern: `publish at ${peer}: (\\S+) (.+)`,
     play: (story, name, topic, texts) => story.user(name).publish(topic, wordsOf(texts)),
+  },
+  {
+    example: 'subscribe at peer 1: news',
+    meaning: 'subscribes to a further topic',
+    pattern: `subscribe at ${peer}: (\\S+)`,
+    play: (story, name, topic) => story.user(name).subscribe(topic),
+  },
+  {
+    example: 'sync at peer 1',
+    meaning: 'waits for a round trip to all neighbors, like SUBSCRIBE at the Redis port',
+    pattern: `sync at ${peer}`,
+    play: (story, name) => story.user(name).sync(),
+  },
+  {
+    example: 'close peer 1',
+    meaning: 'hands over the messages and maps of a peer, which then leaves',
+    pattern: `close ${peer}`,
+    play: (story, name) => story.user(name).close(),
   },
   {
     example: 'write at peer 1: color=red size',
@@ -250,9 +269,10 @@ class Story {
       utcOffsetMsAt: () => 0,
       shell: echoShell(this.simulator),
     };
-    return role === 'seed'
-      ? setUpSeed({ ...valuesOf(readCommandLine(seedProgram, words)), seeds }, machine)
-      : setUpPeer({ ...valuesOf(readCommandLine(peerProgram, words)), seeds }, machine);
+    if (role === 'seed')
+      return setUpSeed({ ...runnable(readCommandLine(seedProgram, words)).values, seeds }, machine);
+    const { values, setByUser } = runnable(readCommandLine(peerProgram, words));
+    return setUpPeer({ ...withPreset(values, (one) => setByUser.includes(one)), seeds }, machine);
   }
 
   private recorded(name: string, entry: LogEntry): void {
@@ -273,12 +293,13 @@ class Story {
   }
 }
 
-/** A frame is shown as its JSON, without the batch that follows it. */
+/** A frame is shown as its JSON and the lines that follow it. A batch is left out. */
 function linesOf(bytes: Buffer): string[] {
   const frame = bytes[0] === 0xff && decodeStreamMessage(bytes.subarray(binaryHeadBytes));
   if (frame) {
     const { type, ...fields } = frame.message;
-    const rows = type === 'map' ? frame.part.toString().replaceAll('\n', ' ') : '';
+    const hasLines = type === 'map' || type === 'topics' || type === 'detour';
+    const rows = hasLines ? frame.part.toString().replaceAll('\n', ' ') : '';
     return [`frame ${type} ${JSON.stringify(fields)} ${rows}`.trimEnd()];
   }
   const text = bytes.toString().replaceAll(`"version":"${version}"`, '"version":"…"');
@@ -294,9 +315,9 @@ function wordsOf(text: string): string[] {
   return (text.match(/(?:'[^']*'|\S)+/g) ?? []).map((word) => word.replaceAll("'", ''));
 }
 
-function valuesOf<V>(read: { kind: 'run'; values: V } | { kind: 'exit'; stderr: string }): V {
+function runnable<R extends { kind: 'run' }>(read: R | { kind: 'exit'; stderr: string }): R {
   if (read.kind === 'exit') throw new Error(read.stderr.trim());
-  return read.values;
+  return read;
 }
 
 /** The shell for `--on`. Its only command is `echo`, which takes a millisecond. */

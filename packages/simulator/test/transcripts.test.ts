@@ -4,12 +4,14 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { knownFrames } from '@hearsay/service/wire/stream-message';
 import { expect, test } from 'vitest';
 import { playStory } from './story.js';
 
 const folder = join(import.meta.dirname, 'transcripts');
+const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));
 
-test.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))(
+test.each(names)(
   '%s happens as it is written; if the change is intended, run `npm run transcripts`',
   { tags: 'slow' },
   async (name) => {
@@ -17,6 +19,13 @@ test.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))(
     await expect(await playStory(readFileSync(path, 'utf8'), name)).toMatchFileSnapshot(path);
   },
 );
+
+test('each type of frame appears in a transcript, unless only a heavy load causes it', () => {
+  const text = names.map((name) => readFileSync(join(folder, name), 'utf8')).join('');
+  const shown = new Set([...text.matchAll(/→ peer \d+ +frame (\w+) \{/g)].map(([, type]) => type));
+  const missing = knownFrames.filter((name) => !shown.has(name.split('/')[0]));
+  expect(missing.sort()).toEqual(['ack', 'end', 'forgot']);
+});
 
 test('playing a story replaces its old lines, and keeps its commands and comments', async () => {
   const commands = '# A comment.\nshow listed peer\nstart 1 seed\nstart 1 peer\n\nrun 1s\n';

@@ -47,7 +47,7 @@ export class Agent {
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
     this.owners = new Owners(service.context, service.members);
-    this.topics = new TopicCalls(service, (action) => this.run(action));
+    this.topics = new TopicCalls(service);
     this.publishChecks = new PublishChecks(service.context);
   }
 
@@ -70,12 +70,12 @@ export class Agent {
   /** Gives the members after their list has arrived and the round-trip times were measured. */
   refreshMembers(done: (members: api.MemberInfo[]) => void): void {
     if (this.context.isStopped) return done(this.members());
-    this.run(() => this.service.members.refresh(() => done(this.members())));
+    this.service.members.refresh(() => done(this.members()));
   }
 
   /** Starts the exchange of member lists in the whole network, which never stops again. */
   watchMembers(): void {
-    this.run(() => this.service.members.list.activate());
+    if (!this.context.isStopped) this.service.members.list.activate();
   }
 
   /** @returns all tags of this peer. */
@@ -103,8 +103,9 @@ export class Agent {
     if (problem !== undefined) return checks.invalidOption(problem);
     if (this.context.isStopped) return failure(ended);
     const isSame = JSON.stringify(profile.tags) === JSON.stringify(this.profile.tags ?? {});
-    if (!isSame) this.run(() => this.service.members.list.setProfile(profile));
-    if (!isSame) this.owners.check();
+    if (isSame) return success(result);
+    this.service.members.list.setProfile(profile);
+    this.owners.check();
     return success(result);
   }
 
@@ -119,9 +120,7 @@ export class Agent {
   useMaps(...names: unknown[]): Result<Maps, types.AgentError> {
     const problem = names.map(mapNameProblem).find(Boolean);
     if (problem !== undefined) return checks.invalidOption(problem);
-    const maps = this.service.useMaps();
-    this.service.host.timersChanged();
-    return success(maps);
+    return success(this.service.useMaps());
   }
 
   writeMap(write: types.MapWrite, done: types.Done<undefined>): void {
@@ -138,7 +137,7 @@ export class Agent {
 
   /** Starts the exchange that tells a new peer whether its neighbors have caught up. */
   watchReadiness(): void {
-    this.run(() => this.service.catchUp.ask());
+    if (!this.context.isStopped) this.service.catchUp.ask();
   }
 
   useOwners(): Owners {
@@ -165,7 +164,7 @@ export class Agent {
     const stopOwn = isEmbedded
       ? undefined
       : this.listenToOwn((message) => listener({ event: 'message', message }));
-    this.run(() => this.context.flood.join());
+    if (!this.context.isStopped) this.context.flood.join();
     return () => {
       this.service.gossipListeners.delete(onGossip);
       this.context.listeners.delete(listener);
@@ -182,17 +181,15 @@ export class Agent {
 
   /** While a listener has a backlog, neighbors and clients must wait with more of its kind. */
   setBusy(isBusy: boolean, lane: Lane = 'messages'): void {
-    this.run(() => this.service.streams.inflow.setBusy(isBusy, lane));
+    if (!this.context.isStopped) this.service.streams.inflow.setBusy(isBusy, lane);
     if (lane === 'messages') this.topics.setProgramBusy(isBusy);
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */
   respond(responder: types.Responder): () => void {
     const { responders } = this.service.queries;
-    const wrapped: types.Responder = (query, reply) =>
-      responder(query, (answer) => this.run(() => reply(answer)));
-    responders.add(wrapped);
-    return () => responders.delete(wrapped);
+    responders.add(responder);
+    return () => responders.delete(responder);
   }
 
   /** Replaces the validator of a topic, or removes it. */
@@ -201,11 +198,7 @@ export class Agent {
     if (problem !== undefined) return checks.invalidOption(problem);
     const { validators } = this.service.delivery.validation;
     if (validator === undefined) validators.delete(topic);
-    else {
-      validators.set(topic, (message, decide) =>
-        validator(message, (verdict) => this.run(() => decide(verdict))),
-      );
-    }
+    else validators.set(topic, validator);
     return success(undefined);
   }
 
@@ -250,7 +243,6 @@ export class Agent {
     const message = this.publishChecks.check(given, options, done);
     if (message === undefined) return;
     this.service.queue.add(message);
-    this.service.host.timersChanged();
   }
 
   /** What the longest header and the signature leave of a plain message. */
@@ -271,7 +263,7 @@ export class Agent {
 
   /** Ends the calls whose messages wait for more than room in the send buffer. */
   refuseWaiting(error: types.AgentError): void {
-    this.run(() => this.service.queue.close(error));
+    this.service.queue.close(error);
   }
 
   /** Sends a query once the members are known. */
@@ -281,7 +273,7 @@ export class Agent {
     const finish: types.Done<T> = (result) =>
       done(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
     const start = () => (context.isStopped ? done(failure(ended)) : send(finish));
-    this.run(() => members.whenSettled(start));
+    members.whenSettled(start);
   }
 
   private diffusionRefusal() {
@@ -303,7 +295,6 @@ export class Agent {
     if (this.context.isStopped) return failure(ended);
     const address = formatAddress(parsed.value);
     const wasKnown = this.context.trust.forgetKey(address);
-    this.service.host.timersChanged();
     return success({ address, wasKnown });
   }
 
@@ -335,16 +326,9 @@ export class Agent {
   handOver(done: HandoverDone, timeoutMs = this.context.peer.settings.closeTimeoutMs): void {
     this.onClosing?.();
     this.service.handover.close(timeoutMs, done);
-    this.service.host.timersChanged();
   }
 
   leave(): void {
-    this.run(() => this.service.host.leave());
-  }
-
-  private run(action: () => void): void {
-    if (this.context.isStopped) return;
-    action();
-    this.service.host.timersChanged();
+    if (!this.context.isStopped) this.service.host.leave();
   }
 }

@@ -24,11 +24,7 @@ export class TopicCalls {
   /** While the program is behind with its messages, this has the clients that wait for it. */
   private heldBack: (() => void)[] | undefined;
 
-  /** @param run does nothing after the peer's end. */
-  constructor(
-    private readonly service: MessagingService,
-    private readonly run: (action: () => void) => void,
-  ) {}
+  constructor(private readonly service: MessagingService) {}
 
   /** All topics and patterns that have a subscriber at this peer. */
   get selectors(): TopicSelector[] {
@@ -67,12 +63,12 @@ export class TopicCalls {
 
   /** Calls back when the neighbors count the subscribers so far, and their messages are here. */
   afterRoundTrip(done: () => void): void {
-    this.run(() => this.service.roundTrips.start(done));
+    if (!this.service.context.isStopped) this.service.roundTrips.start(done);
   }
 
   /** Calls back when this peer knows the other members and their subscriptions. */
   whenSettled(done: () => void): void {
-    this.run(() => this.service.members.whenSettled(done));
+    if (!this.service.context.isStopped) this.service.members.whenSettled(done);
   }
 
   /** Calls back when the program can take another message that a client publishes on the topic. */
@@ -128,6 +124,6 @@ export class TopicCalls {
   }
 
   private change(selector: TopicSelector, change: LocalChange): void {
-    this.run(() => this.service.subscriptions.change(selector, change));
+    if (!this.service.context.isStopped) this.service.subscriptions.change(selector, change);
   }
 }

@@ -1,7 +1,4 @@
-/**
- * The common part of seeds and peers: passes the runtime's events to the connections and timers,
- * and requests one wake for the next timer after each event.
- */
+/** The common part of seeds and peers: passes the runtime's events to connections and timers. */
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
@@ -39,7 +36,6 @@ export abstract class BaseNode implements Node {
   protected readonly lookups: Lookups;
   protected readonly health: LocalHealth;
   protected readonly networkGate: NetworkGate;
-  private nextWakeMs: number | undefined;
   private lastStatus = '';
 
   /**
@@ -98,63 +94,51 @@ export abstract class BaseNode implements Node {
 
   start(): void {
     this.onStart();
-    this.scheduleWake();
   }
 
   opened(id: ConnectionId, info: ConnectionInfo): void {
     this.health.usesTls ||= info.fingerprint !== undefined;
     this.networkGate.opened(id, info);
-    this.scheduleWake();
   }
 
   bytesReceived(id: ConnectionId, chunk: Uint8Array): void {
     this.networkGate.bytesReceived(id, chunk);
-    this.scheduleWake();
   }
 
   ended(id: ConnectionId): void {
     this.connections.ended(id);
-    this.scheduleWake();
   }
 
   closed(id: ConnectionId): void {
     this.connections.closed(id);
-    this.scheduleWake();
   }
 
   dialFailed(id: ConnectionId, reason: DialFailure): void {
     this.connections.dialFailed(id, reason);
-    this.scheduleWake();
   }
 
   handshakeFailed(from: Address, reason: HandshakeFailure): void {
     this.connections.failedHandshakes.incomingFailed(from, reason);
-    this.scheduleWake();
   }
 
   drained(id: ConnectionId): void {
     this.connections.drained(id);
-    this.scheduleWake();
   }
 
   datagramReceived(from: Address, bytes: Uint8Array): void {
     this.onDatagram(from, bytes);
-    this.scheduleWake();
   }
 
   lookedUp(host: string, ips: Result<readonly string[], string>): void {
     this.lookups.finish(host, ips);
-    this.scheduleWake();
   }
 
   trustReduced(unproven: ReadonlySet<Fingerprint>): void {
     proveKeysAgain({ connections: this.connections, timers: this.timers }, this.limits, unproven);
-    this.scheduleWake();
   }
 
   lineEntered(line: string): void {
     this.onInputLine(line);
-    this.scheduleWake();
   }
 
   stopping(reason: string): void {
@@ -164,26 +148,16 @@ export abstract class BaseNode implements Node {
 
   wake(): void {
     const nowMs = this.runtime.monotonicMs();
-    const lateMs = nowMs - (this.nextWakeMs ?? nowMs);
-    this.nextWakeMs = undefined;
+    const lateMs = nowMs - (this.timers.nextDueMs() ?? nowMs);
     this.health.recordWake(nowMs, lateMs);
     if (lateMs > this.lateWakeMs) {
       this.runtime.record({ event: 'woke-late', lateMs: Math.round(lateMs) });
       this.resetAfterPause(nowMs);
     }
     this.timers.fireDue(nowMs);
-    this.scheduleWake();
   }
 
   batchEnded(): void {
     this.onBatchEnd();
-    this.scheduleWake();
-  }
-
-  protected scheduleWake(): void {
-    const nextDueMs = this.timers.nextDueMs();
-    if (nextDueMs === this.nextWakeMs) return;
-    this.nextWakeMs = nextDueMs;
-    this.runtime.wakeAt(nextDueMs);
   }
 }

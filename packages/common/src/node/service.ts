@@ -65,8 +65,6 @@ export interface ServiceHost {
   readonly trust: Trust;
   /** Says goodbye to the seeds and the neighbors. The peer exits after `leaveMs`. */
   leave(): void;
-  /** This must follow each call of a user that may have set a timer. */
-  timersChanged(): void;
 }
 
 export interface HostContext extends NodeContext {

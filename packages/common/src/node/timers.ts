@@ -1,9 +1,10 @@
 /**
- * Timers of one node, in a binary heap. The node only needs one wake from the runtime, for the
- * earliest timer. Each timer knows its index in the heap, so setting and clearing take logarithmic
- * time. Timers with equal times fire in the order in which they were set, which keeps simulations
- * reproducible.
+ * Timers of one node, in a binary heap. They request one wake from the runtime, for the earliest
+ * timer, so any code may set a timer at any time. Each timer knows its index in the heap, so
+ * setting and clearing take logarithmic time. Timers with equal times fire in the order in which
+ * they were set, which keeps simulations reproducible.
  */
+import type { Runtime } from './runtime.js';
 
 export class Timer {
   /** @internal Index in the heap, and the order among equal times. */
@@ -44,7 +45,7 @@ export class Timer {
   }
 
   clear(): void {
-    this.timers.remove(this);
+    this.timers.cancel(this);
   }
 }
 
@@ -58,8 +59,11 @@ export class Timers {
   private readonly dueTimesMs: number[] = [];
   private lastOrder = 0;
   private firingAtMs = Number.NEGATIVE_INFINITY;
+  /** The time of the requested wake. During a wake, the next request waits for its end. */
+  private requestedMs: number | undefined;
+  private isFiring = false;
 
-  constructor(readonly clock: { monotonicMs(): number }) {}
+  constructor(readonly clock: Pick<Runtime, 'monotonicMs' | 'wakeAt'>) {}
 
   /** Creates a timer that is not set yet. */
   create(fire: (nowMs: number) => void): Timer {
@@ -71,15 +75,22 @@ export class Timers {
     return this.dueTimesMs[0];
   }
 
-  /** Fires all due timers. A timer that sets itself again for now fires in the next call. */
+  /** Handles a wake. A timer that sets itself again for now fires in the next call. */
   fireDue(nowMs: number): void {
     const last = this.lastOrder;
     this.firingAtMs = nowMs;
-    for (;;) {
-      const due = this.heap[0];
-      if (due === undefined || (this.dueTimesMs[0] as number) > nowMs || due.order > last) return;
-      this.remove(due);
-      due.fire(nowMs);
+    this.requestedMs = undefined;
+    this.isFiring = true;
+    try {
+      for (;;) {
+        const due = this.heap[0];
+        if (due === undefined || (this.dueTimesMs[0] as number) > nowMs || due.order > last) return;
+        this.remove(due);
+        due.fire(nowMs);
+      }
+    } finally {
+      this.isFiring = false;
+      this.requestWake();
     }
   }
 
@@ -98,10 +109,23 @@ export class Timers {
     this.heap.push(timer);
     this.dueTimesMs.push(timeMs);
     this.siftUp(timer, timeMs, this.heap.length - 1);
+    this.requestWake();
   }
 
   /** @internal */
-  remove(timer: Timer): void {
+  cancel(timer: Timer): void {
+    this.remove(timer);
+    this.requestWake();
+  }
+
+  private requestWake(): void {
+    const dueMs = this.nextDueMs();
+    if (this.isFiring || dueMs === this.requestedMs) return;
+    this.requestedMs = dueMs;
+    this.clock.wakeAt(dueMs);
+  }
+
+  private remove(timer: Timer): void {
     const index = timer.index;
     if (index < 0) return;
     timer.index = -1;

@@ -96,6 +96,13 @@ describe('a node requests one wake', () => {
     expect(runtime.wakeRequests.at(-1)).toBe(200);
   });
 
+  test('for a timer that is set or cleared outside of any event', () => {
+    const { runtime, node } = startedNode();
+    node.timer.set(70);
+    node.timer.clear();
+    expect(runtime.wakeRequests).toEqual([100, 70, undefined]);
+  });
+
   test('again after a wake that came too early', () => {
     const { runtime, node } = startedNode();
     wakeAt(runtime, node, 99);

@@ -58,7 +58,7 @@ test('timers behave like a sorted list for any sequence of set, move, clear and 
 }, () => {
   fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 100 }), (steps) => {
-      const timers = new Timers({ monotonicMs: () => 0 });
+      const timers = new Timers({ monotonicMs: () => 0, wakeAt: () => {} });
       const model = new SortedTimerModel();
       timers.fireDue(0);
       const fired: number[] = [];
@@ -94,7 +94,7 @@ describe('a timer', () => {
     fired: string[];
     timer: (name: string, onFire?: () => void) => Timer;
   } {
-    const timers = new Timers({ monotonicMs: () => 0 });
+    const timers = new Timers({ monotonicMs: () => 0, wakeAt: () => {} });
     const fired: string[] = [];
     const timer = (name: string, onFire?: () => void): Timer =>
       timers.create((nowMs) => {
@@ -104,9 +104,21 @@ describe('a timer', () => {
     return { timers, fired, timer };
   }
 
+  test('that sets others while it fires causes one request for a wake, even if it throws', () => {
+    const requests: unknown[] = [];
+    const timers = new Timers({ monotonicMs: () => 0, wakeAt: (ms) => requests.push(ms) });
+    const first = timers.create(() => {
+      for (const ms of [40, 30, 20]) timers.create(() => {}).set(ms);
+      throw new Error('a bug');
+    });
+    first.set(10);
+    expect(() => timers.fireDue(10)).toThrow('a bug');
+    expect(requests).toEqual([10, 20]);
+  });
+
   test('counts a delay from the time on the clock', () => {
     let nowMs = 70;
-    const timer = new Timers({ monotonicMs: () => nowMs }).create(() => {});
+    const timer = new Timers({ monotonicMs: () => nowMs, wakeAt: () => {} }).create(() => {});
     expect(timer.isSet).toBe(false);
     timer.after(30);
     expect([timer.isSet, timer.atMs]).toEqual([true, 100]);

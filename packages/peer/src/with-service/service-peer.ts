@@ -74,7 +74,6 @@ export class ServicePeer extends Peer {
         forgetKey: (address) => neighbors.dialer.forgetKey(address),
       },
       leave: () => this.leave(),
-      timersChanged: () => this.scheduleWake(),
     };
   }
 
@@ -103,9 +102,7 @@ export class ServicePeer extends Peer {
 
   /** Requests new peer lists if they lack this neighbor, whose rate limit is low until then. */
   lookUp(neighbor: NodeId): void {
-    if (this.neighbors.get(neighbor)?.isUnlisted !== true) return;
-    this.discovery.refreshSoon();
-    this.scheduleWake();
+    if (this.neighbors.get(neighbor)?.isUnlisted === true) this.discovery.refreshSoon();
   }
 
   /** Whether each seed has dialed back. Only after that does it name this peer to others. */
@@ -116,7 +113,6 @@ export class ServicePeer extends Peer {
   /** Sends the messages that diffusion holds back. */
   flushGossip(): void {
     this.gossip.flush();
-    this.scheduleWake();
   }
 
   /** Whether the neighbors have acknowledged all datagrams. */

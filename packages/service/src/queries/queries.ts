@@ -181,7 +181,7 @@ export class Queries {
     if (cohort === undefined)
       return this.answers.send({ id, author }, { text: '', error: 'too many requests at once' });
     const reply = (answer: Reply) => {
-      if (cohort === undefined) return;
+      if (cohort === undefined || this.context.isStopped) return;
       this.unanswered.remove(cohort, bytes);
       cohort = undefined;
       if (runtime.monotonicMs() <= nowMs + timeoutMs) this.answers.send({ id, author }, answer);

@@ -98,7 +98,7 @@ export class Validation {
     const timeout = timers.create(() => decide('late'));
     let isDecided = false;
     const decide = (verdict: Verdict | 'late') => {
-      if (isDecided) return;
+      if (isDecided || this.context.isStopped) return;
       isDecided = true;
       timeout.clear();
       this.waitingCount -= 1;

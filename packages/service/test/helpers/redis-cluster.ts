@@ -58,10 +58,9 @@ export class RedisCluster extends Mesh {
   readonly servers = new Map<number, RedisServer>();
 
   serve(port: number, limits: Partial<RedisLimits> = {}, password?: string): RedisServer {
-    const { context, host } = this.serviceAt(port);
+    const { context } = this.serviceAt(port);
     const after = (ms: number, callback: () => void) => {
       context.peer.timers.create(callback).after(ms);
-      host.timersChanged();
     };
     const server = new RedisServer(
       {

@@ -48,12 +48,10 @@ export class FileClient {
     if (value.msgtype === 'searchresult')
       this.searches.handleResult(value.replyto, value.atpeer, from);
     if (value.msgtype === 'filecontents') this.receiver?.receive(value);
-    this.scheduleWake();
   }
 
   wake(): void {
     this.context.timers.fireDue(this.runtime.monotonicMs());
-    this.scheduleWake();
   }
 
   /** A peer without the file does not answer, so ping it too. */
@@ -66,11 +64,6 @@ export class FileClient {
 
   private begin<T extends ProviderSearch | FileFetch>(receiver: T): T {
     this.receiver = receiver;
-    this.scheduleWake();
     return receiver;
-  }
-
-  private scheduleWake(): void {
-    this.runtime.wakeAt(this.context.timers.nextDueMs());
   }
 }

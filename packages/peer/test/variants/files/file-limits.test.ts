@@ -33,7 +33,7 @@ class FileContextHarness {
           if (message.ok) this.sent.push(message.value);
         },
       },
-      timers: new Timers({ monotonicMs: () => this.nowMs }),
+      timers: new Timers({ monotonicMs: () => this.nowMs, wakeAt: () => {} }),
       limits: { ...LIMITS, ...limits },
       secretTokens: new SecretTokens('desk'),
     };

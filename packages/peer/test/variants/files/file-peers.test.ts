@@ -15,7 +15,7 @@ class FilePeersHarness {
   readonly neighbors: Address[] = [];
   readonly silentPeers = new Set<string>();
   readonly filePeers: FilePeers;
-  private readonly timers = new Timers({ monotonicMs: () => this.nowMs });
+  private readonly timers = new Timers({ monotonicMs: () => this.nowMs, wakeAt: () => {} });
   private readonly pendingReplies: (() => void)[] = [];
   private nowMs = 0;
 

@@ -38,7 +38,10 @@ export interface Message {
   readonly signer: string | undefined;
   /** Only if it was published on a topic. */
   readonly topic?: string;
-  /** Only if it is binary or longer than about 1 kB: its bytes, which `text` reads as UTF-8. */
+  /**
+   * The bytes of a large message, which `text` reads as UTF-8. A message is large if it is binary,
+   * is longer than about 1 kB, or has control characters and no topic.
+   */
   readonly data?: Uint8Array;
 }
 
@@ -300,8 +303,8 @@ export interface PeerCalls {
    * Sends up to 16 MiB to all other peers, or to the subscribers of a topic. It resolves when the
    * message is accepted, or with `receipts` when it is confirmed. Rejects with a `PublishError`.
    *
-   * - Without a topic, the content must not be empty, and a short text must be one line without
-   *   control characters. `JSON.stringify` escapes all of them except U+007F.
+   * - Without a topic, the content must not be empty. A text with a line break or another control
+   *   character is then a large message, like one beyond about 1 kB.
    * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
    *   seconds for a neighbor. Up to `retentionSize`, and at least 64 MiB, can wait.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the

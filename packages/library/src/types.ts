@@ -307,7 +307,8 @@ export interface Peer
     AsyncIterable<api.Message> {
   /**
    * Bytes of the longest text that travels as one plain message: about 970, or 830 with TLS. A
-   * longer text is a large message, which other programs for the assignment do not receive.
+   * longer text, or one with control characters, is a large message, which other programs for the
+   * assignment do not receive.
    */
   readonly textBytesMax: number;
   /** Messages that were dropped because a loop or a handler did not read them in time. */

@@ -1,5 +1,6 @@
 /** What `publish` accepts, arrives; and which messages a peer sends by itself. */
 import { LIMITS } from '@hearsay/common/limits';
+import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PeerOptions } from '../src/index.js';
@@ -16,36 +17,29 @@ test.each(modes)('%s: a loop that publishes as fast as it can loses nothing', as
   expect(receiver.droppedMessages).toBe(0);
 });
 
-test.each(modes)('%s: any text is refused or arrives unchanged', async (name, mode) => {
+test.each(modes)('%s: any text arrives unchanged', async (name, mode) => {
   const network = createNetwork();
   const { sender, receiver } = await pair(network, mode);
-  const [texts, accepted] = [textsOf(receiver), [] as string[]];
+  const texts = textsOf(receiver);
   const any = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 300, size: 'max' }),
     fc.string({ unit: 'binary-ascii' }),
   );
-  for (const text of fc.sample(any, { seed: 1, numRuns: 150 })) {
-    await sender.publish(text).then(
-      () => accepted.push(text),
-      ({ code }) => expect(['INVALID_TEXT', 'TEXT_TOO_LONG']).toContain(code),
-    );
-  }
+  const sent = fc.sample(any, { seed: 1, numRuns: 150 }).filter((text) => text !== '');
+  for (const text of sent) await sender.publish(text);
   await network.run('1s');
-  expect(accepted.length).toBeGreaterThan(50);
-  // Datagrams have no order with the long texts, which travel in the stream.
+  // Datagrams have no order with the large messages, which travel in the stream.
   const isDatagram = (text: string) =>
-    name === 'udp' && Buffer.byteLength(text) <= sender.textBytesMax;
+    name === 'udp' && Buffer.byteLength(text) <= sender.textBytesMax && suitsGossipLine(text);
   const byRoute = (all: string[]) => [
     all.filter(isDatagram),
     all.filter((one) => !isDatagram(one)),
   ];
-  expect(byRoute(texts)).toEqual(byRoute(accepted));
+  expect(byRoute(texts)).toEqual(byRoute(sent));
 });
 
 test.each([
-  ['a line break', 'a\nDead Node:127.0.0.1', 'U+000A (at index 1)'],
   ['half a character', '😀'.slice(1), 'U+DE00'],
-  ['invisible characters', '\u0085'.repeat(450), 'too many invisible characters'],
   ['nothing', '', 'empty'],
   ['an object', {}, 'takes a string or bytes, not object'],
 ])('a text of %s is refused', async (_, text, cause) => {

@@ -30,7 +30,6 @@ import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MessagingService } from './service.js';
 import { TopicCalls } from './topic-calls.js';
-import { PublishChecks } from './topics/publish-checks.js';
 import type { RateOptions } from './topics/publish-rate.js';
 import type * as types from './types.js';
 
@@ -42,13 +41,11 @@ export class Agent {
   onClosing: (() => void) | undefined;
   private readonly context: ServiceContext;
   private readonly owners: Owners;
-  private readonly publishChecks: PublishChecks;
 
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
     this.owners = new Owners(service.context, service.members);
     this.topics = new TopicCalls(service);
-    this.publishChecks = new PublishChecks(service.context);
   }
 
   // Members
@@ -206,7 +203,7 @@ export class Agent {
 
   /** Ends when all members with the tags have answered, or the time is over. */
   ask(text: string, options: types.QueryOptions, done: types.Done<api.AskResult>): void {
-    const refusal = checks.queryRefusal(text, options) ?? this.diffusionRefusal();
+    const refusal = checks.queryRefusal(text, options);
     if (refusal !== undefined) return done(refusal);
     // The caller may change its tags while the query waits.
     const kept = { ...options, tags: { ...options.tags } };
@@ -224,7 +221,7 @@ export class Agent {
     const content = given instanceof Uint8Array ? Buffer.from(given) : given;
     // For bytes, the check only needs to know whether there are any.
     const text = content instanceof Uint8Array ? content.toString('hex', 0, 1) : content;
-    const refusal = checks.queryRefusal(text, { timeoutMs }) ?? this.diffusionRefusal();
+    const refusal = checks.queryRefusal(text, { timeoutMs });
     if (refusal !== undefined) return done(refusal);
     this.broadcast(done, (finish) =>
       this.service.requests.send(member, content, timeoutMs, finish),
@@ -240,14 +237,13 @@ export class Agent {
     options: types.PublishOptions,
     done: types.Done<api.PublishResult>,
   ): void {
-    const message = this.publishChecks.check(given, options, done);
-    if (message === undefined) return;
-    this.service.queue.add(message);
+    const message = this.service.publisher.check(given, options, done);
+    if (message !== undefined) this.service.queue.add(message);
   }
 
   /** What the longest header and the signature leave of a plain message. */
   get textBytesMax(): number {
-    return this.publishChecks.textBytesMax;
+    return this.service.publisher.textBytesMax;
   }
 
   /** The memory of the published messages that wait to be sent. */
@@ -269,15 +265,12 @@ export class Agent {
   /** Sends a query once the members are known. */
   private broadcast<T>(done: types.Done<T>, send: (done: types.Done<T>) => void): void {
     const { context, members } = this.service;
+    if (context.peer.settings.diffusionMs !== undefined) return done(checks.namesAuthor);
     if (context.isStopped) return done(failure(ended));
     const finish: types.Done<T> = (result) =>
       done(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
     const start = () => (context.isStopped ? done(failure(ended)) : send(finish));
     members.whenSettled(start);
-  }
-
-  private diffusionRefusal() {
-    return this.publishChecks.diffusionRefusal();
   }
 
   // Joining and leaving

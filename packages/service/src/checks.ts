@@ -4,7 +4,6 @@
  */
 
 import type { TagChanges, Tags } from '@hearsay/common/api';
-import { quote } from '@hearsay/common/control-characters';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
 import { isIntegerUpTo } from '@hearsay/common/protocol/member-profile';
@@ -83,20 +82,11 @@ function isWellFormed(text: string): boolean {
   return (text as string & { isWellFormed(): boolean }).isWellFormed();
 }
 
-/** Checks a plain message, which a line break would end. */
-export function lineRefusal(text: string, bytes: number, isDecodable: () => boolean) {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
-  const index = text.search(/[\0-\x1f\x7f]/);
-  const remedy = 'publish it on a topic, or as bytes (a file)';
-  if (index >= 0) {
-    const rule = 'a plain message is one line of text';
-    const cause = `${rule}, and cannot have ${characterAt(text, index)}`;
-    return refusal('INVALID_TEXT', `${cause}: ${remedy}`);
-  }
-  // Only a text that more than doubles in the log can be refused, and the check costs a signature.
-  if (bytes === text.length || quote(text).length <= 2 * bytes || isDecodable()) return undefined;
-  return refusal('INVALID_TEXT', `the text has too many invisible characters: ${remedy}`);
-}
+/** With `--diffusion`, a peer sends only lines of gossip, since all else would name it. */
+export const namesAuthor = invalidOption(
+  'topics, queries and large messages name their author, which --diffusion hides: ' +
+    'use a peer without it',
+);
 
 export function entryProblem(write: MapWrite): string | undefined {
   const { key, value } = write;

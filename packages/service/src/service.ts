@@ -38,6 +38,8 @@ import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
 import { PublishQueue } from './topics/publish-queue.js';
+import { Publisher } from './topics/publisher.js';
+import { Receipts } from './topics/receipts.js';
 import { RoundTrips } from './topics/round-trips.js';
 import { Subscriptions } from './topics/subscriptions.js';
 import {
@@ -73,6 +75,7 @@ export class MessagingService implements Service {
   readonly roundTrips: RoundTrips;
   readonly delivery: Delivery;
   readonly lines: NumberedLines;
+  readonly publisher: Publisher;
   readonly queue: PublishQueue;
   readonly handover: Handover;
   readonly oldNodes: OldNodes;
@@ -129,7 +132,18 @@ export class MessagingService implements Service {
       if (this.maps !== undefined) this.oldNodes.warnOfMaps();
     });
     this.bridge = new carriers.Bridge(this);
-    this.queue = new PublishQueue(this);
+    const { members, subscriptions, delivery, streams, lines, bridge } = this;
+    const receipts = new Receipts(context, members, subscriptions, this.answers);
+    this.publisher = new Publisher(
+      context,
+      subscriptions,
+      delivery,
+      receipts,
+      streams,
+      lines,
+      bridge,
+    );
+    this.queue = new PublishQueue(context, members, streams, this.publisher);
     this.streams.retention.waitingBytes = () => this.queue.bytes;
     this.handover = new Handover(this);
   }

@@ -38,6 +38,32 @@ export interface PublishOptions extends InMs<Omit<api.PublishOptions, 'receipts'
   readonly isOfClient?: boolean | undefined;
 }
 
+/** A checked message that has not been sent yet. */
+export interface Checked {
+  /** The key of the topic and its name. The content is packed for that key. */
+  readonly topic: string | undefined;
+  readonly name: string | undefined;
+  readonly content: string | Uint8Array;
+  /** Whether the content is bytes, or a text that no line can hold. Subscribers then get `data`. */
+  readonly isLarge: boolean;
+  /** Whether the content is this peer's own buffer. The caller may change any other bytes later. */
+  readonly isCopy: boolean;
+  readonly wantsReceipt: boolean;
+  readonly bytes: number;
+  /** The size of the content before it was packed, which limits and the log count. */
+  readonly givenBytes: number;
+  readonly options: PublishOptions;
+  readonly done: Done<api.PublishResult>;
+}
+
+export interface Sent {
+  readonly id: string;
+  readonly sentAt: number;
+  readonly sentTo: number;
+  /** Ends the duty to hold the content for old nodes. */
+  readonly release?: (isOver: boolean) => void;
+}
+
 export interface MapWrite extends api.MapSetOptions {
   readonly map: string;
   readonly key: string;

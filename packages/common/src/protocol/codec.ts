@@ -61,7 +61,7 @@ const gossipPattern =
 const refusalPattern = /^[ -~]{0,64}$/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const controlPattern = /[\0-\x1f\x7f]/;
-const beyondAsciiPattern = /[^\0-\x7f]/;
+const beyondPrintableAsciiPattern = /[^ -~]/;
 const extensionPattern = /^[A-Za-z0-9/.-]{1,32}$/;
 
 function malformed(what: string): Decoded {
@@ -196,17 +196,21 @@ function decodeGossip(text: string): Decoded {
   if (ip === undefined || port === null || number > LIMITS.messageNumberMax)
     return malformed('gossip');
   const isTitled = title !== undefined;
-  if (typed !== undefined) {
-    if (!isTitled || port === undefined || controlPattern.test(text) || !isShortInLogs(text))
-      return malformed('gossip');
-  }
+  if (typed !== undefined && (!isTitled || port === undefined || !suitsGossipLine(text)))
+    return malformed('gossip');
   return success({ kind: 'gossip', timestamp, ip, port, number, isTitled, text: typed });
 }
 
+/** Whether a line of gossip may have these characters. @param headerBytes the rest of the line. */
+export function suitsGossipLine(text: string, headerBytes = 0): boolean {
+  if (!beyondPrintableAsciiPattern.test(text)) return true;
+  return !controlPattern.test(text) && isShortInLogs(text, headerBytes);
+}
+
 /** An escaped character takes six or more in every peer's log, so a text may not have many. */
-function isShortInLogs(text: string): boolean {
-  const isPlain = !controlPattern.test(text) && !beyondAsciiPattern.test(text);
-  return isPlain || quote(text).length <= 2 * LIMITS.messageBytesMax;
+function isShortInLogs(text: string, headerBytes = 0): boolean {
+  const isPlain = !beyondPrintableAsciiPattern.test(text);
+  return isPlain || headerBytes + quote(text).length <= 2 * LIMITS.messageBytesMax;
 }
 
 function decodeDatedGossip(text: string): Decoded {

@@ -6,6 +6,7 @@
 
 import { addressOf } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
+import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { bytesText } from '@hearsay/common/sizes';
 import type { ServiceContext } from '../context.js';
@@ -16,7 +17,8 @@ import { bytesOf } from '../streams/retention.js';
 import type { Streams } from '../streams/streams.js';
 import { copyOf, type Delivery, messageOf } from '../topics/delivery.js';
 import type { NumberedLines } from '../topics/numbered-lines.js';
-import type { FallbackRoute, Outgoing, Sent } from '../topics/route.js';
+import type { FallbackRoute } from '../topics/publisher.js';
+import type { Checked, Sent } from '../types.js';
 import type { Broadcast } from '../wire/agent-message.js';
 import { type BatchHead, decodeBatch, type Entry, isPlain } from '../wire/batch.js';
 import { type TopicBody, topicBodyOf } from '../wire/compat/topic-lines.js';
@@ -49,13 +51,13 @@ export class Bridge implements FallbackRoute {
     return this.parts.oldNodes.arePresent;
   }
 
-  whyFull(message: Outgoing): string | undefined {
-    if (typeof contentOf(message) === 'string' || this.contents.makeRoom(message.bytes)) return;
+  whyFull(message: Checked): string | undefined {
+    if (travelsAsText(message) || this.contents.makeRoom(message.bytes)) return;
     const size = bytesText(this.context.peer.limits.heldContentBytesMax);
     return `large messages of ${size} together are on their way: wait until one has arrived`;
   }
 
-  send(message: Outgoing, onSent: SentListener | undefined): Sent {
+  send(message: Checked, onSent: SentListener | undefined): Sent {
     const { lines, broadcasts } = this.parts;
     const [{ topic }, content] = [message, contentOf(message)];
     const head = lines.nextPlace();
@@ -110,6 +112,8 @@ export class Bridge implements FallbackRoute {
     const { topic, content } = entry;
     const { author, run, first: number, sentAt: wallMs } = head;
     if (typeof content !== 'string' && !this.contents.makeRoom(content.length)) return;
+    // A faulty author may have put a line break into a plain message, which would end its line.
+    if (isPlain(entry) && !suitsGossipLine(content as string)) return;
     const { line, sentAt } = isPlain(entry)
       ? flood.writeGossip(content as string, { self: addressOf(author), number, run, wallMs })
       : {
@@ -164,6 +168,11 @@ export class Bridge implements FallbackRoute {
 }
 
 /** Only the recipients of a `Large` line send a receipt, so a text that wants one becomes bytes. */
-function contentOf({ content, wantsReceipt }: Outgoing): string | Buffer {
-  return typeof content === 'string' && wantsReceipt ? Buffer.from(content) : content;
+function travelsAsText({ isLarge, wantsReceipt }: Checked): boolean {
+  return !isLarge && !wantsReceipt;
+}
+
+function contentOf(message: Checked): string | Buffer {
+  const { content, isCopy } = message;
+  return isCopy || travelsAsText(message) ? (content as string | Buffer) : Buffer.from(content);
 }

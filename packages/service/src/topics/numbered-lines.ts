@@ -11,6 +11,7 @@ import type { SentListener } from '../streams/own-stream.js';
 import { emptyPast } from '../streams/past.js';
 import type { Arrived } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
+import type { Sent } from '../types.js';
 import {
   type Batch,
   type BatchHead,
@@ -19,7 +20,6 @@ import {
   type Entry,
 } from '../wire/batch.js';
 import { hasUsualRate } from './publish-rate.js';
-import type { Outgoing, Route, Sent } from './route.js';
 
 /** Gossip that is older when it comes in a stream has been flooded long ago. */
 const freshMs = 1_000;
@@ -27,7 +27,7 @@ const freshMs = 1_000;
 /** A line is `unordered` if it has no number, or precedes a beginning that was only guessed. */
 export type Placement = 'new' | 'known' | 'unordered';
 
-export class NumberedLines implements Route {
+export class NumberedLines {
   private readonly startedAt: number;
 
   constructor(
@@ -46,15 +46,16 @@ export class NumberedLines implements Route {
     return hasUsualRate(limits) || settings.transport === 'udp';
   }
 
-  /** Sends a plain message as gossip. */
-  send(message: Outgoing): Sent | string {
+  /** Sends a plain message as gossip. @returns the cause and the remedy if that fails. */
+  send(text: string): Sent | string {
     const { flood, peer } = this.context;
     // The format of datagrams has no number.
     const head = peer.settings.transport === 'udp' ? undefined : this.nextPlace();
     const place = head && { run: head.run, number: head.first };
-    const sent = flood.sendGossip(message.content as string, place);
+    const sent = flood.sendGossip(text, place);
     if (!sent.ok) return `${sent.error}: add a counter to the text`;
-    if (head) this.addOwn({ ...head, form: 'Gossip', header: sent.value.line }, message);
+    const entry = { topic: undefined, content: text };
+    if (head) this.addOwn({ ...head, form: 'Gossip', header: sent.value.line }, entry);
     return sent.value;
   }
 

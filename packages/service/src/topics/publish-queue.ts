@@ -9,10 +9,12 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import { failure } from '@hearsay/common/result';
 import { refusal } from '../checks.js';
-import type { AgentError } from '../types.js';
+import type { ServiceContext } from '../context.js';
+import type { Members } from '../members/members.js';
+import type { Streams } from '../streams/streams.js';
+import type { AgentError, Checked } from '../types.js';
 import type { Allowance } from './publish-rate.js';
-import { Publisher, type PublisherParts } from './publisher.js';
-import { type Checked, outgoingOf } from './route.js';
+import type { Publisher } from './publisher.js';
 
 /** For this long after the start, messages wait for a neighbor, so that new peers can meet. */
 const meetingMs = 2_000;
@@ -27,7 +29,6 @@ export class PublishQueue {
   bytes = 0;
   /** Gives the rate limit that holds at the moment, if there is one. */
   allowance: () => Allowance | undefined = () => undefined;
-  private readonly publisher: Publisher;
   private readonly waiting = new Fifo<Checked>();
   /** These end the calls whose messages are in the stream already, when that has room again. */
   private readonly heldResults: (() => void)[] = [];
@@ -37,9 +38,13 @@ export class PublishQueue {
   private isSending = false;
   private closing: AgentError | undefined;
 
-  constructor(private readonly parts: PublisherParts) {
-    this.publisher = new Publisher(parts);
-    this.timer = parts.context.peer.timers.create(() => this.sendWaiting());
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: Members,
+    private readonly streams: Streams,
+    private readonly publisher: Publisher,
+  ) {
+    this.timer = context.peer.timers.create(() => this.sendWaiting());
     this.meetingEndMs = this.nowMs + meetingMs;
   }
 
@@ -51,7 +56,7 @@ export class PublishQueue {
   }
 
   add(message: Checked): void {
-    const { settings } = this.parts.context.peer;
+    const { settings } = this.context.peer;
     const bytes = this.bytes + message.bytes + overheadBytes;
     if (bytes > Math.max(settings.retentionBytes, LIMITS.heldContentBytesMax)) {
       const cause = `${this.waiting.length} messages wait to be sent`;
@@ -71,15 +76,16 @@ export class PublishQueue {
     // A text cannot change, so it is copied only to keep a long queue off the heap.
     const isKept = typeof message.content === 'string' && bytes <= LIMITS.sendBufferBytes;
     this.bytes = bytes;
-    this.waiting.push(isKept ? message : outgoingOf(message));
+    if (isKept || !message.isLarge) this.waiting.push(message);
+    else this.waiting.push({ ...message, content: Buffer.from(message.content), isCopy: true });
     if (isFirst && this.closing !== undefined) this.sendWaiting();
   }
 
   /** A long message that waits only for room would have to be copied. Its caller waits instead. */
   private mayGoAhead({ isLarge, wantsReceipt, bytes, options }: Checked): boolean {
-    const { own } = this.parts.streams;
+    const { own } = this.streams;
     if (!isLarge || wantsReceipt || own?.isFull !== true || !own.takesExcess(bytes)) return false;
-    return this.parts.members.isSettled && (!options.waitsForTurn || this.takeTurn());
+    return this.members.isSettled && (!options.waitsForTurn || this.takeTurn());
   }
 
   private sendAhead(message: Checked): void {
@@ -117,7 +123,7 @@ export class PublishQueue {
   private readonly sendWaiting = (): void => {
     if (this.isSending) return;
     this.isSending = true;
-    if (this.parts.streams.own?.isFull !== true) this.releaseResults();
+    if (this.streams.own?.isFull !== true) this.releaseResults();
     for (let next = this.waiting.at(0); next && this.mayGo(next); next = this.waiting.at(0)) {
       this.waiting.shift();
       this.bytes -= next.bytes + overheadBytes;
@@ -132,7 +138,7 @@ export class PublishQueue {
 
   /** If the message must wait, this arranges to go on when it is due. */
   private mayGo(message: Checked): boolean {
-    const { members, streams } = this.parts;
+    const { members, streams } = this;
     const { waitsForTurn } = message.options;
     if (waitsForTurn && this.isMeeting()) this.timer.after(meetingPollMs);
     else if (!members.isSettled && !this.publisher.isGossip(message))
@@ -148,7 +154,7 @@ export class PublishQueue {
 
   private isMeeting(): boolean {
     if (this.meetingEndMs === 0) return false;
-    const { neighbors, hasJoined } = this.parts.context;
+    const { neighbors, hasJoined } = this.context;
     const hasMet = hasJoined && [...neighbors.ids()].length > 0;
     if (this.nowMs < this.meetingEndMs && !hasMet) return true;
     this.meetingEndMs = 0;
@@ -156,6 +162,6 @@ export class PublishQueue {
   }
 
   private get nowMs(): number {
-    return this.parts.context.peer.runtime.monotonicMs();
+    return this.context.peer.runtime.monotonicMs();
   }
 }

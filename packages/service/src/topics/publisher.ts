@@ -1,65 +1,149 @@
 /**
- * Sends one message of this peer, and collects its receipts if they are wanted. A message goes into
- * the peer's stream. It is also flooded as a numbered line while old nodes are present, and always
- * if it is the assignment's gossip: a short text without a topic, at the assignment's rates.
+ * Checks and sends one message of this peer, and collects its receipts if they are wanted. Between
+ * `check` and `send`, a message may wait in the `PublishQueue`.
+ *
+ * A message goes into the peer's stream. It is also flooded as a numbered line while old nodes are
+ * present, and always if it is the assignment's gossip: one short line of text without a topic, at
+ * the assignment's rates. Any content that a line cannot hold is a *large* message.
  */
 
+import type { PublishResult } from '@hearsay/common/api';
+import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { success } from '@hearsay/common/result';
-import { refusal } from '../checks.js';
+import { failure, success } from '@hearsay/common/result';
+import { bytesOf, ended, namesAuthor, publishRefusal, refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
-import type { Members } from '../members/members.js';
-import type { Answers } from '../queries/answers.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
-import { unpacked } from '../wire/topic-key.js';
+import type { Checked, Done, PublishOptions, Sent } from '../types.js';
+import { fitsLine } from '../wire/compat/topic-lines.js';
+import { keyOf, packed, unpacked } from '../wire/topic-key.js';
 import { type Delivery, messageOf } from './delivery.js';
 import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
-import { Receipts } from './receipts.js';
-import { type Checked, type FallbackRoute, outgoingOf, type Route, type Sent } from './route.js';
+import type { Receipts } from './receipts.js';
 import type { Subscriptions } from './subscriptions.js';
 
-export interface PublisherParts {
-  readonly context: ServiceContext;
-  readonly members: Members;
-  readonly subscriptions: Subscriptions;
-  readonly answers: Answers;
-  readonly streams: Streams;
-  readonly delivery: Delivery;
-  readonly lines: NumberedLines;
-  readonly bridge: FallbackRoute;
+/** While this route is needed, it replaces batches, which some nodes cannot read. */
+export interface FallbackRoute {
+  readonly isNeeded: boolean;
+  /** Says why the route has no room for a message now, if so. */
+  whyFull(message: Checked): string | undefined;
+  send(message: Checked, onSent: SentListener | undefined): Sent;
 }
 
-export class Publisher {
-  private readonly receipts: Receipts;
+/** Without receipts, no other option matters. Sharing these saves memory while messages wait. */
+const usualOptions = { waitsForTurn: true };
 
-  constructor(private readonly parts: PublisherParts) {
-    this.receipts = new Receipts(parts.context, parts.members, parts.subscriptions, parts.answers);
+export class Publisher {
+  private headerBytes: number | undefined;
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly subscriptions: Subscriptions,
+    private readonly delivery: Delivery,
+    private readonly receipts: Receipts,
+    private readonly streams: Streams,
+    private readonly lines: NumberedLines,
+    private readonly bridge: FallbackRoute,
+  ) {}
+
+  // Checking
+
+  /** What the longest header and the signature leave of a plain message. */
+  get textBytesMax(): number {
+    const { self, runtime, limits } = this.context.peer;
+    // The header is measured only once, since with TLS that takes a signature.
+    if (this.headerBytes === undefined) {
+      const head = { self, number: limits.messageNumberMax, wallMs: runtime.wallMs() };
+      this.headerBytes = Buffer.byteLength(this.context.flood.writeGossip('', head).line);
+    }
+    return limits.messageBytesMax - this.headerBytes;
   }
+
+  /** @returns undefined if the message is refused, which ends the call. */
+  check(
+    given: string | Uint8Array,
+    options: PublishOptions,
+    done: Done<PublishResult>,
+  ): Checked | undefined {
+    const { limits, settings } = this.context.peer;
+    const givenBytes = bytesOf(given);
+    const invalid = publishRefusal(given, options, limits, givenBytes);
+    if (invalid !== undefined) return void done(invalid);
+    const { topic: name, receipts = settings.awaitsLargeReceipts && 'large' } = options;
+    const topic = name === undefined ? undefined : keyOf(name);
+    const content = name === undefined ? given : packed(topic as string, name, given);
+    const bytes = content === given ? givenBytes : bytesOf(content);
+    const isLarge = !this.fitsOneLine(topic, content, bytes);
+    const wantsReceipt = receipts === 'large' ? isLarge : receipts;
+    const isUsual = options.waitsForTurn && !wantsReceipt && !options.isOfClient;
+    const message = {
+      topic,
+      name,
+      content,
+      isLarge,
+      isCopy: false,
+      wantsReceipt,
+      bytes,
+      givenBytes,
+      options: isUsual ? usualOptions : options,
+      done,
+    };
+    if (settings.diffusionMs !== undefined && !fitsGossip(message))
+      return void done(this.diffusionRefusal(message));
+    return this.context.isClosing ? void done(failure(ended)) : message;
+  }
+
+  private fitsOneLine(topic: string | undefined, content: string | Uint8Array, bytes: number) {
+    if (typeof content !== 'string' || bytes > this.textBytesMax) return false;
+    if (topic === undefined) return suitsGossipLine(content, this.headerBytes);
+    return fitsLine(topic, content, this.textBytesMax);
+  }
+
+  /** A user may not know that a text is a large message, so the error says why it is one. */
+  private diffusionRefusal({ topic, content, isLarge, bytes, options }: Checked) {
+    if (topic !== undefined || typeof content !== 'string' || !isLarge) return namesAuthor;
+    if (bytes <= this.textBytesMax) {
+      return refusal(
+        'INVALID_TEXT',
+        'a text with line breaks or other control characters is a large message and names its ' +
+          'author, which --diffusion hides: escape those characters, or use a peer without it',
+      );
+    }
+    if (!options.waitsForTurn) return namesAuthor;
+    return refusal(
+      'TEXT_TOO_LONG',
+      `the text has ${bytes} bytes, but only ${this.textBytesMax} fit into a message of ` +
+        `${this.context.peer.limits.messageBytesMax} bytes, and a large one would name its ` +
+        'author: shorten it, or use a peer without `diffusion`',
+    );
+  }
+
+  // Sending
 
   /** Whether a message travels as gossip even without old nodes, which needs no member list. */
   isGossip(message: Checked): boolean {
-    return fitsGossip(message) && this.parts.lines.prefersGossip;
+    return fitsGossip(message) && this.lines.prefersGossip;
   }
 
   /** The content of the message is not used after this call. */
-  send(checked: Checked): void {
-    const route = this.routeOf(checked);
-    const message = route === undefined ? checked : outgoingOf(checked);
+  send(message: Checked): void {
     const { done } = message;
-    const full = route?.whyFull?.(outgoingOf(message));
-    const problem = full === undefined ? this.refusalOf(message, route) : tooMany(full);
+    const isGossip = fitsGossip(message) && (this.lines.prefersGossip || this.bridge.isNeeded);
+    const isBridged = !isGossip && this.bridge.isNeeded;
+    const full = isBridged ? this.bridge.whyFull(message) : undefined;
+    const problem = full === undefined ? this.refusalOf(message, isBridged) : tooMany(full);
     if (problem !== undefined) return done(problem);
-    const receipts = message.wantsReceipt
-      ? this.receipts.expect(message, route === this.parts.bridge)
-      : undefined;
-    const onSent = receipts?.onSent;
-    const sent = route ? route.send(outgoingOf(message), onSent) : this.addToBatch(message, onSent);
+    const receipts = message.wantsReceipt ? this.receipts.expect(message, isBridged) : undefined;
+    let sent: Sent | string;
+    if (isGossip) sent = this.lines.send(message.content as string);
+    else if (isBridged) sent = this.bridge.send(message, receipts?.onSent);
+    else sent = this.addToBatch(message, receipts?.onSent);
     if (typeof sent === 'string') return done(tooMany(sent));
     // Gossip has its own counter and its own record.
-    if (route !== this.parts.lines) this.record(message, sent);
+    if (!isGossip) this.record(message, sent);
     this.deliverToSelf(message, sent);
     if (receipts !== undefined) return receipts.collect(sent);
     sent.release?.(false);
@@ -68,24 +152,16 @@ export class Publisher {
     else done(success({ sentTo, recipients: this.receipts.recipientsOf(message).length }));
   }
 
-  /** @returns undefined for the usual way, which is a batch. */
-  private routeOf(message: Checked): Route | undefined {
-    const { lines, bridge } = this.parts;
-    if (this.isGossip(message)) return lines;
-    if (!bridge.isNeeded) return undefined;
-    return fitsGossip(message) ? lines : bridge;
-  }
-
   /** A message that is not refused counts against the limits of its topic. */
-  private refusalOf({ topic, name, bytes, givenBytes }: Checked, route: Route | undefined) {
-    const { context, delivery, subscriptions } = this.parts;
+  private refusalOf({ topic, name, bytes, givenBytes }: Checked, isBridged: boolean) {
+    const { context, delivery, subscriptions } = this;
     if (topic === undefined || name === undefined) return undefined;
-    const old = bytes === 0 && (route ? 'a member' : subscriptions.oldSubscriberOf(topic));
+    const old = bytes === 0 && (isBridged ? 'a member' : subscriptions.oldSubscriberOf(topic));
     if (old) {
       const cause = `${old} runs an older version, which cannot receive an empty message`;
       return refusal('INVALID_TEXT', `${cause}: upgrade it, or give at least one character`);
     }
-    if (route !== undefined && bytes > context.peer.limits.contentBytesMax) {
+    if (isBridged && bytes > context.peer.limits.contentBytesMax) {
       const cause = 'with the long name of its topic, the message is too long for older members';
       return refusal('TEXT_TOO_LONG', `${cause}: shorten one of them`);
     }
@@ -94,7 +170,7 @@ export class Publisher {
   }
 
   private addToBatch(message: Checked, onSent: SentListener | undefined): Sent {
-    const { streams } = this.parts;
+    const { streams } = this;
     const own = streams.openOwn();
     const { next } = own;
     own.add(message, message.bytes, onSent);
@@ -102,7 +178,7 @@ export class Publisher {
   }
 
   private record(message: Checked, sent: Sent): void {
-    const { counts, logsMessages, peer } = this.parts.context;
+    const { counts, logsMessages, peer } = this.context;
     counts.published += 1;
     if (!logsMessages) return;
     const { topic: key = '', name: topic, content, isLarge, givenBytes: bytes } = message;
@@ -112,7 +188,7 @@ export class Publisher {
   }
 
   private deliverToSelf({ topic, name, content, isLarge, options }: Checked, sent: Sent): void {
-    const { context, delivery } = this.parts;
+    const { context, delivery } = this;
     if (context.ownMessageListeners.size === 0 || !delivery.subscribes(topic, name)) return;
     const author = context.peer.selfId;
     const { id, sentAt } = sent;

@@ -8,7 +8,7 @@ import type { ServiceContext } from '../context.js';
 import { isLive, nameOf } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Answers } from '../queries/answers.js';
-import type { Checked, Sent } from './route.js';
+import type { Checked, Sent } from '../types.js';
 import type { Subscriptions } from './subscriptions.js';
 
 export class Receipts {

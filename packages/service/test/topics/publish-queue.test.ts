@@ -30,10 +30,10 @@ test('beyond the rate, a message waits for its turn if it may, and is refused ot
 test('an invalid message is refused before its turn, and uses none of the allowance', () => {
   const { cluster, outcomes, publish } = exhaustedPeer();
   publish('first');
-  publish('two\nlines');
+  publish('');
   expect(outcomes).toEqual(['INVALID_TEXT']);
   cluster.wait(210);
-  publish('two\nlines', { waitsForTurn: false });
+  publish('', { waitsForTurn: false });
   publish('second', { waitsForTurn: false });
   expect(outcomes).toEqual(['INVALID_TEXT', 'sent', 'INVALID_TEXT', 'sent']);
 });

@@ -103,7 +103,6 @@ describe('a message on a topic', () => {
   test.each([
     ['an empty text without a topic', '', undefined, 'INVALID_TEXT'],
     ['half a surrogate pair', 'a\ud83d', topic, 'INVALID_TEXT'],
-    ['a line break without a topic', 'a\nb', undefined, 'INVALID_TEXT'],
     ['an empty name', 'a', '', 'INVALID_OPTION'],
   ])('is refused with %s', (_, text, name, code) => {
     const cluster = new AgentCluster().line({}, subscriber);

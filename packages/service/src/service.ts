@@ -255,7 +255,7 @@ export class MessagingService implements Service {
 
   extensionsFor(neighbor: Neighbor): string[] {
     this.stalledLinks.connected(neighbor);
-    const streams = this.streams.extensionNameFor(neighbor);
+    const streams = this.streams.resetChannel(neighbor);
     // A new connection may lead to a restarted process.
     this.removePartner(neighbor);
     const agent = this.members.list.isActive ? agentExtension : undefined;

@@ -207,8 +207,8 @@ export class OwnStream {
       if (bytes <= bufferBytes) lag.state = 'keeping-up';
       else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
       if (lag.state === 'keeping-up' && bytes > settings.retentionBytes / 4) farBehind.push(lag);
-      // A neighbor that gets none of the messages does not suffer from the wait. If that is long,
-      // one of the messages that are held up may be its first.
+      // A neighbor that has wanted no message so far loses nothing while the publisher waits. After
+      // a long wait it counts as a reader, since a waiting message may be on one of its topics.
       const interest = sender.selection?.interest ?? 'shown';
       const isIdle = interest === 'none' || (interest === 'possible' && !isWaitLong);
       if (bytes <= bufferBytes && isIdle) continue;

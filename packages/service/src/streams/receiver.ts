@@ -18,7 +18,6 @@ import {
   streamKeyOf,
 } from '../wire/stream-message.js';
 import type { Interests } from './interests.js';
-import { emptyPast } from './past.js';
 import type { Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
 import { type Arrived, refusedOnTheWay, type Stream, type StreamHost } from './stream.js';
@@ -28,7 +27,7 @@ import type { Transfer, Transfers } from './transfers.js';
 /** Says why a header cannot be from its author, if so. */
 export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => string | undefined;
 
-type Position = Pick<Base, 'next' | 'proof'>;
+type Claim = Pick<Base, 'next' | 'proof'>;
 
 export interface ReceiverHost extends StreamHost {
   readonly inflow: Inflow;
@@ -74,8 +73,8 @@ export class Receiver {
     const older = data.last < (live?.log.first ?? 0) ? source?.olderFrom(channel) : undefined;
     const stream = older ?? live;
     // The batch was on its way when this peer changed its source.
-    if (data.last < (stream?.nextToReceive ?? 0)) return undefined;
-    if (!stream || !source || stream.nextToReceive === 0)
+    if (data.last < (stream?.position.next ?? 0)) return undefined;
+    if (!stream || !source || stream.position.kind === 'unknown')
       return void this.refuseUnasked(channel, data.stream, data.last);
     const { neighbor } = channel;
     const bytes = joinedOf(parts);
@@ -84,7 +83,7 @@ export class Receiver {
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
       return isResumed ? void source.dropped(channel, data.last) : 'malformed batch';
     const { entries } = batch;
-    const isNext = batch.first <= stream.nextToReceive && lastOf(batch) >= stream.nextToReceive;
+    const isNext = batch.first <= stream.position.next && lastOf(batch) >= stream.position.next;
     if (isNext && data.refused && !older && !source.acceptLoss(channel, 'refused'))
       return undefined;
     if (!isNext || !this.isGenuine(stream, batch, neighbor)) {
@@ -118,21 +117,18 @@ export class Receiver {
     if (batch.entries.some((one) => one?.wantsReceipt)) inflow.acknowledge(channel);
     const publishedMs = this.context.runtime.monotonicMs() - ageMs;
     const from = neighbor.id;
-    stream.add(
-      {
-        stream,
-        batch,
-        bytes,
-        passed,
-        publishedMs,
-        from,
-        neighbor,
-        refusals,
-        isCopy,
-        isJudged: false,
-      },
-      true,
-    );
+    stream.add({
+      stream,
+      batch,
+      bytes,
+      passed,
+      publishedMs,
+      from,
+      neighbor,
+      refusals,
+      isCopy,
+      isJudged: false,
+    });
   }
 
   /** @param bytes an excerpt, or nothing. */
@@ -140,12 +136,12 @@ export class Receiver {
     const { neighbor } = channel;
     const { from, next, ageMs } = pass;
     const { stream, source } = this.streams.table.find(pass.stream) ?? {};
-    if (!stream || stream.nextToReceive === 0)
+    if (!stream || stream.position.kind === 'unknown')
       return void this.refuseUnasked(channel, pass.stream, next - 1);
     if (source?.current?.channel !== channel || source.olderFrom(channel)) return undefined;
     if (neighbor.id !== stream.author || from > next) return 'pass without authority';
-    if (next < stream.nextToReceive) return undefined;
-    if (from > stream.nextToReceive) return void source.dropped(channel, next - 1);
+    if (next < stream.position.next) return undefined;
+    if (from > stream.position.next) return void source.dropped(channel, next - 1);
     const isExcerpt = bytes.length > 0;
     const batch = isExcerpt ? decodeBatch(bytes, this.verify !== undefined, 'excerpt') : undefined;
     if (
@@ -164,7 +160,7 @@ export class Receiver {
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
     const passed = { next, totals, counts, since, proof, firstMs, lastMs };
     stream.authorRun ??= this.streams.runAt(stream.author);
-    if (batch === undefined || next === stream.nextToReceive) stream.pass(passed);
+    if (batch === undefined || next === stream.position.next) stream.pass(passed);
     else this.add(channel, ageMs, { stream, batch, bytes, refusals: new Map(), passed });
     if (counts !== undefined && stream.log.open)
       channel.send({ type: 'retell', stream: stream.key });
@@ -172,7 +168,7 @@ export class Receiver {
   }
 
   /** The body of an excerpt has no signature, so the key of the connection must be the author's. */
-  private isOwnWord(stream: Stream, position: Position, neighbor: Neighbor): boolean {
+  private isOwnWord(stream: Stream, position: Claim, neighbor: Neighbor): boolean {
     if (this.provenTime(stream, position, neighbor) === undefined) return false;
     return !this.verify || readSigned(position.proof ?? '')?.signer === neighbor.fingerprint;
   }
@@ -188,7 +184,7 @@ export class Receiver {
     // Later subscriptions do not concern these messages, so the next attempt always gets further.
     stream.cleared = { last: author.last, version: addedVersion };
     subscriptions.flush();
-    author.channel.send({ type: 'retell', stream: stream.key, from: stream.nextToReceive, whole });
+    author.channel.send({ type: 'retell', stream: stream.key, from: stream.position.next, whole });
     return false;
   }
 
@@ -207,9 +203,10 @@ export class Receiver {
     const stream = older ?? live;
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
     if (!stream || source?.current?.channel !== channel) return undefined;
-    const isFirst = stream.nextToReceive === 0 || (stream.isUnsettled && base.start === true);
-    if (isFirst && base.vague) stream.isVague = true;
-    if (next <= stream.nextToReceive) return undefined;
+    const { kind } = stream.position;
+    const isFirst = kind === 'unknown' || (kind === 'tentative' && base.start === true);
+    if (isFirst && base.vague) stream.markGapInexact();
+    if (next <= stream.position.next) return undefined;
     const provenAt = this.provenTime(stream, base, channel.neighbor);
     if (provenAt === undefined) return 'position without proof';
     const isDoubtful =
@@ -218,10 +215,6 @@ export class Receiver {
       return undefined;
     const nowMs = this.context.runtime.monotonicMs();
     if (streamAgeMs !== undefined) stream.beganMs ??= nowMs - streamAgeMs;
-    if (isFirst) stream.isVague = isDoubtful || base.vague === true;
-    if (isDoubtful) stream.jump(1, emptyPast());
-    else if (isFirst && base.totals === undefined) stream.guessedFirst = next;
-    const past = { totals: base.totals && new Map(base.totals), lastMs: nowMs - ageMs, proof };
     const marks = base.marks?.map(([border, lastAgeMs, nextAgeMs, totals]) => ({
       next: border,
       lastMs: nowMs - lastAgeMs,
@@ -229,8 +222,12 @@ export class Receiver {
       totals: new Map(totals),
     }));
     stream.authorRun ??= this.streams.runAt(stream.author);
-    stream.jump(next, { ...past, marks, isPassed: base.passed === true }, isFirst && !isDoubtful);
-    if (channel.neighbor.id === stream.author) stream.isUnsettled = false;
+    const totals = base.totals && new Map(base.totals);
+    const past = { totals, lastMs: nowMs - ageMs, proof, marks, isPassed: base.passed === true };
+    if (isDoubtful) stream.markGapInexact();
+    if (isFirst && !isDoubtful) stream.begin(next, past, base.vague !== true);
+    else stream.skipTo(next, past);
+    if (channel.neighbor.id === stream.author) stream.settle();
     return undefined;
   }
 
@@ -243,15 +240,12 @@ export class Receiver {
     const lastMs = this.context.runtime.monotonicMs();
     // The author may still send the rest, for as long as its channel is open.
     source?.brings(channel, next - 1);
-    source?.endsAt(next, () => {
-      stream.isVague ||= stream.nextToReceive === 0;
-      stream.jump(1, emptyPast());
-      stream.jump(next, { totals: totals && new Map(totals), lastMs, proof });
-    });
+    const past = { totals: totals && new Map(totals), lastMs, proof };
+    source?.endsAt(next, () => stream.skipTo(next, past));
   }
 
   /** When the author wrote the proof. Without signatures any position is believed. */
-  private provenTime({ key, author }: Stream, { next, proof = '' }: Position, from: Neighbor) {
+  private provenTime({ key, author }: Stream, { next, proof = '' }: Claim, from: Neighbor) {
     if (this.verify === undefined || next === 1) return -Infinity;
     const head = decodeHeader(proof, true);
     if (head === undefined || streamKeyOf(head.author, head.run) !== key) return undefined;

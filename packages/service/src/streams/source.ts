@@ -123,7 +123,7 @@ export class Source {
     const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourcePatienceMsMax;
     const isAuthor = channel.neighbor.id === this.stream.author && isForgiven;
     const isAhead = this.isAhead(supplier);
-    if (isAuthor && last > 0 && !isAhead) this.stream.isUnsettled = false;
+    if (isAuthor && last > 0 && !isAhead) this.stream.settle();
     // A source that is sending writes no notes, so this one has stopped, or was not asked yet.
     const mayTake = this.current === supplier ? isAhead : this.current === undefined && isAhead;
     const isBetter = isAuthor && this.current !== supplier && last > 0;
@@ -138,7 +138,7 @@ export class Source {
   lacked(channel: Channel): void {
     const supplier = this.suppliers.get(channel);
     if (supplier === undefined || supplier !== this.current) return;
-    supplier.lacks = this.stream.nextToReceive;
+    supplier.lacks = this.stream.position.next;
     supplier.lackedMs = this.nowMs;
     this.replace();
   }
@@ -183,11 +183,11 @@ export class Source {
     const sinceMs = this.nowMs - this.context.limits.sourcePatienceMsMax;
     const mayHave = (one: Supplier) =>
       one !== current &&
-      one.first <= stream.nextToReceive &&
+      one.first <= stream.position.next &&
       (cause === 'missing' || Math.max(one.lackedMs, one.failedMs) < sinceMs);
     if (
       state.kind === 'skipping' &&
-      (state.at === stream.nextToReceive || !this.ranked().some(mayHave)) &&
+      (state.at === stream.position.next || !this.ranked().some(mayHave)) &&
       (cause === 'refused' || this.mayGiveUp())
     )
       return true;
@@ -310,7 +310,8 @@ export class Source {
     const { settings } = this.context;
     const { state, current } = this;
     if (this.nowMs < this.earliestMs || state.kind === 'backfilling') return;
-    const { key, nextToReceive: from } = this.stream;
+    const { key, position } = this.stream;
+    const from = position.next;
     // A running transfer never moves back, so an interrupted one is stopped first.
     if (supplier !== current || state.kind === 'interrupted') {
       if (current !== undefined) this.seek(current.channel);
@@ -325,7 +326,7 @@ export class Source {
       from,
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
       acceptsLoss: this.state.kind === 'skipping',
-      awakeMs: this.stream.isUnsettled ? Math.ceil(this.nowMs - this.host.startMs) : undefined,
+      awakeMs: position.kind === 'settled' ? undefined : Math.ceil(this.nowMs - this.host.startMs),
       resume: this.host.transfers.resumeOf(key, from, supplier.channel),
     });
     this.watch();
@@ -335,7 +336,7 @@ export class Source {
     if (this.timer.isSet) return;
     const last = this.knownLast;
     const { isBackfilling } = this;
-    if (!isBackfilling && (last === 0 || last < this.stream.nextToReceive)) {
+    if (!isBackfilling && (last === 0 || last < this.stream.position.next)) {
       this.slow = undefined;
       this.missingSinceMs = undefined;
       return this.patience.reset();
@@ -358,7 +359,7 @@ export class Source {
         if (from.channel === this.selectingAuthor) delete from.backfilledBefore;
         this.replace();
       }
-    } else if (this.stream.nextToReceive > watched.last || isWorking) this.patience.reset();
+    } else if (this.stream.position.next > watched.last || isWorking) this.patience.reset();
     else if (!isHeldBack) {
       const isKept =
         current !== undefined && this.mayBeSending(current) && this.toleratesSlow(current);
@@ -410,7 +411,7 @@ export class Source {
   private get arrivedBytes(): number {
     const { current, stream, host } = this;
     const part =
-      current && host.transfers.resumeOf(stream.key, stream.nextToReceive, current.channel);
+      current && host.transfers.resumeOf(stream.key, stream.position.next, current.channel);
     return this.bytes + (part?.[1] ?? 0);
   }
 
@@ -425,10 +426,10 @@ export class Source {
   }
 
   private isAhead({ last }: Supplier): boolean {
-    return last > 0 && last >= this.stream.nextToReceive;
+    return last > 0 && last >= this.stream.position.next;
   }
 
   private lacksNext({ lacks }: Supplier): boolean {
-    return lacks === this.stream.nextToReceive;
+    return lacks === this.stream.position.next;
   }
 }

@@ -81,7 +81,7 @@ export class StartTime {
  */
 export class Start {
   private readonly offsetMs: number;
-  private retoldMs = Number.POSITIVE_INFINITY;
+  private correctedMs = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly runtime: Runtime,
@@ -93,15 +93,15 @@ export class Start {
 
   get earliestMs(): number {
     const sleptMs = sleepIn(clockOffsetOf(this.runtime) - this.offsetMs);
-    return Math.min(this.toldMs - sleptMs, this.retoldMs);
+    return Math.min(this.toldMs - sleptMs, this.correctedMs);
   }
 
   /** The neighbor's uptime shows a sleep even if both clocks of this peer have stood still. */
-  retell(uptimeMs: number): void {
+  correctByUptime(uptimeMs: number): void {
     const startMs = this.runtime.monotonicMs() - uptimeMs;
     // The uptime is rounded up, and it has been on its way for some time.
     const sleptMs = this.toldMs - startMs - 1;
     if (sleptMs > 0)
-      this.retoldMs = Math.min(this.retoldMs, startMs - Math.min(sleptMs, clockToleranceMs));
+      this.correctedMs = Math.min(this.correctedMs, startMs - Math.min(sleptMs, clockToleranceMs));
   }
 }

@@ -18,11 +18,10 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
-import type { Past } from './past.js';
 import type { Sender } from './sender.js';
 import { Source, type SourceHost } from './source.js';
 import { clockToleranceMs, type Start } from './start-time.js';
-import { type Doubt, noDoubt, Stream, type StreamHost } from './stream.js';
+import { type Doubt, noDoubt, type SavedPosition, Stream, type StreamHost } from './stream.js';
 
 export interface KnownStream {
   readonly stream: Stream;
@@ -34,14 +33,7 @@ interface Forgotten {
   readonly last: number;
   readonly activeMs: number;
   /** A peer has this only if it has read the stream itself. */
-  readonly position?:
-    | {
-        readonly next: number;
-        readonly past: Past;
-        readonly doubt: Doubt;
-        readonly isVague: boolean;
-      }
-    | undefined;
+  readonly position?: SavedPosition | undefined;
 }
 
 export interface TableHost extends StreamHost, Omit<SourceHost, 'changed'> {
@@ -119,22 +111,14 @@ export class StreamTable {
     const { settings, limits } = this.host.context;
     const position = this.forgotten.get(key)?.position;
     this.forgotten.delete(key);
-    const stream = new Stream(
-      this.host,
-      author,
-      run,
-      position?.isVague === false ? noDoubt : this.doubt,
-    );
+    const stream = new Stream(this.host, author, run, position?.isGapExact ? noDoubt : this.doubt);
     this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
     const known = { stream, source: new Source(this.host, stream, this.readsFromMs) };
     this.known.set(key, known);
     this.unretired.add(known);
     if (this.known.size > limits.detailedStreamsMax && !this.condenseTimer.isSet)
       this.condenseTimer.after(condenseDelayMs);
-    if (position === undefined) return known;
-    stream.jump(position.next, position.past);
-    stream.isUnsettled = position.doubt.sentAt === -Infinity;
-    [stream.sentAt, stream.isVague] = [position.doubt.sentAt, position.isVague];
+    if (position !== undefined) stream.restore(position);
     return known;
   }
 
@@ -217,19 +201,13 @@ export class StreamTable {
   private forget(known: KnownStream): void {
     const { stream, source } = known;
     this.unretired.delete(known);
-    const { key, log, activeMs, sentAt, isVague } = stream;
+    const { key, log, activeMs } = stream;
     const { next } = log;
-    const last = Math.max(source.knownLast, stream.nextToReceive - 1);
+    const last = Math.max(source.knownLast, stream.position.next - 1);
     if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
     source.release();
     stream.stop();
-    // A batch seems younger by the time that it has spent on the way.
-    const doubt = { sentAt, untilMs: activeMs + this.host.context.limits.repairWindowMs };
-    const entry = {
-      last: next - 1,
-      activeMs,
-      position: { next, past: log.pastOf(next), doubt, isVague },
-    };
+    const entry = { last: next - 1, activeMs, position: stream.save() };
     if (next > 0) this.forgotten.setNewest(key, entry);
     for (const sender of this.host.senders.values()) {
       sender.forget(stream);
@@ -251,7 +229,7 @@ export class StreamTable {
   }
 
   private accountsFor(key: StreamKey, last: number): boolean {
-    const next = this.known.get(key)?.stream.nextToReceive ?? 0;
+    const next = this.known.get(key)?.stream.position.next ?? 0;
     return last < next || last <= (this.forgotten.get(key)?.last ?? 0);
   }
 

@@ -1,14 +1,14 @@
 /**
- * One run of one author, as this peer knows it. Batches may arrive twice and out of order. They
- * enter the log and reach the reader once and in order, and each jump is reported as a gap.
+ * One run of one author, as this peer knows it. Its batches wait for their verdicts, and then enter
+ * the log and reach the reader once and in order. Messages that are skipped are reported as a gap.
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
 import { type Note, type StreamKey, streamKeyOf } from '../wire/stream-message.js';
-import { emptyPast, type Past, unknownPast } from './past.js';
+import { emptyPast, type Past } from './past.js';
 import type { Retention } from './retention.js';
 import { clockOffsetOf } from './start-time.js';
 import { countsOf, type Passed, type Stored, StreamLog, topicsOf } from './stream-log.js';
@@ -31,8 +31,6 @@ export interface Arrived {
   /** The batch is only fetched for others, and may have been judged before. */
   readonly isCopy?: boolean | undefined;
   isJudged: boolean;
-  /** When a hole before it is given up. */
-  dueMs?: number;
 }
 
 export const refusedOnTheWay = 'refused on the way';
@@ -76,6 +74,36 @@ export interface Doubt {
 
 export const noDoubt: Doubt = { sentAt: -Infinity, untilMs: -Infinity };
 
+/** How far this peer has received a stream. Only `Stream` changes it. */
+interface Position {
+  /**
+   * The states follow each other in this order:
+   * - `unknown`: the peer has yet to learn where the stream begins for it.
+   * - `tentative`: a relay that lags names too early a beginning, so a source may still correct it.
+   * - `settled`: the reader has passed a message, or the author has confirmed the beginning.
+   */
+  kind: 'unknown' | 'tentative' | 'settled';
+  /** The first message that has not arrived. It is 0 exactly while the position is unknown. */
+  next: number;
+  /** This is false if the next messages may precede this peer's start, or were delivered before. */
+  isGapExact: boolean;
+  /** If the beginning was only a guess, lines before this number are delivered as they come. */
+  orderedFrom: number;
+}
+
+/** What a peer needs to go on with a stream that it has forgotten. */
+export interface SavedPosition extends Pick<Position, 'next' | 'isGapExact'> {
+  readonly past: Past;
+  readonly doubt: Doubt;
+}
+
+/** A move to a later message. The reader hears of a gap, unless this is its beginning. */
+interface Jump {
+  readonly next: number;
+  readonly past: Past;
+  readonly isStart: boolean;
+}
+
 export class Stream {
   readonly key: StreamKey;
   readonly log: StreamLog;
@@ -83,16 +111,8 @@ export class Stream {
   /** When its first message was published, if that is known, and when its last one was. */
   beganMs: number | undefined;
   activeMs = Number.NEGATIVE_INFINITY;
-  /** The number of the first message that has not arrived. It is 0 until the log has begun. */
-  nextToReceive = 0;
-  /** The first message for the reader, if the peer could not learn which ones it should get. */
-  guessedFirst = 0;
-  /** The next messages may precede this peer's start, or the reader may have had them. */
-  isVague = false;
-  /** A relay that lags names too early a beginning, so the next source may still correct it. */
-  isUnsettled = true;
   /** The highest time on any of its batches, by the author's clock. */
-  sentAt = Number.NEGATIVE_INFINITY;
+  private sentAt = Number.NEGATIVE_INFINITY;
   /** The difference between this peer's clocks when it heard of the stream. Sleep increases it. */
   readonly openedClockMs: number;
   /** The last message that any neighbor has had. */
@@ -103,13 +123,12 @@ export class Stream {
   authorRun: number | undefined;
   /** The batches that arrive until this time are kept for other members. */
   keptUntilMs = Number.NEGATIVE_INFINITY;
-  private lowestSeen = Number.POSITIVE_INFINITY;
-  /** The batches that wait for a verdict or for earlier ones, in order. */
-  private readonly waiting: Arrived[] = [];
-  /** A jump that waits for the verdicts on the batches before it. */
-  private jumps: ({ next: number; past: Past; isStart: boolean } | Passed)[] = [];
+  /** This holds the flooded lines that have come too early, if any ever did. */
+  earlyLines: { release(): void; clear(): void } | undefined;
+  private readonly at: Position = { kind: 'unknown', next: 0, isGapExact: true, orderedFrom: 0 };
+  /** These lead from the end of the log to the position. The first one waits for its verdict. */
+  private waiting = new Fifo<Arrived | Jump | Passed>();
   private isAdvancing = false;
-  private readonly holeTimer: Timer;
 
   constructor(
     private readonly host: StreamHost,
@@ -117,12 +136,15 @@ export class Stream {
     readonly run: number,
     private readonly doubt = noDoubt,
   ) {
-    const { timers, limits, runtime } = host.context;
+    const { limits, runtime } = host.context;
     this.key = streamKeyOf(author, run);
     this.idAt = idsOfStream(this.key);
     this.openedClockMs = clockOffsetOf(runtime);
     this.log = new StreamLog(limits, this.key);
-    this.holeTimer = timers.create(() => this.giveUpHole());
+  }
+
+  get position(): Readonly<Position> {
+    return this.at;
   }
 
   noteOf(isSeeking: boolean): Note {
@@ -131,93 +153,104 @@ export class Stream {
     return log.before === 'passed' ? [...note, true] : note;
   }
 
-  /** Goes on at a later message. The reader hears of a gap, unless this is its beginning. */
-  jump(next: number, past: Past, isStart = false): void {
-    if (next <= this.nextToReceive) return;
-    this.jumps.push({ next, past, isStart });
-    this.activeMs = Math.max(this.activeMs, past.lastMs);
-    this.nextToReceive = next;
+  /** Sets the first message for the reader, or corrects it while the position is tentative. */
+  begin(next = 1, past = emptyPast(), isGapExact = this.at.isGapExact): void {
+    this.at.isGapExact = isGapExact;
+    if (past.totals === undefined) this.at.orderedFrom = next;
+    this.jump({ next, past, isStart: true });
+  }
+
+  /** From now on, no source may correct the beginning. */
+  settle(): void {
+    if (this.at.kind === 'tentative') this.at.kind = 'settled';
+  }
+
+  markGapInexact(): void {
+    this.at.isGapExact = false;
+  }
+
+  /** Gives up the messages before `next`. Without a beginning, any of them may have been owed. */
+  skipTo(next: number, past: Past): void {
+    if (this.at.kind === 'unknown') this.begin(1, emptyPast(), false);
+    this.jump({ next, past, isStart: false });
+  }
+
+  private jump(jump: Jump): void {
+    if (jump.next <= this.at.next) return;
+    if (this.at.kind === 'unknown') this.at.kind = 'tentative';
+    this.activeMs = Math.max(this.activeMs, jump.past.lastMs);
+    this.enqueue(jump, jump.next);
     this.advance();
   }
 
   /** Goes on after messages that the reader has not subscribed to. */
   pass(passed: Passed): void {
-    this.jumps.push(passed);
     this.activeMs = Math.max(this.activeMs, passed.lastMs);
-    this.nextToReceive = passed.next;
+    this.enqueue(passed, passed.next);
     this.advance();
   }
 
-  /** Drops what waits, so that the reader gets nothing after the end of the log. */
-  stop(): void {
-    this.waiting.length = 0;
-    this.jumps = [];
-    this.holeTimer.clear();
+  /** @param arrived must have the message at the position. */
+  add(arrived: Arrived): void {
+    this.enqueue(arrived, lastOf(arrived.batch) + 1);
+    this.judge(arrived);
+    if (!arrived.isJudged) this.advance();
   }
 
-  /**
-   * Unless the peer learns in time where to begin, it begins at the lowest number it has seen.
-   * @param isTold whether a neighbor should tell it. The earlier messages are then a gap.
-   */
-  guessLater(number: number, waitMs: number, isTold: boolean): void {
-    this.isVague ||= isTold;
-    this.lowestSeen = Math.min(this.lowestSeen, number);
-    if (!this.holeTimer.isSet) this.holeTimer.after(waitMs);
+  /** Adds consecutive lines that were given to `judge` when they arrived. */
+  addEarly(lines: readonly Arrived[]): void {
+    for (const line of lines) this.enqueue(line, lastOf(line.batch) + 1);
+    this.advance();
   }
 
-  /** @param hasSource whether a neighbor will send the batch again if it is dropped here. */
-  add(arrived: Arrived, hasSource: boolean): void {
-    const { waiting, host } = this;
-    const { first } = arrived.batch;
-    const last = lastOf(arrived.batch);
-    if (last < this.nextToReceive) return;
-    let index = waiting.length;
-    while (index > 0 && (waiting[index - 1] as Arrived).batch.first > first) index -= 1;
-    const before = waiting[index - 1];
-    if (before !== undefined && lastOf(before.batch) >= last) return;
-    const isOver =
-      first > this.nextToReceive && waiting.length >= host.context.limits.earlyMessagesMax;
-    if (isOver && hasSource) return;
-    if (first > this.nextToReceive)
-      arrived.dueMs = host.context.runtime.monotonicMs() + host.context.limits.holeMs;
-    waiting.splice(index, 0, arrived);
+  judge(arrived: Arrived): void {
+    const { host } = this;
     host.unjudgedBytes += arrived.bytes.length;
     host.reader.judge(arrived, () => {
       arrived.isJudged = true;
       host.unjudgedBytes -= arrived.bytes.length;
       this.advance();
     });
-    if (isOver) this.giveUpHole();
-    else this.advance();
+  }
+
+  /** Drops what waits, so that the reader gets nothing after the end of the log. */
+  stop(): void {
+    this.waiting = new Fifo();
+    this.earlyLines?.clear();
+  }
+
+  save(): SavedPosition {
+    const { log, sentAt, activeMs } = this;
+    // A batch seems younger by the time that it has spent on the way.
+    const doubt = { sentAt, untilMs: activeMs + this.host.context.limits.repairWindowMs };
+    return { next: log.next, past: log.pastOf(log.next), doubt, isGapExact: this.at.isGapExact };
+  }
+
+  restore({ next, past, doubt, isGapExact }: SavedPosition): void {
+    this.jump({ next, past, isStart: true });
+    this.sentAt = doubt.sentAt;
+    this.at.isGapExact = isGapExact;
+    if (this.sentAt > -Infinity) this.settle();
+  }
+
+  private enqueue(step: Arrived | Jump | Passed, next: number): void {
+    this.waiting.push(step);
+    this.at.next = next;
   }
 
   /** Moves what is ready into the log. The reader may call back into the stream meanwhile. */
   private advance(): void {
     if (this.isAdvancing) return;
     this.isAdvancing = true;
-    const { waiting, log } = this;
-    const before = log.next;
-    let taken = 0;
-    for (;;) {
-      const oldest = waiting[taken];
-      const isNext = oldest !== undefined && log.next > 0 && oldest.batch.first <= log.next;
-      if (isNext && !oldest.isJudged) break;
-      if (isNext) {
-        taken += 1;
-        if (lastOf(oldest.batch) >= log.next) this.commit(oldest);
-      } else if (!this.takeJump()) break;
+    for (let step = this.waiting.at(0); step !== undefined; step = this.waiting.at(0)) {
+      if ('batch' in step && !step.isJudged) break;
+      this.waiting.shift();
+      if ('batch' in step) this.commit(step);
+      else if ('past' in step) this.commitJump(step);
+      else this.commitPass(step);
     }
-    waiting.splice(0, taken);
     this.isAdvancing = false;
-    this.nextToReceive = Math.max(this.nextToReceive, log.next);
-    for (const { batch } of waiting) {
-      if (this.nextToReceive === 0 || batch.first > this.nextToReceive) break;
-      this.nextToReceive = Math.max(this.nextToReceive, lastOf(batch) + 1);
-    }
-    const hasHole = (waiting.at(-1)?.batch.first ?? 0) > this.nextToReceive;
-    if (!hasHole) this.holeTimer.clear();
-    else if (log.next !== before || !this.holeTimer.isSet)
-      this.holeTimer.after(this.host.context.limits.holeMs);
+    this.earlyLines?.release();
   }
 
   private commit(arrived: Arrived): void {
@@ -230,55 +263,34 @@ export class Stream {
     const counts = countsOf({ topics, first: log.next, last: added.last });
     const stored = passed ? undefined : host.retention.store(log, added, [bytes]);
     if (passed) log.pass(passed, counts);
-    this.isUnsettled = false;
+    this.settle();
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = Math.max(this.activeMs, publishedMs);
     this.sentAt = Math.max(this.sentAt, batch.sentAt);
-    this.isVague = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
-    if (this.isVague) host.reader.skipped(this.author, sumOf(counts), new Map(counts), true);
+    const mayBeRepeated = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
+    this.at.isGapExact = !mayBeRepeated;
+    if (mayBeRepeated) host.reader.skipped(this.author, sumOf(counts), new Map(counts), true);
     else host.reader.deliver(arrived, start);
     host.changed(this, stored, arrived.neighbor);
   }
 
-  private takeJump(): boolean {
-    const jump = this.jumps.shift();
-    if (jump === undefined) return false;
-    const { log, host } = this;
-    if (!('past' in jump)) {
-      this.isUnsettled = false;
-      if (log.next === 1) this.beganMs = jump.firstMs;
-      if (jump.next >= log.next) log.pass(jump);
-      host.changed(this);
-      return true;
-    }
-    const { next, past, isStart } = jump;
-    if (next <= log.next) return true;
-    if (log.next > 0 && !isStart) {
-      this.isUnsettled = false;
-      const { count, topics } = log.countUpTo(next, past.totals);
-      host.reader.skipped(this.author, count, topics, this.isVague);
-      this.isVague = past.lastMs < this.doubt.untilMs;
-    } else this.isVague ||= this.doubt.untilMs > (this.beganMs ?? -Infinity);
-    log.restart(next, past, this.beganMs);
-    host.changed(this);
-    return true;
+  private commitPass(passed: Passed): void {
+    this.settle();
+    if (this.log.next === 1) this.beganMs = passed.firstMs;
+    this.log.pass(passed);
+    this.host.changed(this);
   }
 
-  /** Nodes without streams forward numbered lines, but cannot say which ones are lost for good. */
-  private giveUpHole(): void {
-    if (this.isVague) this.jump(1, emptyPast());
-    if (this.nextToReceive === 0) {
-      this.guessedFirst = this.lowestSeen;
-      // The guess holds only for this peer. A neighbor that is older may have missed messages.
-      const lastMs = this.host.startMs - 1;
-      return this.jump(this.lowestSeen, { ...unknownPast, lastMs });
+  private commitJump({ next, past, isStart }: Jump): void {
+    const { log, host, at, doubt } = this;
+    if (isStart) at.isGapExact &&= doubt.untilMs <= (this.beganMs ?? -Infinity);
+    else {
+      this.settle();
+      const { count, topics } = log.countUpTo(next, past.totals);
+      host.reader.skipped(this.author, count, topics, !at.isGapExact);
+      at.isGapExact = past.lastMs >= doubt.untilMs;
     }
-    const first = this.waiting.find(({ batch }) => batch.first > this.nextToReceive)?.batch.first;
-    if (first === undefined) return;
-    const lastMs = this.host.context.runtime.monotonicMs();
-    this.jump(first, { ...unknownPast, lastMs });
-    // The next hole has waited as well. Otherwise each hole would add to the delay.
-    const next = this.waiting.find(({ batch }) => batch.first > this.nextToReceive);
-    if (next?.dueMs !== undefined) this.holeTimer.set(next.dueMs);
+    log.restart(next, past, this.beganMs);
+    host.changed(this);
   }
 }

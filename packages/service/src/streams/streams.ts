@@ -38,7 +38,7 @@
  *    `end` to the neighbors that are behind. Any member may hold the rest, so they report a gap
  *    only when all members have answered a probe, or after `holderWaitMs` (`Source`).
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
- *    the messages before it, and after `holeMs` the hole becomes a gap.
+ *    the messages before it, and after `holeMs` the hole becomes a gap (`EarlyLines`).
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
  *    (`Selection`). The neighbor has them sent again if it has subscribed meanwhile (`Receiver`).
  *    While a member is behind or away, a few neighbors get all messages (`Keepers`). A peer that
@@ -164,7 +164,7 @@ export class Streams {
     this.isActive = true;
     for (const neighbor of this.service.neighbors.list()) {
       if (neighbor.connection === undefined) continue;
-      neighbor.offer(isNew ? [...others, this.extensionNameFor(neighbor) as string] : others);
+      neighbor.offer(isNew ? [...others, this.resetChannel(neighbor) as string] : others);
     }
   }
 
@@ -311,7 +311,8 @@ export class Streams {
 
   // Neighbors
 
-  extensionNameFor(neighbor: Neighbor): string | undefined {
+  /** Drops the former channel. @returns the name of the extension, if this peer offers it. */
+  resetChannel(neighbor: Neighbor): string | undefined {
     // A new connection may lead to a restarted process.
     this.neighborRemoved(neighbor);
     const { connection } = neighbor;
@@ -385,7 +386,7 @@ export class Streams {
   /** This method and the next return why the frame was dropped, if it was. */
   receiveWant(sender: Sender, want: Want): string | undefined {
     if (!this.takeRequest(sender.channel)) return 'too many requests for streams';
-    if (want.awakeMs !== undefined) sender.start?.retell(want.awakeMs);
+    if (want.awakeMs !== undefined) sender.start?.correctByUptime(want.awakeMs);
     const known = want.stream === this.own?.stream.key ? this.own : this.table.find(want.stream);
     if (known !== undefined) sender.wanted(known.stream, want);
     return undefined;

@@ -8,8 +8,7 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Members } from '../members/members.js';
 import type { SentListener } from '../streams/own-stream.js';
-import { emptyPast } from '../streams/past.js';
-import type { Arrived } from '../streams/stream.js';
+import type { Arrived, Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
 import type { Sent } from '../types.js';
 import {
@@ -19,6 +18,7 @@ import {
   decodeHeader,
   type Entry,
 } from '../wire/batch.js';
+import { EarlyLines } from './early-lines.js';
 import { hasUsualRate } from './publish-rate.js';
 
 /** Gossip that is older when it comes in a stream has been flooded long ago. */
@@ -92,13 +92,14 @@ export class NumberedLines {
     const { stream, source } = this.streams.table.open(author, run);
     this.streams.activate();
     const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.senders.has(neighbor));
-    if (stream.nextToReceive === 0 && (first === 1 || (isYounger && !canAsk)))
-      stream.jump(1, emptyPast());
-    // Old nodes do not keep the order, and repair brings the history only after some seconds.
-    const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
-    if (stream.nextToReceive === 0) stream.guessLater(first, waitMs, canAsk === true);
-    if (first < stream.guessedFirst) return 'unordered';
-    return first < stream.nextToReceive ? 'known' : 'new';
+    if (stream.position.kind === 'unknown') {
+      // Old nodes do not keep the order, and repair brings the history only after some seconds.
+      const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
+      if (first === 1 || (isYounger && !canAsk)) stream.begin();
+      else this.earlyLinesOf(stream).awaitBeginning(first, waitMs, canAsk === true);
+    }
+    if (first < stream.position.orderedFrom) return 'unordered';
+    return first < stream.position.next ? 'known' : 'new';
   }
 
   /** @returns false if the line has no place in a stream. */
@@ -113,9 +114,25 @@ export class NumberedLines {
     const publishedMs = runtime.monotonicMs();
     const hasStreams = neighbor !== undefined && this.streams.senders.has(neighbor);
     const { stream, source } = this.streams.table.open(batch.author, batch.run);
-    const arrived = { stream, batch, bytes, publishedMs, from, neighbor, refusals: new Map() };
-    stream.add({ ...arrived, isJudged: false }, source.current !== undefined || hasStreams);
+    const refusals = new Map<number, string>();
+    const arrived = {
+      stream,
+      batch,
+      bytes,
+      publishedMs,
+      from,
+      neighbor,
+      refusals,
+      isJudged: false,
+    };
+    if (batch.first === stream.position.next) stream.add(arrived);
+    else this.earlyLinesOf(stream).add(arrived, source.current !== undefined || hasStreams);
     return true;
+  }
+
+  private earlyLinesOf(stream: Stream): EarlyLines {
+    stream.earlyLines ??= new EarlyLines(this.context.peer, stream, this.streams.startMs);
+    return stream.earlyLines as EarlyLines;
   }
 
   /** Gossip that has come only in its stream is still logged, and forwarded to classic programs. */

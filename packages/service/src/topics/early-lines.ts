@@ -1,0 +1,91 @@
+/**
+ * The flooded lines of one stream that have come before their turn. A line waits here until the
+ * stream has reached it. Nodes without streams forward lines, but cannot say where a stream begins
+ * or which lines are lost for good. So after some time the peer guesses, or reports a gap.
+ */
+
+import type { HostContext } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import { unknownPast } from '../streams/past.js';
+import type { Arrived, Stream } from '../streams/stream.js';
+import { lastOf } from '../wire/batch.js';
+
+export class EarlyLines {
+  /** These are sorted by number. `dueMs` is the time at which a hole before a line is given up. */
+  private readonly lines: { first: number; arrived: Arrived; dueMs: number }[] = [];
+  /** The beginning that the peer will choose if no neighbor names one. */
+  private guess = Number.POSITIVE_INFINITY;
+  /** The end of the log when the timer was set. Each progress restarts the wait. */
+  private watchedNext = 0;
+  private readonly timer: Timer;
+
+  constructor(
+    private readonly context: HostContext,
+    private readonly stream: Stream,
+    private readonly startMs: number,
+  ) {
+    this.timer = context.timers.create(() => this.giveUpHole());
+  }
+
+  /**
+   * Unless the peer learns in time where to begin, it begins at the lowest number it has seen.
+   * @param canAsk whether a neighbor should tell it. The earlier messages are then a gap.
+   */
+  awaitBeginning(number: number, waitMs: number, canAsk: boolean): void {
+    if (canAsk) this.stream.markGapInexact();
+    this.guess = Math.min(this.guess, number);
+    if (!this.timer.isSet) this.timer.after(waitMs);
+  }
+
+  /** @param hasSource whether a neighbor will send the line again if it is dropped here. */
+  add(arrived: Arrived, hasSource: boolean): void {
+    const { lines } = this;
+    const { limits, runtime } = this.context;
+    const { first } = arrived.batch;
+    const before = lines.findLastIndex((line) => line.first <= first);
+    const isFull = lines.length >= limits.earlyMessagesMax;
+    if (lines[before]?.first === first || (isFull && hasSource)) return;
+    lines.splice(before + 1, 0, { first, arrived, dueMs: runtime.monotonicMs() + limits.holeMs });
+    this.stream.judge(arrived);
+    if (isFull) this.giveUpHole();
+    else this.release();
+  }
+
+  /** Gives the stream the lines that it has reached, and drops those that it has passed. */
+  release(): void {
+    const { lines, stream, timer } = this;
+    if (lines.length === 0) return timer.clear();
+    if (stream.log.next !== this.watchedNext || !timer.isSet)
+      timer.after(this.context.limits.holeMs);
+    this.watchedNext = stream.log.next;
+    const reached: Arrived[] = [];
+    let { next } = stream.position;
+    while (lines[0] !== undefined && lines[0].first <= next) {
+      const { arrived } = lines[0];
+      lines.shift();
+      if (lastOf(arrived.batch) >= next) reached.push(arrived);
+      next = Math.max(next, lastOf(arrived.batch) + 1);
+    }
+    if (lines.length === 0) timer.clear();
+    if (reached.length > 0) stream.addEarly(reached);
+  }
+
+  clear(): void {
+    this.lines.length = 0;
+    this.timer.clear();
+  }
+
+  private giveUpHole(): void {
+    const { lines, stream } = this;
+    if (stream.position.kind === 'unknown') {
+      // The guess holds only for this peer. A neighbor that is older may have missed messages.
+      if (stream.position.isGapExact)
+        return stream.begin(this.guess, { ...unknownPast, lastMs: this.startMs - 1 });
+      stream.begin();
+    }
+    const lastMs = this.context.runtime.monotonicMs();
+    if (lines[0] !== undefined) stream.skipTo(lines[0].first, { ...unknownPast, lastMs });
+    // The next hole has waited as well. Otherwise each hole would add to the delay.
+    if (lines[0] !== undefined) this.timer.set(lines[0].dueMs);
+  }
+}

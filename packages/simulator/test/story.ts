@@ -315,7 +315,9 @@ function wordsOf(text: string): string[] {
   return (text.match(/(?:'[^']*'|\S)+/g) ?? []).map((word) => word.replaceAll("'", ''));
 }
 
-function runnable<R extends { kind: 'run' }>(read: R | { kind: 'exit'; stderr: string }): R {
+function runnable<V, S>(
+  read: { kind: 'run'; values: V; setByUser: S } | { kind: 'exit'; stderr: string },
+) {
   if (read.kind === 'exit') throw new Error(read.stderr.trim());
   return read;
 }

@@ -10,6 +10,7 @@ import { type Fields, isObject } from '@hearsay/common/json';
 import { pluralize } from '@hearsay/common/pluralize';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { AgentError, AgentEvent } from '../types.js';
+import * as is from '../wire/field-checks.js';
 
 /** The version changes only if a client of the previous version would fail. */
 export const protocolVersion = 1;
@@ -42,47 +43,42 @@ export interface Greeting {
   readonly error?: ControlFailure;
 }
 
-/** The parameters of each method, with their JSON types. The agent checks their values. */
+/** A parameter has a JSON type. The agent checks its value. */
+const text = { type: 'string', check: is.text };
+const number = { type: 'number', check: (value: unknown) => typeof value === 'number' };
+const boolean = { type: 'boolean', check: is.boolean };
+const tags = { type: 'object', check: isObject as is.Check<Tags> };
+const json = { type: 'value', check: (_value: unknown): _value is unknown => true };
+
+/** A request must have exactly one of the parameters that are marked in this way. */
+const main = <P>(parameter: P) => ({ ...parameter, isMain: true });
+const content = { text: main(text), base64: main(text) };
+
 const parameters = {
   ping: {},
   members: {},
-  publish: {
-    text: 'string',
-    base64: 'string',
-    timeoutMs: 'number',
-    topic: 'string',
-    receipts: 'boolean',
-  },
-  ask: { text: 'string', tags: 'object', timeoutMs: 'number' },
-  request: { member: 'string', text: 'string', base64: 'string', timeoutMs: 'number' },
-  setTags: { tags: 'object' },
+  publish: { ...content, timeoutMs: number, topic: text, receipts: boolean },
+  ask: { text: main(text), tags, timeoutMs: number },
+  request: { member: text, ...content, timeoutMs: number },
+  setTags: { tags: main(tags) },
   // Older clients fail at an event that they do not know, so a client must ask for gaps.
-  monitor: { gaps: 'boolean', pattern: 'string' },
+  monitor: { gaps: boolean, pattern: text },
   leave: {},
-  forget: { address: 'string' },
-  mapList: { map: 'string', key: 'string' },
-  mapSet: { map: 'string', key: 'string', value: 'any', base64: 'string', ephemeral: 'boolean' },
-  mapDelete: { map: 'string', key: 'string' },
-  mapWatch: { map: 'string' },
-} as const;
-
-/** A request must have exactly one of these parameters. */
-const required: Partial<Record<Method, readonly string[]>> = {
-  publish: ['text', 'base64'],
-  ask: ['text'],
-  request: ['text', 'base64'],
-  setTags: ['tags'],
-  forget: ['address'],
-  mapSet: ['value', 'base64'],
-  mapWatch: ['map'],
+  forget: { address: main(text) },
+  mapList: { map: text, key: text },
+  mapSet: { map: text, key: text, value: main(json), base64: main(text), ephemeral: boolean },
+  mapDelete: { map: text, key: text },
+  mapWatch: { map: main(text) },
 };
 
+type Parameter<T> = { type: string; check: is.Check<T>; isMain?: boolean };
 type Declared = typeof parameters;
 export type Method = keyof Declared;
-type Types = { string: string; number: number; boolean: boolean; object: Tags; any: unknown };
 
 export type Params<M extends Method> = {
-  [Name in keyof Declared[M]]?: Types[Declared[M][Name] & keyof Types] | undefined;
+  [Name in keyof Declared[M]]?: Declared[M][Name] extends Parameter<infer T>
+    ? T | undefined
+    : never;
 };
 
 export type Request = { [M in Method]: { method: M; params: Params<M> } }[Method];
@@ -97,18 +93,17 @@ export function readRequest(fields: Fields): Result<Request, string> {
   const [misplaced] = Object.keys(rest);
   if (misplaced !== undefined) return failure(`move ${shown(misplaced)} into "params"`);
   if (!isObject(params)) return failure('"params" must be an object');
-  const types: Record<string, string> = parameters[method as Method];
+  const declared: Record<string, Parameter<unknown>> = parameters[method as Method];
   for (const [name, value] of Object.entries(params)) {
-    if (!Object.hasOwn(types, name)) {
-      const known = Object.keys(types).join(', ') || 'none';
+    if (!Object.hasOwn(declared, name)) {
+      const known = Object.keys(declared).join(', ') || 'none';
       return failure(`${method} has no parameter ${shown(name)}: it takes ${known}`);
     }
-    const isValid = types[name] === 'object' ? isObject(value) : typeof value === types[name];
-    if (!isValid && types[name] !== 'any')
-      return failure(`"${name}" must be a JSON ${types[name]}`);
+    const { type, check } = declared[name] as Parameter<unknown>;
+    if (!check(value)) return failure(`"${name}" must be a JSON ${type}`);
   }
-  const needed = required[method as Method];
-  if (needed !== undefined && needed.filter((name) => name in params).length !== 1) {
+  const needed = Object.keys(declared).filter((name) => declared[name]?.isMain);
+  if (needed.length > 0 && needed.filter((name) => name in params).length !== 1) {
     const names = needed.map((name) => `"${name}"`).join(' or ');
     return failure(`${method} needs ${needed.length > 1 ? 'either ' : ''}${names} in "params"`);
   }

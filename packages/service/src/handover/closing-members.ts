@@ -7,7 +7,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
-import type { Intent } from '../wire/stream-message.js';
+import type { StreamMessage } from '../wire/stream-message.js';
 
 export class ClosingMembers {
   readonly addresses = new Set<NodeId>();
@@ -16,15 +16,15 @@ export class ClosingMembers {
 
   constructor(private readonly context: ServiceContext) {}
 
-  receive(channel: Channel, { type, others = [] }: Intent): void {
+  receive(channel: Channel, intent: StreamMessage<'closing' | 'staying'>): void {
     const { context, addresses } = this;
     const told = this.told.get(channel);
     if (told !== undefined) told.hasAnswered = true;
-    if (type === 'staying') return;
+    if (intent.type === 'staying') return;
     const isNews = !context.closing.has(channel.neighbor);
     context.closing.add(channel.neighbor);
     if (!context.isClosing) return void (isNews && channel.send({ type: 'staying' }));
-    for (const address of [channel.neighbor.id, ...others])
+    for (const address of [channel.neighbor.id, ...(intent.others ?? [])])
       if (addresses.size < context.peer.limits.memberPeersMax) addresses.add(address);
   }
 

@@ -220,7 +220,10 @@ export class Answers {
     if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
     // In JSON a character takes up to six bytes, but printable ASCII at most two.
     const pieces = reply.text.match(/[ -~]{150,440}|.{1,150}/gsu) ?? [];
-    const bodies = [...pieces.map((text) => ({ text, more: true })), { ...reply, text: '' }];
+    const bodies = [
+      ...pieces.map((text) => ({ text, more: true as const })),
+      { ...reply, text: '' },
+    ];
     return bodies.map((body) => encodeAgentMessage({ ...head, body }));
   }
 

@@ -4,11 +4,9 @@
  */
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
-import type { Tags } from '@hearsay/common/api';
-import { type Fields, isObject, parseObject } from '@hearsay/common/json';
+import { parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import {
-  isIntegerUpTo,
   isKey,
   isPrintable,
   isTopicKey,
@@ -22,6 +20,7 @@ import {
   isTopicBody,
   type TopicBody,
 } from './compat/topic-lines.js';
+import * as is from './field-checks.js';
 import { areTerms } from './topics-frame.js';
 
 export const agentExtension = 'agent';
@@ -30,6 +29,42 @@ export const agentExtension = 'agent';
 export const memberStatuses = ['alive', 'suspect', 'dead', 'left'] as const;
 
 export type MemberStatus = (typeof memberStatuses)[number];
+
+const isTags = is.recordOf(isKey, isPrintable);
+export const isTopics = is.recordOf(isTopicKey, areTerms);
+
+const isProfile = is.objectOf({
+  version: isPrintable,
+  run: is.optional(is.integer),
+  name: is.optional(isPrintable),
+  tags: is.optional(isTags),
+  topics: is.optional(isTopics),
+});
+
+const isQuery = is.objectOf({
+  text: is.text,
+  tags: isTags,
+  ms: is.positiveUpTo(LIMITS.queryMsMax),
+  /** The author has sent the query to every member itself. */
+  direct: is.mark,
+});
+
+type RequestKey = [run: number, number: number, receiverRun: number];
+const isRequestKey = is.tupleOf<RequestKey>(is.integer, is.integer, is.integer);
+
+const isDirectBody = is.objectOf({
+  text: is.text,
+  error: is.optional(isPrintable),
+  /** The text goes on in the next part. */
+  more: is.mark,
+  /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
+  count: is.optional(is.positiveUpTo(LIMITS.receiptMessagesMax)),
+  /** The timeout of a request, and whether its text is the Base64 of bytes. */
+  ms: is.optional(is.positiveUpTo(LIMITS.queryMsMax)),
+  base64: is.mark,
+  /** This identifies a request, and the only process that may run it. */
+  once: is.optional(is.where(isRequestKey, (key) => key.length === 3)),
+});
 
 /** `Member:status:ip:port:incarnation:profile` */
 export interface MemberClaim {
@@ -47,14 +82,7 @@ export interface MemberClaim {
 /** A text on a topic, the hash of a large message, or a query. */
 export type BroadcastBody = TopicBody | QueryBody;
 
-export interface QueryBody {
-  readonly type: 'Query';
-  readonly text: string;
-  readonly tags: Tags;
-  readonly ms: number;
-  /** The author has sent the query to every member itself. */
-  readonly direct?: true;
-}
+export type QueryBody = { readonly type: 'Query' } & is.Checked<typeof isQuery>;
 
 /** `Type:ts:ip:port:n:body`, for all peers that offer the extension. */
 export interface Broadcast {
@@ -71,19 +99,7 @@ export interface DirectMessage {
   readonly type: 'Answer' | 'Request' | 'Topics';
   readonly id: string;
   readonly from: NodeId;
-  readonly body: {
-    readonly text: string;
-    readonly error?: string | undefined;
-    /** The text goes on in the next part. */
-    readonly more?: boolean;
-    /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
-    readonly count?: number | undefined;
-    /** The timeout of a request, and whether its text is the Base64 of bytes. */
-    readonly ms?: number;
-    readonly base64?: boolean;
-    /** This identifies a request, and the only process that may run it. */
-    readonly once?: readonly [run: number, number: number, receiverRun: number] | undefined;
-  };
+  readonly body: is.Checked<typeof isDirectBody>;
   /** The bytes of a request, whose text is then empty. A line has them in Base64 instead. */
   readonly data?: Buffer | undefined;
 }
@@ -125,25 +141,6 @@ const sumPattern = wholeText('Members:([0-9a-f]{8})');
 const probePattern = wholeText(String.raw`${probeTitle}(-?\d{1,15})`);
 const unreachedPattern = wholeText(String.raw`Member Unreached:${address}:(\d{1,15})`);
 
-const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
-  value === undefined || isValid(value);
-const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => (value: unknown) =>
-  isObject(value) && Object.entries(value).every(([key, one]) => isName(key) && isValid(one));
-const isThreeIntegers = (value: unknown) =>
-  Array.isArray(value) && value.length === 3 && value.every(Number.isSafeInteger);
-const isTags = isMapOf(isKey, isPrintable);
-export const isTopics = isMapOf(isTopicKey, areTerms);
-
-const isProfile = ({ version, name, tags, topics, run }: Fields) =>
-  isPrintable(version) &&
-  isAbsentOr(run, Number.isSafeInteger) &&
-  isAbsentOr(name, isPrintable) &&
-  isAbsentOr(tags, isTags) &&
-  isAbsentOr(topics, isTopics);
-
-const isQuery = ({ text, tags, ms }: Fields) =>
-  typeof text === 'string' && isTags(tags) && isIntegerUpTo(ms, LIMITS.queryMsMax);
-
 export function hasAgentTitle(text: string): boolean {
   return titlePattern.test(text);
 }
@@ -175,7 +172,7 @@ function decodeMember(text: string): MemberClaim | undefined {
   const [, word, record = '', addressText = '', number, body = ''] = memberPattern.exec(text) ?? [];
   const status = memberStatuses.find((one) => one === word);
   const [member, fields] = [parseNodeId(addressText), body && parseObject(body)];
-  if (status === undefined || member === undefined || !fields || !isProfile(fields)) return;
+  if (status === undefined || member === undefined || !isProfile(fields)) return;
   const profile = { ...fields, ...hiddenFieldsIn(body) } as Profile;
   return { kind: 'member', status, address: member, incarnation: Number(number), profile, record };
 }
@@ -193,11 +190,7 @@ function decodeBroadcast(text: string): Broadcast | undefined {
 function decodeDirect(text: string): DirectMessage | undefined {
   const [, type, id = '', addressText = '', body] = directPattern.exec(text) ?? [];
   const [from, fields] = [parseNodeId(addressText), body && parseObject(body)];
-  if (from === undefined || !fields || typeof fields.text !== 'string') return;
-  if (!isAbsentOr(fields.error, isPrintable)) return;
-  if (!isAbsentOr(fields.count, (count) => isIntegerUpTo(count, LIMITS.receiptMessagesMax))) return;
-  if (!isAbsentOr(fields.ms, (ms) => isIntegerUpTo(ms, LIMITS.queryMsMax))) return;
-  if (!isAbsentOr(fields.once, isThreeIntegers)) return;
+  if (from === undefined || !isDirectBody(fields)) return;
   return { kind: 'direct', type, id, from, body: fields } as DirectMessage;
 }
 

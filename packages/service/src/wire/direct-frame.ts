@@ -8,6 +8,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isIntegerUpTo, isPrintable } from '@hearsay/common/protocol/member-profile';
 import type { DirectMessage } from './agent-message.js';
+import * as is from './field-checks.js';
 
 /** A text, or the length of what follows the JSON: positive for bytes, negative for UTF-8. */
 type Content = string | number;
@@ -16,12 +17,14 @@ type Item =
   | readonly [kind: 'request', id: string, content: Content, number: number, ms: number]
   | readonly [kind: 'answer', id: string, content: Content, count?: number, error?: string];
 
-export interface Direct {
-  readonly type: 'direct';
+export const directFields = {
   /** The runs of the sender and of the receiver, which all requests of the frame share. */
-  runs: readonly [number, number] | undefined;
-  readonly items: Item[];
-}
+  runs: is.optional(is.tupleOf(is.integer, is.integer)),
+  /** `decodeDirectFrame` checks each item while it reads it. */
+  items: Array.isArray as is.Check<readonly unknown[]>,
+};
+
+export type Direct = is.FieldsOf<typeof directFields>;
 
 /** From this length on, copying a text is faster than escaping it. */
 const longTextLength = 1_024;
@@ -30,7 +33,11 @@ const idPattern = /^[0-9a-f]{16}$/;
 const halfPairPattern = /\p{Cs}/u;
 
 export class DirectWriter {
-  readonly head: Direct = { type: 'direct', runs: undefined, items: [] };
+  readonly head = {
+    type: 'direct' as const,
+    runs: undefined as Direct['runs'],
+    items: [] as Item[],
+  };
   private readonly parts: (string | Buffer)[] = [];
   private partBytes = 0;
   /** The items take at most this. In JSON a character takes up to six bytes. */
@@ -96,7 +103,7 @@ export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: N
   return end === part.length ? messages : undefined;
 }
 
-function isItem(item: unknown): boolean {
+function isItem(item: unknown): item is Item {
   if (!Array.isArray(item)) return false;
   const [kind, id, content, number, last] = item;
   const size = typeof content === 'string' ? content.length : content;

@@ -6,13 +6,14 @@
  */
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
-import { type Fields, parseObject } from '@hearsay/common/json';
+import { parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { FrameBytes } from '@hearsay/common/node/send-queue';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
-import type { Direct } from './direct-frame.js';
-import { type TopicsFrame, topicsFrameChecks } from './topics-frame.js';
+import { directFields } from './direct-frame.js';
+import * as is from './field-checks.js';
+import { topicsFields } from './topics-frame.js';
 
 export const streamsExtension = 'streams';
 
@@ -41,136 +42,6 @@ export type TopicTotals = readonly (readonly [topic: string, count: number])[];
  */
 export type Sample = readonly [stream: StreamKey, last: number, ageMs: number, isOwed: boolean];
 
-/** The first frame on a connection. Of the starts that its fields imply, the earliest counts. */
-export interface Hello {
-  readonly type: 'hello';
-  /** The time since the sender's start, with and without the time that it may have slept. */
-  readonly uptimeMs: number;
-  readonly awakeMs?: number;
-  /** The sender's wall clock, and its start by the wall clock of its first neighbor. */
-  readonly wallMs?: number;
-  readonly startedAt?: number | undefined;
-  /** The runs of earlier processes at the receiver's address, which it must not use again. */
-  readonly runs?: readonly number[];
-  /** The members of a mesh that the sender has lost, and how long ago. They may return. */
-  readonly awaited?: readonly (readonly [NodeId, number])[] | undefined;
-  /** The sender asks for no messages from before its start. */
-  readonly noHistory?: true | undefined;
-  /** The names of the frames that the sender understands, such as `data` and `map/push`. */
-  readonly frames?: readonly string[];
-}
-
-/** The receiver becomes the sender's source for this stream. */
-export interface Want {
-  readonly type: 'want';
-  readonly stream: StreamKey;
-  /** 0 asks for the messages since the sender has started, and for `historyMs` before that. */
-  readonly from: number;
-  readonly historyMs: number;
-  /** The sender has found no better source, so it accepts that messages are missing or refused. */
-  readonly acceptsLoss: boolean;
-  /** A sender that is unsure where its messages begin repeats this field of `hello`. */
-  readonly awakeMs?: number | undefined;
-  /** The sender has the first bytes of the batch that ends with this message. */
-  readonly resume?: readonly [last: number, bytes: number] | undefined;
-  /** The sender fetches a copy, for which it needs whole batches, and none before this message. */
-  readonly since?: number | undefined;
-}
-
-/** The following batches of the stream begin with the message `next`. */
-export interface Base {
-  readonly type: 'base';
-  readonly stream: StreamKey;
-  readonly next: number;
-  /** The age of the message before `next`, and that of the stream's first message, if known. */
-  readonly ageMs?: number | undefined;
-  readonly streamAgeMs?: number | undefined;
-  /** These count the messages before `next`, if the sender knows them all. They size a gap. */
-  readonly totals?: TopicTotals | undefined;
-  /** The header of a batch, which proves that the author has come this far. */
-  readonly proof?: string | undefined;
-  /** Some messages from `next` on may be older than the receiver. */
-  readonly vague?: true;
-  /** The messages before `next` are older than the receiver. */
-  readonly start?: true;
-  /** The sender lacks them only because the author has left them out, and may still have them. */
-  readonly passed?: true;
-  /** Earlier positions, with the ages of the messages before and at each, and their totals. */
-  readonly marks?: readonly (readonly [number, number, number, TopicTotals])[] | undefined;
-}
-
-/** The author leaves, and its last message is the one before `next`. */
-export interface End extends Pick<Base, 'stream' | 'next' | 'totals' | 'proof'> {
-  readonly type: 'end';
-}
-
-export interface Data {
-  readonly type: 'data';
-  readonly stream: StreamKey;
-  /** The number of the batch's last message. */
-  readonly last: number;
-  /** The time since the batch was published. Ages need no common clock. */
-  readonly ageMs: number;
-  /** The indexes of the messages that a peer on the way has refused. */
-  readonly refused?: readonly number[] | undefined;
-  /** The bytes of the batch before this part. Without it, the part follows the previous one. */
-  readonly offset?: number;
-  /** The batch goes on in the next `data` frame. */
-  readonly more?: true | undefined;
-}
-
-/**
- * The author leaves out the messages from `from` to before `next`, since the receiver has not
- * subscribed to them. If it has subscribed to some, an excerpt of one batch follows the line.
- */
-export interface Pass extends Pick<Base, 'stream' | 'next' | 'proof'> {
-  readonly type: 'pass';
-  readonly from: number;
-  /** The oldest version of the receiver's topics by which the author has chosen. */
-  readonly version: number;
-  /** The ages of the first and of the last of these messages. */
-  readonly firstAgeMs: number;
-  readonly ageMs: number;
-  /** These count all messages before `next`. */
-  readonly totals?: TopicTotals | undefined;
-  /** These count only the messages from `since` on. */
-  readonly counts?: TopicTotals | undefined;
-  readonly since?: number | undefined;
-}
-
-/** The author should tell its position and its totals, and go back to `from` if that is given. */
-export interface Retell {
-  readonly type: 'retell';
-  readonly stream: StreamKey;
-  readonly from?: number;
-  /** For some time, the author should leave nothing out. */
-  readonly whole?: true | undefined;
-}
-
-/** The receiver should fetch the messages that it lacks, since the sender may end. */
-export interface Keep {
-  readonly type: 'keep';
-  readonly stream: StreamKey;
-  /** The messages before this one are not needed. */
-  readonly from?: number;
-  /** These members may not hear the author, so the receiver sends them a note. */
-  readonly behind?: readonly NodeId[];
-}
-
-/** The receiver should answer when it has this version of the sender's topics. */
-export interface Sync {
-  readonly type: 'sync';
-  readonly number: number;
-  readonly version: number;
-}
-
-/** When the sender read that request, its own messages ended before `next`. */
-export interface Synced extends Omit<Sync, 'type' | 'version'> {
-  readonly type: 'synced';
-  readonly stream?: StreamKey | undefined;
-  readonly next?: number | undefined;
-}
-
 const mapKinds = [
   // The checksum, the level, and the last numbers of the writers that have changed.
   'note',
@@ -188,189 +59,192 @@ const mapKinds = [
   'unfollow',
 ] as const;
 
-/** The lines of a delta follow it. A peer sends none until its user or a neighbor uses a map. */
-export interface MapFrame {
-  readonly type: 'map';
-  readonly kind: (typeof mapKinds)[number];
-  /** The request or the answer goes on in the next frame. */
-  readonly more?: true;
-  /** The numbers of this request include writes that the sender has not merged yet. */
-  readonly resumes?: true | undefined;
-  readonly sum?: number;
-  readonly level?: number;
-  readonly horizon?: number | undefined;
-}
+const isName = is.where(is.text, (text) => text.length <= 64);
+const isAddress = is.where(isName, is.address);
+const areTotals = is.listOf(is.tupleOf(is.either(is.oneOf(''), isTopicKey), is.count));
 
-export interface Ack {
-  readonly type: 'ack';
-  /** Bytes read of `base`, `data`, `pass` and `map` frames, without the first five of each. */
-  readonly bytes: number;
-  /** So many of those bytes belong to `map` frames. */
-  readonly mapBytes?: number | undefined;
-}
-
-/** The next bytes of a counted frame follow it. An empty piece only asks for a `read`. */
-export interface Piece {
-  readonly type: 'piece';
-  readonly more?: true | undefined;
-}
-
-/** The sender has read so many pieces. This paces its neighbor, and counts as a sign of life. */
-export interface Read {
-  readonly type: 'read';
-  readonly pieces: number;
-  /** This grows by the time for which the sender's program keeps it from reading. */
-  readonly blockedMs: number;
-  /** The sender takes no more messages for now. */
-  readonly isBusy?: true | undefined;
-}
-
-/** A peer that is about to leave sends `closing`, and a neighbor that is not answers `staying`. */
-export interface Intent {
-  readonly type: 'closing' | 'staying';
-  /** These members are closing too. */
-  readonly others?: readonly NodeId[];
-}
-
-/**
- * Members relay this frame around a cut link, and it has crossed `hops` links. Requests, answers
- * and receipts follow it as lines, which their author signs with TLS.
- */
-export interface Detour {
-  readonly type: 'detour';
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly hops: number;
-}
-
-export type StreamMessage =
-  | MapFrame
-  /** The sender has no maps, and this is its level of readiness. */
-  | { readonly type: 'level'; readonly level: number }
-  | Hello
-  | { readonly type: 'notes'; readonly notes: readonly Note[] }
-  | { readonly type: 'forgot'; readonly streams: readonly Sample[] }
-  | Want
-  /** The sender cannot serve a `want` without loss. It goes on after one with `acceptsLoss`. */
-  | { readonly type: 'lacks'; readonly stream: StreamKey }
-  | Base
-  | End
-  | Intent
-  | Keep
-  | Data
-  | Pass
-  | Retell
-  | Sync
-  | Synced
-  | Detour
-  | TopicsFrame
-  | Direct
-  | Piece
-  | Read
-  | Ack;
-
-type Check = (value: unknown) => boolean;
-
-const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
-const isText: Check = (value) => typeof value === 'string';
-const isFlag: Check = (value) => typeof value === 'boolean';
-const isKey: Check = (value) => typeof value === 'string' && value.length <= 64;
-const isAddress: Check = (value) => isKey(value) && parseNodeId(value as string) === value;
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || check(value);
-const listOf =
-  (check: Check): Check =>
-  (value) =>
-    Array.isArray(value) && value.every(check);
-const tupleOf =
-  (...checks: Check[]): Check =>
-  (value) =>
-    Array.isArray(value) && checks.every((check, index) => check(value[index]));
-
-const areTotals = listOf(tupleOf((topic) => topic === '' || isTopicKey(topic), isCount));
-
-const positionChecks: Record<string, Check> = {
-  stream: isKey,
-  next: (value) => isCount(value) && value !== 0,
-  totals: optional(areTotals),
-  proof: optional((value) => isText(value) && (value as string).length <= LIMITS.messageBytesMax),
+/** The position in a stream that lies before the message `next`. */
+const position = {
+  stream: isName,
+  next: is.where(is.count, (next) => next > 0),
+  /** These count the messages before `next`, if the sender knows them all. They size a gap. */
+  totals: is.optional(areTotals),
+  /** The header of a batch, which proves that the author has come this far. */
+  proof: is.optional(is.where(is.text, (text) => text.length <= LIMITS.messageBytesMax)),
 };
 
-const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
+/** Each type of frame, with its fields. */
+const frames = {
+  /** The first frame on a connection. Of the starts that its fields imply, the earliest counts. */
   hello: {
-    uptimeMs: isCount,
-    awakeMs: optional(isCount),
-    wallMs: optional(Number.isSafeInteger),
-    startedAt: optional(Number.isSafeInteger),
-    runs: optional(listOf(isCount)),
-    awaited: optional(listOf(tupleOf(isAddress, isCount))),
-    frames: optional(listOf(isKey)),
+    /** The time since the sender's start, with and without the time that it may have slept. */
+    uptimeMs: is.count,
+    awakeMs: is.optional(is.count),
+    /** The sender's wall clock, and its start by the wall clock of its first neighbor. */
+    wallMs: is.optional(is.integer),
+    startedAt: is.optional(is.integer),
+    /** The runs of earlier processes at the receiver's address, which it must not use again. */
+    runs: is.optional(is.listOf(is.count)),
+    /** The members of a mesh that the sender has lost, and how long ago. They may return. */
+    awaited: is.optional(is.listOf(is.tupleOf(isAddress, is.count))),
+    /** The sender asks for no messages from before its start. */
+    noHistory: is.mark,
+    /** The names of the frames that the sender understands, such as `data` and `map/push`. */
+    frames: is.optional(is.listOf(isName)),
   },
-  notes: { notes: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
-  forgot: { streams: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
+  notes: { notes: is.listOf(is.tupleOf<Note>(isName, is.count, is.count, is.boolean)) },
+  forgot: { streams: is.listOf(is.tupleOf<Sample>(isName, is.count, is.count, is.boolean)) },
+  /** The receiver becomes the sender's source for this stream. */
   want: {
-    stream: isKey,
-    from: isCount,
-    historyMs: isCount,
-    acceptsLoss: isFlag,
-    awakeMs: optional(isCount),
-    resume: optional(tupleOf(isCount, isCount)),
-    since: optional(isCount),
+    stream: isName,
+    /** 0 asks for the messages since the sender has started, and for `historyMs` before that. */
+    from: is.count,
+    historyMs: is.count,
+    /** The sender has found no better source, so it accepts missing or refused messages. */
+    acceptsLoss: is.boolean,
+    /** A sender that is unsure where its messages begin repeats this field of `hello`. */
+    awakeMs: is.optional(is.count),
+    /** The sender has the first bytes of the batch that ends with this message. */
+    resume: is.optional(is.tupleOf<[last: number, bytes: number]>(is.count, is.count)),
+    /** The sender fetches a copy, so it needs whole batches, and none before this message. */
+    since: is.optional(is.count),
   },
-  lacks: { stream: isKey },
+  /** The sender cannot serve a `want` without loss. It goes on after one with `acceptsLoss`. */
+  lacks: { stream: isName },
+  /** The following batches of the stream begin with the message `next`. */
   base: {
-    ...positionChecks,
-    ageMs: optional(isCount),
-    streamAgeMs: optional(isCount),
-    marks: optional(listOf(tupleOf(isCount, isCount, isCount, areTotals))),
+    ...position,
+    /** The age of the message before `next`, and that of the stream's first message, if known. */
+    ageMs: is.optional(is.count),
+    streamAgeMs: is.optional(is.count),
+    /** Some messages from `next` on may be older than the receiver. */
+    vague: is.mark,
+    /** The messages before `next` are older than the receiver. */
+    start: is.mark,
+    /** The sender lacks them only because the author has left them out, and may still have them. */
+    passed: is.mark,
+    /** Earlier positions, with the ages of the messages before and at each, and their totals. */
+    marks: is.optional(is.listOf(is.tupleOf(is.count, is.count, is.count, areTotals))),
   },
-  end: positionChecks,
-  closing: { others: optional(listOf(isKey)) },
+  /** The author leaves, and its last message is the one before `next`. */
+  end: position,
+  /** The sender is about to leave, and so are the members in `others`. */
+  closing: { others: is.optional(is.listOf(isName)) },
+  /** A neighbor that is not about to leave answers `closing` with this frame. */
   staying: {},
-  keep: { stream: isKey, from: optional(isCount), behind: optional(listOf(isKey)) },
+  /** The receiver should fetch the messages that it lacks, since the sender may end. */
+  keep: {
+    stream: isName,
+    /** The messages before this one are not needed. */
+    from: is.optional(is.count),
+    /** These members may not hear the author, so the receiver sends them a note. */
+    behind: is.optional(is.listOf(isName)),
+  },
   data: {
-    stream: isKey,
-    last: isCount,
-    ageMs: isCount,
-    refused: optional(listOf(isCount)),
-    offset: optional(isCount),
+    stream: isName,
+    /** The number of the batch's last message. */
+    last: is.count,
+    /** The time since the batch was published. Ages need no common clock. */
+    ageMs: is.count,
+    /** The indexes of the messages that a peer on the way has refused. */
+    refused: is.optional(is.listOf(is.count)),
+    /** The bytes of the batch before this part. Without it, the part follows the previous one. */
+    offset: is.optional(is.count),
+    /** The batch goes on in the next `data` frame. */
+    more: is.mark,
   },
+  /**
+   * The author leaves out the messages from `from` to before `next`, since the receiver has not
+   * subscribed to them. If it has subscribed to some, an excerpt of one batch follows the line.
+   */
   pass: {
-    ...positionChecks,
-    from: isCount,
-    version: isCount,
-    firstAgeMs: isCount,
-    ageMs: isCount,
-    counts: optional(areTotals),
-    since: optional(isCount),
+    ...position,
+    from: is.count,
+    /** The oldest version of the receiver's topics by which the author has chosen. */
+    version: is.count,
+    /** The ages of the first and of the last of these messages. */
+    firstAgeMs: is.count,
+    ageMs: is.count,
+    /** Unlike the totals, these count only the messages from `since` on. */
+    counts: is.optional(areTotals),
+    since: is.optional(is.count),
   },
-  retell: { stream: isKey, from: optional(isCount) },
-  sync: { number: isCount, version: isCount },
-  synced: { number: isCount, stream: optional(isKey), next: optional(isCount) },
-  ack: { bytes: isCount, mapBytes: optional(isCount) },
-  detour: { from: isAddress, to: isAddress, hops: isCount },
-  direct: {
-    runs: optional(tupleOf(Number.isSafeInteger, Number.isSafeInteger)),
-    items: Array.isArray,
+  /** The author should tell its position and its totals, and go back to `from` if that is given. */
+  retell: {
+    stream: isName,
+    from: is.optional(is.count),
+    /** For some time, the author should leave nothing out. */
+    whole: is.mark,
   },
-  piece: {},
-  read: { pieces: isCount, blockedMs: isCount },
-  level: { level: isCount },
-  topics: topicsFrameChecks,
+  /** The receiver should answer when it has this version of the sender's topics. */
+  sync: { number: is.count, version: is.count },
+  /** When the sender read that request, its own messages ended before `next`. */
+  synced: { number: is.count, stream: is.optional(isName), next: is.optional(is.count) },
+  ack: {
+    /** Bytes read of `base`, `data`, `pass` and `map` frames, without the first five of each. */
+    bytes: is.count,
+    /** So many of those bytes belong to `map` frames. */
+    mapBytes: is.optional(is.count),
+  },
+  /**
+   * Members relay this frame around a cut link, and it has crossed `hops` links. Requests, answers
+   * and receipts follow it as lines, which their author signs with TLS.
+   */
+  detour: { from: isAddress, to: isAddress, hops: is.count },
+  direct: directFields,
+  /** The next bytes of a counted frame follow it. An empty piece only asks for a `read`. */
+  piece: { more: is.mark },
+  /** The sender has read so many pieces. This paces its neighbor, and counts as a sign of life. */
+  read: {
+    pieces: is.count,
+    /** This grows by the time for which the sender's program keeps it from reading. */
+    blockedMs: is.count,
+    /** The sender takes no more messages for now. */
+    isBusy: is.mark,
+  },
+  /** The sender has no maps, and this is its level of readiness. */
+  level: { level: is.count },
+  topics: topicsFields,
+  /** The lines of a delta follow it. A peer sends none until its user or a neighbor uses a map. */
   map: {
-    kind: (value) => mapKinds.some((kind) => kind === value),
-    sum: optional(isCount),
-    level: optional(isCount),
-    horizon: optional(isCount),
+    kind: is.oneOf(...mapKinds),
+    /** The request or the answer goes on in the next frame. */
+    more: is.mark,
+    /** The numbers of this request include writes that the sender has not merged yet. */
+    resumes: is.mark,
+    sum: is.optional(is.count),
+    level: is.optional(is.count),
+    horizon: is.optional(is.count),
   },
 };
+
+type Frames = typeof frames;
+
+/** The JSON of a frame with one of these types. */
+export type StreamMessage<Type extends keyof Frames = keyof Frames> = {
+  [One in Type]: { readonly type: One } & is.FieldsOf<Frames[One]>;
+}[Type];
+
+export type Hello = StreamMessage<'hello'>;
+export type Want = StreamMessage<'want'>;
+export type Base = StreamMessage<'base'>;
+export type End = StreamMessage<'end'>;
+export type Keep = StreamMessage<'keep'>;
+export type Data = StreamMessage<'data'>;
+export type Pass = StreamMessage<'pass'>;
+export type Retell = StreamMessage<'retell'>;
+export type Sync = StreamMessage<'sync'>;
+export type Synced = StreamMessage<'synced'>;
+export type Ack = StreamMessage<'ack'>;
+export type Detour = StreamMessage<'detour'>;
+export type Piece = StreamMessage<'piece'>;
+export type Read = StreamMessage<'read'>;
+export type MapFrame = StreamMessage<'map'>;
 
 export type FrameName = Exclude<StreamMessage['type'], 'map'> | `map/${MapFrame['kind']}`;
 
 /** This follows from the decoder's table, so a new frame is announced as soon as it can be read. */
-export const knownFrames = Object.keys(fieldChecks).flatMap((type) =>
+export const knownFrames = Object.keys(frames).flatMap((type) =>
   type === 'map' ? mapKinds.map((kind) => `map/${kind}`) : type,
 );
 
@@ -412,20 +286,16 @@ export function encodeStreamMessage(message: StreamMessage, part?: Uint8Array): 
   return encodeBinaryFrame(`${JSON.stringify(message)}\n`, part);
 }
 
+const checks = new Map<unknown, (fields: unknown) => boolean>(
+  Object.entries(frames).map(([type, fields]) => [type, is.objectOf(fields)]),
+);
+
 /** Unknown fields are ignored. @param payload the content of a frame. */
 export function decodeStreamMessage(payload: Buffer) {
   const end = payload.indexOf(0x0a);
   const fields = end < 0 ? undefined : parseObject(payload.toString('utf8', 0, end));
-  if (fields === undefined || !isValid(fields)) return undefined;
-  return { message: fields as unknown as StreamMessage, part: payload.subarray(end + 1) };
-}
-
-function isValid(fields: Fields): boolean {
-  const { type } = fields;
-  if (typeof type !== 'string' || !Object.hasOwn(fieldChecks, type)) return false;
-  const checks = fieldChecks[type as StreamMessage['type']];
-  for (const name in checks) if (!checks[name]?.(fields[name])) return false;
-  return true;
+  if (fields === undefined || !checks.get(fields.type)?.(fields)) return undefined;
+  return { message: fields as StreamMessage, part: payload.subarray(end + 1) };
 }
 
 export function streamKeyOf(author: NodeId, run: number): StreamKey {

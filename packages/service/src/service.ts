@@ -97,7 +97,6 @@ export class MessagingService implements Service {
     const { profile = { version: 'unknown' }, carriers = usualCarriers } = options;
     const context = new ServiceContext(host, options);
     this.context = context;
-    this.catchUp = new CatchUp(this);
     this.mapStore = options.mapStore;
     this.members = new Members(context, profile, () => {
       this.streams.activate([agentExtension]);
@@ -108,10 +107,12 @@ export class MessagingService implements Service {
     this.subscriptions = new Subscriptions(context, list);
     this.broadcasts = new Broadcasts(context);
     this.stalledLinks = new StalledLinks(context.peer, (address) => this.members.runAt(address));
-    this.detours = new Detours(context, list, {
-      channelTo: (neighbor) => this.streams.senders.get(neighbor)?.channel,
-      deliver: (...direct) => this.deliverDirect(...direct),
-    });
+    this.detours = new Detours(
+      context,
+      list,
+      (neighbor) => this.streams.senders.get(neighbor)?.channel,
+      (...direct) => this.deliverDirect(...direct),
+    );
     this.answers = new Answers(context, list, this.detours);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
     this.topicLists = new TopicLists(context.peer, list, this.answers, this.subscriptions);
@@ -131,9 +132,19 @@ export class MessagingService implements Service {
       this.bridge.writeRetainedLines();
       if (this.maps !== undefined) this.oldNodes.warnOfMaps();
     });
-    this.bridge = new carriers.Bridge(this);
-    const { members, subscriptions, delivery, streams, lines, bridge } = this;
-    const receipts = new Receipts(context, members, subscriptions, this.answers);
+    const { members, subscriptions, broadcasts, answers, delivery, streams, lines, oldNodes } =
+      this;
+    this.catchUp = new CatchUp(context, members, streams, oldNodes);
+    this.bridge = new carriers.Bridge(
+      context,
+      broadcasts,
+      answers,
+      delivery,
+      streams,
+      lines,
+      oldNodes,
+    );
+    const receipts = new Receipts(context, members, subscriptions, answers);
     this.publisher = new Publisher(
       context,
       subscriptions,
@@ -141,19 +152,20 @@ export class MessagingService implements Service {
       receipts,
       streams,
       lines,
-      bridge,
+      this.bridge,
     );
     this.queue = new PublishQueue(context, members, streams, this.publisher);
     this.streams.retention.waitingBytes = () => this.queue.bytes;
-    this.handover = new Handover(this);
+    this.handover = new Handover(context, streams, this.queue, oldNodes);
   }
 
   useMaps(): Maps {
     if (this.maps !== undefined) return this.maps;
     if (this.oldNodes.arePresent) this.oldNodes.warnOfMaps();
-    this.maps = new Maps(this, this.mapStore);
+    this.maps = new Maps(this.context, this.members, this.streams, this.catchUp, this.mapStore);
+    this.handover.maps = this.maps;
     if (!this.context.isStopped) this.members.list.activate();
-    this.catchUp.mapsStarted();
+    this.catchUp.mapsStarted(this.maps);
     this.context.peer.runtime.requestBatchEnd();
     return this.maps;
   }

@@ -26,29 +26,25 @@ import { nameOf } from '../wire/topic-key.js';
 import { Contents } from './contents.js';
 import type { OldNodes } from './old-nodes.js';
 
-export interface BridgeParts {
-  readonly context: ServiceContext;
-  readonly broadcasts: Broadcasts;
-  readonly answers: Answers;
-  readonly delivery: Delivery;
-  readonly streams: Streams;
-  readonly lines: NumberedLines;
-  readonly oldNodes: OldNodes;
-}
-
 export class Bridge implements FallbackRoute {
   readonly contents: Contents;
-  private readonly context: ServiceContext;
 
-  constructor(private readonly parts: BridgeParts) {
-    this.context = parts.context;
-    this.contents = new Contents(parts.context);
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly broadcasts: Broadcasts,
+    private readonly answers: Answers,
+    private readonly delivery: Delivery,
+    private readonly streams: Streams,
+    private readonly lines: NumberedLines,
+    private readonly oldNodes: OldNodes,
+  ) {
+    this.contents = new Contents(context);
   }
 
   // Writing
 
   get isNeeded(): boolean {
-    return this.parts.oldNodes.arePresent;
+    return this.oldNodes.arePresent;
   }
 
   whyFull(message: Checked): string | undefined {
@@ -58,7 +54,7 @@ export class Bridge implements FallbackRoute {
   }
 
   send(message: Checked, onSent: SentListener | undefined): Sent {
-    const { lines, broadcasts } = this.parts;
+    const { lines, broadcasts } = this;
     const [{ topic }, content] = [message, contentOf(message)];
     const head = lines.nextPlace();
     const header = broadcasts.write(topicBodyOf(topic, content, head?.run), head) as string;
@@ -84,11 +80,11 @@ export class Bridge implements FallbackRoute {
    */
   writeRetainedLines(): void {
     const { runtime, limits, selfId } = this.context.peer;
-    this.parts.streams.own?.seal();
+    this.streams.own?.seal();
     const isSigned = this.context.signer !== undefined;
     const nowMs = runtime.monotonicMs();
     const found: { entry: Entry; head: BatchHead; isFresh: boolean }[] = [];
-    for (const stored of this.parts.streams.retention.newest(limits.recentMessagesMax)) {
+    for (const stored of this.streams.retention.newest(limits.recentMessagesMax)) {
       if (found.length >= limits.recentMessagesMax) break;
       const { publishedMs, refused } = stored;
       const batch = decodeBatch(bytesOf(stored), false);
@@ -117,7 +113,7 @@ export class Bridge implements FallbackRoute {
     const { line, sentAt } = isPlain(entry)
       ? flood.writeGossip(content as string, { self: addressOf(author), number, run, wallMs })
       : {
-          line: this.parts.broadcasts.write(topicBodyOf(topic, content, run), head),
+          line: this.broadcasts.write(topicBodyOf(topic, content, run), head),
           sentAt: wallMs,
         };
     if (line === undefined || flood.has(line)) return;
@@ -130,7 +126,7 @@ export class Bridge implements FallbackRoute {
   // Reading
 
   receive(text: string, broadcast: Broadcast, body: TopicBody, neighbor: Neighbor): void {
-    const { delivery, answers, lines } = this.parts;
+    const { delivery, answers, lines } = this;
     const { validation, limiter } = delivery;
     const { runtime } = this.context.peer;
     const { author } = broadcast;
@@ -139,7 +135,7 @@ export class Bridge implements FallbackRoute {
     const limitOf = () =>
       validation.refusalOf(topic && nameOf(topic)) ??
       (topic && limiter.take('line', topic, bytes, author, runtime.monotonicMs()));
-    const arrival = this.parts.broadcasts.receive(text, broadcast, neighbor, limitOf);
+    const arrival = this.broadcasts.receive(text, broadcast, neighbor, limitOf);
     if (arrival === undefined) return;
     const { envelope } = arrival;
     const onContent = (content: string | Buffer, passOn: (isAccepted: boolean) => void) => {
@@ -161,7 +157,7 @@ export class Bridge implements FallbackRoute {
     const isWanted =
       place === 'unordered'
         ? delivery.subscribes(topic)
-        : place === 'new' && !this.parts.streams.senders.has(neighbor);
+        : place === 'new' && !this.streams.senders.has(neighbor);
     const content = { id: messageIdOf(envelope.id), sha256: body.sha256, size: body.size, author };
     this.contents.add({ ...content, announcer: neighbor, onFetched: onContent }, isWanted);
   }

@@ -19,14 +19,6 @@ import type { PublishQueue } from '../topics/publish-queue.js';
 import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
 
-export interface HandoverParts {
-  readonly context: ServiceContext;
-  readonly streams: Streams;
-  readonly queue: PublishQueue;
-  readonly maps: Maps | undefined;
-  readonly oldNodes: OldNodes;
-}
-
 /** This gets undefined if nothing is lost. */
 export type HandoverDone = (loss: Loss | undefined) => void;
 
@@ -57,6 +49,8 @@ const noticeMs = 2 * repeatMsMax;
 
 export class Handover {
   readonly closingMembers: ClosingMembers;
+  /** The service sets this when the maps are first used. */
+  maps: Maps | undefined;
   private readonly waits = new Set<Wait>();
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
@@ -67,21 +61,26 @@ export class Handover {
   private hasGivenNotice = false;
   private readonly timer: Timer;
 
-  constructor(private readonly parts: HandoverParts) {
-    const { timers, runtime } = parts.context.peer;
-    this.closingMembers = new ClosingMembers(parts.context);
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly streams: Streams,
+    private readonly queue: PublishQueue,
+    private readonly oldNodes: OldNodes,
+  ) {
+    const { timers, runtime } = context.peer;
+    this.closingMembers = new ClosingMembers(context);
     this.timer = timers.create(() => runtime.requestBatchEnd());
   }
 
   flush(timeoutMs: number, done: HandoverDone): void {
     this.begin(false, timeoutMs, done);
-    this.parts.streams.absent.flushedMs = this.nowMs;
-    this.parts.context.peer.runtime.requestBatchEnd();
+    this.streams.absent.flushedMs = this.nowMs;
+    this.context.peer.runtime.requestBatchEnd();
   }
 
   /** A further call gets the same result, and can shorten the wait. */
   close(timeoutMs: number, done: HandoverDone): void {
-    const { context, queue, streams } = this.parts;
+    const { context, queue, streams } = this;
     if (this.outcome !== undefined) return done(this.outcome.loss);
     this.closers.push(done);
     context.isClosing = true;
@@ -96,7 +95,7 @@ export class Handover {
   /** This runs at the end of each turn. */
   check(): void {
     if (this.waits.size === 0) return;
-    const { context, streams } = this.parts;
+    const { context, streams } = this;
     const senders = [...streams.senders.values()];
     if (context.isClosing) this.closingMembers.tell(senders.map(({ channel }) => channel));
     const { heirs } = this;
@@ -115,7 +114,7 @@ export class Handover {
   }
 
   private begin(isClose: boolean, timeoutMs: number, done: HandoverDone): Wait {
-    const { queue, maps } = this.parts;
+    const { queue, maps } = this;
     const startMs = this.nowMs;
     const times = { startMs, endMs: startMs + timeoutMs, repeatMs: startMs + repeatMsMin };
     const entries = maps?.handOver() ?? (() => 0);
@@ -126,7 +125,7 @@ export class Handover {
 
   /** Asks the neighbors what is due. @returns what would be lost if this peer ended now. */
   private advance(wait: Wait, heirs: Heirs): Loss | undefined {
-    const { maps, oldNodes } = this.parts;
+    const { maps, oldNodes } = this;
     const waitedMs = this.nowMs - wait.startMs;
     const isRepeated = this.nowMs >= wait.repeatMs;
     if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
@@ -154,7 +153,7 @@ export class Handover {
 
   /** This peer's own stream, and the wanted ones of others. */
   private streamsOf(isWanted: (stream: Stream) => boolean, flushed?: number): StreamHandover[] {
-    const { context, streams } = this.parts;
+    const { context, streams } = this;
     const { own, table } = streams;
     own?.seal();
     const foreign = table.values().filter(({ stream }) => isWanted(stream));
@@ -165,7 +164,7 @@ export class Handover {
   }
 
   private mayClose(wait: Wait, heirs: Heirs, loss: Loss | undefined): boolean {
-    const { context, streams, maps } = this.parts;
+    const { context, streams, maps } = this;
     const { limits } = context.peer;
     const waitedMs = this.nowMs - wait.startMs;
     if (isLast(heirs) && wait.queued() === 0) return true;
@@ -186,7 +185,7 @@ export class Handover {
   }
 
   private prepareFor(loss: Loss, waitedMs: number, leftMs: number): void {
-    const { runtime, limits } = this.parts.context.peer;
+    const { runtime, limits } = this.context.peer;
     // A supervisor may kill the process before its time is over.
     if (waitedMs >= limits.stallMs && !this.hasLoggedWait) {
       this.hasLoggedWait = true;
@@ -194,12 +193,12 @@ export class Handover {
     }
     if (leftMs <= Math.min(noticeMs, waitedMs) && !this.hasGivenNotice) {
       this.hasGivenNotice = true;
-      this.parts.streams.tellEnd();
+      this.streams.tellEnd();
     }
   }
 
   private closed(loss: Loss | undefined): void {
-    const { context, maps } = this.parts;
+    const { context, maps } = this;
     this.outcome = { loss };
     if (loss !== undefined) {
       const isLate = this.nowMs >= (this.closing as Wait).endMs;
@@ -220,7 +219,7 @@ export class Handover {
 
   /** The members that have acknowledged the messages and the maps may have crashed since. */
   private warnIfHeirsAreAbsent(): void {
-    const { context, streams, maps } = this.parts;
+    const { context, streams, maps } = this;
     const { startMs } = this.closing as Wait;
     const hasWaited = this.nowMs - startMs >= context.peer.limits.stallMs;
     const isSilent = ({ channel }: Sender) =>
@@ -240,7 +239,7 @@ export class Handover {
   }
 
   private get heirs(): Heirs {
-    const { context, streams, oldNodes } = this.parts;
+    const { context, streams, oldNodes } = this;
     const expectsBesides = (addresses: readonly NodeId[]) =>
       oldNodes.undecided().length > 0 ||
       context.neighbors.expectsOthers(new Set([...this.closingMembers.addresses, ...addresses]));
@@ -249,7 +248,7 @@ export class Handover {
   }
 
   private get nowMs(): number {
-    return this.parts.context.peer.runtime.monotonicMs();
+    return this.context.peer.runtime.monotonicMs();
   }
 }
 

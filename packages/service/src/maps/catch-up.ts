@@ -25,41 +25,36 @@ import type { MapLink } from './map-link.js';
 import type { Replica } from './replica.js';
 import { pollMs, type Replication, readyLevel } from './replication.js';
 
-export interface CatchUpParts {
-  readonly context: ServiceContext;
-  readonly members: Members;
-  readonly streams: Streams;
-  /** These neighbors will never get a channel. */
-  readonly oldNodes: { has(neighbor: Neighbor): boolean };
-  readonly maps:
-    | { readonly replica: Replica; readonly replication: Replication; readonly isRestored: boolean }
-    | undefined;
-}
-
 const fetching = 'this peer is still fetching the maps';
 const awaitingNeighbors = 'this peer waits to hear from a neighbor that has caught up';
 const sourceLost = 'this peer has lost the neighbor with the maps before they arrived';
 
 export class CatchUp {
   level = 0;
+  /** This is undefined until the maps are first used. */
+  private maps: { replica: Replica; replication: Replication; isRestored: boolean } | undefined;
   private state: 'new' | 'caught up' | 'cut off' = 'new';
   private reason = awaitingNeighbors;
-  /** Whether the peer has caught up by its own decision, and with no older member since. */
+  /** Whether the peer declared itself caught up, and has fetched from no older member since. */
   private isFounder = false;
   private wasAlone = false;
   private hasHadNeighbor = false;
   /** The levels that the two ends have given without maps. */
   private readonly levels = new WeakMap<Channel, { own?: number; said: number; fromMs: number }>();
-  /** What arrives over these connections was written after they opened. */
+  /** These neighbors had no maps when they connected, so their later entries were not missed. */
   private readonly withoutMaps = new WeakSet<Connection>();
-  /** A neighbor makes its offer before it answers, and anew for each connection. */
+  /** A neighbor has answered over these connections, so any offer of streams has arrived too. */
   private readonly answering = new WeakSet<Connection>();
   /** When each neighbor whose entries have yet to arrive was last connected. */
   private readonly sources: BoundedMap<NodeId, number>;
-  /** Since when the peer has had neighbors without having caught up. */
+  /** The time since which the peer has had neighbors without having caught up. */
   private waitingMs: number | undefined;
-  /** When the peer has begun without a silent contact, because it had no streams to ask with. */
-  private hastyMs = Number.NEGATIVE_INFINITY;
+  /**
+   * The time at which this peer became ready although one of its contacts had not answered. A peer
+   * without streams does so, because it cannot ask whether its network has maps.
+   */
+  private contactSkippedMs = Number.NEGATIVE_INFINITY;
+  /** The time at which this peer offered streams only to hear the levels of its neighbors. */
   private askedMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new Set<string>();
   /** The level that all neighbors were told, unless some were told another. */
@@ -67,8 +62,14 @@ export class CatchUp {
   private isDue = false;
   private readonly timer: Timer;
 
-  constructor(private readonly parts: CatchUpParts) {
-    const { timers, limits } = parts.context.peer;
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly members: Members,
+    private readonly streams: Streams,
+    /** These neighbors will never get a channel. */
+    private readonly oldNodes: { has(neighbor: Neighbor): boolean },
+  ) {
+    const { timers, limits } = context.peer;
     this.sources = new BoundedMap(limits.countedNeighborsMax);
     this.timer = timers.create(() => this.changed());
   }
@@ -81,7 +82,7 @@ export class CatchUp {
 
   /** A reader of a map also waits after a reconnection, but not during a partition. */
   whyNotReadable(): string | undefined {
-    const { streams, maps, context } = this.parts;
+    const { streams, maps, context } = this;
     if (this.level === readyLevel) return undefined;
     if (streams.senders.size > 0 || !this.hasAllChannels) return this.reason;
     // A peer may have taken itself for the first member before its contacts were known.
@@ -96,7 +97,7 @@ export class CatchUp {
 
   /** Whether no further neighbor is about to get a channel. */
   get hasAllChannels(): boolean {
-    const { context, members, streams, oldNodes } = this.parts;
+    const { context, members, streams, oldNodes } = this;
     return (
       members.isSettled &&
       [...context.neighbors.list()].every((one) => streams.senders.has(one) || oldNodes.has(one))
@@ -108,29 +109,31 @@ export class CatchUp {
   /** The neighbors or their maps have changed. A peer without streams sets no timer. */
   changed(): void {
     this.isDue = true;
-    this.hasHadNeighbor ||= [...this.parts.context.neighbors.ids()].length > 0;
-    if (this.parts.streams.isActive) this.parts.context.peer.runtime.requestBatchEnd();
-    else if (this.state !== 'caught up' && this.parts.context.hasJoined) this.update();
+    this.hasHadNeighbor ||= [...this.context.neighbors.ids()].length > 0;
+    if (this.streams.isActive) this.context.peer.runtime.requestBatchEnd();
+    else if (this.state !== 'caught up' && this.context.hasJoined) this.update();
   }
 
   /** A user waits for readiness, so a new peer offers streams in order to hear the levels. */
   ask(): void {
-    const { streams, context } = this.parts;
+    const { streams, context } = this;
     if (streams.isActive || this.nowMs - streams.startMs > context.peer.limits.lostSourceMs) return;
     [this.state, this.level, this.askedMs] = ['new', 0, this.nowMs];
-    this.hastyMs = -Infinity;
+    this.contactSkippedMs = -Infinity;
     streams.activate();
     this.changed();
   }
 
-  private undoHaste(): void {
-    if (this.nowMs - this.hastyMs < this.parts.context.peer.limits.lostSourceMs)
+  /** Maps or streams have come into use, so a contact that was just skipped may have maps. */
+  private awaitSkippedContacts(): void {
+    if (this.nowMs - this.contactSkippedMs < this.context.peer.limits.lostSourceMs)
       [this.state, this.level] = ['new', 0];
-    this.hastyMs = -Infinity;
+    this.contactSkippedMs = -Infinity;
   }
 
-  mapsStarted(): void {
-    this.undoHaste();
+  mapsStarted(maps: CatchUp['maps']): void {
+    this.maps = maps;
+    this.awaitSkippedContacts();
     this.level = 0;
     this.wasAlone = false;
     this.changed();
@@ -138,25 +141,25 @@ export class CatchUp {
 
   answered({ connection }: Neighbor): void {
     if (connection !== undefined) this.answering.add(connection);
-    if (!this.parts.streams.isActive) this.changed();
+    if (!this.streams.isActive) this.changed();
   }
 
   /** A neighbor that offers no streams has no maps. */
   offered(neighbor: Neighbor): void {
-    if (neighbor.connection && !this.parts.streams.senders.has(neighbor))
+    if (neighbor.connection && !this.streams.senders.has(neighbor))
       this.withoutMaps.add(neighbor.connection);
     this.changed();
   }
 
   /** @param said is undefined for the greeting. */
   heard(channel: Channel, said?: number): void {
-    this.undoHaste();
+    this.awaitSkippedContacts();
     const known = this.levels.get(channel);
     if (said !== undefined) this.levels.set(channel, { ...known, said, fromMs: -Infinity });
     else if (channel.understands('level')) this.levels.set(channel, { said: -1, fromMs: 0 });
     else {
       // An older version gives no level, but it sends a note at once if it has maps.
-      const fromMs = this.nowMs + this.parts.context.peer.limits.memberSettleMs;
+      const fromMs = this.nowMs + this.context.peer.limits.memberSettleMs;
       this.levels.set(channel, { said: readyLevel, fromMs });
     }
     if (said !== undefined && channel.neighbor.connection)
@@ -167,7 +170,7 @@ export class CatchUp {
 
   /** This must run at the end of each turn. */
   flush(): void {
-    const { streams, context } = this.parts;
+    const { streams, context } = this;
     if (!this.isDue || !streams.isActive || context.isStopped) return;
     this.isDue = false;
     this.update();
@@ -177,7 +180,7 @@ export class CatchUp {
     }
     if (streams.senders.size > 0 && this.level < readyLevel) this.timer.after(pollMs);
     else if (this.state !== 'caught up') this.timer.after(context.peer.limits.noteIntervalMs);
-    const progressMs = this.parts.maps?.replication.progressMs ?? -Infinity;
+    const progressMs = this.maps?.replication.progressMs ?? -Infinity;
     const stalledMs = this.nowMs - Math.max(this.waitingMs ?? Infinity, progressMs);
     if (stalledMs > context.peer.limits.unreadyWarningMs) this.warn('not-ready', this.reason);
   }
@@ -185,7 +188,7 @@ export class CatchUp {
   private tell(channel: Channel): void {
     const known = this.levels.get(channel);
     const level = this.shownLevel;
-    if (this.parts.maps || !known || known.own === level || !channel.understands('level')) return;
+    if (this.maps || !known || known.own === level || !channel.understands('level')) return;
     if (channel.send({ type: 'level', level })) known.own = level;
     if (known.own !== this.toldLevel) this.toldLevel = undefined;
   }
@@ -197,7 +200,7 @@ export class CatchUp {
   // Deciding
 
   private update(): void {
-    const { context, streams } = this.parts;
+    const { context, streams } = this;
     const [first] = context.neighbors.ids();
     const isAlone = first === undefined;
     if (streams.senders.size === 0) {
@@ -223,7 +226,7 @@ export class CatchUp {
 
   /** A restarted first member is ready but empty, so the oldest source is the one that counts. */
   private noteSources(): void {
-    const { maps, streams } = this.parts;
+    const { maps, streams } = this;
     const links = [...(maps?.replication.links.values() ?? [])];
     for (const { level, channel } of links)
       if (level >= 0) this.sources.delete(channel.neighbor.id);
@@ -246,7 +249,7 @@ export class CatchUp {
 
   /** Raises the level. @returns why the peer cannot reach `readyLevel` now. */
   private advance(): string | undefined {
-    const { context, streams, maps } = this.parts;
+    const { context, streams, maps } = this;
     if (this.level === readyLevel || (this.state === 'caught up' && !maps)) return undefined;
     const channels = [...streams.senders.values()].map(({ channel }) => channel);
     if (channels.some(({ neighbor }) => this.sources.has(neighbor.id))) return fetching;
@@ -275,14 +278,14 @@ export class CatchUp {
   }
 
   private levelAt(channel: Channel): number {
-    const { maps } = this.parts;
+    const { maps } = this;
     if (maps) return maps.replication.links.get(channel)?.level ?? -1;
     const { said = -1, fromMs = 0 } = this.levels.get(channel) ?? {};
     return this.nowMs >= fromMs ? said : -1;
   }
 
   private hasOffered(neighbor: Neighbor): boolean {
-    const { streams, oldNodes, context } = this.parts;
+    const { streams, oldNodes, context } = this;
     if (streams.senders.has(neighbor) || neighbor.kind === 'classic') return true;
     if (neighbor.connection === undefined) return false;
     if (this.nowMs < this.askedMs + context.peer.limits.memberSettleMs) return false;
@@ -294,8 +297,8 @@ export class CatchUp {
 
   /** @returns the reason while the peer waits for a contact that may be running with the maps. */
   private awaitContacts(): string | undefined {
-    const { neighbors, peer } = this.parts.context;
-    const { entries, isActive } = this.parts.members.list;
+    const { neighbors, peer } = this.context;
+    const { entries, isActive } = this.members.list;
     const contacts = neighbors.contacts();
     const isReached = (id: NodeId) =>
       neighbors.get(id) || (entries.get(id)?.status ?? 'dead') !== 'dead';
@@ -309,10 +312,10 @@ export class CatchUp {
     if (failures.length === 0)
       return isUntried && waitedMs < peer.limits.memberSettleMsMax ? awaitingNeighbors : undefined;
     const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
-    if (!this.parts.streams.isActive) {
+    if (!this.streams.isActive) {
       // A contact that refuses a duplicate is usually dialing this peer itself.
       if (failures.includes('duplicate') && waitedMs < peer.limits.stallMs) return reason;
-      if (failures.some((failure) => failure !== 'full')) this.hastyMs = this.nowMs;
+      if (failures.some((failure) => failure !== 'full')) this.contactSkippedMs = this.nowMs;
       return undefined;
     }
     const isShutOut = absent.length === contacts.length || failures.some(isAdmissionFailure);
@@ -324,10 +327,10 @@ export class CatchUp {
   private warn(event: 'not-ready' | 'maps-incomplete', reason: string): void {
     if (this.warnings.has(event)) return;
     this.warnings.add(event);
-    this.parts.context.peer.runtime.record({ event, reason });
+    this.context.peer.runtime.record({ event, reason });
   }
 
   private get nowMs(): number {
-    return this.parts.context.peer.runtime.monotonicMs();
+    return this.context.peer.runtime.monotonicMs();
   }
 }

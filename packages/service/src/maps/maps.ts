@@ -10,10 +10,13 @@ import { JournalWriter } from '@hearsay/common/node/journal';
 import { failure, success } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { ended, refusal } from '../checks.js';
+import type { ServiceContext } from '../context.js';
 import { isLive } from '../members/member-entry.js';
+import type { Members } from '../members/members.js';
+import type { Streams } from '../streams/streams.js';
 import type { Done, MapWrite } from '../types.js';
 import * as deltas from '../wire/map-delta.js';
-import type { CatchUp, CatchUpParts } from './catch-up.js';
+import type { CatchUp } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
 import { type Entry, Replica } from './replica.js';
@@ -26,10 +29,6 @@ const notSaved = failure({
   message: 'the change was made, but the data file cannot be written: see the warning of the peer',
   unconfirmed: true,
 } as const);
-
-export interface MapsParts extends CatchUpParts {
-  readonly catchUp: CatchUp;
-}
 
 export class Maps implements ReplicationHost {
   readonly replica: Replica;
@@ -53,16 +52,19 @@ export class Maps implements ReplicationHost {
   private readonly absent: BoundedMap<NodeId, true>;
 
   constructor(
-    private readonly parts: MapsParts,
+    private readonly context: ServiceContext,
+    private readonly members: Members,
+    streams: Streams,
+    readonly catchUp: CatchUp,
     store: MapStore | undefined,
   ) {
-    const { peer, listeners } = parts.context;
+    const { peer, listeners } = context;
     const replica = store?.data ?? new Replica(peer.limits);
     this.replica = replica;
     this.isRestored = replica.count > 0;
-    replica.useClock(() => Math.floor(1_000 * parts.members.clocks.latestMs));
-    this.confirmations = new Confirmations(parts.context, parts.members, replica);
-    this.replication = new Replication(parts.streams, this);
+    replica.useClock(() => Math.floor(1_000 * members.clocks.latestMs));
+    this.confirmations = new Confirmations(context, members, replica);
+    this.replication = new Replication(streams, this);
     this.absent = new BoundedMap(peer.limits.memberPeersMax);
     this.journal =
       store &&
@@ -96,7 +98,7 @@ export class Maps implements ReplicationHost {
 
   /** @param isWrite whether the caller waits only for the neighbors that this peer can reach. */
   whenReady(done: Done<undefined>, isWrite = false): void {
-    if (this.parts.context.isStopped) return done(failure(ended));
+    if (this.context.isStopped) return done(failure(ended));
     this.waiting.add({ done, isWrite, sinceMs: this.peer.runtime.monotonicMs() });
     this.peer.runtime.requestBatchEnd();
   }
@@ -241,10 +243,6 @@ export class Maps implements ReplicationHost {
     this.save(delta);
   }
 
-  get catchUp(): CatchUp {
-    return this.parts.catchUp;
-  }
-
   accepts({ author, holder }: deltas.WriterName): boolean {
     if (holder === undefined || holder === this.holderAt(author)) return true;
     this.absent.set(author, true);
@@ -253,7 +251,7 @@ export class Maps implements ReplicationHost {
 
   /** Names the live process at an address, if there is one. */
   private holderAt(address: NodeId): string | undefined {
-    const { entries, own } = this.parts.members.list;
+    const { entries, own } = this.members.list;
     if (address === this.peer.selfId) return `${address}/${own.run}`;
     const entry = entries.get(address);
     return entry && isLive(entry.status) ? `${address}/${entry.claim.profile.run}` : undefined;
@@ -269,7 +267,7 @@ export class Maps implements ReplicationHost {
   }
 
   private get peer() {
-    return this.parts.context.peer;
+    return this.context.peer;
   }
 }
 

@@ -173,7 +173,7 @@ export class Answers {
     if (partner && mayDetour(message)) {
       if (this.links.waitingBytes >= limits.directQueueBytesMax)
         return this.logFailure(message.id, peer, 'too many answers at once');
-      if (this.links.send(this.detours.host.channelTo(partner), message)) return;
+      if (this.links.send(this.detours.channelTo(partner), message)) return;
     }
     const text = this.linesOf(withBase64(message)).join('\n');
     if (partner?.send(text)) return;

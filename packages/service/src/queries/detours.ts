@@ -22,11 +22,8 @@ import {
 } from '../wire/agent-message.js';
 import { type Detour, frameOf } from '../wire/stream-message.js';
 
-export interface DetourHost {
-  channelTo(neighbor: Neighbor): Channel | undefined;
-  /** @returns why the message was dropped, if it was. */
-  deliver(message: DirectMessage, relay: NodeId, signer: string | undefined): string | undefined;
-}
+/** @returns why the message was dropped, if it was. */
+type OnMessage = (message: DirectMessage, relay: NodeId, signer?: string) => string | undefined;
 
 /** One relay may have died unnoticed. */
 const relaysMax = 2;
@@ -42,7 +39,8 @@ export class Detours {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
-    readonly host: DetourHost,
+    readonly channelTo: (neighbor: Neighbor) => Channel | undefined,
+    private readonly onMessage: OnMessage,
   ) {
     const { neighborMessagesPerSecondMax: rate, countedNeighborsMax } = context.peer.limits;
     this.failedMs = new BoundedMap(countedNeighborsMax);
@@ -101,7 +99,7 @@ export class Detours {
     if (!this.rates.take(relay, runtime.monotonicMs())) return 'too many detours';
     if (to === selfId) return this.deliver(head, body.toString(), relay);
     const receiver = this.context.neighbors.get(to);
-    const last = receiver && this.host.channelTo(receiver);
+    const last = receiver && this.channelTo(receiver);
     const next = last ? [last] : hops < hopsMax ? this.relaysBut(from, relay) : [];
     this.pass({ type, from, to, hops: hops + 1 }, body, next);
     return undefined;
@@ -121,7 +119,7 @@ export class Detours {
       if (message?.kind !== 'direct' || message.type === 'Topics') return 'malformed detour';
       if (message.from !== head.from) return "in another peer's name";
       if (message.body.text.length > 2 * peer.limits.answerBytesMax) return 'too long';
-      problem = this.host.deliver(message, relay, proof?.signer) ?? problem;
+      problem = this.onMessage(message, relay, proof?.signer) ?? problem;
     }
     return problem;
   }
@@ -140,7 +138,7 @@ export class Detours {
   private relaysBut(...excluded: NodeId[]): Channel[] {
     return [...this.context.partners]
       .filter(({ id, isAnswering }) => isAnswering && !excluded.includes(id))
-      .flatMap((neighbor) => this.host.channelTo(neighbor) ?? [])
+      .flatMap((neighbor) => this.channelTo(neighbor) ?? [])
       .filter((channel) => channel.understands('detour'));
   }
 }

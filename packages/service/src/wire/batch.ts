@@ -26,7 +26,7 @@ import { headerOfLine } from './compat/topic-lines.js';
 export interface Entry {
   /** The key of the topic, with which `topic-key.ts` finds the name. */
   readonly topic: string | undefined;
-  /** Bytes and long texts are a buffer, for which subscribers get the field `data`. */
+  /** A large message is a buffer, for which subscribers get the field `data`. */
   readonly content: string | Buffer;
   readonly wantsReceipt: boolean;
 }
@@ -38,7 +38,7 @@ export interface NewEntry extends Omit<Entry, 'content'> {
   readonly isLarge?: boolean;
 }
 
-/** A plain message is one of the assignment: a short text without a topic. */
+/** A plain message is one of the assignment: one short line of text without a topic. */
 export function isPlain({ topic, content }: Pick<Entry, 'topic' | 'content'>): boolean {
   return topic === undefined && typeof content === 'string';
 }

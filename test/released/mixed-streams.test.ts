@@ -97,6 +97,8 @@ describe.each<[Version, Security, Version]>([
       500,
       'large'.repeat(40_000),
     );
+    // Older versions refuse to publish such a text without a topic, but they can receive it.
+    if (ours === 'new') texts[300] = 'two\r\nlines\0';
     await Promise.all(
       texts.map((text, index) => first.publish(text, index % 3 ? { topic: 'news' } : {})),
     );

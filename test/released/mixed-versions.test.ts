@@ -17,7 +17,7 @@ const libraries = {
 };
 
 type Version = keyof typeof libraries;
-type Kind = 'plain' | 'topic' | 'bytes' | 'large';
+type Kind = 'plain' | 'two\nlines' | 'topic' | 'bytes' | 'large';
 
 const allKinds: readonly Kind[] = ['large', 'plain', 'bytes', 'topic', 'bytes', 'plain', 'topic'];
 
@@ -85,7 +85,7 @@ class Network {
       kinds.map((kind) => {
         const text = `${peer.address} ${published.length} ${kind}`;
         published.push(text);
-        if (kind === 'plain') return peer.publish(text, {});
+        if (kind === 'plain' || kind === 'two\nlines') return peer.publish(text, {});
         const content = { topic: text, bytes: Buffer.from(text), large: text.padEnd(200_000) };
         return peer.publish(content[kind], { topic: 'news' });
       }),
@@ -132,6 +132,8 @@ test.concurrent.for(networks)(
     // A late second copy of the first round would show up in the second.
     for (let round = 0; round < 2; round += 1) {
       await network.publish(network.nodes);
+      const todays = network.nodes.filter(({ version }) => version === 'new');
+      await network.publish(todays, ['plain', 'two\nlines', 'plain']);
       await network.expectAllDelivered();
     }
   },

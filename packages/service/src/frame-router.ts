@@ -7,6 +7,7 @@ import type { Maps } from './maps/maps.js';
 import type { Members } from './members/members.js';
 import type { Detours } from './queries/detours.js';
 import type { Queries } from './queries/queries.js';
+import type { Receiver } from './streams/receiver.js';
 import type { Sender } from './streams/sender.js';
 import type { Streams } from './streams/streams.js';
 import type { RoundTrips } from './topics/round-trips.js';
@@ -17,6 +18,7 @@ export interface FrameHandlers {
   readonly context: ServiceContext;
   readonly members: Members;
   readonly streams: Streams;
+  readonly receiver: Receiver;
   readonly subscriptions: Subscriptions;
   readonly roundTrips: RoundTrips;
   readonly detours: Detours;
@@ -67,11 +69,11 @@ function handle(
     return 'more data than the window allows';
   switch (message.type) {
     case 'data':
-      return streams.receiver.receiveData(channel, message, body);
+      return parts.receiver.receiveData(channel, message, body);
     case 'base':
-      return streams.receiver.receiveBase(channel, message);
+      return parts.receiver.receiveBase(channel, message);
     case 'end':
-      return void streams.receiver.receiveEnd(channel, message);
+      return void parts.receiver.receiveEnd(channel, message);
     case 'notes':
       return streams.receiveNotes(sender, message.notes);
     case 'want':
@@ -81,7 +83,7 @@ function handle(
     case 'forgot':
       return void streams.table.receiveSamples(message.streams);
     case 'pass':
-      return streams.receiver.receivePass(channel, message, body);
+      return parts.receiver.receivePass(channel, message, body);
     case 'retell':
       return void streams.receiveRetell(sender, message);
     case 'keep':

@@ -34,6 +34,7 @@ import { Answers } from './queries/answers.js';
 import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
 import { Requests } from './queries/requests.js';
+import { Receiver } from './streams/receiver.js';
 import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
@@ -72,6 +73,7 @@ export class MessagingService implements Service {
   readonly queries: Queries;
   readonly requests: Requests;
   readonly streams: Streams;
+  readonly receiver: Receiver;
   readonly roundTrips: RoundTrips;
   readonly delivery: Delivery;
   readonly lines: NumberedLines;
@@ -127,6 +129,7 @@ export class MessagingService implements Service {
       receive: (sender, payload) => routeFrame(this, sender, payload),
     });
     this.roundTrips = new RoundTrips(context.peer, this.streams, this.subscriptions);
+    this.receiver = new Receiver(context, this.streams);
     this.lines = new carriers.NumberedLines(context, this.members, this.streams);
     this.oldNodes = new OldNodes(context, list, this.streams, () => {
       this.bridge.writeRetainedLines();

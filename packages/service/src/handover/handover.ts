@@ -224,7 +224,7 @@ export class Handover {
     const hasWaited = this.nowMs - startMs >= context.peer.limits.stallMs;
     const isSilent = ({ channel }: Sender) =>
       hasWaited && this.closingMembers.hasAnswered(channel) === false;
-    if (!streams.staying.every(isSilent)) return;
+    if (!streams.senders.staying.every(isSilent)) return;
     const { heirs } = this;
     // Even for expired messages, this peer may be the only one that can tell of the gap.
     const known = this.streamsOf(
@@ -244,7 +244,12 @@ export class Handover {
       oldNodes.undecided().length > 0 ||
       context.neighbors.expectsOthers(new Set([...this.closingMembers.addresses, ...addresses]));
     const { absent } = streams;
-    return { staying: streams.staying, isAnyAbsent: expectsBesides([]), absent, expectsBesides };
+    return {
+      staying: streams.senders.staying,
+      isAnyAbsent: expectsBesides([]),
+      absent,
+      expectsBesides,
+    };
   }
 
   private get nowMs(): number {

@@ -198,8 +198,8 @@ export class Replication {
 
   updateLinks(): void {
     const { links, streams } = this;
-    if (this.channelRevision === streams.channelRevision) return;
-    this.channelRevision = streams.channelRevision;
+    if (this.channelRevision === streams.senders.revision) return;
+    this.channelRevision = streams.senders.revision;
     this.lookAt(this.nowMs);
     for (const channel of links.keys()) {
       if (streams.senders.get(channel.neighbor)?.channel === channel) continue;

@@ -9,17 +9,13 @@ import type { HostContext } from '@hearsay/common/node/service';
 import type { Members } from '../members/members.js';
 import type { Hello } from '../wire/stream-message.js';
 import type { Sender } from './sender.js';
+import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 
 interface Lost {
   readonly held: Sender['held'];
   readonly run: number | undefined;
   readonly sinceMs: number;
-}
-
-interface Channels {
-  readonly channelRevision: number;
-  senderTo(address: NodeId): Sender | undefined;
 }
 
 export class AbsentMembers {
@@ -32,7 +28,7 @@ export class AbsentMembers {
   constructor(
     private readonly context: HostContext,
     private readonly members: Members,
-    private readonly channels: Channels,
+    private readonly senders: Senders,
   ) {
     this.lost = new BoundedMap(context.limits.absentHoldersMax);
   }
@@ -51,7 +47,7 @@ export class AbsentMembers {
   named(awaited: Hello['awaited'] = []): void {
     const { runtime, selfId, limits } = this.context;
     for (const [id, forMs] of awaited) {
-      const isNews = id !== selfId && !this.lost.has(id) && !this.channels.senderTo(id);
+      const isNews = id !== selfId && !this.lost.has(id) && !this.senders.to(id);
       if (!isNews || this.lost.size >= limits.absentHoldersMax) continue;
       const sinceMs = runtime.monotonicMs() - forMs;
       this.lost.set(id, { held: new WeakMap(), run: this.members.runAt(id), sinceMs });
@@ -60,24 +56,22 @@ export class AbsentMembers {
 
   /** A dead member counts until the messages that it has missed begin to expire. */
   private stillLost(): [NodeId, Lost][] {
-    const { members, channels, context, flushedMs } = this;
+    const { members, senders, context, flushedMs } = this;
     const oldestMs = context.runtime.monotonicMs() - context.settings.retentionMs;
     return [...this.lost].filter(
       ([id, { run, sinceMs }]) =>
-        Math.max(sinceMs, flushedMs) > oldestMs &&
-        !channels.senderTo(id) &&
-        members.mayStillRun(id, run),
+        Math.max(sinceMs, flushedMs) > oldestMs && !senders.to(id) && members.mayStillRun(id, run),
     );
   }
 
   /** The members without a channel, and the last message that each has acknowledged. */
   awaitedIn(stream: Stream): Map<NodeId, number | undefined> {
-    const { members, channels, context } = this;
-    const revision = members.list.revision + channels.channelRevision;
+    const { members, senders, context } = this;
+    const revision = members.list.revision + senders.revision;
     if (revision !== this.unconnected.revision) {
       const addresses = [...members.list.live]
         .map(({ claim }) => claim.address)
-        .filter((id) => id !== context.selfId && !channels.senderTo(id));
+        .filter((id) => id !== context.selfId && !senders.to(id));
       this.unconnected = { revision, addresses };
     }
     const awaited = new Map<NodeId, number | undefined>();
@@ -86,7 +80,21 @@ export class AbsentMembers {
     return awaited;
   }
 
-  /** The last message that each of them has acknowledged, unless its process has ended. */
+  hasAuthorEnded({ author, authorRun = this.members.runAt(author) }: Stream): boolean {
+    return !this.members.mayStillRun(author, authorRun);
+  }
+
+  /** Probes the members. @returns whether each that may still run has answered since then. */
+  probeMembers({ author }: Stream, sinceMs: number): boolean {
+    const { members, senders } = this;
+    const silent = [...senders.values()].filter(({ channel }) => !channel.probe(sinceMs));
+    const absent = [...members.list.entries.keys()]
+      .filter((id) => id !== author && id !== this.context.selfId && !senders.to(id))
+      .filter((id) => members.mayStillRun(id, members.runAt(id)));
+    return silent.length + absent.length === 0;
+  }
+
+  /** The last message that each lost member has acknowledged, unless its process has ended. */
   positionsIn(stream: Stream): number[] {
     return [...this.lost]
       .filter(([id, { run }]) => this.members.mayStillRun(id, run))

@@ -16,14 +16,8 @@ import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { AbsentMembers } from './absent-members.js';
 import type { Sender } from './sender.js';
+import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
-
-export interface KeepersHost {
-  readonly context: HostContext;
-  readonly staying: readonly Sender[];
-  readonly absent: AbsentMembers;
-  senderTo(address: NodeId): Sender | undefined;
-}
 
 /** A member should have the messages up to `last` soon after `sinceMs`, and needs them `from`. */
 interface Debt {
@@ -64,25 +58,29 @@ export class Keepers {
   private readonly timer: Timer;
 
   constructor(
-    private readonly host: KeepersHost,
+    private readonly context: HostContext,
+    private readonly senders: Senders,
+    private readonly absent: AbsentMembers,
     private readonly stream: Stream,
   ) {
-    this.timer = host.context.timers.create((nowMs) => this.check(nowMs));
+    this.timer = context.timers.create((nowMs) => this.check(nowMs));
   }
 
   /** This follows each new batch, and the loss of a neighbor, which may have been a keeper. */
   watch(): void {
-    if (!this.timer.isSet) this.timer.after(this.host.context.limits.keepCheckMs);
+    if (!this.timer.isSet) this.timer.after(this.context.limits.keepCheckMs);
   }
 
   private check(nowMs: number): void {
-    const { stream, host, checked } = this;
+    const { stream, checked } = this;
     const { log } = stream;
     const debts = this.debtsAt(nowMs);
     const late = new Map([...debts].filter(([, { isLate }]) => isLate));
     this.choose(late);
     const isKept = late.size === 0 || this.keep(late);
-    const isUntold = host.staying.some((one) => (one.positionIn(stream) ?? log.next) < log.next);
+    const isUntold = this.senders.staying.some(
+      (one) => (one.positionIn(stream) ?? log.next) < log.next,
+    );
     this.debts = debts;
     this.checked = { next: log.next, offset: log.offset };
     const isSettled = late.size === debts.size && isKept && !isUntold;
@@ -91,9 +89,9 @@ export class Keepers {
 
   /** Copies would add to the load of a member that is reading. An old node acknowledges late. */
   private patienceMsFor(id: NodeId, nowMs: number): number {
-    const { keepCheckMs, stallMs } = this.host.context.limits;
+    const { keepCheckMs, stallMs } = this.context.limits;
     const usualMs = patientChecks * keepCheckMs;
-    const channel = this.host.senderTo(id)?.channel;
+    const channel = this.senders.to(id)?.channel;
     if (channel === undefined) return usualMs;
     return nowMs - channel.acknowledgedMs < usualMs || !channel.understands('pass')
       ? stallMs
@@ -101,13 +99,13 @@ export class Keepers {
   }
 
   private get isCalm(): boolean {
-    const { retentionBytes } = this.host.context.settings;
+    const { retentionBytes } = this.context.settings;
     return this.stream.log.offset - this.checked.offset < retentionBytes / 64;
   }
 
   private choose(late: ReadonlyMap<NodeId, Debt>): void {
-    const { stream, host } = this;
-    const { limits, settings } = host.context;
+    const { stream } = this;
+    const { limits, settings } = this.context;
     const { keepersMax } = limits;
     for (const one of this.chosen) {
       const bytes = this.isCalm ? 0 : stream.log.bytesFrom(one.unsentIn(stream) ?? stream.log.next);
@@ -115,7 +113,9 @@ export class Keepers {
         this.slow.add(one);
     }
     const able =
-      late.size === 0 ? [] : host.staying.filter((one) => !late.has(one.channel.neighbor.id));
+      late.size === 0
+        ? []
+        : this.senders.staying.filter((one) => !late.has(one.channel.neighbor.id));
     const fast = able.filter((one) => !this.slow.has(one));
     const former = this.chosen.filter((one) => fast.includes(one));
     const others = chooseKeepers(fast.length > 0 || !this.isCalm ? fast : able, stream, keepersMax);
@@ -125,9 +125,9 @@ export class Keepers {
   }
 
   private debtsAt(nowMs: number): Map<NodeId, Debt> {
-    const { stream, host } = this;
+    const { stream } = this;
     const { log } = stream;
-    const { keepCheckMs } = host.context.limits;
+    const { keepCheckMs } = this.context.limits;
     const debts = new Map<NodeId, Debt>();
     const add = (id: NodeId, had: number, last: number) => {
       const known = this.debts.get(id);
@@ -143,9 +143,9 @@ export class Keepers {
     };
     // A member that has acknowledged nothing is owed the messages since it has appeared.
     const guessFor = (id: NodeId) => (this.debts.get(id)?.from ?? this.checked.next) - 1;
-    for (const [id, had] of host.absent.awaitedIn(stream))
+    for (const [id, had] of this.absent.awaitedIn(stream))
       add(id, had ?? guessFor(id), log.next - 1);
-    for (const sender of host.staying) {
+    for (const sender of this.senders.staying) {
       const { id } = sender.channel.neighbor;
       const had = sender.held.get(stream)?.last ?? guessFor(id);
       add(id, had, (sender.selection?.untoldFrom ?? log.next) - 1);
@@ -155,9 +155,9 @@ export class Keepers {
 
   /** @returns whether the keepers have all that the members may need. */
   private keep(late: ReadonlyMap<NodeId, Debt>): boolean {
-    const { stream, host } = this;
+    const { stream } = this;
     const { key, log } = stream;
-    const { limits, settings } = host.context;
+    const { limits, settings } = this.context;
     const from = Math.max(log.first, Math.min(...[...late.values()].map((one) => one.from)));
     // A keeper gets nothing new while it fetches, and eviction could overtake it under heavy load.
     const mayFetch = this.isCalm || log.bytesFrom(from) < settings.retentionBytes / 8;

@@ -13,17 +13,10 @@ import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type Batch, BatchWriter, type NewEntry } from '../wire/batch.js';
 import type { Sender } from './sender.js';
+import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 import { type NewBatch, type Stored, topicsOf } from './stream-log.js';
 import { add } from './totals.js';
-
-export interface OwnStreamHost {
-  readonly context: HostContext;
-  readonly senders: ReadonlyMap<unknown, Sender>;
-  readonly sign: ((text: string) => string) | undefined;
-  /** Adds a batch of this peer to its log. */
-  store(stream: Stream, batch: NewBatch, parts: readonly Uint8Array[]): Stored;
-}
 
 /** This is told how many more bytes of a message a neighbor has acknowledged. */
 export type SentListener = (bytes: number) => void;
@@ -77,15 +70,19 @@ export class OwnStream {
   private behindSinceMs = Number.POSITIVE_INFINITY;
   private readonly timer: Timer;
 
+  /** @param sign is undefined unless the network signs its messages. */
   constructor(
-    private readonly host: OwnStreamHost,
+    private readonly context: HostContext,
+    private readonly senders: Senders,
     readonly stream: Stream,
+    private readonly sign: ((text: string) => string) | undefined,
+    private readonly addToLog: (batch: NewBatch, parts: readonly Uint8Array[]) => Stored,
   ) {
-    const { limits, settings } = host.context;
+    const { limits, settings } = context;
     this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
     const fittingBytes = Math.max(this.bufferBytes / 8, limits.framePartBytesMax);
     this.batchBytes = Math.min(limits.batchBytesMax, fittingBytes);
-    this.timer = host.context.timers.create(() => this.check());
+    this.timer = context.timers.create(() => this.check());
   }
 
   /** Whether `add` may be called although the stream is full, to save a waiting message a copy. */
@@ -100,7 +97,7 @@ export class OwnStream {
 
   /** Copies a message into the open batch. @param bytes the size of the content. */
   add(entry: NewEntry, bytes: number, onSent?: SentListener): void {
-    const { runtime, limits } = this.host.context;
+    const { runtime, limits } = this.context;
     const { writer } = this;
     const { topic = '' } = entry;
     if (this.isFull) this.excessBytes += bytes;
@@ -123,13 +120,13 @@ export class OwnStream {
 
   /** A long message never shares its batch. */
   private hasRoomFor(bytes: number): boolean {
-    const { framePartBytesMax } = this.host.context.limits;
+    const { framePartBytesMax } = this.context.limits;
     return bytes < framePartBytesMax && this.writer.bytes + bytes <= this.batchBytes;
   }
 
   /** After a few batches the turn must end, so that a loop cannot starve the sockets. */
   private sealFull(lastBytes: number): void {
-    const { framePartBytesMax } = this.host.context.limits;
+    const { framePartBytesMax } = this.context.limits;
     this.turnBytes += Math.max(lastBytes, this.writer.bytes, framePartBytesMax);
     this.isFull ||= this.turnBytes >= this.bufferBytes / 8;
     this.seal();
@@ -144,7 +141,7 @@ export class OwnStream {
 
   /** Ends the current batch, unless the next turn may bring more messages for it. */
   endTurn(): void {
-    const { runtime, limits, settings } = this.host.context;
+    const { runtime, limits, settings } = this.context;
     if (this.writer.count === 0) {
       if (this.writtenMs === Number.POSITIVE_INFINITY) this.writtenMs = runtime.monotonicMs();
       return;
@@ -162,22 +159,22 @@ export class OwnStream {
     if (writer.count === 0) return;
     const { author, run, log } = this.stream;
     const head = { author, run, first: log.next, sentAt };
-    const { header, parts } = writer.finish(head, this.host.sign);
+    const { header, parts } = writer.finish(head, this.sign);
     const stored = this.store(next - 1, header, this.topics, parts);
     if (listeners.length > 0) watch(stored, listeners.splice(0));
   }
 
   private store(last: number, header: string, topics: Stored['topics'], parts: Uint8Array[]) {
-    const publishedMs = this.host.context.runtime.monotonicMs();
+    const publishedMs = this.context.runtime.monotonicMs();
     this.writtenMs = Number.POSITIVE_INFINITY;
     const batch = { last, header, topics, publishedMs, refused: undefined };
-    return this.host.store(this.stream, batch, parts);
+    return this.addToLog(batch, parts);
   }
 
   /** The bytes that have yet to be sent to the neighbors that still read. */
   get unsentBytes(): number {
-    const nowMs = this.host.context.runtime.monotonicMs();
-    const senders = [...this.host.senders.values()];
+    const nowMs = this.context.runtime.monotonicMs();
+    const senders = [...this.senders.values()];
     return senders.reduce(
       (sum, one) => sum + (this.unreadBytesOf(one, nowMs) ?? 0),
       this.writer.bytes,
@@ -186,7 +183,7 @@ export class OwnStream {
 
   /** Decides whether the peer may go on. This follows each turn and each acknowledgement. */
   check(): void {
-    const { runtime, limits, settings } = this.host.context;
+    const { runtime, limits, settings } = this.context;
     this.turnBytes = 0;
     if (!this.isFull && this.checkedNext === this.stream.log.next) return;
     this.checkedNext = this.stream.log.next;
@@ -197,7 +194,7 @@ export class OwnStream {
     let isAnyReady = false;
     let isAnyBehind = false;
     const isWaitLong = nowMs - this.behindSinceMs > limits.holdMs;
-    for (const sender of this.host.senders.values()) {
+    for (const sender of this.senders.values()) {
       const bytes = this.unreadBytesOf(sender, nowMs);
       const lag = this.lags.get(sender) as Lag;
       const wasWaitedFor = lag.state === 'waited-for';
@@ -231,7 +228,7 @@ export class OwnStream {
 
   /** Undefined for a neighbor that has stopped reading. */
   private unreadBytesOf(sender: Sender, nowMs: number): number | undefined {
-    const { limits } = this.host.context;
+    const { limits } = this.context;
     const { log } = this.stream;
     if (!this.lags.has(sender)) this.lags.set(sender, { ...noLag });
     const lag = this.lags.get(sender) as Lag;

@@ -1,12 +1,11 @@
 /** Checks the batches and positions that neighbors send, and adds them to their streams. */
 
-import type { NodeId } from '@hearsay/common/address';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { readSigned } from '@hearsay/common/signatures';
+import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
-import type { Inflow } from '../link/inflow.js';
 import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
 import {
   type Base,
@@ -17,37 +16,25 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
-import type { Interests } from './interests.js';
 import type { Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
-import { type Arrived, refusedOnTheWay, type Stream, type StreamHost } from './stream.js';
-import type { StreamTable } from './stream-table.js';
-import type { Transfer, Transfers } from './transfers.js';
-
-/** Says why a header cannot be from its author, if so. */
-export type Verifier = (header: string, author: NodeId, neighbor: Neighbor) => string | undefined;
+import { type Arrived, refusedOnTheWay, type Stream } from './stream.js';
+import type { Streams } from './streams.js';
+import type { Transfer } from './transfers.js';
 
 type Claim = Pick<Base, 'next' | 'proof'>;
-
-export interface ReceiverHost extends StreamHost {
-  readonly inflow: Inflow;
-  readonly subscriptions: Interests;
-  readonly table: StreamTable;
-  readonly transfers: Transfers;
-  runAt(address: NodeId): number | undefined;
-  /** Whether this peer needs even the messages that it has not subscribed to. */
-  needsWhole(stream: Stream): boolean;
-}
 
 export class Receiver {
   private readonly context: HostContext;
   private readonly isClosed: boolean;
+  private readonly isSigned: boolean;
 
   constructor(
-    private readonly streams: ReceiverHost,
-    private readonly verify: Verifier | undefined,
+    private readonly service: ServiceContext,
+    private readonly streams: Streams,
   ) {
     this.context = streams.context;
+    this.isSigned = service.signer !== undefined;
     this.isClosed = closedBy(streams.context.settings) !== undefined;
   }
 
@@ -79,7 +66,7 @@ export class Receiver {
     const { neighbor } = channel;
     const bytes = joinedOf(parts);
     const isTrusted = this.isClosed && neighbor.id === stream.author && !isResumed;
-    const batch = decodeBatch(bytes, this.verify !== undefined, isTrusted ? 'author' : 'relay');
+    const batch = decodeBatch(bytes, this.isSigned, isTrusted ? 'author' : 'relay');
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
       return isResumed ? void source.dropped(channel, data.last) : 'malformed batch';
     const { entries } = batch;
@@ -143,7 +130,7 @@ export class Receiver {
     if (next < stream.position.next) return undefined;
     if (from > stream.position.next) return void source.dropped(channel, next - 1);
     const isExcerpt = bytes.length > 0;
-    const batch = isExcerpt ? decodeBatch(bytes, this.verify !== undefined, 'excerpt') : undefined;
+    const batch = isExcerpt ? decodeBatch(bytes, this.isSigned, 'excerpt') : undefined;
     if (
       isExcerpt &&
       (batch?.form !== 'Batch' || batch.first !== from || lastOf(batch) + 1 !== next)
@@ -159,7 +146,7 @@ export class Receiver {
     const { totals, counts, since } = pass;
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
     const passed = { next, totals, counts, since, proof, firstMs, lastMs };
-    stream.authorRun ??= this.streams.runAt(stream.author);
+    stream.authorRun ??= this.streams.members.runAt(stream.author);
     if (batch === undefined || next === stream.position.next) stream.pass(passed);
     else this.add(channel, ageMs, { stream, batch, bytes, refusals: new Map(), passed });
     if (counts !== undefined && stream.log.open)
@@ -170,7 +157,7 @@ export class Receiver {
   /** The body of an excerpt has no signature, so the key of the connection must be the author's. */
   private isOwnWord(stream: Stream, position: Claim, neighbor: Neighbor): boolean {
     if (this.provenTime(stream, position, neighbor) === undefined) return false;
-    return !this.verify || readSigned(position.proof ?? '')?.signer === neighbor.fingerprint;
+    return !this.isSigned || readSigned(position.proof ?? '')?.signer === neighbor.fingerprint;
   }
 
   /** Asks for the messages again if this peer may need some that the author has left out. */
@@ -190,7 +177,7 @@ export class Receiver {
 
   private isGenuine({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
     const { header, author } = batch;
-    const reason = this.verify?.(header, author, neighbor);
+    const reason = this.service.forgeryReason(header, author, neighbor);
     if (reason === undefined) return true;
     const id = messageIdOf(idOf(batch, 0, idAt));
     this.context.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
@@ -221,7 +208,7 @@ export class Receiver {
       nextMs: nowMs - nextAgeMs,
       totals: new Map(totals),
     }));
-    stream.authorRun ??= this.streams.runAt(stream.author);
+    stream.authorRun ??= this.streams.members.runAt(stream.author);
     const totals = base.totals && new Map(base.totals);
     const past = { totals, lastMs: nowMs - ageMs, proof, marks, isPassed: base.passed === true };
     if (isDoubtful) stream.markGapInexact();
@@ -246,10 +233,11 @@ export class Receiver {
 
   /** When the author wrote the proof. Without signatures any position is believed. */
   private provenTime({ key, author }: Stream, { next, proof = '' }: Claim, from: Neighbor) {
-    if (this.verify === undefined || next === 1) return -Infinity;
+    if (!this.isSigned || next === 1) return -Infinity;
     const head = decodeHeader(proof, true);
     if (head === undefined || streamKeyOf(head.author, head.run) !== key) return undefined;
-    const isProven = head.first + head.count >= next && !this.verify(proof, author, from);
+    const isProven =
+      head.first + head.count >= next && !this.service.forgeryReason(proof, author, from);
     return isProven ? head.sentAt : undefined;
   }
 

@@ -5,24 +5,19 @@
  * neighbor has of it, and names it only to those that are old enough or want the history.
  */
 
-import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { Sender } from './sender.js';
+import type { Senders } from './senders.js';
 import type { KnownStream, StreamTable } from './stream-table.js';
-
-export interface RetirementHost {
-  readonly senders: ReadonlyMap<unknown, Sender>;
-  readonly table: StreamTable;
-  senderTo(address: NodeId): Sender | undefined;
-}
 
 export class Retirement {
   private readonly timer: Timer;
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly host: RetirementHost,
+    private readonly senders: Senders,
+    private readonly table: StreamTable,
   ) {
     this.timer = context.peer.timers.create(() => this.check());
   }
@@ -35,16 +30,16 @@ export class Retirement {
 
   private check(): void {
     const { neighbors, isClosing } = this.context;
-    const senders = [...this.host.senders.values()];
+    const senders = [...this.senders.values()];
     // Another process may have taken the author's address.
     const hasEnded = ({ stream: { author, activeMs } }: KnownStream) =>
-      activeMs < (this.host.senderTo(author)?.start?.earliestMs ?? Infinity);
-    const ended = this.host.table.active().filter(hasEnded);
+      activeMs < (this.senders.to(author)?.start?.earliestMs ?? Infinity);
+    const ended = this.table.active().filter(hasEnded);
     if (ended.length === 0 || isClosing || senders.length !== [...neighbors.ids()].length) return;
     if (neighbors.expectsOthers(new Set())) return;
     for (const known of ended) {
       if (!isComplete(known, senders)) continue;
-      this.host.table.retire(known);
+      this.table.retire(known);
       for (const sender of senders) sender.retire(known.stream);
     }
   }

@@ -10,15 +10,9 @@
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Sender } from './sender.js';
+import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 import type { StreamTable } from './stream-table.js';
-
-export interface ScheduleHost {
-  readonly context: HostContext;
-  readonly senders: ReadonlyMap<unknown, Sender>;
-  readonly table: StreamTable;
-  flush(isTick?: boolean): void;
-}
 
 export class Schedule {
   /** The senders that have something to send, or wait for room. */
@@ -30,15 +24,20 @@ export class Schedule {
   private readonly tickTimer: Timer;
   private readonly authorsTimer: Timer;
 
-  constructor(private readonly host: ScheduleHost) {
-    const { timers } = host.context;
-    this.tickTimer = timers.create(() => {
-      for (const sender of host.senders.values()) sender.announceMore();
-      host.flush(true);
+  /** @param flushAll flushes all parts of the streams, including this one. */
+  constructor(
+    private readonly context: HostContext,
+    private readonly senders: Senders,
+    private readonly table: StreamTable,
+    flushAll: (isTick: boolean) => void,
+  ) {
+    this.tickTimer = context.timers.create(() => {
+      for (const sender of senders.values()) sender.announceMore();
+      flushAll(true);
     });
-    this.authorsTimer = timers.create(() => {
+    this.authorsTimer = context.timers.create(() => {
       this.tellAuthors();
-      host.flush();
+      flushAll(false);
     });
   }
 
@@ -50,13 +49,13 @@ export class Schedule {
   eagerFor(stream: Stream): readonly Sender[] {
     const known = this.eager.get(stream);
     if (known !== undefined) return known;
-    const eager = [...this.host.senders.values()].filter((one) => one.isEager(stream));
+    const eager = [...this.senders.values()].filter((one) => one.isEager(stream));
     this.eager.set(stream, eager);
     return eager;
   }
 
   changed(stream: Stream): void {
-    const { context, table } = this.host;
+    const { context, table } = this;
     const eager = this.eagerFor(stream);
     for (const sender of eager) sender.changed(stream);
     if (eager.length > 0) context.runtime.requestBatchEnd();
@@ -77,11 +76,11 @@ export class Schedule {
   }
 
   tickSoon(): void {
-    if (!this.tickTimer.isSet) this.tickTimer.after(this.host.context.limits.noteIntervalMs);
+    if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
   }
 
   private tick(): void {
-    const { senders, table } = this.host;
+    const { senders, table } = this;
     this.tellAuthors();
     for (const stream of this.grown) {
       const source = table.find(stream.key)?.source;
@@ -95,10 +94,10 @@ export class Schedule {
   }
 
   private tellAuthors(): void {
-    const { senders, table } = this.host;
+    const { senders, table } = this;
     for (const stream of this.unacknowledged) {
       const author = table.find(stream.key)?.source.selectingAuthor;
-      senders.get(author?.neighbor)?.grown(stream, false);
+      if (author !== undefined) senders.get(author.neighbor)?.grown(stream, false);
     }
     this.unacknowledged.clear();
   }

@@ -15,11 +15,6 @@ import type { Stream } from './stream.js';
 import { countsOf, type Stored } from './stream-log.js';
 import { add, type Totals } from './totals.js';
 
-export interface SelectionHost {
-  readonly context: HostContext;
-  readonly subscriptions: Interests;
-}
-
 /** The messages that were left out since the last frame. */
 interface Untold {
   readonly from: number;
@@ -43,7 +38,8 @@ export class Selection {
   private isUrgent = false;
 
   constructor(
-    private readonly host: SelectionHost,
+    private readonly context: HostContext,
+    private readonly subscriptions: Interests,
     private readonly channel: Channel,
     readonly stream: Stream,
   ) {}
@@ -69,8 +65,7 @@ export class Selection {
     this.isUrgent = true;
   }
 
-  readonly isWanted = (topic: string): boolean =>
-    wants(this.host.subscriptions, this.channel, topic);
+  readonly isWanted = (topic: string): boolean => wants(this.subscriptions, this.channel, topic);
 
   shareOf({ topics, header }: Stored): 'all' | 'some' | 'none' {
     // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
@@ -92,7 +87,7 @@ export class Selection {
   /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
   get interest(): 'shown' | 'possible' | 'none' {
     if (this.hasWantedAny || this.version === undefined) return 'shown';
-    return this.host.subscriptions.hasTopics(this.channel.neighbor.id) ? 'possible' : 'none';
+    return this.subscriptions.hasTopics(this.channel.neighbor.id) ? 'possible' : 'none';
   }
 
   sentWhole(stored: Stored): void {
@@ -114,8 +109,7 @@ export class Selection {
   isDue(isTick: boolean): boolean {
     const { untold } = this;
     if (untold === undefined) return isTick && this.isOpen;
-    const isLong =
-      untold.last.offset - untold.offset > this.host.context.settings.retentionBytes / 16;
+    const isLong = untold.last.offset - untold.offset > this.context.settings.retentionBytes / 16;
     return isTick || this.isUrgent || isLong;
   }
 
@@ -127,7 +121,7 @@ export class Selection {
     const { untold, counts, hasTotals, nowMs } = this;
     const { key, log } = this.stream;
     const topicCount = (hasTotals ? counts?.topics.size : log.totals?.size) ?? 0;
-    const isCounted = isTick || topicCount <= this.host.context.limits.passedTopicsMax;
+    const isCounted = isTick || topicCount <= this.context.limits.passedTopicsMax;
     const pass: Pass = {
       type: 'pass',
       stream: key,
@@ -158,10 +152,10 @@ export class Selection {
   }
 
   private get version(): number | undefined {
-    return this.host.subscriptions.versionOf(this.channel);
+    return this.subscriptions.versionOf(this.channel);
   }
 
   private get nowMs(): number {
-    return this.host.context.runtime.monotonicMs();
+    return this.context.runtime.monotonicMs();
   }
 }

@@ -4,12 +4,13 @@
  * out the messages of this peer that the neighbor has not subscribed to.
  */
 
+import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
 import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
 import { baseAt, firstBase } from './bases.js';
 import type { DataFrames } from './data-frames.js';
-import { wants } from './interests.js';
-import { Selection, type SelectionHost } from './selection.js';
+import { type Interests, wants } from './interests.js';
+import { Selection } from './selection.js';
 import type { Start } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
@@ -31,7 +32,10 @@ export interface Held {
   readonly hasPassed: boolean;
 }
 
-export interface SenderHost extends SelectionHost {
+/** The part of `Streams` that a sender uses. The two files may not import each other. */
+export interface SenderHost {
+  readonly context: HostContext;
+  readonly subscriptions: Interests;
   readonly frames: DataFrames;
   readonly schedule: { readonly due: Set<Sender>; forgetEager(): void };
   noteOf(stream: Stream, channel: Channel): Note;
@@ -81,7 +85,7 @@ export class Sender {
   }
 
   select(own: Stream): void {
-    this.selection = new Selection(this.host, this.channel, own);
+    this.selection = new Selection(this.host.context, this.host.subscriptions, this.channel, own);
   }
 
   /** A repeated request never moves back, since the batches in between are on their way. */

@@ -4,7 +4,8 @@ import { Backoff } from '@hearsay/common/backoff';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Channel } from '../link/channel.js';
-import type { Stream } from './stream.js';
+import type { AbsentMembers } from './absent-members.js';
+import type { Stream, StreamHost } from './stream.js';
 import type { Transfers } from './transfers.js';
 
 /** What a neighbor has said about the stream, and how well it has served. */
@@ -41,17 +42,6 @@ type SourceState =
   /** This peer has discarded data of that neighbor, so the transfer must begin anew. */
   | { readonly kind: 'interrupted'; readonly from: Supplier };
 
-export interface SourceHost {
-  readonly context: HostContext;
-  readonly startMs: number;
-  readonly transfers: Transfers;
-
-  changed(stream: Stream): void;
-  hasAuthorEnded(stream: Stream): boolean;
-  /** Whether every member that may still run has answered a probe since then. */
-  probeMembers(stream: Stream, sinceMs: number): boolean;
-}
-
 const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, lackedMs: -Infinity };
 const allHistoryMs = Number.MAX_SAFE_INTEGER;
 /** A source that sends this many bytes a second is slow, and one that sends fewer has stalled. */
@@ -84,7 +74,9 @@ export class Source {
 
   /** @param earliestMs no neighbor is asked before this time. */
   constructor(
-    private readonly host: SourceHost,
+    private readonly host: StreamHost,
+    private readonly transfers: Transfers,
+    private readonly absent: AbsentMembers,
     private readonly stream: Stream,
     private readonly earliestMs: number,
   ) {
@@ -202,13 +194,13 @@ export class Source {
    * Outside of a mesh, a neighbor that is ahead has had all messages, and its word is enough.
    */
   private mayGiveUp(): boolean {
-    const { host, stream, nowMs } = this;
+    const { absent, stream, nowMs } = this;
     const { settings, limits } = this.context;
     const isMesh = settings.overlay === 'mesh';
-    if (this.end === undefined && !(isMesh && host.hasAuthorEnded(stream))) return true;
+    if (this.end === undefined && !(isMesh && absent.hasAuthorEnded(stream))) return true;
     this.missingSinceMs ??= nowMs;
     const isLate = nowMs >= this.missingSinceMs + limits.holderWaitMs;
-    return isLate || host.probeMembers(stream, this.missingSinceMs);
+    return isLate || absent.probeMembers(stream, this.missingSinceMs);
   }
 
   // Backfilling
@@ -327,7 +319,7 @@ export class Source {
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
       acceptsLoss: this.state.kind === 'skipping',
       awakeMs: position.kind === 'settled' ? undefined : Math.ceil(this.nowMs - this.host.startMs),
-      resume: this.host.transfers.resumeOf(key, from, supplier.channel),
+      resume: this.transfers.resumeOf(key, from, supplier.channel),
     });
     this.watch();
   }
@@ -409,9 +401,8 @@ export class Source {
 
   /** This includes the parts of a large batch that the source is still sending. */
   private get arrivedBytes(): number {
-    const { current, stream, host } = this;
-    const part =
-      current && host.transfers.resumeOf(stream.key, stream.position.next, current.channel);
+    const { current, stream, transfers } = this;
+    const part = current && transfers.resumeOf(stream.key, stream.position.next, current.channel);
     return this.bytes + (part?.[1] ?? 0);
   }
 

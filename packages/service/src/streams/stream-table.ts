@@ -10,7 +10,6 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   parseStreamKey,
@@ -18,10 +17,13 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
+import type { AbsentMembers } from './absent-members.js';
 import type { Sender } from './sender.js';
-import { Source, type SourceHost } from './source.js';
+import type { Senders } from './senders.js';
+import { Source } from './source.js';
 import { clockToleranceMs, type Start } from './start-time.js';
 import { type Doubt, noDoubt, type SavedPosition, Stream, type StreamHost } from './stream.js';
+import type { Transfers } from './transfers.js';
 
 export interface KnownStream {
   readonly stream: Stream;
@@ -34,10 +36,6 @@ interface Forgotten {
   readonly activeMs: number;
   /** A peer has this only if it has read the stream itself. */
   readonly position?: SavedPosition | undefined;
-}
-
-export interface TableHost extends StreamHost, Omit<SourceHost, 'changed'> {
-  readonly senders: ReadonlyMap<Neighbor, Sender>;
 }
 
 /** The history waits, so that a program can still subscribe when its peer has joined. */
@@ -70,7 +68,12 @@ export class StreamTable {
   private readonly timer: Timer;
   private readonly condenseTimer: Timer;
 
-  constructor(private readonly host: TableHost) {
+  constructor(
+    private readonly host: StreamHost,
+    private readonly senders: Senders,
+    private readonly transfers: Transfers,
+    private readonly absent: AbsentMembers,
+  ) {
     const { limits, timers } = host.context;
     this.known = new BoundedMap(limits.streamsMax, (one) => this.forget(one));
     this.forgotten = new BoundedMap(limits.forgottenStreamsMax, ({ position }) => {
@@ -113,7 +116,8 @@ export class StreamTable {
     this.forgotten.delete(key);
     const stream = new Stream(this.host, author, run, position?.isGapExact ? noDoubt : this.doubt);
     this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
-    const known = { stream, source: new Source(this.host, stream, this.readsFromMs) };
+    const source = new Source(this.host, this.transfers, this.absent, stream, this.readsFromMs);
+    const known = { stream, source };
     this.known.set(key, known);
     this.unretired.add(known);
     if (this.known.size > limits.detailedStreamsMax && !this.condenseTimer.isSet)
@@ -209,7 +213,7 @@ export class StreamTable {
     stream.stop();
     const entry = { last: next - 1, activeMs, position: stream.save() };
     if (next > 0) this.forgotten.setNewest(key, entry);
-    for (const sender of this.host.senders.values()) {
+    for (const sender of this.senders.values()) {
       sender.forget(stream);
       if ((sender.held.get(stream)?.last ?? 0) < entry.last) this.tell(sender, [[key, entry]]);
     }
@@ -256,7 +260,7 @@ export class StreamTable {
     const newestMs = Math.max(...lost.map(([, { activeMs }]) => activeMs));
     if (newestMs <= this.passedOnMs + clockToleranceMs) return;
     this.passedOnMs = newestMs;
-    for (const sender of this.host.senders.values()) this.tell(sender, lost);
+    for (const sender of this.senders.values()) this.tell(sender, lost);
   }
 
   private get nowMs(): number {

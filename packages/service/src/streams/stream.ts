@@ -52,6 +52,7 @@ export interface StreamReader {
   judgesOtherTopics?(): boolean;
 }
 
+/** This is `Streams`, or a stand-in without a reader for the older messages of a backfill. */
 export interface StreamHost {
   readonly context: HostContext;
   readonly reader: StreamReader;

@@ -50,7 +50,6 @@
  * wire/stream-message.ts has the frames, and the transcripts `stream-*.txt` show them at work.
  */
 
-import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
@@ -77,14 +76,14 @@ import type { Interests } from './interests.js';
 import { Keepers } from './keepers.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
-import { Receiver } from './receiver.js';
 import { Retention } from './retention.js';
 import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
 import { Sender } from './sender.js';
+import { Senders } from './senders.js';
 import { StartTime } from './start-time.js';
 import { Stream, type StreamHost, type StreamReader } from './stream.js';
-import type { NewBatch, Stored } from './stream-log.js';
+import type { Stored } from './stream-log.js';
 import { StreamTable } from './stream-table.js';
 import { Transfers } from './transfers.js';
 
@@ -102,7 +101,7 @@ const runsMax = 999_983;
 /** Keeps the streams and the channels over which they travel. */
 export class Streams {
   readonly context: HostContext;
-  readonly senders = new Map<Neighbor, Sender>();
+  readonly senders: Senders;
   readonly frames: DataFrames;
   readonly schedule: Schedule;
   readonly absent: AbsentMembers;
@@ -111,13 +110,9 @@ export class Streams {
   readonly transfers: Transfers;
   readonly retention: Retention;
   readonly inflow: Inflow;
-  readonly receiver: Receiver;
+  readonly members: Members;
   readonly reader: StreamReader;
-  /** This is undefined unless the network signs its messages. */
-  readonly sign: ((text: string) => string) | undefined;
   readonly startMs: number;
-  /** This number grows whenever a channel opens or closes. */
-  channelRevision = 0;
   unjudgedBytes = 0;
   isActive = false;
   /** This is undefined until the peer publishes. */
@@ -141,20 +136,20 @@ export class Streams {
     const { runtime, settings } = context;
     this.context = context;
     this.reader = options.reader;
-    this.sign = signer && ((text) => service.signed(text));
+    this.members = options.members;
+    this.senders = new Senders(service);
     this.startTime = new StartTime(runtime);
     this.startMs = this.startTime.ms;
     this.subscriptions = options.subscriptions;
     this.retention = new Retention(context, (stored) => this.isSpare(stored));
     this.frames = new DataFrames(context);
-    this.absent = new AbsentMembers(context, options.members, this);
+    this.absent = new AbsentMembers(context, this.members, this.senders);
     this.blocks = new BlockWatch(context);
     this.inflow = new Inflow(context, this);
-    this.receiver = new Receiver(this, signer && ((...all) => service.forgeryReason(...all)));
-    this.table = new StreamTable(this);
     this.transfers = new Transfers(signer === undefined || closedBy(settings) !== undefined);
-    this.schedule = new Schedule(this);
-    this.retirement = new Retirement(service, this);
+    this.table = new StreamTable(this, this.senders, this.transfers, this.absent);
+    this.schedule = new Schedule(context, this.senders, this.table, (isTick) => this.flush(isTick));
+    this.retirement = new Retirement(service, this.senders, this.table);
   }
 
   /** Offers the extension to all neighbors. @param others further names for the same line. */
@@ -171,15 +166,22 @@ export class Streams {
   /** Begins the stream of this peer, if it has none yet. */
   openOwn(): OwnStream {
     if (this.own !== undefined) return this.own;
-    const { runtime, selfId, settings } = this.context;
+    const { context, service, senders, absent } = this;
+    const { runtime, selfId, settings } = context;
     let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
     while (this.formerRuns.has(run) || this.table.find(streamKeyOf(selfId, run)))
       run = 1 + (run % runsMax);
     const stream = new Stream(this, selfId, run);
     stream.log.restart(1, emptyPast());
     stream.beganMs = runtime.monotonicMs();
-    this.own = new OwnStream(this, stream);
-    if (settings.overlay === 'mesh') this.keepers = new Keepers(this, stream);
+    const sign = service.signer && ((text: string) => service.signed(text));
+    this.own = new OwnStream(context, senders, stream, sign, (batch, parts) => {
+      const stored = this.retention.store(stream.log, batch, parts);
+      this.changed(stream, stored);
+      this.keepers?.watch();
+      return stored;
+    });
+    if (settings.overlay === 'mesh') this.keepers = new Keepers(context, senders, absent, stream);
     // The neighbors would ask for it anyway, and a program may end right after its first message.
     for (const sender of this.senders.values()) {
       this.introduce(stream, sender);
@@ -192,13 +194,6 @@ export class Streams {
   private introduce(own: Stream, sender: Sender): void {
     if (this.keepers !== undefined) sender.select(own);
     sender.noteSoon(own);
-  }
-
-  store(stream: Stream, batch: NewBatch, parts: readonly Uint8Array[]): Stored {
-    const stored = this.retention.store(stream.log, batch, parts);
-    this.changed(stream, stored);
-    this.keepers?.watch();
-    return stored;
   }
 
   changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
@@ -235,7 +230,7 @@ export class Streams {
     const { stream, source } = this.table.find(log.key) ?? {};
     const author = source?.selectingAuthor?.neighbor;
     if (stream?.log !== log || author === undefined || source?.isBackfilling) return false;
-    stream.authorRun ??= this.runAt(author.id);
+    stream.authorRun ??= this.members.runAt(author.id);
     return (
       storedMs > stream.keptUntilMs && !this.service.closing.has(author) && !this.isRelayed(stream)
     );
@@ -245,6 +240,7 @@ export class Streams {
     return this.schedule.eagerFor(stream).some((one) => one.unsentIn(stream) !== undefined);
   }
 
+  /** Whether this peer needs even the messages that it has not subscribed to. */
   needsWhole(stream: Stream): boolean {
     if (this.context.settings.overlay !== 'mesh' || this.reader.judgesOtherTopics?.()) return true;
     return this.isRelayed(stream);
@@ -254,29 +250,7 @@ export class Streams {
     const { runtime, settings } = this.context;
     if (log.before !== 'passed' || this.service.isClosing) return false;
     const isRetained = runtime.monotonicMs() - log.evictedMs < settings.retentionMs;
-    return isRetained && this.options.members.mayStillRun(author, authorRun);
-  }
-
-  hasAuthorEnded({ author, authorRun = this.runAt(author) }: Stream): boolean {
-    return !this.options.members.mayStillRun(author, authorRun);
-  }
-
-  probeMembers({ author }: Stream, sinceMs: number): boolean {
-    const { members } = this.options;
-    const silent = [...this.senders.values()].filter(({ channel }) => !channel.probe(sinceMs));
-    const absent = [...members.list.entries.keys()]
-      .filter((id) => id !== author && id !== this.context.selfId && !this.senderTo(id))
-      .filter((id) => members.mayStillRun(id, members.runAt(id)));
-    return silent.length + absent.length === 0;
-  }
-
-  runAt(address: NodeId): number | undefined {
-    return this.options.members.runAt(address);
-  }
-
-  senderTo(address: NodeId): Sender | undefined {
-    const neighbor = this.service.neighbors.get(address);
-    return neighbor && this.senders.get(neighbor);
+    return isRetained && this.members.mayStillRun(author, authorRun);
   }
 
   /** Sends what is due. This runs at the end of each turn in which a stream has changed. */
@@ -294,19 +268,12 @@ export class Streams {
   leave(): void {
     this.flush(true);
     this.tellEnd();
-    this.table.leave(this.staying);
+    this.table.leave(this.senders.staying);
   }
 
   /** A neighbor that is still behind must learn what it misses when this peer is gone. */
   tellEnd(): void {
     for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
-  }
-
-  /** The senders to the neighbors that are not closing. */
-  get staying(): Sender[] {
-    return [...this.senders.values()].filter(
-      ({ channel }) => !this.service.closing.has(channel.neighbor),
-    );
   }
 
   // Neighbors
@@ -338,7 +305,7 @@ export class Streams {
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
     this.senders.set(neighbor, sender);
     this.service.closing.delete(neighbor);
-    this.channelRevision += 1;
+    this.senders.revision += 1;
     const runs = this.table.runsAt(neighbor.id);
     const { wantsHistory, overlay } = this.context.settings;
     const awaited = overlay === 'mesh' ? this.absent.awaited : [];
@@ -371,7 +338,7 @@ export class Streams {
     if (sender === undefined) return;
     this.senders.delete(neighbor);
     this.startTime.channelClosed();
-    this.channelRevision += 1;
+    this.senders.revision += 1;
     for (const { source } of this.table.values()) source.removed(sender.channel);
     sender.endTransfer();
     this.keepers?.watch();
@@ -402,7 +369,7 @@ export class Streams {
     stream.keptUntilMs = this.context.runtime.monotonicMs() + this.context.limits.wholeBatchesMs;
     if (from < stream.log.first) this.backfill(stream, (one) => one === sender.channel, from);
     for (const member of behind.slice(0, this.context.limits.absentHoldersMax))
-      this.senderTo(member)?.grown(stream, false);
+      this.senders.to(member)?.grown(stream, false);
   }
 
   receiveNotes(sender: Sender, notes: readonly Note[]): string | undefined {

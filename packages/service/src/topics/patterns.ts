@@ -106,79 +106,155 @@ function stepOverClass(pattern: ByteString, start: number, byte: number): number
   return isIn === isNegated ? -end : end;
 }
 
-interface Entry<V> {
-  readonly bytes: ByteString;
-  readonly value: V;
+/**
+ * The byte, class or wildcard at a position, or `''` at the end. The last star also names the
+ * length of the part behind it, so all patterns that share it have that part at the same place.
+ */
+function elementAt(pattern: ByteString, at: number): string {
+  if (pattern.charCodeAt(at) !== code.star)
+    return pattern.slice(at, Math.abs(step(pattern, at, 0)));
+  const { end, length } = partAt(pattern, at + 1);
+  return end === pattern.length ? `*${length}` : '*';
+}
+
+/** A node of a radix tree. It has a value, or at least two children. */
+interface TreeNode<V> {
+  /** One of the patterns at or below this node. They all have the same elements up to `end`. */
+  path: ByteString;
+  readonly end: number;
+  value: V | undefined;
+  /** The key of a child is its element at `end`. */
+  children: Map<string, TreeNode<V>> | undefined;
+}
+
+/** @returns what replaces a node that begins at `start`. An undefined value removes the path. */
+function withValue<V>(before: TreeNode<V> | undefined, start: number, path: ByteString, value?: V) {
+  if (before === undefined) return { path, end: path.length, value, children: undefined };
+  let [node, end] = [before, start];
+  while (end < node.end && elementAt(path, end) === elementAt(node.path, end))
+    end = Math.abs(step(path, end, 0));
+  if (end < node.end)
+    node = { path, end, value: undefined, children: new Map([[elementAt(node.path, end), node]]) };
+  if (end === path.length) [node.path, node.value] = [path, value];
+  else {
+    const key = elementAt(path, end);
+    node.children ??= new Map();
+    const child: TreeNode<V> | undefined = withValue(node.children.get(key), end, path, value);
+    if (child !== undefined) node.children.set(key, child);
+    else if (node.children.size > 1) node.children.delete(key);
+    else node.children = undefined;
+  }
+  if (node.value !== undefined) return node;
+  const [first, second] = node.children?.values() ?? none;
+  if (first === undefined || second === undefined) return first;
+  // The node may hold the path of a removed pattern, whose memory must be released.
+  node.path = first.path;
+  return node;
+}
+
+class Search<V> {
+  readonly found: V[] = [];
+  steps = 0;
+  /** The last star reached in each node. As in `matchesBytes`, its earliest place wins. */
+  private readonly stars = new Map<TreeNode<V>, number>();
+
+  constructor(private readonly name: ByteString) {}
+
+  /**
+   * Matches the patterns of a node from `start` on with the name from `from` on.
+   * @returns whether a star came before any branch, so that no later place need be tried.
+   */
+  follow(node: TreeNode<V>, start: number, from: number): boolean {
+    const { name } = this;
+    const { path, end, value, children } = node;
+    let read = from;
+    for (let at = start; at < end; read += 1) {
+      const next = step(path, at, read < name.length ? name.charCodeAt(read) : 0);
+      this.steps += Math.abs(next) - at;
+      if (path.charCodeAt(at) === code.star) {
+        if (at > (this.stars.get(node) ?? -1)) this.followStar(node, at, read);
+        return true;
+      }
+      if (next < 0 || read === name.length) return false;
+      at = next;
+    }
+    // In Redis, not even a star matches the empty name.
+    const isMatch = name === '' ? end === 0 : read === name.length;
+    if (isMatch && value !== undefined) this.found.push(value);
+    if (children !== undefined)
+      for (const child of children.values()) this.follow(child, end, read);
+    return false;
+  }
+
+  private followStar(node: TreeNode<V>, at: number, from: number): void {
+    const { name } = this;
+    const { start, end, length } = partAt(node.path, at + 1);
+    this.stars.set(node, at);
+    this.steps += end - start;
+    if (end < node.path.length) {
+      for (let read = from; read <= name.length; read += 1)
+        if (this.follow(node, start, read)) return;
+    } else if (name.length - length >= from) this.follow(node, start, name.length - length);
+  }
 }
 
 const none: readonly never[] = [];
 
-/** A value for each pattern. A search tries only the patterns that begin like the topic. */
+/**
+ * A value for each pattern. The patterns form a tree in which wildcards are edges like bytes, so a
+ * search reads their common text once, and enters only the branches that fit the topic.
+ */
 export class PatternMap<V> {
   size = 0;
   /** The sum of the patterns' weights. */
   weight = 0;
-  /** The patterns by the bytes before their first wildcard. */
-  private readonly groups = new Map<ByteString, Map<string, Entry<V>>>();
-  /** The number of groups with each length of those bytes. */
-  private readonly lengths = new Map<number, number>();
+  /** The bytes of patterns that all searches have read, which is a measure of their time. */
+  steps = 0;
+  private root: TreeNode<V> | undefined;
   private readonly recent = new BoundedMap<string, readonly V[]>(recentTopicsMax);
 
   get(pattern: string): V | undefined {
-    return this.groups.get(startOf(pattern))?.get(pattern)?.value;
+    const path = bytesOfName(pattern);
+    let node = this.root;
+    while (node && node.end < path.length) node = node.children?.get(elementAt(path, node.end));
+    return node?.path === path ? node.value : undefined;
   }
 
   set(pattern: string, value: V): void {
-    const start = startOf(pattern);
-    const group = this.groups.get(start) ?? new Map<string, Entry<V>>();
-    if (group.size === 0) this.countGroup(start, 1);
-    if (!group.has(pattern)) this.count(pattern, 1);
-    this.groups.set(start, group.set(pattern, { bytes: bytesOfName(pattern), value }));
-    this.recent.clear();
+    this.change(pattern, value, this.get(pattern) === undefined ? 1 : 0);
   }
 
   delete(pattern: string): void {
-    const start = startOf(pattern);
-    const group = this.groups.get(start);
-    if (!group?.delete(pattern)) return;
-    this.count(pattern, -1);
-    this.recent.clear();
-    if (group.size > 0) return;
-    this.groups.delete(start);
-    this.countGroup(start, -1);
+    if (this.get(pattern) !== undefined) this.change(pattern, undefined, -1);
   }
 
   *values(): Iterable<V> {
-    for (const group of this.groups.values()) for (const { value } of group.values()) yield value;
+    const nodes = this.root ? [this.root] : [];
+    for (const { value, children } of nodes) {
+      if (value !== undefined) yield value;
+      for (const child of children?.values() ?? none) nodes.push(child);
+    }
   }
 
   /** The values of the patterns that match a topic. */
   matching(topic: string): readonly V[] {
-    if (this.size === 0) return none;
-    return this.recent.get(topic) ?? this.search(topic);
+    if (this.root === undefined) return none;
+    return this.recent.get(topic) ?? this.search(this.root, topic);
   }
 
-  private search(topic: string): readonly V[] {
-    const name = bytesOfName(topic);
-    const found: V[] = [];
-    for (const length of this.lengths.keys()) {
-      const group = length > name.length ? undefined : this.groups.get(name.slice(0, length));
-      for (const { bytes, value } of group?.values() ?? none)
-        if (matchesBytes(bytes, name)) found.push(value);
-    }
-    this.recent.set(topic, found);
-    return found;
+  private search(root: TreeNode<V>, topic: string): readonly V[] {
+    const search = new Search<V>(bytesOfName(topic));
+    search.follow(root, 0, 0);
+    this.steps += search.steps;
+    this.recent.set(topic, search.found);
+    return search.found;
   }
 
-  private count(pattern: string, change: number): void {
-    this.size += change;
-    this.weight += change * weightOf(pattern);
-  }
-
-  private countGroup({ length }: ByteString, change: number): void {
-    const count = (this.lengths.get(length) ?? 0) + change;
-    if (count === 0) this.lengths.delete(length);
-    else this.lengths.set(length, count);
+  private change(pattern: string, value: V | undefined, growth: number): void {
+    this.root = withValue(this.root, 0, bytesOfName(pattern), value);
+    this.size += growth;
+    this.weight += growth * weightOf(pattern);
+    this.recent.clear();
   }
 }
 

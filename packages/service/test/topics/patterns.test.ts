@@ -42,24 +42,57 @@ test('the longest patterns end even if they would make a regular expression back
   }
 });
 
-test('a map finds exactly the patterns that match, after any changes', { tags: 'slow' }, () => {
-  const changes = fc.array(fc.tuple(textsOf('ab*?[\\'), fc.boolean(), textsOf('ab')), {
-    maxLength: 40,
-  });
-  const property = fc.property(changes, (steps) => {
-    const [map, present] = [new PatternMap<string>(), new Set<string>()];
-    for (const [pattern, isAdded, topic] of steps) {
+test.each([
+  ['ab*', 'ab'],
+  ['ab**?', 'ab'],
+  ['aé*?[]^-\\', 'aé*[]-\\'],
+])('a map of patterns from %s finds exactly those that match, after any changes', (from, of) => {
+  const texts = (characters: string) => textsOf(characters, 0).map((one) => one || nameOfBytes(''));
+  const change = fc.tuple(texts(from), fc.option(fc.nat(), { freq: 2 }), texts(of));
+  const property = fc.property(fc.array(change, { minLength: 40, maxLength: 60 }), (changes) => {
+    const [map, plain] = [new PatternMap<number>(), new Map<string, number>()];
+    for (const [value, [pattern, place, topic]] of changes.entries()) {
       map.matching(topic);
-      const [oldest = pattern] = present;
-      if (isAdded) map.set(pattern, pattern);
-      else map.delete(oldest);
-      if (isAdded) present.add(pattern);
-      else present.delete(oldest);
-      const expected = [...present].filter((one) => matchesTopic(one, topic));
-      expect([map.size, map.matching(topic).toSorted()]).toEqual([present.size, expected.sort()]);
+      expect(map.get(pattern)).toBe(plain.get(pattern));
+      const removed = place === null ? topic : [...plain.keys()][place % plain.size];
+      for (const one of [map, plain]) {
+        one.delete(removed ?? topic);
+        one.set(pattern, value);
+      }
+      const expected = [...plain].flatMap(([one, its]) => (matchesTopic(one, topic) ? its : []));
+      expect([map.size, map.matching(topic).toSorted()]).toEqual([plain.size, expected.sort()]);
     }
+    expect([...map.values()].sort()).toEqual([...plain.values()].sort());
+    for (const pattern of plain.keys()) map.delete(pattern);
+    expect([map.size, map.weight, ...map.values()]).toEqual([0, 0]);
   });
-  fc.assert(property, seeded);
+  fc.assert(property, { ...seeded, numRuns: 100 });
+});
+
+test.each([
+  ['events.*.user#', 'events.paid.user#'],
+  ['*.user#', 'paid.user#'],
+  ['*:user#:*', 'paid:user#:today'],
+  ['a.*.user#.*.b', 'a.paid.user#.today.b'],
+  ['user#.*', 'user#.paid'],
+  ['room:?:#', 'room:a:#'],
+  ['[ab]x#y*', 'bx#yz'],
+  [`${'long.'.repeat(20)}*.#`, `${'long.'.repeat(20)}a.#`],
+  [`*.#${'.long'.repeat(20)}`, `a.#${'.long'.repeat(20)}`],
+])('a search among thousands of patterns like %s reads few of them', (pattern, topic) => {
+  const map = new PatternMap<number>();
+  for (let n = 0; n < 3_000; n += 1) map.set(pattern.replace('#', `${n}`), n);
+  expect(map.matching(topic.replace('#', '1717'))).toEqual([1717]);
+  expect(map.steps).toBeLessThan(2 * topic.length + 100);
+});
+
+test('many stars or a long ending cost a search no more than their weight', () => {
+  for (const pattern of [`${'*a'.repeat(500)}*b*`, `*${'a'.repeat(1_000)}b`]) {
+    const map = new PatternMap<true>();
+    map.set(pattern, true);
+    expect(map.matching('a'.repeat(LIMITS.topicBytesMax))).toEqual([]);
+    expect(map.steps).toBeLessThan(map.weight * LIMITS.topicBytesMax + 2 * pattern.length);
+  }
 });
 
 test('any bytes are a valid name of their own, and well-formed text is its UTF-8', {

@@ -44,7 +44,7 @@ export class Agent {
 
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
-    this.owners = new Owners(service.context, service.members);
+    this.owners = new Owners(service.members);
     this.topics = new TopicCalls(service);
   }
 

@@ -31,8 +31,8 @@ export class Confirmations {
     private readonly replica: Replica,
   ) {
     this.copies = new BoundedMap(context.peer.limits.countedNeighborsMax);
-    context.listeners.add((event) => {
-      if (event.event === 'left') this.copies.delete(event.member.address);
+    members.list.listeners.add((change, { address }) => {
+      if (change === 'left') this.copies.delete(address);
     });
   }
 

@@ -58,7 +58,7 @@ export class Maps implements ReplicationHost {
     readonly catchUp: CatchUp,
     store: MapStore | undefined,
   ) {
-    const { peer, listeners } = context;
+    const { peer } = context;
     const replica = store?.data ?? new Replica(peer.limits);
     this.replica = replica;
     this.isRestored = replica.count > 0;
@@ -80,7 +80,7 @@ export class Maps implements ReplicationHost {
         if (own.length > 0) tell(own.map((one) => changeOf(one, one.isGone)));
       }
     };
-    listeners.add((event) => 'member' in event && this.memberChanged(event.member.address));
+    members.list.listeners.add((_, { address }) => this.memberChanged(address));
   }
 
   /** The entries of a map in the order of their keys, or only that of one key. */

@@ -11,6 +11,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { decode } from '@hearsay/common/protocol/codec';
 import { timestampMs } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
+import type { MemberList } from './member-list.js';
 
 interface Reading {
   /** How far the neighbor's clock is ahead of this one. */
@@ -44,14 +45,14 @@ export class Clocks {
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly liveMemberCount: () => number,
+    private readonly members: MemberList,
   ) {
     const { timers, runtime } = context.peer;
     this.warningTimer = timers.create(() => {
       if (this.problem) runtime.record({ event: 'not-ready', reason: this.problem });
     });
-    context.listeners.add((event) => {
-      if ('member' in event && this.refused.size > 0) this.decide();
+    members.listeners.add(() => {
+      if (this.refused.size > 0) this.decide();
     });
   }
 
@@ -135,7 +136,7 @@ export class Clocks {
    * future, so if it is behind, each further member on the list is behind too.
    */
   private hasDistantSupporter({ aheadMs }: Reading): boolean {
-    return aheadMs < 0 && this.context.partners.size === 1 && this.liveMemberCount() > 2;
+    return aheadMs < 0 && this.context.partners.size === 1 && this.members.live.size > 2;
   }
 
   private agree(a: Reading, b: Reading): boolean {

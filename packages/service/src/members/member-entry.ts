@@ -73,16 +73,17 @@ export class NameIndex {
   }
 }
 
-/** Users are not told of old neighbors. `Subscriptions` reports the topics that have a version. */
+/** This compares neither the topics nor `hasOldNeighbor`, of which users are not told. */
 export function isSameProfile(before: Profile, after: Profile): boolean {
-  const textOf = ({ version, name, tags, run, topics, topicsHash, topicsVersion }: Profile) =>
-    JSON.stringify([
-      version,
-      name,
-      tags,
-      run,
-      topicsVersion === undefined && (topicsHash ?? topics),
-    ]);
+  const textOf = ({ version, name, tags, run }: Profile) =>
+    JSON.stringify([version, name, tags, run]);
+  return textOf(before) === textOf(after);
+}
+
+/** This compares only the topics of old nodes. `OtherTopics` reports those that have a version. */
+export function hasSameTopics(before: Profile, after: Profile): boolean {
+  const textOf = ({ topics, topicsHash, topicsVersion }: Profile) =>
+    JSON.stringify(topicsVersion === undefined && (topicsHash ?? topics));
   return textOf(before) === textOf(after);
 }
 

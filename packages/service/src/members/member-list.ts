@@ -34,6 +34,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { MemberInfo } from '@hearsay/common/api';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { RateLimiter } from '@hearsay/common/token-bucket';
@@ -49,6 +50,7 @@ import { ListExchange } from './list-exchange.js';
 import {
   changeOf,
   endContest,
+  hasSameTopics,
   isLive,
   isSameProfile,
   type MemberEntry,
@@ -56,12 +58,6 @@ import {
   NameIndex,
 } from './member-entry.js';
 import { OwnRecord } from './own-record.js';
-
-export interface MemberListEvents {
-  activated(): void;
-  /** Two live members have one name, so one of them may be a former run. */
-  nameShared(entry: MemberEntry): void;
-}
 
 export class MemberList {
   /** This peer comes first. */
@@ -73,17 +69,21 @@ export class MemberList {
   isActive = false;
   /** The number of accepted claims that are still being prepared. */
   pendingCount = 0;
-  /** This number grows whenever an entry changes. */
+  /** This number grows whenever an entry changes in more than its topics. */
   revision = 0;
+  /** The parts of the service that follow the members. A change of topics never reaches them. */
+  readonly listeners = new Set<(change: MemberEventName, member: MemberInfo) => void>();
   readonly own: OwnRecord;
   readonly exchange: ListExchange;
   readonly names = new NameIndex();
   private readonly changeRates: RateLimiter;
 
+  /** @param onContested gets each live member that may be the former run of a namesake. */
   constructor(
     private readonly context: ServiceContext,
     profile: Profile,
-    private readonly events: MemberListEvents,
+    private readonly onActivated: () => void,
+    private readonly onContested: (entry: MemberEntry) => void,
   ) {
     const { timers, limits, selfId: address } = context.peer;
     // While the clock was behind, this peer has refused the records of all others.
@@ -137,7 +137,7 @@ export class MemberList {
     this.isActive = true;
     this.own.announce();
     this.exchange.start();
-    this.events.activated();
+    this.onActivated();
   }
 
   leave(): void {
@@ -215,7 +215,9 @@ export class MemberList {
       this.context.neighbors.accusedByOthers(neighbor);
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const [before, after] = [entry.claim.profile, claim.profile];
-    const isSame = isSameProfile(before, after);
+    const staysAlive = entry.status === 'alive' && claim.status === 'alive';
+    const keepsProfile = isSameProfile(before, after);
+    const isSame = keepsProfile && hasSameTopics(before, after);
     // Another process has taken over the address.
     if (before.run !== after.run && before.name !== after.name)
       this.setStatus(entry, 'dead', true, from?.id);
@@ -224,6 +226,11 @@ export class MemberList {
     if (before.name !== after.name) this.names.delete(entry);
     entry.claim = claim;
     this.names.add(entry);
+    // Beside old nodes, each change of topics writes a record, which must leave the list as it is.
+    if (staysAlive && keepsProfile && before.hasOldNeighbor === after.hasOldNeighbor) {
+      if (!isSame) this.tellUsers('update', entry, from?.id ?? 'self');
+      return;
+    }
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
     this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);
@@ -321,7 +328,7 @@ export class MemberList {
         if (entry.identity === 'contested' || entry.claim.address === this.context.peer.selfId)
           continue;
         entry.identity = 'contested';
-        this.events.nameShared(entry);
+        this.onContested(entry);
       }
     }
   }
@@ -335,7 +342,12 @@ export class MemberList {
     this.report('update', successor, 'self', address);
   }
 
-  report(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId): void {
+  private report(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId): void {
+    const member = this.tellUsers(change, entry, from, before);
+    for (const listener of this.listeners) listener(change, member);
+  }
+
+  tellUsers(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId) {
     const { address: peer, profile } = entry.claim;
     const tags = Object.entries(profile.tags ?? {}).map((pair) => pair.join('='));
     this.context.peer.log.writeRequired({
@@ -349,6 +361,7 @@ export class MemberList {
     });
     const member = { ...memberOf(entry), ...(before !== undefined && { previousAddress: before }) };
     this.context.emit({ event: change, member });
+    return member;
   }
 
   private setTimer({ status, claim, timer }: MemberEntry): void {

@@ -40,20 +40,18 @@ export class Members {
   ) {
     const { runtime, limits, timers, settings } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
-    this.clocks = new Clocks(context, () => this.list.live.size);
-    this.list = new MemberList(context, profile, {
-      activated: () => {
-        onActivated();
-        this.probes.start();
-        this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
-        this.postponeSettling();
-        if (settings.announcesAtStart) this.arrivalTimer.after(arrivalPollMs);
-      },
-      nameShared: (entry) => this.probes.probeNow(entry),
-    });
+    const start = () => {
+      onActivated();
+      this.probes.start();
+      this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
+      this.postponeSettling();
+      if (settings.announcesAtStart) this.arrivalTimer.after(arrivalPollMs);
+    };
+    this.list = new MemberList(context, profile, start, (entry) => this.probes.probeNow(entry));
+    this.clocks = new Clocks(context, this.list);
     this.unreached = new UnreachedMembers(context, this.list);
-    context.listeners.add(({ event }) => {
-      if (event === 'join') this.postponeSettling();
+    this.list.listeners.add((change) => {
+      if (change === 'join') this.postponeSettling();
     });
     this.probes = new MemberProbes(context, this.list, (entry) =>
       this.unreached.probeFailed(entry),

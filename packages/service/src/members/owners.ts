@@ -5,18 +5,14 @@
 
 import { hash } from 'node:crypto';
 import type { MemberInfo, OwnerOptions } from '@hearsay/common/api';
-import type { ServiceContext } from '../context.js';
-import type { AgentEvent } from '../types.js';
 import { hasTags } from './member-entry.js';
 import type { Members } from './members.js';
 
 export class Owners {
   private readonly watchers = new Set<() => void>();
 
-  constructor(
-    private readonly context: ServiceContext,
-    private readonly members: Members,
-  ) {
+  constructor(private readonly members: Members) {
+    members.list.listeners.add(() => this.check());
     members.clocks.onChange = () => this.check();
   }
 
@@ -30,7 +26,6 @@ export class Owners {
       last = { address: owner?.address };
     };
     this.watchers.add(check);
-    this.context.listeners.add(this.onEvent);
     this.members.whenSettled(check);
     return () => void this.watchers.delete(check);
   }
@@ -39,8 +34,6 @@ export class Owners {
   check(): void {
     for (const check of this.watchers) check();
   }
-
-  private readonly onEvent = (event: AgentEvent) => 'member' in event && this.check();
 
   of(key: string, { tags = {}, quorum = 0 }: OwnerOptions): MemberInfo | undefined {
     const { members } = this;

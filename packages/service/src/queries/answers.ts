@@ -59,10 +59,10 @@ export class Answers {
     private readonly detours: Detours,
   ) {
     this.links = new DirectLinks(context, detours, (to, message) => this.sendMessage(to, message));
-    context.listeners.add((change) => {
+    members.listeners.add((change, { address }) => {
       // A member that is dead or has left will not answer.
-      if (change.event !== 'dead' && change.event !== 'left') return;
-      for (const one of this.collections.values()) one.stopWaitingFor(change.member.address);
+      if (change !== 'dead' && change !== 'left') return;
+      for (const one of this.collections.values()) one.stopWaitingFor(address);
     });
   }
 

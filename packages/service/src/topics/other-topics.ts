@@ -5,25 +5,18 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { parseObject } from '@hearsay/common/json';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { MemberClaim } from '../wire/agent-message.js';
-import { type ListNote, type Page, subscriptionOf, type Terms } from '../wire/topics-frame.js';
+import { type Page, subscriptionOf, type Terms } from '../wire/topics-frame.js';
 import { MemberTopics } from './member-topics.js';
+import type { OwnTopics } from './own-topics.js';
+import { TopicExchange } from './topic-exchange.js';
 import type { TopicIndex } from './topic-index.js';
-
-export interface OtherTopicsEvents {
-  dropped(list: MemberTopics): void;
-  /** The list was dropped for lack of memory, in the state that the note names. */
-  refused(list: MemberTopics, note: ListNote): void;
-  /** There is a new list, or more room. */
-  mayRead(): void;
-  /** The first old node has become a member, or the last one has ended. */
-  oldMembersChanged(): void;
-}
 
 /** A new member stays off the member list until this version of its topics has arrived. */
 interface Joining {
@@ -54,16 +47,23 @@ const roomFactor = 1.1;
 export class OtherTopics {
   readonly lists = new Map<NodeId, Followed>();
   logBytes = 0;
-  /** Whether the current event of the member list is an update that this class has caused. */
-  isReporting = false;
   readonly oldMembers = new Set<NodeId>();
+  readonly exchange: TopicExchange;
 
+  /** @param onOldMembers is called when the first old node has joined, or the last has ended. */
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
     private readonly index: TopicIndex,
-    private readonly events: OtherTopicsEvents,
-  ) {}
+    own: OwnTopics,
+    private readonly onOldMembers: () => void,
+  ) {
+    this.exchange = new TopicExchange(context.peer, own, members.own.run, this);
+    members.listeners.add((change, { address, previousAddress }) => {
+      if (change === 'dead') this.follow(address);
+      if (previousAddress !== undefined) this.follow(previousAddress);
+    });
+  }
 
   get hasOldMembers(): boolean {
     return this.oldMembers.size > 0;
@@ -71,13 +71,7 @@ export class OtherTopics {
 
   // The member list
 
-  /** @param expect asks for a list, and returns false if that is not possible. */
-  prepare(
-    claim: MemberClaim,
-    from: NodeId,
-    merge: () => void,
-    expect: (note: ListNote) => boolean,
-  ) {
+  prepare(claim: MemberClaim, from: Neighbor, merge: () => void): void {
     const { address, status, profile } = claim;
     const { run, topicsVersion: version } = profile;
     const entry = this.members.entries.get(address);
@@ -96,7 +90,9 @@ export class OtherTopics {
     if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version ?? 0);
     this.readRecord(list, claim);
     if (run === undefined || version === undefined || !list.isBehind(version)) return finish();
-    const isComing = list.refusedBytesPerTopic === undefined && expect([address, run, version, 0]);
+    const isComing =
+      list.refusedBytesPerTopic === undefined &&
+      this.exchange.expect(from, [address, run, version, 0]);
     // A refutation must not wait.
     if (!isComing || isKnown || entry?.status === 'suspect') return finish();
     const { runtime, limits } = this.context.peer;
@@ -105,7 +101,7 @@ export class OtherTopics {
       list.joining = { version, incarnation: claim.incarnation, untilMs, merges: new Map() };
       this.timerOf(list).after(limits.refuteMs);
     }
-    list.joining.merges.set(from, finish);
+    list.joining.merges.set(from.id, finish);
   }
 
   /** Brings a member's list in line with its entry. */
@@ -132,7 +128,7 @@ export class OtherTopics {
     const before = this.hasOldMembers;
     if (isOld) this.oldMembers.add(member);
     else this.oldMembers.delete(member);
-    if (before !== this.hasOldMembers) this.events.oldMembersChanged();
+    if (before !== this.hasOldMembers) this.onOldMembers();
   }
 
   private listOf({ address, profile }: MemberClaim): Followed {
@@ -142,7 +138,7 @@ export class OtherTopics {
     const list = new Followed(address, profile.run, this.index, this);
     list.reportedVersion = profile.topicsVersion ?? 0;
     this.lists.set(address, list);
-    this.events.mayRead();
+    this.exchange.askSoon();
     return list;
   }
 
@@ -150,8 +146,8 @@ export class OtherTopics {
     list.clear();
     list.timer?.clear();
     this.lists.delete(list.member);
-    this.events.dropped(list);
-    this.events.mayRead();
+    this.exchange.forget(list.member, list.run);
+    this.exchange.askSoon();
   }
 
   private timerOf(list: Followed): Timer {
@@ -185,9 +181,7 @@ export class OtherTopics {
     if (!list.reportRate.take(nowMs))
       return this.timerOf(list).set(list.reportRate.readyAtMs(nowMs));
     list.reportedVersion = version;
-    this.isReporting = true;
-    this.members.report('update', entry, list.member);
-    this.isReporting = false;
+    this.members.tellUsers('update', entry, list.member);
   }
 
   // Topics
@@ -237,7 +231,7 @@ export class OtherTopics {
 
   /** The lists of dead members give way first, and then the longest. */
   private changed(list: Followed): void {
-    if (list.size === 0) this.events.mayRead();
+    if (list.size === 0) this.exchange.askSoon();
     if (this.freeBytes >= 0) return;
     const weightOf = (one: Followed) => (one.log?.bytes ?? 0) + 64 * one.size;
     const lists = [...this.lists.values()].filter((one) => weightOf(one) > 0);
@@ -254,7 +248,7 @@ export class OtherTopics {
     list.clear();
     list.refusedBytesPerTopic = (this.freeBytes - freeBytes) / Math.max(1, size);
     if (run !== undefined && lastPage !== undefined)
-      this.events.refused(list, [member, run, lastPage.version, lastPage.size]);
+      this.exchange.keepOffer(list, [member, run, lastPage.version, lastPage.size]);
     const remedy = 'use fewer topics, since recipients, receipts and limits leave this member out';
     this.context.peer.log.write({ event: 'topics-unknown', peer: member, remedy });
     if (list.joining !== undefined) this.endJoining(list);

@@ -22,7 +22,7 @@ import { type LocalChange, LocalSubscribers, type Moment } from './local-subscri
 import { OtherTopics } from './other-topics.js';
 import { OwnTopics } from './own-topics.js';
 import { SubscriberCounts } from './subscriber-counts.js';
-import { TopicExchange } from './topic-exchange.js';
+import type { TopicExchange } from './topic-exchange.js';
 import { type StatedTerms, TopicIndex } from './topic-index.js';
 
 export class Subscriptions {
@@ -47,20 +47,9 @@ export class Subscriptions {
     this.signsPages = closedBy(peer.settings) === undefined;
     const own = new OwnTopics(peer, run, (text) => (this.signsPages ? context.signed(text) : text));
     this.own = own;
-    const others = new OtherTopics(context, members, this.index, {
-      dropped: ({ member, run }) => this.exchange.forget(member, run),
-      refused: (list, note) => this.exchange.keepOffer(list, note),
-      mayRead: () => this.exchange.askSoon(),
-      oldMembersChanged: () => this.updateRecord(),
-    });
+    const others = new OtherTopics(context, members, this.index, own, () => this.updateRecord());
     this.others = others;
-    this.exchange = new TopicExchange(peer, {
-      own,
-      run,
-      lists: others.lists,
-      hasRoomFor: (list, size) => others.hasRoomFor(list, size),
-      read: (...page) => others.read(...page),
-    });
+    this.exchange = others.exchange;
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
     for (const topic in topics) this.apply(topic, (one) => (one.ofProgram = topics[topic]));
@@ -71,13 +60,7 @@ export class Subscriptions {
       this.sendChanges();
       return { own, areForOldNodes: others.hasOldMembers };
     };
-    context.listeners.add((event) => {
-      if (!('member' in event)) return;
-      const { address, previousAddress } = event.member;
-      if (!others.isReporting) this.checkNeedsSoon();
-      if (event.event === 'dead') others.follow(address);
-      if (previousAddress !== undefined) others.follow(previousAddress);
-    });
+    members.listeners.add(() => this.checkNeedsSoon());
   }
 
   // This peer
@@ -138,7 +121,7 @@ export class Subscriptions {
   }
 
   /** This includes members that are dead but may come back. A change replaces the array. */
-  subscribersOf(key: string, name?: string): readonly NodeId[] {
+  subscribersOf(key: string, name = key): readonly NodeId[] {
     return this.index.audienceOf(key, name);
   }
 
@@ -152,7 +135,7 @@ export class Subscriptions {
   }
 
   subscribes(member: NodeId, key: string): boolean {
-    return this.index.audienceOf(key).includes(member);
+    return this.index.maySubscribe(member, key);
   }
 
   /** The limits that subscribers have set, including this peer. A change replaces the array. */
@@ -162,7 +145,7 @@ export class Subscriptions {
 
   /** Calls `merge`, which puts the claim on the member list, once the claim's topics are known. */
   prepare(claim: MemberClaim, from: Neighbor, merge: () => void): void {
-    this.others.prepare(claim, from.id, merge, (note) => this.exchange.expect(from, note));
+    this.others.prepare(claim, from, merge);
   }
 
   /** The list that the record of a member names by its hash has arrived. */

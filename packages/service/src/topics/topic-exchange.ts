@@ -19,8 +19,6 @@ import type { OwnTopics } from './own-topics.js';
 import type { TopicLog } from './topic-log.js';
 
 export interface KnownLists {
-  readonly own: OwnTopics;
-  readonly run: number;
   readonly lists: ReadonlyMap<NodeId, MemberTopics>;
   /** Whether the list may be read, if it has so many topics. */
   hasRoomFor(list: MemberTopics, size: number): boolean;
@@ -65,6 +63,8 @@ export class TopicExchange {
 
   constructor(
     private readonly context: HostContext,
+    private readonly own: OwnTopics,
+    private readonly run: number,
     private readonly known: KnownLists,
   ) {
     this.needs = context.settings.overlay === 'mesh' ? [] : 'all';
@@ -83,7 +83,7 @@ export class TopicExchange {
   add(channel: Channel): void {
     if (!channel.understands('topics') || this.isCurrent(channel)) return;
     this.remove(channel.neighbor);
-    const { own, run } = this.known;
+    const { own, run } = this;
     const link = new Link(channel);
     this.links.set(channel.neighbor, link);
     // The neighbor may have most of a long log from an earlier connection.
@@ -216,7 +216,7 @@ export class TopicExchange {
     let creditBytes = limits.topicWindowBytes;
     for (const [member, run, next] of wants) {
       const list = this.known.lists.get(member);
-      if (member === selfId && run === this.known.run)
+      if (member === selfId && run === this.run)
         link.own = { next, creditBytes: limits.topicWindowBytes };
       if (list?.run !== run || list.log === undefined) continue;
       const cursor = { next, creditBytes };
@@ -249,7 +249,7 @@ export class TopicExchange {
 
   /** @returns false if the connection's queue has no room. */
   private sendDue(link: Link): boolean {
-    const { own, run, lists } = this.known;
+    const { own, run, known } = this;
     const { channel, dueNotes } = link;
     this.sendPages(link, own.log, link.own);
     const isBehind = own.version > 0 && link.own.next < own.log.next;
@@ -258,7 +258,7 @@ export class TopicExchange {
       const members = [...dueNotes].slice(0, listsPerFrameMax);
       const notes: ListNote[] = ownNote ? [ownNote] : [];
       for (const member of members) {
-        const { run, version, size = 0, log } = lists.get(member) ?? {};
+        const { run, version, size = 0, log } = known.lists.get(member) ?? {};
         if (log && run !== undefined && version !== undefined)
           notes.push([member, run, version, size]);
       }

@@ -30,6 +30,8 @@ export class TopicIndex {
   readonly patterns = new PatternMap<string>();
   private readonly subscribers = new Map<string, readonly NodeId[]>();
   private readonly terms = new Map<string, readonly StatedTerms[]>();
+  /** The number of patterns of each member that has any. */
+  private readonly patternCounts = new Map<NodeId, number>();
   private readonly audiences = new BoundedMap<string, readonly NodeId[]>(LIMITS.countedTopicsMax);
 
   topics(): Iterable<string> {
@@ -40,17 +42,20 @@ export class TopicIndex {
     return this.subscribers.get(key) ?? noSubscribers;
   }
 
-  /**
-   * The members that subscribe to a topic by its name or by a pattern.
-   * @param name is needed if the key is a hash. Without it, all members with a pattern count.
-   */
-  audienceOf(key: string, name?: string): readonly NodeId[] {
+  /** The members that subscribe to a topic by its name or by a pattern. */
+  audienceOf(key: string, name: string): readonly NodeId[] {
     if (this.patterns.size === 0) return this.subscribersOf(key);
-    const topic = name ?? nameOf(key);
-    return this.audiences.getOrCreate(topic === undefined ? `?${key}` : key, () => {
-      const patterns = topic === undefined ? this.patterns.values() : this.patterns.matching(topic);
-      return [...new Set([key, ...patterns].flatMap((one) => this.subscribersOf(one)))];
+    return this.audiences.getOrCreate(key, () => {
+      const keys = [key, ...this.patterns.matching(name)];
+      return [...new Set(keys.flatMap((one) => this.subscribersOf(one)))];
     });
+  }
+
+  /** If the key is a hash, any pattern of the member may match its topic. */
+  maySubscribe(member: NodeId, key: string): boolean {
+    if (!this.patternCounts.has(member)) return this.subscribersOf(key).includes(member);
+    const name = nameOf(key);
+    return name === undefined || this.audienceOf(key, name).includes(member);
   }
 
   /** This is undefined if no subscriber has stated any. */
@@ -68,7 +73,7 @@ export class TopicIndex {
     const before = this.subscribersOf(key);
     this.setTerms(alone[0], key, terms);
     if (before.includes(alone[0])) return false;
-    this.replace(key, before, before === noSubscribers ? alone : before.concat(alone));
+    this.replace(alone[0], key, before === noSubscribers ? alone : before.concat(alone));
     return true;
   }
 
@@ -77,7 +82,7 @@ export class TopicIndex {
     const before = this.subscribersOf(key);
     const at = before.indexOf(member);
     if (at < 0) return false;
-    this.replace(key, before, before.slice(0, at).concat(before.slice(at + 1)));
+    this.replace(member, key, before.slice(0, at).concat(before.slice(at + 1)));
     this.setTerms(member, key, undefined);
     return true;
   }
@@ -94,18 +99,24 @@ export class TopicIndex {
     else this.terms.set(key, after);
   }
 
-  private replace(key: string, before: readonly NodeId[], after: readonly NodeId[]): void {
+  private replace(member: NodeId, key: string, after: readonly NodeId[]): void {
+    const before = this.subscribersOf(key);
     this.bytes += bytesOf(key, after.length) - bytesOf(key, before.length);
     if (after.length === 0) this.subscribers.delete(key);
     else this.subscribers.set(key, after);
-    if (this.audiences.size > 0) this.audiences.clear();
-    const pattern = isPatternKey(key) ? this.nameOf(key) : undefined;
+    if (!isPatternKey(key)) return void this.audiences.delete(key);
+    this.audiences.clear();
+    const count = (this.patternCounts.get(member) ?? 0) + after.length - before.length;
+    if (count === 0) this.patternCounts.delete(member);
+    else this.patternCounts.set(member, count);
+    const pattern = this.nameOf(key);
     if (pattern === undefined || pattern.length > LIMITS.patternBytesMax) return;
-    const { weight } = this.patterns;
+    const { size, weight } = this.patterns;
     if (after.length === 0) this.patterns.delete(pattern);
     else if (before.length === 0) this.patterns.set(pattern, key);
     // Patterns count by their weight, so that the bound on memory also bounds the time of a search.
     this.bytes += overheadBytes.pattern * (this.patterns.weight - weight);
+    this.bytes += Buffer.byteLength(pattern) * (this.patterns.size - size);
   }
 }
 

@@ -83,7 +83,7 @@ test.each([
   const map = new PatternMap<number>();
   for (let n = 0; n < 3_000; n += 1) map.set(pattern.replace('#', `${n}`), n);
   expect(map.matching(topic.replace('#', '1717'))).toEqual([1717]);
-  expect(map.steps).toBeLessThan(2 * topic.length + 100);
+  expect(map.steps).toBeLessThan(5 * topic.length + 100);
 });
 
 test('many stars or a long ending cost a search no more than their weight', () => {

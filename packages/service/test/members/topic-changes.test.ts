@@ -1,0 +1,29 @@
+/** A change of topics reaches users, but no part of the service that follows the members. */
+import { idAt } from '@hearsay/simulator/testing/test-cluster';
+import { expect, test, vi } from 'vitest';
+import { AgentCluster } from '../helpers/agent-cluster.js';
+
+test('changes of topics in logs and records choose no owner again, but a change of tags does', () => {
+  const cluster = new AgentCluster().line({ name: 'a' }, { name: 'b' }).wait(5_000);
+  const old = cluster.script(3, 1);
+  const announce = (profile: object) => {
+    const record = JSON.stringify({ version: '0.1.2', run: 1, ...profile });
+    old.sendLine(`Member:alive:${idAt(3)}:${Math.floor(cluster.simulator.wallMs)}:${record}`);
+    cluster.wait(200);
+  };
+  announce({});
+  const [owners, list] = [cluster.agent(1).useOwners(), cluster.memberListAt(1)];
+  owners.watch('key', {}, () => {});
+  const [choose, { revision }] = [vi.spyOn(owners, 'of'), list];
+
+  cluster.agent(2).subscribe('news');
+  announce({ topics: { news: {} } });
+  for (const port of [2, 3]) {
+    expect(list.entries.get(idAt(port))?.claim.profile.topics).toEqual({ news: {} });
+    expect(cluster.changesAt(1, port)).toEqual(['join', 'update']);
+  }
+  expect([choose.mock.calls.length, list.revision]).toEqual([0, revision]);
+
+  announce({ tags: { role: 'web' } });
+  expect(choose).toHaveBeenCalledOnce();
+});

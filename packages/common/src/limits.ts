@@ -602,6 +602,8 @@ export const LIMITS = {
    * which takes up to their weight in steps for each byte of its name. Most patterns weigh 1.
    */
   patternWeightMax: 20_000,
+  /** Such steps in one turn. They take some 10 ms, and a new topic usually needs about 100. */
+  matchingStepsMax: 500_000,
   /** Bytes of a topic's name, and of a pattern. */
   topicBytesMax: 4_096,
   patternBytesMax: 1_024,

@@ -203,6 +203,7 @@ export class MessagingService implements Service {
 
   /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
   private flush(): void {
+    this.subscriptions.budget.renew();
     this.subscriptions.flush();
     this.answers.links.flush();
     this.broadcasts.forwardPending();

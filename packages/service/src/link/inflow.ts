@@ -20,7 +20,10 @@ export class Inflow {
 
   constructor(
     private readonly context: HostContext,
-    private readonly streams: { readonly unjudgedBytes: number },
+    private readonly streams: {
+      readonly unjudgedBytes: number;
+      readonly reader: { readonly isPaused?: boolean };
+    },
   ) {
     this.paidUntilMs = new BoundedMap(lanes.length * context.limits.countedNeighborsMax);
     this.rateTimer = context.timers.create(() => this.acknowledgeAll());
@@ -64,7 +67,7 @@ export class Inflow {
 
   private takesMore(channel: Channel, lane: Lane): boolean {
     const { runtime, limits } = this.context;
-    if (this.isBusy[lane]) return false;
+    if (this.isBusy[lane] || (lane === 'messages' && this.streams.reader.isPaused)) return false;
     if (lane === 'messages' && this.streams.unjudgedBytes > limits.streamWindowBytes) return false;
     const readyMs = this.paidUntilMs.get(payerOf(channel, lane)) ?? -Infinity;
     if (readyMs <= runtime.monotonicMs()) return true;

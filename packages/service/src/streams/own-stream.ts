@@ -90,6 +90,12 @@ export class OwnStream {
     return this.excessBytes + bytes <= this.bufferBytes;
   }
 
+  /** Makes the publisher wait for the end of this turn, even with a long message. */
+  fillTurn(): void {
+    this.isFull = true;
+    this.excessBytes = Number.POSITIVE_INFINITY;
+  }
+
   /** The number of the next message. */
   get next(): number {
     return this.stream.log.next + this.writer.count;

@@ -39,8 +39,12 @@ export const refusedOnTheWay = 'refused on the way';
 export interface StreamReader {
   /** Decides which messages are refused. It may call `done` later. */
   judge(arrived: Arrived, done: () => void): void;
-  /** @param start the index of the first message that the reader has not had. */
-  deliver(arrived: Arrived, start: number): void;
+  /**
+   * @param start the index of the first message that the reader has not had.
+   * @returns the next `start`, if the reader has paused. It then calls `resume` in a later turn.
+   */
+  deliver(arrived: Arrived, start: number, resume: () => void): number | undefined;
+  readonly isPaused?: boolean;
   /**
    * @param topics the number on each counted topic, if it is known.
    * @param isVague whether some of the messages may not be owed to the reader.
@@ -129,6 +133,8 @@ export class Stream {
   private readonly at: Position = { kind: 'unknown', next: 0, isGapExact: true, orderedFrom: 0 };
   /** These lead from the end of the log to the position. The first one waits for its verdict. */
   private waiting = new Fifo<Arrived | Jump | Passed>();
+  /** The log's last batch, while the reader has paused in it. */
+  private unread: { readonly arrived: Arrived; readonly start: number } | undefined;
   private isAdvancing = false;
 
   constructor(
@@ -146,6 +152,11 @@ export class Stream {
 
   get position(): Readonly<Position> {
     return this.at;
+  }
+
+  /** The first message that the reader has not passed. */
+  get nextToRead(): number {
+    return this.unread ? this.unread.arrived.batch.first + this.unread.start : this.log.next;
   }
 
   noteOf(isSeeking: boolean): Note {
@@ -240,11 +251,12 @@ export class Stream {
   }
 
   /** Moves what is ready into the log. The reader may call back into the stream meanwhile. */
-  private advance(): void {
+  private readonly advance = (): void => {
     if (this.isAdvancing) return;
     this.isAdvancing = true;
+    if (this.unread) this.deliver(this.unread.arrived, this.unread.start);
     for (let step = this.waiting.at(0); step !== undefined; step = this.waiting.at(0)) {
-      if ('batch' in step && !step.isJudged) break;
+      if (this.unread || ('batch' in step && !step.isJudged)) break;
       this.waiting.shift();
       if ('batch' in step) this.commit(step);
       else if ('past' in step) this.commitJump(step);
@@ -252,7 +264,7 @@ export class Stream {
     }
     this.isAdvancing = false;
     this.earlyLines?.release();
-  }
+  };
 
   private commit(arrived: Arrived): void {
     const { log, host, doubt } = this;
@@ -271,8 +283,13 @@ export class Stream {
     const mayBeRepeated = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
     this.at.isGapExact = !mayBeRepeated;
     if (mayBeRepeated) host.reader.skipped(this.author, sumOf(counts), new Map(counts), true);
-    else host.reader.deliver(arrived, start);
+    else this.deliver(arrived, start);
     host.changed(this, stored, arrived.neighbor);
+  }
+
+  private deliver(arrived: Arrived, from: number): void {
+    const start = this.host.reader.deliver(arrived, from, this.advance);
+    this.unread = start === undefined ? undefined : { arrived, start };
   }
 
   private commitPass(passed: Passed): void {

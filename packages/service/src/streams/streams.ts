@@ -220,7 +220,12 @@ export class Streams {
       retention,
       startMs,
       unjudgedBytes: 0,
-      reader: { judge: reader.judge.bind(reader), deliver() {}, skipped() {}, lostTrack() {} },
+      reader: {
+        judge: reader.judge.bind(reader),
+        deliver: () => undefined,
+        skipped() {},
+        lostTrack() {},
+      },
       changed: () => source.olderChanged(),
     };
     return source.backfill(mayAsk, since, () => new Stream(host, stream.author, stream.run));

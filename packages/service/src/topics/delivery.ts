@@ -98,7 +98,12 @@ export class Delivery implements StreamReader {
     }
   }
 
-  deliver(arrived: Arrived, start: number): void {
+  get isPaused(): boolean {
+    return this.subscriptions.budget.waiting.size > 0;
+  }
+
+  deliver(arrived: Arrived, start: number, resume: () => void): number | undefined {
+    const { budget } = this.subscriptions;
     const { batch, refusals } = arrived;
     const { author, entries, form } = batch;
     // An earlier process at this address has published it, and this peer only passes it on.
@@ -115,7 +120,9 @@ export class Delivery implements StreamReader {
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
     const refused: Totals = new Map();
     const isRetold = batch.first <= arrived.stream.cleared.last;
-    for (let index = start; index < entries.length; index += 1) {
+    let index = start;
+    // A flooded line never waits, because no window would bound the lines behind it.
+    for (; index < entries.length && !(budget.mustYield() && form === 'Batch'); index += 1) {
       const entry = entries[index];
       if (entry === undefined) continue;
       const { topic, content, wantsReceipt } = entry;
@@ -136,6 +143,9 @@ export class Delivery implements StreamReader {
     this.reportRefused(author, refused);
     for (const { start: index, count, error } of receipts)
       this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
+    if (index === entries.length) return undefined;
+    budget.waiting.add(resume);
+    return index;
   }
 
   /**

@@ -208,7 +208,7 @@ export class PatternMap<V> {
   size = 0;
   /** The sum of the patterns' weights. */
   weight = 0;
-  /** The bytes of patterns that all searches have read, which is a measure of their time. */
+  /** The bytes of patterns that searches have read since `MatchingBudget` has reset this. */
   steps = 0;
   private root: TreeNode<V> | undefined;
   private readonly recent = new BoundedMap<string, readonly V[]>(recentTopicsMax);

@@ -145,6 +145,7 @@ export class Publisher {
     // Gossip has its own counter and its own record.
     if (!isGossip) this.record(message, sent);
     this.deliverToSelf(message, sent);
+    if (this.subscriptions.budget.mustYield()) this.streams.own?.fillTurn();
     if (receipts !== undefined) return receipts.collect(sent);
     sent.release?.(false);
     const { sentTo } = sent;

@@ -114,6 +114,6 @@ export class RoundTrips {
   private hasArrived(answer: Synced | undefined): boolean {
     if (answer === undefined) return false;
     const { stream = '', next = 0 } = answer;
-    return next <= 1 || (this.streams.table.find(stream)?.stream.log.next ?? next) >= next;
+    return next <= 1 || (this.streams.table.find(stream)?.stream.nextToRead ?? next) >= next;
   }
 }

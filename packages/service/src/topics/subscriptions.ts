@@ -19,6 +19,7 @@ import type { MemberClaim } from '../wire/agent-message.js';
 import { keyOf } from '../wire/topic-key.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
 import { type LocalChange, LocalSubscribers, type Moment } from './local-subscribers.js';
+import { MatchingBudget } from './matching-budget.js';
 import { OtherTopics } from './other-topics.js';
 import { OwnTopics } from './own-topics.js';
 import { SubscriberCounts } from './subscriber-counts.js';
@@ -28,6 +29,7 @@ import { type StatedTerms, TopicIndex } from './topic-index.js';
 export class Subscriptions {
   readonly local = new LocalSubscribers();
   readonly own: OwnTopics;
+  readonly budget: MatchingBudget;
   readonly counts: SubscriberCounts;
   private readonly index = new TopicIndex();
   private readonly others: OtherTopics;
@@ -50,6 +52,7 @@ export class Subscriptions {
     const others = new OtherTopics(context, members, this.index, own, () => this.updateRecord());
     this.others = others;
     this.exchange = others.exchange;
+    this.budget = new MatchingBudget(peer, this.local.patterns, this.index.patterns);
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
     for (const topic in topics) this.apply(topic, (one) => (one.ofProgram = topics[topic]));
@@ -135,7 +138,7 @@ export class Subscriptions {
   }
 
   subscribes(member: NodeId, key: string): boolean {
-    return this.index.maySubscribe(member, key);
+    return this.index.maySubscribe(member, key, this.budget);
   }
 
   /** The limits that subscribers have set, including this peer. A change replaces the array. */

@@ -9,6 +9,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import { isPatternKey, nameOf } from '../wire/topic-key.js';
 import { subscriptionOf, type Terms } from '../wire/topics-frame.js';
+import type { MatchingBudget } from './matching-budget.js';
 import { PatternMap } from './patterns.js';
 
 export interface StatedTerms extends Terms {
@@ -51,11 +52,12 @@ export class TopicIndex {
     });
   }
 
-  /** If the key is a hash, any pattern of the member may match its topic. */
-  maySubscribe(member: NodeId, key: string): boolean {
+  /** If the key is a hash or the budget is spent, any pattern of the member may match. */
+  maySubscribe(member: NodeId, key: string, budget: MatchingBudget): boolean {
     if (!this.patternCounts.has(member)) return this.subscribersOf(key).includes(member);
     const name = nameOf(key);
-    return name === undefined || this.audienceOf(key, name).includes(member);
+    if (name === undefined || (!this.audiences.has(key) && budget.mustYield())) return true;
+    return this.audienceOf(key, name).includes(member);
   }
 
   /** This is undefined if no subscriber has stated any. */

@@ -1,0 +1,41 @@
+/**
+ * Bounds the matching of patterns in one turn. Some sets of patterns defeat any index, and these
+ * may slow a peer down, but must not keep it from answering probes. When the budget is spent:
+ * - the publisher's next message waits for the next turn;
+ * - a neighbor with patterns is sent the messages that have not been matched, and selects itself;
+ * - the rest of a received batch waits for the next turn, and so do the acknowledgements.
+ */
+
+import type { HostContext } from '@hearsay/common/node/service';
+import type { PatternMap } from './patterns.js';
+
+export class MatchingBudget {
+  /** These go on with their work in the next turns, in this order. */
+  readonly waiting = new Set<() => void>();
+
+  constructor(
+    private readonly context: HostContext,
+    private readonly ours: PatternMap<unknown>,
+    private readonly theirs: PatternMap<unknown>,
+  ) {}
+
+  /** If the budget is spent, this also sees to it that `renew` follows. */
+  mustYield(): boolean {
+    const steps = this.ours.steps + this.theirs.steps;
+    if (steps === 0 || steps < this.context.limits.matchingStepsMax) return false;
+    this.context.runtime.requestBatchEnd();
+    return true;
+  }
+
+  /** This runs at the end of each turn. */
+  renew(): void {
+    this.ours.steps = 0;
+    this.theirs.steps = 0;
+    if (this.waiting.size === 0) return;
+    for (const resume of this.waiting) {
+      if (this.mustYield()) return;
+      this.waiting.delete(resume);
+      resume();
+    }
+  }
+}

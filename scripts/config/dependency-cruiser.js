@@ -11,7 +11,7 @@ export const layers = {
   'seed/src': '* store membership voting seed seed-monitor cli',
   'service/src':
     'wire * link members queries streams topics maps compat handover frame-router service ' +
-    'topic-calls agent control redis handlers cli',
+    'agent control redis handlers cli',
   'service/src/wire': 'compat *',
   'service/src/link': 'compat *',
   'peer/src':

@@ -5,26 +5,29 @@
 import type { EventEmitter } from 'node:events';
 import { quote } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
+import type { Agent } from '@hearsay/service/agent';
 import type { Lane } from '@hearsay/service/link/windows';
+import type { Run } from '@hearsay/service/topics/sink';
 import type { Environment } from './environment.js';
 import { HeldBytes } from './held-bytes.js';
-import type { Inbox, Task } from './inbox.js';
+import type { Inbox, Received, Task } from './inbox.js';
 import { MessageQueue, type QueueHost } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
-import { TopicHandlers } from './topic-handlers.js';
+import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
 const backlogBytesMax = 8_000_000;
+
+const noHandlers: readonly Handler[] = [];
 
 export interface DispatcherHost {
   readonly peer: EventEmitter & { readonly closed: boolean };
   readonly queueSize: number;
   readonly yieldsAfterEachMessage: boolean;
   readonly failed: FailureListener;
-  waitingBytes(): number;
+  agent(): Agent;
   notify(task: Task): void;
-  setBusy(isBusy: boolean, lane: Lane): void;
   gap(gap: api.Gap): void;
 }
 
@@ -38,6 +41,9 @@ export class Dispatcher implements QueueHost {
   droppedCount = 0;
   private readonly backlogBytes = { messages: 0, maps: 0 };
   private readonly isBusy = { messages: false, maps: false };
+  /** Most messages are for the same subscriptions as the message before. */
+  private lastOwed: unknown;
+  private lastHandlers: readonly Handler[] | undefined;
   private readonly countedBuffers = new WeakSet<ArrayBufferLike>();
 
   constructor(
@@ -50,31 +56,28 @@ export class Dispatcher implements QueueHost {
     this.handlers = new TopicHandlers(newQueue, (topic, error) =>
       host.failed('HANDLER_FAILED', `a handler of ${quote(topic)} has failed`, error),
     );
-    inbox.onMessage = (message) => {
-      this.addBacklog(-costOf(message), 'messages');
-      this.judge(message);
+    inbox.onMessage = (received) => {
+      this.addBacklog(-costOf(received.message), 'messages');
+      this.judge(received);
     };
   }
 
-  /**
-   * This runs inside the node.
-   * @param isChecked whether the node has shown the message to its validator, if it has one.
-   */
-  receive(message: api.Message, isChecked = true): void {
+  /** This runs inside the node, which shows only other members' messages to a validator. */
+  receive(message: api.Message, run: Run): void {
     if (this.host.peer.closed) return;
-    const wasValidated = isChecked && this.validatorOf(message) !== undefined;
+    const wasValidated = run.origin === 'member' && this.validatorOf(message) !== undefined;
     const pinnedBytes = this.inbox.isBehind ? this.pinnedBytesOf(message) : 0;
     const bytes = costOf(message) + pinnedBytes;
     this.addBacklog(bytes, 'messages');
-    if (wasValidated || pinnedBytes > 0) this.deliverLater(message, bytes, wasValidated);
-    else this.host.notify(message);
+    if (wasValidated || pinnedBytes > 0) this.deliverLater({ message, run }, bytes, wasValidated);
+    else this.host.notify({ message, run });
   }
 
-  private deliverLater(message: api.Message, bytes: number, wasValidated: boolean): void {
+  private deliverLater(received: Received, bytes: number, wasValidated: boolean): void {
     this.host.notify(() => {
       this.addBacklog(-bytes, 'messages');
-      if (wasValidated) this.deliver(message);
-      else this.judge(message);
+      if (wasValidated) this.deliver(received);
+      else this.judge(received);
     });
   }
 
@@ -90,7 +93,7 @@ export class Dispatcher implements QueueHost {
     this.backlogBytes[lane] += bytes;
     if (this.backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1) === wasBusy) return;
     this.isBusy[lane] = !wasBusy;
-    this.host.setBusy(!wasBusy, lane);
+    this.host.agent().setBusy(!wasBusy, lane);
   }
 
   /** Whether a result would have to wait for many messages, or for more than readers can take. */
@@ -108,25 +111,46 @@ export class Dispatcher implements QueueHost {
   }
 
   /** A message can arrive during the start, before the program could call `validate`. */
-  private judge(message: api.Message): void {
-    const validator = this.validatorOf(message);
-    if (validator === undefined) this.deliver(message);
-    else void this.deliverIfValid(message as api.TopicMessage, validator);
+  private judge(received: Received): void {
+    const validator = this.validatorOf(received.message);
+    if (validator === undefined) this.deliver(received);
+    else void this.deliverIfValid(received, validator);
   }
 
-  private async deliverIfValid(message: api.TopicMessage, validator: api.Validator): Promise<void> {
+  private async deliverIfValid(received: Received, validator: api.Validator): Promise<void> {
+    const message = received.message as api.TopicMessage;
     const verdict = await verdictOf(validator, message, this.host.failed);
-    if (verdict === 'accept') this.host.notify(() => this.deliver(message));
+    if (verdict === 'accept') this.host.notify(() => this.deliver(received));
   }
 
-  private deliver(message: api.Message): void {
+  /** The handlers that a run is for. This is undefined if the program no longer subscribes. */
+  private handlersOf(run: Run): readonly Handler[] | undefined {
+    const { table } = this.host.agent();
+    const owed = table.stillOwed(run);
+    if (run.topic === undefined) return noHandlers;
+    if (owed !== this.lastOwed) {
+      const details = owed.filter(table.isOfProgram).map(({ detail }) => detail);
+      this.lastOwed = owed;
+      this.lastHandlers = details.length > 0 ? (details.filter(Boolean) as Handler[]) : undefined;
+    }
+    return this.lastHandlers;
+  }
+
+  private deliver({ message, run }: Received): void {
     const { queue, host } = this;
-    const entries = this.handlers.of(message);
+    const handlers = this.handlersOf(run);
+    if (handlers === undefined) {
+      this.inbox.next = 'follows';
+      return;
+    }
     // A program that only listens for events needs no queue.
     const isQueued =
-      queue.hasReaders || (entries.length === 0 && host.peer.listenerCount('message') === 0);
+      queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
     let isReaderAtWork = isQueued && queue.push(message);
-    for (const entry of entries) isReaderAtWork = entry.deliver(message) || isReaderAtWork;
+    for (const handler of handlers) {
+      // An earlier handler of the same message may have ended this one.
+      if (!handler.hasEnded) isReaderAtWork = handler.deliver(message) || isReaderAtWork;
+    }
     const listenerCount = host.peer.listenerCount('message');
     if (listenerCount > 0) host.peer.emit('message', message);
     // A program that waits with `once` needs its turn.
@@ -138,24 +162,26 @@ export class Dispatcher implements QueueHost {
   // The queues
 
   takeFor(queue: MessageQueue): api.Message | undefined {
-    const message = this.inbox.offered;
-    if (message === undefined || !this.isOnlyFor(queue, message)) return undefined;
+    const { offered } = this.inbox;
+    if (offered === undefined || !this.isOnlyFor(queue, offered)) return undefined;
+    const { message } = offered;
     this.inbox.takeOffered();
     this.addBacklog(-costOf(message), 'messages');
     return message;
   }
 
-  private isOnlyFor(queue: MessageQueue, message: api.Message): boolean {
+  private isOnlyFor(queue: MessageQueue, { message, run }: Received): boolean {
     if (this.host.peer.listenerCount('message') > 0 || this.validatorOf(message)) return false;
-    const entries = this.handlers.of(message);
-    if (queue === this.queue) return entries.length === 0;
-    return !this.queue.hasReaders && entries.length === 1 && entries[0]?.queue === queue;
+    const handlers = this.handlersOf(run);
+    if (handlers === undefined) return false;
+    if (queue === this.queue) return handlers.length === 0;
+    return !this.queue.hasReaders && handlers.length === 1 && handlers[0]?.queue === queue;
   }
 
   /** The peer's own messages that wait share this memory, but the largest message always fits. */
   get heldBytesMax(): number {
     const { heldContentBytesMax, contentBytesMax } = LIMITS;
-    return Math.max(heldContentBytesMax - this.host.waitingBytes(), contentBytesMax);
+    return Math.max(heldContentBytesMax - this.host.agent().waitingBytes, contentBytesMax);
   }
 
   gap(gap: api.Gap): void {

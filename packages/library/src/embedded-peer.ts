@@ -9,7 +9,6 @@ import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { selectorProblem } from '@hearsay/common/options/profile';
 import { success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { behaviorOf } from '@hearsay/peer/settings/behavior';
@@ -19,9 +18,9 @@ import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
+import type { Run } from '@hearsay/service/topics/sink';
 import type { AgentEvent } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
-import { keyOf } from '@hearsay/service/wire/topic-key';
 import {
   errorOf,
   orThrow,
@@ -50,7 +49,7 @@ import {
   verdictOf,
 } from './program-functions.js';
 import { type MapCall, SharedMap } from './shared-map.js';
-import type { TopicHandlers } from './topic-handlers.js';
+import type { Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
@@ -73,8 +72,6 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   readonly #handlers: TopicHandlers;
   readonly #calls: Calls;
   readonly #monitor = new PeerMonitor();
-  /** The subscriptions with these keys outlast their handlers. */
-  readonly #lastingKeys: Set<string>;
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
   #maps: Maps | undefined;
   #closeTimeoutMs: number | undefined;
@@ -100,9 +97,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       queueSize: this.#values.queueSize,
       yieldsAfterEachMessage: behaviorOf(this.#values).yieldsAfterEachMessage,
       failed: this.#failed,
-      waitingBytes: () => this.node.agent.waitingBytes,
+      agent: () => this.node.agent,
       notify: (task) => this.notify(task),
-      setBusy: (isBusy, lane) => this.node.agent.setBusy(isBusy, lane),
       gap: (gap) => {
         this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
         this.#emitGap(gap);
@@ -110,12 +106,6 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     });
     this.#handlers = this.#dispatcher.handlers;
     this.#calls = new Calls(environment, this.inbox, this.#dispatcher);
-    const { topics, patterns } = this.#values;
-    const lasting = [
-      ...topics.map(([topic]) => topic),
-      ...patterns.map((pattern) => ({ pattern })),
-    ];
-    this.#lastingKeys = new Set(lasting.map(keyOf));
   }
 
   // Calls
@@ -187,26 +177,23 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   ) {
     const agent = this.#openAgent;
     const topic = readSelector(selector);
-    const key = keyOf(topic);
-    if (typeof given !== 'function') {
-      orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
-      return void this.#lastingKeys.add(key);
-    }
+    if (typeof given !== 'function')
+      return void orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
     const { limits, concurrency } = readHandlerOptions(topic, options);
-    if (limits !== undefined || !(this.#lastingKeys.has(key) || this.#handlers.has(topic)))
-      orThrow(agent.subscribe(topic, limits));
-    const remove = this.#handlers.add(topic, given, concurrency);
+    const name = typeof topic === 'string' ? topic : topic.pattern;
+    const handler = this.#handlers.create(name, given, concurrency);
+    const result = agent.subscribeSink(topic, agent.table.program, handler, limits);
+    if (!result.ok) this.#handlers.end(handler);
+    const subscription = orThrow(result);
     return () => {
-      if (remove() && !this.#lastingKeys.has(key)) this.unsubscribe(topic);
+      agent.table.end(subscription);
+      this.#handlers.end(handler);
     };
   }
 
   unsubscribe(topic: api.TopicSelector): void {
-    // No subscription can have an invalid name.
-    if (selectorProblem(topic) !== undefined) return;
-    this.#handlers.removeAll(topic);
-    this.#lastingKeys.delete(keyOf(topic));
-    if (!this.closed) this.node.agent.unsubscribe(topic);
+    for (const { detail } of this.node.agent.unsubscribe(topic))
+      if (detail !== undefined) this.#handlers.end(detail as Handler);
   }
 
   members(): api.MemberInfo[] {
@@ -297,8 +284,13 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   watchOwner(key: string, listener: api.OwnerListener, given: api.OwnerOptions = {}) {
     if (typeof listener !== 'function')
       throw invalidOption('listener', listener, 'Use a function.');
-    const tell: api.OwnerListener = (owner) => this.notify(() => listener(owner));
-    return this.#openAgent.useOwners().watch(key, readOwnerOptions(key, given), tell);
+    let hasEnded = false;
+    const tell: api.OwnerListener = (owner) => this.notify(() => hasEnded || listener(owner));
+    const stop = this.#openAgent.useOwners().watch(key, readOwnerOptions(key, given), tell);
+    return () => {
+      hasEnded = true;
+      stop();
+    };
   }
 
   // Responders and validators
@@ -331,7 +323,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       this.notify(() => {
         // Otherwise the backlog of a responder that cannot keep up would grow without end.
         if (this.environment.monotonicMs() > endMs) return;
-        answer(responder, query, this.#failed, (given) => this.closed || reply(given));
+        // The program may have replaced or removed its responder meanwhile.
+        const current = this.#responder?.call ?? (() => undefined);
+        answer(current, query, this.#failed, (given) => this.closed || reply(given));
       });
       return true;
     });
@@ -342,9 +336,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     checkFunction('validator', validator);
     // A verdict is due within seconds, so it must not wait in the inbox behind a slow listener.
     const check = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) =>
-      this.environment.defer(
-        () => this.closed || this.#check(validator as api.Validator, message, decide),
-      );
+      this.environment.defer(() => this.closed || this.#check(message, decide));
     orThrow(this.#openAgent.validate(topic, validator && check));
     const { validators } = this.#dispatcher;
     const before = validators.get(topic);
@@ -354,12 +346,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     else validators.set(topic, validator);
   }
 
-  async #check(
-    validator: api.Validator,
-    message: api.TopicMessage,
-    decide: (verdict: api.Verdict) => void,
-  ): Promise<void> {
-    const verdict = await verdictOf(validator, message, this.#failed);
+  /** The program may have replaced or removed its validator since the message has arrived. */
+  async #check(message: api.TopicMessage, decide: (verdict: api.Verdict) => void): Promise<void> {
+    const validator = this.#dispatcher.validators.get(message.topic);
+    const verdict = validator ? await verdictOf(validator, message, this.#failed) : 'accept';
     if (!this.closed) decide(verdict);
   }
 
@@ -379,23 +369,16 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   #listen(agent: ServicePeer['agent']): void {
-    const { echo, redis } = this.#values;
-    const handle = agent.topics.forProgram((event) => this.#handleEvent(event));
-    agent.listen(handle, true);
-    if (!echo && redis === undefined) return;
-    const handleOwn = agent.topics.forProgram((event) => {
-      if (event.event === 'message') this.#dispatcher.receive(event.message, false);
-    });
-    agent.listenToOwn((message, isOfClient) => {
-      if (echo || isOfClient) handleOwn({ event: 'message', message });
-    });
+    const receive = (run: Run) => {
+      // Repair can also bring what this address has published before a restart.
+      if (run.origin === 'member' && run.messages[0]?.author === this.address) return;
+      for (const message of run.messages) this.#dispatcher.receive(message, run);
+    };
+    agent.listen((event) => this.#handleEvent(event), { echo: this.#values.echo, receive });
   }
 
   #handleEvent(event: AgentEvent): void {
-    if (event.event === 'message') {
-      // Repair can also bring what this address has published before a restart.
-      if (event.message.author !== this.address) this.#dispatcher.receive(event.message);
-    } else if (event.event === 'gap') this.notify(() => this.#emitGap(event.gap));
+    if (event.event === 'gap') this.notify(() => this.#emitGap(event.gap));
     else if ('member' in event) this.notify(() => this.emit(`member-${event.event}`, event.member));
   }
 

@@ -6,6 +6,7 @@
  */
 import type { Message } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
+import type { Run } from '@hearsay/service/topics/sink';
 import { inOwnContext, withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 
@@ -19,8 +20,14 @@ const lagMs = 100;
 const quickMs = 0.05;
 const skippedReadings = 3;
 
-/** A message stands for a call of `onMessage`, which saves a function for each. */
-export type Task = (() => void) | Message;
+/** A message that waits for the program, and the run in which it has come. */
+export interface Received {
+  readonly message: Message;
+  readonly run: Run;
+}
+
+/** The inbox gives a message to `onMessage`. A callback for each message would be slower. */
+export type Task = (() => void) | Received;
 
 export class Inbox {
   private readonly callbacks = new Fifo<Task>();
@@ -40,7 +47,7 @@ export class Inbox {
   private isOffering = false;
   /** Whether a slice has been too short for its callbacks since the inbox was last empty. */
   isBehind = false;
-  onMessage: (message: Message) => void = () => {};
+  onMessage: (received: Received) => void = () => {};
   /** A callback can set this, so that the next one waits for it. */
   pause: Promise<unknown> | undefined;
   /**
@@ -85,7 +92,7 @@ export class Inbox {
   }
 
   /** The next message, if a reader may take it now. */
-  get offered(): Message | undefined {
+  get offered(): Received | undefined {
     if (!this.isOffering || this.isMapNext) return undefined;
     const task = this.callbacks.at(0);
     return typeof task === 'function' ? undefined : task;

@@ -2,18 +2,19 @@
  * The handlers that a program has given to `subscribe`. A handler with a `concurrency` reads from a
  * queue of its own, as a `for await` loop does, and so has the same backpressure.
  */
-import { PatternMap } from '@hearsay/service/topics/patterns';
 import { inOwnContext, withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 import type { Inbox } from './inbox.js';
 import type { MessageQueue } from './message-queue.js';
-import type { Message, TopicHandler, TopicMessage, TopicSelector } from './types.js';
+import type { Message, TopicHandler, TopicMessage } from './types.js';
 
 /** A closing peer waits this long for the next call of a handler to finish. */
 const stuckMs = 3_000;
 
-interface Entry {
+/** The detail of a subscription that was made with a handler. */
+export interface Handler {
   readonly queue?: MessageQueue;
+  hasEnded?: true;
   /**
    * Call this in a callback of the inbox.
    * @returns whether the handler has just become busy, and so needs its promises to run.
@@ -24,58 +25,30 @@ interface Entry {
 
 type Failed = (error: unknown) => void;
 
-type Table = Pick<PatternMap<readonly Entry[]>, 'get' | 'set' | 'delete'>;
-
-const noEntries: readonly Entry[] = [];
-
 export class TopicHandlers {
   readonly queues = new Set<MessageQueue>();
   /** These count the calls of the handlers that have a `concurrency`. */
   private started = 0;
   private finished = 0;
-  private readonly byName = new Map<string, readonly Entry[]>();
-  private readonly byPattern = new PatternMap<readonly Entry[]>();
 
   constructor(
     private readonly newQueue: () => MessageQueue,
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
 
-  has(selector: TopicSelector): boolean {
-    const [table, name] = this.placeOf(selector);
-    return table.get(name) !== undefined;
-  }
-
-  /** The returned function removes the handler, and says whether it was the topic's last one. */
-  add(selector: TopicSelector, handler: TopicHandler, concurrency: number | undefined) {
-    const [table, name] = this.placeOf(selector);
+  /** @param name the topic or the pattern, which a warning names. */
+  create(name: string, handler: TopicHandler, concurrency: number | undefined): Handler {
     const failed = (error: unknown) => this.onFailed(name, error);
     const deliver = (message: Message) => {
       promiseOf(handler, message, failed)?.then(undefined, failed);
       return false;
     };
-    const entry =
-      concurrency === undefined ? { deliver } : this.queued(handler, failed, concurrency);
-    table.set(name, [...(table.get(name) ?? []), entry]);
-    return () => this.remove(table, name, entry);
+    return concurrency === undefined ? { deliver } : this.queued(handler, failed, concurrency);
   }
 
-  removeAll(selector: TopicSelector): void {
-    const [table, name] = this.placeOf(selector);
-    for (const entry of table.get(name) ?? []) this.remove(table, name, entry);
-  }
-
-  of({ topic }: Message): readonly Entry[] {
-    if (topic === undefined) return noEntries;
-    const named = this.byName.get(topic) ?? noEntries;
-    const matching = this.byPattern.matching(topic);
-    return matching.length === 0 ? named : named.concat(...matching);
-  }
-
-  private placeOf(selector: TopicSelector): [Table, string] {
-    return typeof selector === 'string'
-      ? [this.byName, selector]
-      : [this.byPattern, selector.pattern];
+  end(handler: Handler): void {
+    handler.hasEnded = true;
+    handler.stop?.();
   }
 
   /**
@@ -99,16 +72,7 @@ export class TopicHandlers {
     return waiting + this.started - this.finished;
   }
 
-  private remove(table: Table, name: string, entry: Entry): boolean {
-    entry.stop?.();
-    const before = table.get(name);
-    const others = before?.filter((one) => one !== entry) ?? [];
-    if (others.length > 0) table.set(name, others);
-    else table.delete(name);
-    return before !== undefined && others.length === 0;
-  }
-
-  private queued(handler: TopicHandler, failed: Failed, concurrency: number): Entry {
+  private queued(handler: TopicHandler, failed: Failed, concurrency: number): Handler {
     const queue = this.newQueue();
     const reader = queue.read();
     this.queues.add(queue);
@@ -137,8 +101,6 @@ export class TopicHandlers {
     return {
       queue,
       deliver: (message) => {
-        // An earlier handler of the same message may have removed this one.
-        if (!queue.hasReaders) return false;
         if (running >= concurrency || queue.length > 0) return queue.push(message);
         withoutContext(() => start(message));
         return running >= concurrency;

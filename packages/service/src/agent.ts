@@ -12,9 +12,12 @@ import { formatAddress, parseAddress } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
 import { isObject } from '@hearsay/common/json';
 import {
+  isPattern,
   mapNameProblem,
   profileProblem,
+  selectorProblem,
   tagsProblem,
+  topicCountProblem,
   topicProblem,
 } from '@hearsay/common/options/profile';
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
@@ -29,23 +32,30 @@ import type { Lane } from './link/windows.js';
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MessagingService } from './service.js';
-import { TopicCalls } from './topic-calls.js';
+import { weightOf } from './topics/patterns.js';
 import type { RateOptions } from './topics/publish-rate.js';
+import type { Follower, Sink, Subscription } from './topics/sink.js';
+import type { SubscriberCounts } from './topics/subscriber-counts.js';
+import type { SubscriptionTable } from './topics/subscription-table.js';
 import type * as types from './types.js';
 
 const { ended } = checks;
 
 export class Agent {
-  readonly topics: TopicCalls;
+  readonly table: SubscriptionTable;
+  readonly subscribers: SubscriberCounts;
   /** Called when the peer begins to hand over, and takes no more messages. */
   onClosing: (() => void) | undefined;
   private readonly context: ServiceContext;
   private readonly owners: Owners;
+  /** While the program is behind with its messages, this has the clients that wait for it. */
+  private heldBack: (() => void)[] | undefined;
 
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
     this.owners = new Owners(service.members);
-    this.topics = new TopicCalls(service);
+    this.table = service.subscriptions.table;
+    this.subscribers = service.subscriptions.counts;
   }
 
   // Members
@@ -80,15 +90,6 @@ export class Agent {
     if (!isObject(changes)) return checks.invalidOption(tagsProblem(changes) as string);
     const tags = checks.withoutRemoved({ ...this.profile.tags, ...changes });
     return this.setProfile({ ...this.profile, tags }, { ...tags });
-  }
-
-  /** Subscribing to a topic again replaces its limits. */
-  subscribe(selector: api.TopicSelector, { rate, size }: TopicLimits = {}) {
-    return this.topics.subscribe(selector, { rate, size });
-  }
-
-  unsubscribe(selector: api.TopicSelector): void {
-    this.topics.unsubscribe(selector);
   }
 
   private get profile(): Profile {
@@ -142,44 +143,100 @@ export class Agent {
     return this.owners;
   }
 
+  // Subscribing
+
+  /** The result is the handle for `table.end`. */
+  subscribeSink<Detail>(
+    selector: api.TopicSelector,
+    sink: Sink<Detail>,
+    detail: Detail,
+    limits?: TopicLimits,
+  ): Result<Subscription<Detail>, types.AgentError> {
+    const problem = selectorProblem(selector, limits) ?? this.countProblem(selector);
+    if (problem !== undefined) return checks.invalidOption(problem);
+    if (this.context.isStopped) return failure(ended);
+    const subscription = this.table.subscribe(selector, sink, detail, limits);
+    this.service.members.list.activate();
+    this.context.flood.join();
+    return success(subscription);
+  }
+
+  /** Subscribes the program. Doing so again replaces the topic's limits. */
+  subscribe(selector: api.TopicSelector, limits: TopicLimits = {}) {
+    return this.subscribeSink(selector, this.table.program, undefined, limits);
+  }
+
+  /** Ends all subscriptions of the program with this selector. @returns them. */
+  unsubscribe(selector: api.TopicSelector): Subscription[] {
+    const { table } = this;
+    // No subscription can have an invalid name.
+    if (selectorProblem(selector) !== undefined) return [];
+    const all = table.live.get(selector).filter(table.isOfProgram);
+    for (const one of all) table.end(one);
+    return all;
+  }
+
+  private countProblem(selector: api.TopicSelector): string | undefined {
+    const [{ live }, { size }] = [this.table, this.service.subscriptions.own];
+    if (live.get(selector).length > 0) return undefined;
+    if (size === 0) return profileProblem(this.profile, 1);
+    const weight = isPattern(selector) ? weightOf(selector.pattern) : 0;
+    return topicCountProblem(size + 1, live.patterns.weight + weight);
+  }
+
+  /** Calls back when the neighbors count the subscribers so far, and their messages are here. */
+  afterRoundTrip(done: () => void): void {
+    if (!this.context.isStopped) this.service.roundTrips.start(done);
+  }
+
+  /** Calls back when this peer knows the other members and their subscriptions. */
+  whenSettled(done: () => void): void {
+    if (!this.context.isStopped) this.service.members.whenSettled(done);
+  }
+
   // Receiving
 
   /**
    * Events about members need `watchMembers`. From the first call on, repair also brings the
    * messages that the peer misses while it is alone.
-   * @param isEmbedded whether the listener is the program that runs this peer. It also gets
-   * automatic messages, which have no text, but not the messages that this peer adds to its stream.
+   * @param given by default, the listener gets the program's messages one by one, with its own.
    * @returns a function that removes the listener.
    */
-  listen(listener: (event: types.AgentEvent) => void, isEmbedded = false): () => void {
-    const onGossip = (message: api.Message) => {
-      if (isEmbedded || message.text !== '') listener({ event: 'message', message });
+  listen(listener: (event: types.AgentEvent) => void, given: Partial<Follower> = {}): () => void {
+    const follower: Follower = {
+      follows: 'program',
+      echo: true,
+      receive: ({ topic, messages }) => {
+        // The assignment's automatic messages have no content.
+        for (const message of messages)
+          if (topic || message.data || message.text) listener({ event: 'message', message });
+      },
+      gap: (gap) => listener({ event: 'gap', gap }),
+      ...given,
     };
-    this.service.gossipListeners.add(onGossip);
+    this.table.followers.add(follower);
     this.context.listeners.add(listener);
-    this.context.messageListeners.add(listener);
-    const stopOwn = isEmbedded
-      ? undefined
-      : this.listenToOwn((message) => listener({ event: 'message', message }));
     if (!this.context.isStopped) this.context.flood.join();
     return () => {
-      this.service.gossipListeners.delete(onGossip);
+      this.table.followers.delete(follower);
       this.context.listeners.delete(listener);
-      this.context.messageListeners.delete(listener);
-      stopOwn?.();
     };
-  }
-
-  /** The listener gets the messages that this peer publishes, if they have a subscriber here. */
-  listenToOwn(listener: types.OwnMessageListener): () => void {
-    this.context.ownMessageListeners.add(listener);
-    return () => this.context.ownMessageListeners.delete(listener);
   }
 
   /** While a listener has a backlog, neighbors and clients must wait with more of its kind. */
   setBusy(isBusy: boolean, lane: Lane = 'messages'): void {
     if (!this.context.isStopped) this.service.streams.inflow.setBusy(isBusy, lane);
-    if (lane === 'messages') this.topics.setProgramBusy(isBusy);
+    if (lane !== 'messages') return;
+    const { heldBack = [] } = this;
+    this.heldBack = isBusy ? heldBack : undefined;
+    if (!isBusy) for (const done of heldBack) done();
+  }
+
+  /** Calls back when the program can take another message that a client publishes on the topic. */
+  whenProgramHasRoom(topic: string, done: () => void): void {
+    const { heldBack, table } = this;
+    if (heldBack && table.live.matching(topic).some(table.isOfProgram)) heldBack.push(done);
+    else done();
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */

@@ -11,7 +11,7 @@ import type {
 } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
-import type { AgentEvent, OwnMessageListener } from './types.js';
+import type { AgentEvent } from './types.js';
 
 export interface SigningOptions {
   /** Only a peer with TLS signs its messages. */
@@ -34,10 +34,8 @@ export class ServiceContext {
   readonly partners = new Set<Neighbor>();
   /** The partners with streams that have not yet sent this peer's record back. */
   readonly unconfirmed = new Set<Neighbor>();
-  /** These get all events but messages. */
+  /** These get the events about members and queries. */
   readonly listeners = new Set<(event: AgentEvent) => void>();
-  readonly messageListeners = new Set<(event: AgentEvent) => void>();
-  readonly ownMessageListeners = new Set<OwnMessageListener>();
   readonly signer: Signer | undefined;
   readonly readSigned: typeof readSigned;
   /** These count the messages that are not gossip. */
@@ -56,8 +54,7 @@ export class ServiceContext {
   }
 
   emit(event: AgentEvent): void {
-    const listeners = event.event === 'message' ? this.messageListeners : this.listeners;
-    for (const listener of listeners) listener(event);
+    for (const listener of this.listeners) listener(event);
   }
 
   /** Whether a member is a neighbor that answers the peer's liveness requests. */

@@ -75,7 +75,7 @@ function handle(
     case 'end':
       return void parts.receiver.receiveEnd(channel, message);
     case 'notes':
-      return streams.receiveNotes(sender, message.notes);
+      return streams.receiveNotes(sender, message);
     case 'want':
       return streams.receiveWant(sender, message);
     case 'lacks':

@@ -85,8 +85,6 @@ export class MessagingService implements Service {
   readonly catchUp: CatchUp;
   /** This is undefined until a user or a neighbor uses a map. */
   maps: Maps | undefined;
-  /** These get the gossip that belongs to no stream. */
-  readonly gossipListeners = new Set<(message: Message) => void>();
   readonly detours: Detours;
   private readonly stalledLinks: StalledLinks;
   private readonly topicLists: TopicLists;
@@ -312,7 +310,7 @@ export class MessagingService implements Service {
       const neighbor = sender === undefined ? undefined : this.context.neighbors.get(sender);
       if (this.lines.addToStream(line, undefined, message.receivedFrom, neighbor)) return;
     }
-    for (const listener of this.gossipListeners) listener({ ...message });
+    this.delivery.deliverUnordered({ ...message });
   }
 
   receive(text: string, source: LineSource): boolean {

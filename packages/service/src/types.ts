@@ -83,8 +83,6 @@ export type AgentEvent =
   /** Only queries that ask for the tags of this peer are reported. */
   | { readonly event: 'query'; readonly query: api.Query };
 
-export type OwnMessageListener = (message: api.Message, isOfClient: boolean) => void;
-
 /** A text that is longer than `answerBytesMax` is cut off, and `error` then says so. */
 export type Reply = Pick<api.Answer, 'text' | 'error'>;
 

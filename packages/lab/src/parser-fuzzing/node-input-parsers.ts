@@ -213,11 +213,8 @@ function acceptsRequests(text: string): boolean {
     refreshMembers: () => accept(),
     watchMembers: () => accept(),
     listen: () => () => {},
-    topics: {
-      selectors: [],
-      addClient: accept,
-      removeClient: accept,
-    } as unknown as Agent['topics'],
+    subscribeSink: (() => accept()) as Agent['subscribeSink'],
+    table: { selectors: [], end: accept } as unknown as Agent['table'],
   };
   const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };
   const session = new ControlServer(peer).accept({ write: () => true, end: () => {} });

@@ -15,7 +15,8 @@ import type { Answers } from '../queries/answers.js';
 import type { SentListener } from '../streams/own-stream.js';
 import { bytesOf } from '../streams/retention.js';
 import type { Streams } from '../streams/streams.js';
-import { copyOf, type Delivery, messageOf } from '../topics/delivery.js';
+import type { Delivery } from '../topics/delivery.js';
+import { copyOf, messageOf } from '../topics/message-object.js';
 import type { NumberedLines } from '../topics/numbered-lines.js';
 import type { FallbackRoute } from '../topics/publisher.js';
 import type { Checked, Sent } from '../types.js';
@@ -144,8 +145,11 @@ export class Bridge implements FallbackRoute {
       const message = messageOf(envelope, topic, copyOf(content));
       validation.checkOnce(message, neighbor, (error) => {
         passOn(error === undefined);
-        if (isNumbered || !delivery.subscribes(topic, message.topic)) return;
-        if (error === undefined) delivery.emit(envelope, topic, copyOf(content));
+        if (isNumbered || !delivery.mayWant(topic, message.topic)) return;
+        if (error === undefined) {
+          delivery.record(message);
+          delivery.deliverUnordered(messageOf(envelope, topic, copyOf(content)));
+        }
         if (data !== undefined) answers.send(envelope, { text: '', ...(error && { error }) });
       });
     };
@@ -156,7 +160,7 @@ export class Bridge implements FallbackRoute {
     const place = lines.place(text, neighbor);
     const isWanted =
       place === 'unordered'
-        ? delivery.subscribes(topic)
+        ? delivery.mayWant(topic)
         : place === 'new' && !this.streams.senders.has(neighbor);
     const content = { id: messageIdOf(envelope.id), sha256: body.sha256, size: body.size, author };
     this.contents.add({ ...content, announcer: neighbor, onFetched: onContent }, isWanted);

@@ -12,6 +12,8 @@ import { isPattern } from '@hearsay/common/options/profile';
 import { type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
+import { type Subscription, sinkOfFollowers } from '../topics/sink.js';
+import type { AgentEvent } from '../types.js';
 import { handleMapRequest } from './map-requests.js';
 import {
   CONTROL_LIMITS,
@@ -71,7 +73,7 @@ export class ControlServer {
   /** @param reason is given if the client was disconnected at a limit. */
   remove(session: ControlSession, reason?: string): void {
     this.sessions.delete(session);
-    for (const pattern of session.patterns) this.peer.agent.topics.removeClient({ pattern });
+    for (const one of session.subscriptions) this.peer.agent.table.end(one);
     if (this.monitors.delete(session) && this.monitors.size === 0) this.stopListening?.();
     if (reason === undefined || !this.recordRate.take(this.peer.monotonicMs())) return;
     this.peer.record({ event: 'control-closed', reason });
@@ -115,13 +117,13 @@ export class ControlServer {
   }
 
   private monitor({ gaps, pattern }: Params<'monitor'>, session: ControlSession, done: Done): void {
-    const { topics } = this.peer.agent;
-    if (pattern !== undefined && !session.patterns.has(pattern)) {
-      const added = topics.addClient({ pattern });
+    const { agent } = this.peer;
+    if (pattern !== undefined) {
+      const added = agent.subscribeSink({ pattern }, session.sink, undefined);
       if (!added.ok) return done(added);
-      session.patterns.add(pattern);
+      session.subscriptions.add(added.value);
     }
-    const { selectors } = topics;
+    const { selectors } = agent.table;
     const patterns = selectors.filter(isPattern).map((one) => one.pattern);
     const names = selectors.filter((one) => !isPattern(one));
     done(success({ topics: names, ...(patterns.length > 0 && { patterns }) }));
@@ -133,13 +135,14 @@ export class ControlServer {
     if (!this.sessions.has(session) || this.monitors.has(session)) return;
     this.monitors.add(session);
     if (this.monitors.size > 1) return;
-    this.stopListening = this.peer.agent.listen((event) => {
+    const show = (event: AgentEvent) => {
       // All monitors share the bytes of a line.
       const line = encodeLine(eventToJson(event));
       for (const monitor of this.monitors) {
         if (event.event !== 'gap' || monitor.wantsGaps) monitor.send(line);
       }
-    });
+    };
+    this.stopListening = this.peer.agent.listen(show, { follows: 'all' });
     this.peer.agent.watchMembers();
   }
 }
@@ -147,8 +150,9 @@ export class ControlServer {
 /** Reads the requests of one client, and queues the lines that it has not read yet. */
 class ControlSession implements ControlListener {
   wantsGaps = false;
-  /** The peer subscribes to these until the client disconnects. */
-  readonly patterns = new Set<string>();
+  /** These last until the client disconnects. */
+  readonly subscriptions = new Set<Subscription>();
+  readonly sink = sinkOfFollowers();
   readonly mapWatches = new Map<string, () => void>();
   private readonly splitter = splitterOfSingleLines((line) => {
     if (!this.isClosed) this.readLine(line);

@@ -68,7 +68,7 @@ export class Handlers {
     const handlers = context.settings.on;
     this.self = agent.self;
     this.queues = handlers.map((handler) => ({ handler, jobs: [], bytes: 0, unlogged: 0 }));
-    agent.listen(agent.topics.forProgram((event) => this.handle(event)));
+    agent.listen((event) => this.handle(event));
     agent.respond((query, reply) => this.answer(query, reply));
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
       agent.watchMembers();

@@ -1,27 +1,17 @@
 /**
- * Which clients of this port subscribe to what. Each subscription also counts at the peer, which
- * then gets the messages. A channel is the topic of the same name. Redis keeps its shard channels
- * apart from the others, so their topics have a prefix.
+ * The subscriptions of one Redis client, which is a sink of the peer's `SubscriptionTable`. A
+ * channel is the topic of the same name. Redis keeps its shard channels apart from the others, so
+ * their topics have a prefix.
  */
 
-import type { Gap, Message, TopicSelector } from '@hearsay/common/api';
+import type { Gap, Message } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
-import type { TopicCalls } from '../topic-calls.js';
-import { PatternMap } from '../topics/patterns.js';
-import type { Client } from './client.js';
-import { bulk, pushMark, utf8Of } from './replies.js';
+import type { Agent } from '../agent.js';
+import type { Run, Sink, Subscription } from '../topics/sink.js';
+import { bulk, utf8Of } from './replies.js';
 
-export type Kind = keyof Client['subscribed'];
-
-/** The clients with the same subscription. */
-interface Audience {
-  readonly kind: Kind;
-  /** A client that is leaving gets only what other members may have published before. */
-  readonly clients: Map<Client, 'staying' | 'leaving'>;
-  /** What each of its messages begins with, after the mark of the client's protocol. */
-  readonly head: ByteString;
-}
+export type Kind = keyof typeof heads;
 
 const shardPrefix = '__shard__:';
 const heads = {
@@ -48,81 +38,70 @@ export function channelOf(kind: Kind, name: string): ByteString {
   return bytesOfName(name).slice(kind === 'shard' ? shardPrefix.length : 0);
 }
 
-const selectorOf = (kind: Kind, name: string): TopicSelector =>
-  kind === 'pattern' ? { pattern: name } : name;
+/** The clients that get the same run share its encoded messages. */
+const sharedContents = new WeakMap<Run, ReturnType<typeof contentOf>[]>();
 
-export class Channels {
-  private readonly audiences = {
-    channel: new Map<string, Audience>(),
-    pattern: new PatternMap<Audience>(),
-    shard: new Map<string, Audience>(),
-  };
+export class Channels implements Sink<Kind> {
+  readonly id = Symbol();
+  /** The subscriptions of each kind, by their topics or patterns. */
+  readonly channel = new Map<string, Subscription<Kind>>();
+  readonly pattern = new Map<string, Subscription<Kind>>();
+  readonly shard = new Map<string, Subscription<Kind>>();
 
-  constructor(private readonly topics: TopicCalls) {}
+  constructor(
+    private readonly agent: Agent,
+    private readonly client: {
+      deliver(text: ByteString, rest: Uint8Array | undefined): void;
+      lost(gap: Gap): void;
+    },
+  ) {}
 
   /** @returns the problem if the peer refuses the subscription. */
-  add(client: Client, kind: Kind, name: string): string | undefined {
-    if (client.subscribed[kind].has(name)) return undefined;
-    const added = this.topics.addClient(selectorOf(kind, name));
-    if (!added.ok) return added.error.message;
-    client.subscribed[kind].add(name);
-    const table = this.audiences[kind];
-    let audience = table.get(name);
-    if (audience === undefined) {
-      audience = { kind, head: heads[kind] + bulk(channelOf(kind, name)), clients: new Map() };
-      table.set(name, audience);
-    }
-    audience.clients.set(client, 'staying');
-    return undefined;
+  add(kind: Kind, name: string): string | undefined {
+    const added = this.agent.subscribeSink(
+      kind === 'pattern' ? { pattern: name } : name,
+      this,
+      kind,
+    );
+    return added.ok ? void this[kind].set(name, added.value) : added.error.message;
   }
 
-  markLeaving(client: Client, kind: Kind, name: string): void {
-    const { clients } = this.audiences[kind].get(name) ?? {};
-    if (clients?.get(client) !== 'staying') return;
-    clients.set(client, 'leaving');
-    this.topics.markLeaving(selectorOf(kind, name));
+  markLeaving(kind: Kind, name: string): void {
+    const subscription = this[kind].get(name);
+    if (subscription !== undefined) this.agent.table.markLeaving(subscription);
   }
 
-  remove(client: Client, kind: Kind, name: string): void {
-    if (!client.subscribed[kind].delete(name)) return;
-    const { clients } = this.audiences[kind].get(name) as Audience;
-    this.topics.removeClient(selectorOf(kind, name), clients.get(client) === 'leaving');
-    clients.delete(client);
-    if (clients.size === 0) this.audiences[kind].delete(name);
+  remove(kind: Kind, name: string): void {
+    const subscription = this[kind].get(name);
+    if (subscription !== undefined) this.agent.table.end(subscription);
+    this[kind].delete(name);
   }
 
-  removeAll(client: Client): void {
+  removeAll(): void {
     for (const kind of ['channel', 'pattern', 'shard'] as const)
-      for (const name of client.subscribed[kind]) this.remove(client, kind, name);
+      for (const name of this[kind].keys()) this.remove(kind, name);
   }
 
-  deliver(message: Message, isOwn: boolean): void {
-    const { topic } = message;
-    const audiences = topic === undefined ? [] : this.audiencesOf(topic);
-    if (topic === undefined || audiences.length === 0) return;
-    const { content, rest } = contentOf(message);
-    for (const { kind, head, clients } of audiences) {
-      const text = head + (kind === 'pattern' ? bulk(bytesOfName(topic)) : '') + content;
-      for (const client of clients.keys()) {
-        if (isOwn && clients.get(client) === 'leaving') continue;
-        client.deliver(pushMark(client.protocol) + text, rest);
-      }
+  receive(run: Run, subscriptions: readonly Subscription<Kind>[]): void {
+    const { topic = '', messages, origin, owed } = run;
+    const starts: ByteString[] = [];
+    for (const { selector, detail: kind, isLeaving } of subscriptions) {
+      // A client that is leaving gets only what other members may have published before.
+      if ((isLeaving && origin !== 'member') || (kind === 'pattern' && isShardTopic(topic)))
+        continue;
+      const pattern = typeof selector === 'string' ? '' : bulk(bytesOfName(selector.pattern));
+      starts.push(heads[kind] + pattern + bulk(channelOf(kind, topic)));
     }
+    const contents = sharedContents.get(run) ?? messages.map(contentOf);
+    if (owed.length > subscriptions.length) sharedContents.set(run, contents);
+    for (const { content, rest } of contents)
+      for (const start of starts) this.client.deliver(start + content, rest);
   }
 
-  /** Whether a client has lost messages, or may have. */
-  concerns(gap: Gap): (client: Client) => boolean {
-    if (!gap.exact) return (client) => client.isSubscriber;
-    const audiences = Object.keys(gap.topics).flatMap((one) => (one ? this.audiencesOf(one) : []));
-    const concerned = new Set(audiences.flatMap(({ clients }) => [...clients.keys()]));
-    return (client) => concerned.has(client);
-  }
-
-  private audiencesOf(topic: string): readonly Audience[] {
-    const { channel, pattern, shard } = this.audiences;
-    const named = channel.get(topic);
-    const others = isShardTopic(topic) ? [shard.get(topic) ?? []].flat() : pattern.matching(topic);
-    return named === undefined ? others : [named, ...others];
+  gap(gap: Gap): void {
+    const isMissed = (topic: string) =>
+      !isShardTopic(topic) || this.shard.has(topic) || this.channel.has(topic);
+    if (!gap.exact || Object.keys(gap.topics).some(isMissed)) this.client.lost(gap);
   }
 }
 

@@ -4,11 +4,15 @@
  */
 
 import type { Address } from '@hearsay/common/address';
+import type { Gap } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
+import type { Agent } from '../agent.js';
+import { gapText } from '../control/protocol.js';
+import { Channels } from './channels.js';
 import type { RedisLimits } from './limits.js';
 import { type ClientMemory, Outbox, type Part, type Slot } from './outbox.js';
-import { error, type Protocol } from './replies.js';
+import { error, type Protocol, pushMark } from './replies.js';
 import { type Malformed, RequestParser, type Words } from './request-parser.js';
 
 export interface ClientSocket {
@@ -29,6 +33,7 @@ export interface Cause {
 }
 
 export interface ClientHost {
+  readonly agent: Agent;
   readonly limits: RedisLimits;
   readonly memory: ClientMemory;
   execute(client: Client, words: Words): void;
@@ -57,12 +62,7 @@ export class Client {
   transaction: Transaction | undefined;
   /** Whether the present request belongs to a transaction that is being executed. */
   isCommitting = false;
-  /** The topics and patterns of its subscriptions. */
-  readonly subscribed = {
-    channel: new Set<string>(),
-    pattern: new Set<string>(),
-    shard: new Set<string>(),
-  };
+  readonly subscribed: Channels;
   readonly outbox: Outbox;
   /** The number of times that the socket has taken all that was written. */
   drainCount = 0;
@@ -89,6 +89,7 @@ export class Client {
     readonly socket: ClientSocket,
     private readonly host: ClientHost,
   ) {
+    this.subscribed = new Channels(host.agent, this);
     this.parser = new RequestParser(host.limits);
     this.outbox = new Outbox((parts) => socket.write(parts), host.memory);
   }
@@ -225,13 +226,19 @@ export class Client {
   /** @param rest the long content of the message, which other clients may share. */
   deliver(text: ByteString, rest: Uint8Array | undefined): void {
     if (this.isClosed || this.input === 'quit') return;
-    this.outbox.add(text);
+    this.outbox.add(pushMark(this.protocol) + text);
     if (rest !== undefined) this.outbox.addShared(rest);
     this.host.schedule(this);
     this.host.checkBuffers(this);
   }
 
   // The end
+
+  /** RESP cannot tell of lost messages, so the client is disconnected. */
+  lost(gap: Gap): void {
+    const remedy = 'let it subscribe again, and refresh what it has derived from messages';
+    this.close({ reason: `it has missed ${gapText(gap)}`, remedy });
+  }
 
   /** Closes the connection when the client has read all so far, for which it has the usual time. */
   quit(): void {

@@ -2,13 +2,11 @@
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Agent } from '../agent.js';
-import type { Channels } from './channels.js';
 import type { Client } from './client.js';
 import type { Words } from './request-parser.js';
 
 export interface Port {
   readonly agent: Agent;
-  readonly channels: Channels;
   readonly clients: ReadonlySet<Client>;
   /** The version of Hearsay. */
   readonly version: string;
@@ -26,7 +24,7 @@ export interface Command {
   /** A subscriber first gets the messages that other members had accepted when it sent this. */
   readonly followsMessages?: true;
   /** This runs before that wait, if there is one. */
-  prepare?(client: Client, words: Words, port: Port): void;
+  prepare?(client: Client, words: Words): void;
   /** A transaction does not hold it back. */
   readonly isImmediate?: true;
   /** @returns the reply, unless the command sends it itself. */

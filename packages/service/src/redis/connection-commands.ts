@@ -98,15 +98,15 @@ function select(client: Client, [, text = '']: Words): ByteString {
 
 function reset(client: Client, _: Words, port: Port): ByteString {
   const wasSubscriber = client.isSubscriber;
-  port.channels.removeAll(client);
+  client.subscribed.removeAll();
   if (wasSubscriber) replyWhenKnown(client, port);
   [client.protocol, client.name, client.database, client.unansweredCount] = [2, '', 0, 0];
   [client.transaction, client.isStranger] = [undefined, port.isPassword !== undefined];
   return '+RESET\r\n';
 }
 
-function quit(client: Client, _: Words, { channels }: Port): ByteString {
-  channels.removeAll(client);
+function quit(client: Client): ByteString {
+  client.subscribed.removeAll();
   client.quit();
   return ok;
 }

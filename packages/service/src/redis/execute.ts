@@ -87,8 +87,8 @@ export function execute(client: Client, words: Words, port: Port): void {
     return client.reply('+QUEUED\r\n');
   }
   if (command.followsMessages && client.mayLackMessages) {
-    command.prepare?.(client, words, port);
-    return port.agent.topics.afterRoundTrip(client.postpone(words));
+    command.prepare?.(client, words);
+    return port.agent.afterRoundTrip(client.postpone(words));
   }
   const reply = command.run(client, words, port);
   if (reply !== undefined) client.reply(reply);

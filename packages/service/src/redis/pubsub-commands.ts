@@ -14,7 +14,7 @@ const prefixes = { channel: '', pattern: 'p', shard: 's' };
 
 /** The reply waits until the other members count the change, as a later `PUBLISH` there expects. */
 export function replyWhenKnown(client: Client, { agent }: Port): void {
-  agent.topics.afterRoundTrip(client.holdReply());
+  agent.afterRoundTrip(client.holdReply());
 }
 
 function confirmation(client: Client, kind: Kind, verb: string, name: string | undefined) {
@@ -34,9 +34,9 @@ const subscribe = (kind: Kind): Command => ({
     const added = names.filter((name) => !client.subscribed[kind].has(name));
     let confirmations = '';
     for (const name of names) {
-      const problem = port.channels.add(client, kind, name);
+      const problem = client.subscribed.add(kind, name);
       if (problem !== undefined) {
-        for (const one of added) port.channels.remove(client, kind, one);
+        for (const one of added) client.subscribed.remove(kind, one);
         return error(utf8Of(problem));
       }
       confirmations += confirmation(client, kind, 'subscribe', name);
@@ -47,15 +47,17 @@ const subscribe = (kind: Kind): Command => ({
 });
 
 function namesToLeave(client: Client, kind: Kind, [, ...given]: Words): string[] {
-  return given.length > 0 ? given.map((one) => nameFor(kind, one)) : [...client.subscribed[kind]];
+  return given.length > 0
+    ? given.map((one) => nameFor(kind, one))
+    : [...client.subscribed[kind].keys()];
 }
 
 const unsubscribe = (kind: Kind): Command => ({
   words: [1],
   isForSubscribers: true,
   followsMessages: true,
-  prepare: (client, words, { channels }) => {
-    for (const name of namesToLeave(client, kind, words)) channels.markLeaving(client, kind, name);
+  prepare: (client, words) => {
+    for (const name of namesToLeave(client, kind, words)) client.subscribed.markLeaving(kind, name);
   },
   run: (client, words, port) => {
     const [own, names] = [client.subscribed[kind], namesToLeave(client, kind, words)];
@@ -63,7 +65,7 @@ const unsubscribe = (kind: Kind): Command => ({
     let confirmations =
       names.length > 0 ? '' : confirmation(client, kind, 'unsubscribe', undefined);
     for (const name of names) {
-      port.channels.remove(client, kind, name);
+      client.subscribed.remove(kind, name);
       confirmations += confirmation(client, kind, 'unsubscribe', name);
     }
     if (own.size < sizeBefore) replyWhenKnown(client, port);
@@ -82,7 +84,7 @@ const publish = (kind: Kind): Command => ({
   words: [3, 3],
   run: (client, words, { agent }) => {
     const topic = nameFor(kind, words[1] as ByteString);
-    const { counts } = agent.topics;
+    const counts = agent.subscribers;
     if (client.isSubscriber) client.keepPlace();
     client.wait();
     const options = { topic, receipts: false, waitsForTurn: true, isOfClient: true };
@@ -93,7 +95,7 @@ const publish = (kind: Kind): Command => ({
       } else if (result.error.code !== 'CLOSED') client.reply(error(utf8Of(result.error.message)));
       // Clients send a request again after a reconnect, but not after an error.
       else client.close();
-      agent.topics.whenProgramHasRoom(topic, () => client.resume());
+      agent.whenProgramHasRoom(topic, () => client.resume());
     });
     return undefined;
   },
@@ -115,7 +117,7 @@ const listChannels = (kind: Kind): Command => ({
     }
     const isMatch = (channel: ByteString) =>
       pattern === undefined || matchesBytes(pattern, channel);
-    const all = agent.topics.counts.topics();
+    const all = agent.subscribers.topics();
     const ofKind = all.filter((topic) => isShardTopic(topic) === (kind === 'shard'));
     const channels = ofKind.map((topic) => channelOf(kind, topic));
     if (pattern !== undefined && isTooSlow(pattern, channels))
@@ -127,7 +129,7 @@ const listChannels = (kind: Kind): Command => ({
 const countSubscribers = (kind: Kind): Command => ({
   words: [2],
   run: (_, [, , ...channels], { agent }) => {
-    const countOf = (channel: ByteString) => agent.topics.counts.byName(nameFor(kind, channel));
+    const countOf = (channel: ByteString) => agent.subscribers.byName(nameFor(kind, channel));
     return array(channels.flatMap((channel) => [bulk(channel), integer(countOf(channel))]));
   },
 });
@@ -136,7 +138,7 @@ const countSubscribers = (kind: Kind): Command => ({
 const ifComplete = ({ words, run }: Command): Command => ({
   words,
   run: (client, request, port) => {
-    const { uncounted } = port.agent.topics.counts;
+    const { uncounted } = port.agent.subscribers;
     if (uncounted === undefined) return run(client, request, port);
     const cause = `the subscriptions of ${uncounted} exceed the memory of this peer`;
     return error(`${cause}, so it cannot count them: use fewer channels and patterns`);
@@ -158,6 +160,6 @@ export const pubsubCommands: Commands = {
   'pubsub|shardnumsub': ifComplete(countSubscribers('shard')),
   'pubsub|numpat': ifComplete({
     words: [2, 2],
-    run: (_client, _words, { agent }) => integer(agent.topics.counts.patterns().length),
+    run: (_client, _words, { agent }) => integer(agent.subscribers.patterns().length),
   }),
 };

@@ -8,13 +8,10 @@
 
 import { hash } from 'node:crypto';
 import { formatAddress } from '@hearsay/common/address';
-import type { Gap } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { bytesText } from '@hearsay/common/sizes';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
-import { gapText } from '../control/protocol.js';
-import { Channels } from './channels.js';
 import { type Cause, Client, type ClientHost, type ClientSocket } from './client.js';
 import type { Port } from './command.js';
 import { execute } from './execute.js';
@@ -46,7 +43,6 @@ const readFaster = 'let it read faster, or give its work to more subscribers';
 export class RedisServer implements Port, ClientHost {
   readonly agent: Agent;
   readonly version: string;
-  readonly channels: Channels;
   readonly clients = new Set<Client>();
   readonly memory = new ClientMemory();
   readonly isPassword: Port['isPassword'];
@@ -65,7 +61,6 @@ export class RedisServer implements Port, ClientHost {
   ) {
     const { agent, password } = host;
     [this.agent, this.version] = [agent, host.version];
-    this.channels = new Channels(agent.topics);
     // The time of a comparison of hashes says nothing about the password.
     const expected = password === undefined ? undefined : hash('sha256', password);
     if (expected !== undefined)
@@ -74,13 +69,7 @@ export class RedisServer implements Port, ClientHost {
 
   /** Call this when the peer has started. Clients wait until it knows the other subscribers. */
   start(): void {
-    const { agent, channels } = this;
-    agent.listenToOwn((message) => channels.deliver(message, true));
-    agent.listen((event) => {
-      if (event.event === 'message') channels.deliver(event.message, false);
-      else if (event.event === 'gap') this.lost(event.gap);
-    }, true);
-    agent.topics.whenSettled(() => {
+    this.agent.whenSettled(() => {
       this.isSettled = true;
       for (const client of this.clients) client.resume();
     });
@@ -112,13 +101,6 @@ export class RedisServer implements Port, ClientHost {
     for (const client of this.clients) client.close();
   }
 
-  private lost(gap: Gap): void {
-    const reason = `it has missed ${gapText(gap)}`;
-    const remedy = 'let it subscribe again, and refresh what it has derived from messages';
-    for (const client of [...this.clients].filter(this.channels.concerns(gap)))
-      client.close({ reason, remedy });
-  }
-
   // The calls of the clients
 
   execute(client: Client, words: Words): void {
@@ -144,7 +126,7 @@ export class RedisServer implements Port, ClientHost {
     this.clients.delete(client);
     this.lags.delete(client);
     // This may run inside the peer, while that delivers a message.
-    this.host.after(0, () => this.channels.removeAll(client));
+    this.host.after(0, () => client.subscribed.removeAll());
     if (cause === undefined) return;
     this.disconnectCount += 1;
     if (!this.recordRate.take(this.host.monotonicMs())) return;

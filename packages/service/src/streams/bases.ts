@@ -4,6 +4,7 @@ import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Base } from '../wire/stream-message.js';
 import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
 import type { Stream } from './stream.js';
+import { outlineOf, recentTopicsMax, roomIn } from './topic-outline.js';
 
 /** If messages for the neighbor were evicted, it begins before them, and a gap follows. */
 export function firstBase(
@@ -23,15 +24,27 @@ export function firstBase(
 
 export function baseAt(runtime: Runtime, stream: Stream, next: number): Base {
   const { log, key, beganMs = -Infinity } = stream;
-  const ageOf = (atMs: number) => {
-    const ageMs = Math.floor(runtime.monotonicMs() - atMs);
-    return Number.isFinite(ageMs) ? ageMs : undefined;
-  };
   const { totals, lastMs, proof } = log.pastOf(next);
-  const ages = { ageMs: ageOf(lastMs), streamAgeMs: ageOf(beganMs) };
+  const ages = { ageMs: ageOf(runtime, lastMs), streamAgeMs: ageOf(runtime, beganMs) };
   const marks = log.marks.map(
-    (one) => [one.next, ageOf(one.lastMs) ?? 0, ageOf(one.nextMs) ?? 0, [...one.totals]] as const,
+    (one) =>
+      [
+        one.next,
+        ageOf(runtime, one.lastMs) ?? 0,
+        ageOf(runtime, one.nextMs) ?? 0,
+        [...one.totals],
+      ] as const,
   );
   const past = { totals: totals && [...totals], proof, ...(marks.length > 0 && { marks }) };
   return { type: 'base', stream: key, next, ...ages, ...past };
+}
+
+/** Tells a neighbor what it loses from this message on, in as much detail as the frame can hold. */
+export function skippedBefore(runtime: Runtime, { log }: Stream, base: Base, from: number) {
+  const topics = outlineOf(log.topicsIn(from, base.next), recentTopicsMax, roomIn(base));
+  return { from, topics, ageMs: ageOf(runtime, log.earliestMsOf(from)) };
+}
+
+function ageOf(runtime: Runtime, atMs: number): number | undefined {
+  return Number.isFinite(atMs) ? Math.floor(runtime.monotonicMs() - atMs) : undefined;
 }

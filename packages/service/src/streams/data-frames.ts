@@ -4,13 +4,15 @@ import type { HostContext } from '@hearsay/common/node/service';
 import { Excerpts } from '../wire/batch.js';
 import { type Frame, frameOfParts } from '../wire/stream-message.js';
 import { bytesOf, viewsOf } from './retention.js';
-import type { Stored } from './stream-log.js';
+import type { Stored, StreamLog } from './stream-log.js';
+import { type Outline, outlineOf } from './topic-outline.js';
 
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;
 
 export class DataFrames {
   private frames: { stored: Stored; offset: number; end: number; frame: Frame }[] = [];
+  private outlined = { from: 0, next: 0, outline: [] as Outline };
   private readonly excerpts = new Map<Stored, Excerpts>();
 
   constructor(private readonly context: HostContext) {}
@@ -33,6 +35,15 @@ export class DataFrames {
     const frame = frameOfParts(data, viewsOf(stored, offset, end), end - offset);
     if (this.frames.length < sharedFramesMax) this.frames.push({ stored, offset, end, frame });
     return frame;
+  }
+
+  /** A short outline of some messages of this peer. */
+  outlineOf(own: StreamLog, from: number, next: number): Outline {
+    if (this.outlined.from !== from || this.outlined.next !== next) {
+      const outline = outlineOf(own.topicsIn(from, next), this.context.limits.passedTopicsMax);
+      this.outlined = { from, next, outline };
+    }
+    return this.outlined.outline;
   }
 
   excerptOf(stored: Stored, isWanted: (topic: string) => boolean): Buffer {

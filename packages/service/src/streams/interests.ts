@@ -2,10 +2,16 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import type { Channel } from '../link/channel.js';
+import type { Outline } from './topic-outline.js';
 
 export interface Interests {
   /** The version of this peer's topics at which it has last added one. */
   readonly own: { readonly addedVersion: number };
+  /** This peer's subscriptions. `SubscriptionTable` explains both members. */
+  readonly table: {
+    readonly serial: number;
+    within(outline: Outline, afterVersion: number): readonly unknown[];
+  };
   /** The version of a neighbor's topics, unless they are unknown. */
   versionOf(channel: Channel): number | undefined;
   hasTopics(member: NodeId): boolean;

@@ -3,6 +3,7 @@
  * that it can still tell where a stream stood when a neighbor started.
  */
 
+import type { Outline } from './topic-outline.js';
 import { add, type Totals } from './totals.js';
 
 /** What is known about the messages before a position. */
@@ -14,6 +15,8 @@ export interface Past {
   /** The author has left them out for a neighbor, and may still have them. */
   readonly isPassed?: boolean;
   readonly marks?: readonly Mark[] | undefined;
+  /** The topics of the messages from `from` on, none of which was published before `firstMs`. */
+  readonly skipped?: { from: number; topics: Outline; firstMs: number } | undefined;
 }
 
 /** The border between two spans of a neighbor, and when the messages around it were published. */

@@ -16,10 +16,12 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
+import type { Past } from './past.js';
 import type { Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
 import { type Arrived, refusedOnTheWay, type Stream } from './stream.js';
 import type { Streams } from './streams.js';
+import { anyTopic, countedTopicsOf, type Outline } from './topic-outline.js';
 import type { Transfer } from './transfers.js';
 
 type Claim = Pick<Base, 'next' | 'proof'>;
@@ -114,7 +116,9 @@ export class Receiver {
       neighbor,
       refusals,
       isCopy,
+      channel,
       isJudged: false,
+      serial: 0,
     });
   }
 
@@ -140,12 +144,13 @@ export class Receiver {
     if (from < next && !this.isOwnWord(stream, { next, proof }, neighbor))
       return 'position without proof';
     source.brings(channel, next - 1);
-    if (from < next && !this.mayPass(stream, source.current, pass)) return undefined;
+    const topics = pass.topics ?? countedTopicsOf(pass) ?? anyTopic;
+    if (from < next && !this.mayPass(stream, source.current, pass, topics)) return undefined;
     source.brought(channel, bytes.length);
     const nowMs = this.context.runtime.monotonicMs();
     const { totals, counts, since } = pass;
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
-    const passed = { next, totals, counts, since, proof, firstMs, lastMs };
+    const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics };
     stream.authorRun ??= this.streams.members.runAt(stream.author);
     if (batch === undefined || next === stream.position.next) stream.pass(passed);
     else this.add(channel, ageMs, { stream, batch, bytes, refusals: new Map(), passed });
@@ -161,15 +166,16 @@ export class Receiver {
   }
 
   /** Asks for the messages again if this peer may need some that the author has left out. */
-  private mayPass(stream: Stream, author: Supplier, { next, version }: Pass): boolean {
+  private mayPass(stream: Stream, author: Supplier, { next, version }: Pass, topics: Outline) {
     const { subscriptions } = this.streams;
-    const { addedVersion } = subscriptions.own;
-    const { cleared } = stream;
-    const isCurrent = version >= (next - 1 <= cleared.last ? cleared.version : addedVersion);
+    const { own, table } = subscriptions;
+    const { askedAgain } = stream;
+    const needed = next - 1 <= askedAgain.last ? askedAgain.version : own.addedVersion;
+    const isComplete = version >= needed || table.within(topics, version).length === 0;
     const whole = this.streams.needsWhole(stream) || undefined;
-    if (isCurrent && !whole) return true;
+    if (isComplete && !whole) return true;
     // Later subscriptions do not concern these messages, so the next attempt always gets further.
-    stream.cleared = { last: author.last, version: addedVersion };
+    stream.askedAgain = { last: author.last, version: own.addedVersion, serial: table.serial };
     subscriptions.flush();
     author.channel.send({ type: 'retell', stream: stream.key, from: stream.position.next, whole });
     return false;
@@ -209,8 +215,16 @@ export class Receiver {
       totals: new Map(totals),
     }));
     stream.authorRun ??= this.streams.members.runAt(stream.author);
+    const skipped = skippedIn(base, nowMs);
     const totals = base.totals && new Map(base.totals);
-    const past = { totals, lastMs: nowMs - ageMs, proof, marks, isPassed: base.passed === true };
+    const past = {
+      totals,
+      lastMs: nowMs - ageMs,
+      proof,
+      marks,
+      skipped,
+      isPassed: base.passed === true,
+    };
     if (isDoubtful) stream.markGapInexact();
     if (isFirst && !isDoubtful) stream.begin(next, past, base.vague !== true);
     else stream.skipTo(next, past);
@@ -227,7 +241,12 @@ export class Receiver {
     const lastMs = this.context.runtime.monotonicMs();
     // The author may still send the rest, for as long as its channel is open.
     source?.brings(channel, next - 1);
-    const past = { totals: totals && new Map(totals), lastMs, proof };
+    const past = {
+      totals: totals && new Map(totals),
+      lastMs,
+      proof,
+      skipped: skippedIn(end, lastMs),
+    };
     source?.endsAt(next, () => stream.skipTo(next, past));
   }
 
@@ -247,4 +266,8 @@ export class Receiver {
     const startedAt = runtime.wallMs() - (runtime.monotonicMs() - this.streams.startMs);
     return !this.isClosed && sentAt > startedAt + clockToleranceMs;
   }
+}
+
+function skippedIn({ skipped }: Base | End, nowMs: number): Past['skipped'] {
+  return skipped && { ...skipped, firstMs: nowMs - (skipped.ageMs ?? Infinity) };
 }

@@ -21,6 +21,7 @@ export class Schedule {
   /** The streams that have changed since the last tick, and since their authors were told. */
   private readonly grown = new Set<Stream>();
   private readonly unacknowledged = new Set<Stream>();
+  private toldNext = 1;
   private readonly tickTimer: Timer;
   private readonly authorsTimer: Timer;
 
@@ -72,6 +73,20 @@ export class Schedule {
       sender.flush(isTick);
       if (!sender.isBlocked) this.due.delete(sender);
       if (sender.hasWorkForTick) this.tickSoon();
+    }
+  }
+
+  /**
+   * One neighbor hears of this position in the peer's own stream without the keys of all topics
+   * before it. If this peer crashed, that neighbor could not tell the others what they lack. So all
+   * that have topics hear of the position too.
+   */
+  tellPosition(own: Stream, next: number, first: Sender): void {
+    if (next <= this.toldNext) return;
+    this.toldNext = next;
+    for (const sender of this.senders.values()) {
+      const isBehind = sender !== first && (sender.positionIn(own) ?? next) < next;
+      if (isBehind && sender.selection?.interest !== 'none') sender.hurry(own);
     }
   }
 

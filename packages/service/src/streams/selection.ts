@@ -4,7 +4,8 @@
  * waits for the next wanted message or the next tick, so a message costs only its subscribers.
  *
  * The neighbor may have subscribed since this peer has last heard of it. So each frame names the
- * version of the topics by which it was chosen, and the neighbor can ask for it again.
+ * version of the topics by which it was chosen, and outlines the topics of its messages. The
+ * neighbor asks for them again only if a newer subscription may match.
  */
 
 import type { HostContext } from '@hearsay/common/node/service';
@@ -13,6 +14,14 @@ import { frameOf, type Pass } from '../wire/stream-message.js';
 import { type Interests, wants } from './interests.js';
 import type { Stream } from './stream.js';
 import { countsOf, type Stored } from './stream-log.js';
+import {
+  countedTopicsOf,
+  isPrefix,
+  type Outline,
+  outlineOf,
+  recentTopicsMax,
+  roomIn,
+} from './topic-outline.js';
 import { add, type Totals } from './totals.js';
 
 /** The messages that were left out since the last frame. */
@@ -22,12 +31,18 @@ interface Untold {
   readonly firstMs: number;
   readonly offset: number;
   last: Stored;
+  /** How often a batch had a topic that the stream's totals do not count. */
+  uncountedTopics: number;
 }
+
+/** A neighbor that has asked for messages again gets long outlines for this time. */
+const detailMs = 10_000;
 
 export class Selection {
   /** The neighbor gets whole batches while it is a keeper, and until a time if it has asked. */
   isKeeper = false;
   wholeUntilMs = Number.NEGATIVE_INFINITY;
+  private detailedUntilMs = Number.NEGATIVE_INFINITY;
   private hasWantedAny = false;
   private untold: Untold | undefined;
   /** The messages that the neighbor has yet to count. Without these it needs the totals. */
@@ -42,6 +57,7 @@ export class Selection {
     private readonly subscriptions: Interests,
     private readonly channel: Channel,
     readonly stream: Stream,
+    private readonly shortOutlineOf: (from: number, next: number) => Outline,
   ) {}
 
   /** The first message of which the neighbor has heard nothing, if some were left out. */
@@ -58,6 +74,11 @@ export class Selection {
   forgetTotals(): void {
     this.counts = undefined;
     this.hasTotals = false;
+  }
+
+  /** A short outline may have seemed to match a new subscription. */
+  askedAgain(): void {
+    this.detailedUntilMs = this.nowMs + detailMs;
   }
 
   /** The next frame does not wait for the tick. */
@@ -96,7 +117,14 @@ export class Selection {
 
   leaveOut(stored: Stored): void {
     const { first: from, publishedMs: firstMs, offset } = stored;
-    this.untold ??= { from, version: this.version as number, firstMs, offset, last: stored };
+    this.untold ??= {
+      from,
+      version: this.version as number,
+      firstMs,
+      offset,
+      last: stored,
+      uncountedTopics: 0,
+    };
     this.untold.last = stored;
     this.count(stored);
   }
@@ -110,7 +138,9 @@ export class Selection {
     const { untold } = this;
     if (untold === undefined) return isTick && this.isOpen;
     const isLong = untold.last.offset - untold.offset > this.context.settings.retentionBytes / 16;
-    return isTick || this.isUrgent || isLong;
+    // After a crash of this peer, the others must still know the topics that the neighbor lacks.
+    const isVaried = untold.uncountedTopics > recentTopicsMax / 2 && this.interest !== 'none';
+    return isTick || this.isUrgent || isLong || isVaried;
   }
 
   /**
@@ -122,7 +152,7 @@ export class Selection {
     const { key, log } = this.stream;
     const topicCount = (hasTotals ? counts?.topics.size : log.totals?.size) ?? 0;
     const isCounted = isTick || topicCount <= this.context.limits.passedTopicsMax;
-    const pass: Pass = {
+    const pass: { -readonly [Name in keyof Pass]: Pass[Name] } = {
       type: 'pass',
       stream: key,
       from: untold?.from ?? next,
@@ -134,6 +164,7 @@ export class Selection {
       ...(isCounted && !hasTotals && { totals: [...(log.pastOf(next).totals ?? [])] }),
       ...(isCounted && hasTotals && { since: counts?.since, counts: [...(counts?.topics ?? [])] }),
     };
+    if (countedTopicsOf(pass) === undefined) pass.topics = this.outlineFor(pass, excerpt?.length);
     if (!this.channel.sendCounted(frameOf(pass, excerpt))) return false;
     this.untold = undefined;
     this.isUrgent = false;
@@ -143,12 +174,23 @@ export class Selection {
     return true;
   }
 
+  private outlineFor(pass: Pass, excerptBytes = 0): Outline {
+    const { from, next } = pass;
+    const short = this.shortOutlineOf(from, next);
+    if (this.nowMs >= this.detailedUntilMs || !short.some(isPrefix)) return short;
+    const topics = this.stream.log.topicsIn(from, next);
+    return outlineOf(topics, recentTopicsMax, roomIn(pass) - excerptBytes);
+  }
+
   private count(stored: Stored): void {
-    if (!this.hasTotals) return;
     const counted = this.stream.log.totals;
-    this.counts ??= { since: stored.first, topics: new Map() };
-    for (const [topic, number] of countsOf(stored))
-      if (counted?.has(topic)) add(this.counts.topics, topic, number);
+    if (this.hasTotals) this.counts ??= { since: stored.first, topics: new Map() };
+    const { counts, untold } = this;
+    for (const [topic, number] of countsOf(stored)) {
+      if (counted?.has(topic)) {
+        if (counts !== undefined) add(counts.topics, topic, number);
+      } else if (untold !== undefined) untold.uncountedTopics += 1;
+    }
   }
 
   private get version(): number | undefined {

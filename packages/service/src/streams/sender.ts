@@ -7,13 +7,14 @@
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Channel } from '../link/channel.js';
 import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
-import { baseAt, firstBase } from './bases.js';
+import { baseAt, firstBase, skippedBefore } from './bases.js';
 import type { DataFrames } from './data-frames.js';
 import { type Interests, wants } from './interests.js';
 import { Selection } from './selection.js';
 import type { Start } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
+import { isPrefix, type Outline } from './topic-outline.js';
 
 /** A neighbor's request for a stream. */
 interface Cursor {
@@ -37,7 +38,11 @@ export interface SenderHost {
   readonly context: HostContext;
   readonly subscriptions: Interests;
   readonly frames: DataFrames;
-  readonly schedule: { readonly due: Set<Sender>; forgetEager(): void };
+  readonly schedule: {
+    readonly due: Set<Sender>;
+    forgetEager(): void;
+    tellPosition(own: Stream, next: number, first: Sender): void;
+  };
   noteOf(stream: Stream, channel: Channel): Note;
   /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
   backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean;
@@ -85,7 +90,13 @@ export class Sender {
   }
 
   select(own: Stream): void {
-    this.selection = new Selection(this.host.context, this.host.subscriptions, this.channel, own);
+    const { host, channel } = this;
+    const outlineOf = (from: number, next: number) => {
+      const outline = host.frames.outlineOf(own.log, from, next);
+      if (outline.some(isPrefix)) host.schedule.tellPosition(own, next, this);
+      return outline;
+    };
+    this.selection = new Selection(host.context, host.subscriptions, channel, own, outlineOf);
   }
 
   /** A repeated request never moves back, since the batches in between are on their way. */
@@ -116,13 +127,15 @@ export class Sender {
     this.hurry(selection.stream);
   }
 
-  retell(stream: Stream, { from, whole }: Retell): void {
+  /** Answers the frame `retell`. */
+  sendAgain(stream: Stream, { from, whole }: Retell): void {
     const { runtime, limits } = this.host.context;
     const [selection, cursor] = [this.selectionOf(stream), this.cursors.get(stream)];
     if (selection === undefined || cursor === undefined) return;
     if (whole) this.sendWhole(runtime.monotonicMs() + limits.wholeBatchesMs);
     selection.forgetTotals();
     if (from !== undefined && from > 0 && from < cursor.next) {
+      selection.askedAgain();
       this.forget(stream);
       this.wanted(stream, { ...cursor.want, from, awakeMs: undefined, resume: undefined });
     }
@@ -208,8 +221,11 @@ export class Sender {
   end(stream: Stream): void {
     const { key, log } = stream;
     if (this.positionIn(stream) === log.next && this.channel.pacer?.isIdle !== false) return;
-    const { totals, proof } = baseAt(this.host.context.runtime, stream, log.next);
-    this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
+    const { runtime } = this.host.context;
+    const base = baseAt(runtime, stream, log.next);
+    const { totals, proof } = base;
+    const skipped = skippedBefore(runtime, stream, base, (this.held.get(stream)?.last ?? 0) + 1);
+    this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof, skipped });
   }
 
   /** Whether something waits for room on the channel. */
@@ -297,22 +313,26 @@ export class Sender {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
       if (this.host.backfill(stream, (other) => other !== this.channel, from)) return 'idle';
       const isAwaited = since === undefined && this.host.awaitsAuthorOf(stream);
-      if (isAwaited && this.mayWantAny(log.topicsLackedFrom(from))) return 'idle';
+      if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) return 'idle';
     }
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
         : baseAt(this.host.context.runtime, stream, copied?.first ?? log.first);
     const passed = this.host.awaitsAuthorOf(stream) && { passed: true as const };
-    if (!this.channel.sendCounted(frameOf({ ...base, ...passed }))) return 'blocked';
+    const { runtime } = this.host.context;
+    const skipped = isStart ? undefined : skippedBefore(runtime, stream, base, cursor.next);
+    if (!this.channel.sendCounted(frameOf({ ...base, ...passed, skipped }))) return 'blocked';
+    if (isStart && this.selectionOf(stream))
+      this.host.schedule.tellPosition(stream, base.next, this);
     cursor.next = base.next;
     this.selectionOf(stream)?.reset();
     return 'more';
   }
 
-  private mayWantAny(topics: readonly string[] | undefined): boolean {
+  private mayWantAny(topics: Outline): boolean {
     const { channel, host } = this;
-    if (topics === undefined || host.subscriptions.versionOf(channel) === undefined) return true;
+    if (topics.some(isPrefix) || host.subscriptions.versionOf(channel) === undefined) return true;
     return topics.some((topic) => wants(host.subscriptions, channel, topic));
   }
 

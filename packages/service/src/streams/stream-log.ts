@@ -18,6 +18,7 @@ import {
   unknownPast,
 } from './past.js';
 import type { Ring } from './ring.js';
+import { anyTopic, type Outline, PastTopics } from './topic-outline.js';
 import { add, type Counts, difference, subtract, sumOf, type Totals } from './totals.js';
 
 export interface NewBatch {
@@ -54,6 +55,19 @@ export interface Stored extends NewBatch {
 export interface Passed extends Pick<Pass, 'next' | 'proof' | 'totals' | 'counts' | 'since'> {
   readonly firstMs: number;
   readonly lastMs: number;
+  readonly topics: Outline;
+}
+
+/** Messages that this peer will never deliver. */
+export interface Skipped {
+  readonly count: number;
+  /** The number on each counted topic, if that is known. */
+  readonly counts: Totals | undefined;
+  readonly topics: Outline;
+  /** When the first and the last of them were published, and the header of the last batch. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly proof: string | undefined;
 }
 
 export class StreamLog {
@@ -73,6 +87,7 @@ export class StreamLog {
   private batches = new Fifo<Stored>();
   /** These cover all messages before `first`. */
   private spans: Span[] = [];
+  private pastTopics = new PastTopics();
 
   constructor(
     private readonly limits: Limits,
@@ -85,8 +100,9 @@ export class StreamLog {
   }
 
   /** Drops all batches, and goes on at another number. */
-  restart(next: number, { marks = [], isPassed, ...past }: Past, beganMs = -Infinity): void {
+  restart(next: number, { marks = [], isPassed, skipped, ...past }: Past, beganMs = -Infinity) {
     this.evictUpTo(this.next);
+    for (const entry of this.topicsSkipped(skipped)) this.pastTopics.add(entry, next - 1);
     let sinceMs = beganMs;
     for (const { next: border, totals, lastMs, nextMs } of marks) {
       if (border < this.next || border >= next) continue;
@@ -108,6 +124,7 @@ export class StreamLog {
       const span = spanFor(this.spans, this.next, firstMs, this.limits.pastSpansMax);
       span.lastMs = Math.max(span.lastMs, lastMs);
       span.proof = proof;
+      for (const entry of passed.topics) this.pastTopics.add(entry, next - 1);
       const added = this.open ? undefined : (counts ?? difference(told, this.totals, Infinity));
       if (added === undefined) span.totals = undefined;
       for (const [topic, number] of added ?? []) if (span.totals) add(span.totals, topic, number);
@@ -120,20 +137,19 @@ export class StreamLog {
     this.next = next;
   }
 
-  /**
-   * Counts the messages from `next` to a later position with these totals. The result is right for
-   * the topics of which all messages arrive. `count` is the number of all that are counted.
-   */
-  countUpTo(next: number, totals: Totals | undefined) {
+  /** The messages up to a later position. Counts are right for the topics that were wanted. */
+  skippedUpTo(next: number, { totals, lastMs, proof, skipped }: Past): Skipped {
     const { first = this.next, arrived = [] } = this.open ?? {};
-    const topics = difference(totals, this.totals, next - first);
-    if (topics === undefined) return { topics, count: next - this.next };
-    let count = next - first;
-    for (const [topic, number] of arrived) {
-      if (topics.has(topic)) topics.set(topic, Math.max(0, (topics.get(topic) ?? 0) - number));
-      count -= number;
-    }
-    return { topics, count };
+    const counts = difference(totals, this.totals, next - first);
+    const count = counts ? next - first - sumOf(arrived) : next - this.next;
+    for (const [topic, number] of arrived)
+      if (counts?.has(topic)) counts.set(topic, Math.max(0, (counts.get(topic) ?? 0) - number));
+    const firstMs = Math.max(skipped?.firstMs ?? lastMs, this.pastOf(this.next).lastMs);
+    return { count, counts, topics: this.topicsSkipped(skipped), firstMs, lastMs, proof };
+  }
+
+  private topicsSkipped(skipped: Past['skipped']): Outline {
+    return skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
   }
 
   private skipTo(next: number, past: Past, sinceMs: number): void {
@@ -150,11 +166,12 @@ export class StreamLog {
   }
 
   /** Takes over a log that ends where this one begins. */
-  prepend({ batches, spans, before }: StreamLog): void {
+  prepend({ batches, spans, pastTopics, before }: StreamLog): void {
     for (let at = 0; at < batches.length; at += 1) (batches.at(at) as Stored).log = this;
     while (this.batches.length > 0) batches.push(this.batches.shift() as Stored);
     this.batches = batches;
     this.spans = spans;
+    this.pastTopics = pastTopics;
     if (before === 'evicted') this.before = before;
   }
 
@@ -207,14 +224,17 @@ export class StreamLog {
       const span = spanFor(this.spans, stored.first, stored.publishedMs, this.limits.pastSpansMax);
       span.proof = stored.header;
       if (this.totals === undefined || this.open) span.totals = undefined;
-      for (const [topic, number] of countsOf(stored))
+      for (const [topic, number] of countsOf(stored)) {
+        this.pastTopics.add(topic, stored.last);
         if (span.totals && this.totals?.has(topic)) add(span.totals, topic, number);
+      }
     }
   }
 
   /** Joins all spans. A neighbor that has started among them then gets a gap that is not exact. */
   condense(): void {
     if (this.spans.length > 1) this.spans = [this.spans.reduce(joined)];
+    this.pastTopics.condense();
   }
 
   get isEmpty(): boolean {
@@ -245,13 +265,24 @@ export class StreamLog {
     return this.spans.at(-1)?.lastMs ?? -Infinity;
   }
 
-  /** The topics of the messages from this one up to the log and maybe more, if they are known. */
-  topicsLackedFrom(number: number): string[] | undefined {
-    const at = this.spans.findLastIndex(({ first }) => first <= number);
-    const spans = this.spans.slice(Math.max(0, at));
-    const counts = spans.flatMap(({ totals = [] }) => [...totals]).filter(([, count]) => count > 0);
-    const isComplete = sumOf(counts) === this.first - (spans[0]?.first ?? 0);
-    return isComplete ? counts.map(([topic]) => topic) : undefined;
+  /** The retained batches that have a message from `from` to before `next`. */
+  *batchesIn(from: number, next = this.next): Iterable<Stored> {
+    for (let at = this.indexOf(from); (this.batches.at(at)?.first ?? next) < next; at += 1)
+      yield this.batches.at(at) as Stored;
+  }
+
+  /** This covers the topics of those messages, even if they are not retained. It may repeat some. */
+  topicsIn(from: number, next: number): Outline {
+    const entries = from < this.first ? this.pastTopics.since(from) : [];
+    for (const { topics } of this.batchesIn(from, next))
+      entries.push(...(typeof topics === 'string' ? [topics] : topics.keys()));
+    return entries;
+  }
+
+  /** A message was published no earlier than this. */
+  earliestMsOf(number: number): number {
+    const span = this.spans.findLast(({ first }) => first <= number);
+    return this.find(number)?.publishedMs ?? span?.firstMs ?? -Infinity;
   }
 
   /** The oldest span with a message that was published at this time or later. */

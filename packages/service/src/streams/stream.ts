@@ -6,13 +6,23 @@
 import type { NodeId } from '@hearsay/common/address';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Channel } from '../link/channel.js';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
 import { type Note, type StreamKey, streamKeyOf } from '../wire/stream-message.js';
+import { Ages } from './ages.js';
 import { emptyPast, type Past } from './past.js';
 import type { Retention } from './retention.js';
 import { clockOffsetOf } from './start-time.js';
-import { countsOf, type Passed, type Stored, StreamLog, topicsOf } from './stream-log.js';
-import { sumOf, type Totals } from './totals.js';
+import {
+  countsOf,
+  type Passed,
+  type Skipped,
+  type Stored,
+  StreamLog,
+  topicsOf,
+} from './stream-log.js';
+import { anyTopic } from './topic-outline.js';
+import { sumOf } from './totals.js';
 
 /** A verified batch with the facts of its arrival. */
 export interface Arrived {
@@ -26,11 +36,15 @@ export interface Arrived {
   /** The sender as it appears in the log, and its neighbor, if it is one. */
   readonly from: string;
   readonly neighbor: Neighbor | undefined;
+  /** This is undefined for a flooded line. */
+  readonly channel?: Channel;
   /** The reason for each message that is refused, by its index. The reader's `judge` adds to it. */
   readonly refusals: Map<number, string>;
   /** The batch is only fetched for others, and may have been judged before. */
   readonly isCopy?: boolean | undefined;
   isJudged: boolean;
+  /** The subscriptions up to this serial may begin at the batch. The reader's `judge` sets it. */
+  serial: number;
 }
 
 export const refusedOnTheWay = 'refused on the way';
@@ -45,11 +59,8 @@ export interface StreamReader {
    */
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined;
   readonly isPaused?: boolean;
-  /**
-   * @param topics the number on each counted topic, if it is known.
-   * @param isVague whether some of the messages may not be owed to the reader.
-   */
-  skipped(author: NodeId, count: number, topics: Totals | undefined, isVague: boolean): void;
+  /** @param isExact is false if some of the messages may not be owed to the reader. */
+  skipped(stream: Stream, skipped: Skipped, isExact: boolean): void;
   /** The reader may have missed any number of messages of any authors. */
   lostTrack(): void;
   /** Whether `judge` must see topics to which the reader has not subscribed. */
@@ -122,8 +133,14 @@ export class Stream {
   readonly openedClockMs: number;
   /** The last message that any neighbor has had. */
   acknowledged = 0;
-  /** The messages up to `last` were published before the reader's topics went beyond `version`. */
-  cleared = { last: 0, version: 0 };
+  /** This peer's subscriptions up to this serial have begun in the stream. It only grows. */
+  begun = 0;
+  /**
+   * The messages up to `last` were asked for again when this peer's topics had this version, and
+   * its newest subscription this serial. Later subscriptions begin after those messages.
+   */
+  askedAgain = { last: 0, version: 0, serial: 0 };
+  readonly ages: Ages;
   /** The start time of the author's process, if it has left messages out. */
   authorRun: number | undefined;
   /** The batches that arrive until this time are kept for other members. */
@@ -148,6 +165,7 @@ export class Stream {
     this.idAt = idsOfStream(this.key);
     this.openedClockMs = clockOffsetOf(runtime);
     this.log = new StreamLog(limits, this.key);
+    this.ages = new Ages(host.context, this.key);
   }
 
   get position(): Readonly<Position> {
@@ -282,8 +300,11 @@ export class Stream {
     this.sentAt = Math.max(this.sentAt, batch.sentAt);
     const mayBeRepeated = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
     this.at.isGapExact = !mayBeRepeated;
-    if (mayBeRepeated) host.reader.skipped(this.author, sumOf(counts), new Map(counts), true);
-    else this.deliver(arrived, start);
+    if (mayBeRepeated) {
+      const lost = { count: sumOf(counts), counts: new Map(counts), topics: anyTopic };
+      const times = { firstMs: publishedMs, lastMs: publishedMs, proof: batch.header };
+      host.reader.skipped(this, { ...lost, ...times }, false);
+    } else this.deliver(arrived, start);
     host.changed(this, stored, arrived.neighbor);
   }
 
@@ -304,8 +325,7 @@ export class Stream {
     if (isStart) at.isGapExact &&= doubt.untilMs <= (this.beganMs ?? -Infinity);
     else {
       this.settle();
-      const { count, topics } = log.countUpTo(next, past.totals);
-      host.reader.skipped(this.author, count, topics, !at.isGapExact);
+      host.reader.skipped(this, log.skippedUpTo(next, past), at.isGapExact);
       at.isGapExact = past.lastMs >= doubt.untilMs;
     }
     log.restart(next, past, this.beganMs);

@@ -40,7 +40,7 @@
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
  *    the messages before it, and after `holeMs` the hole becomes a gap (`EarlyLines`).
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
- *    (`Selection`). The neighbor has them sent again if it has subscribed meanwhile (`Receiver`).
+ *    (`Selection`). The neighbor has them sent again if a new subscription may match (`Receiver`).
  *    While a member is behind or away, a few neighbors get all messages (`Keepers`). A peer that
  *    has passed messages lets no neighbor give them up while their author may return.
  *
@@ -64,13 +64,16 @@ import {
   type Hello,
   type Keep,
   type Note,
+  type Notes,
   parseStreamKey,
   type Retell,
+  type StreamKey,
   streamKeyOf,
   streamsExtension,
   type Want,
 } from '../wire/stream-message.js';
 import { AbsentMembers } from './absent-members.js';
+import { agesIn } from './ages.js';
 import { DataFrames } from './data-frames.js';
 import type { Interests } from './interests.js';
 import { Keepers } from './keepers.js';
@@ -359,13 +362,13 @@ export class Streams {
   receiveWant(sender: Sender, want: Want): string | undefined {
     if (!this.takeRequest(sender.channel)) return 'too many requests for streams';
     if (want.awakeMs !== undefined) sender.start?.correctByUptime(want.awakeMs);
-    const known = want.stream === this.own?.stream.key ? this.own : this.table.find(want.stream);
-    if (known !== undefined) sender.wanted(known.stream, want);
+    const stream = this.find(want.stream);
+    if (stream !== undefined) sender.wanted(stream, want);
     return undefined;
   }
 
   receiveRetell(sender: Sender, retell: Retell): void {
-    if (retell.stream === this.own?.stream.key) sender.retell(this.own.stream, retell);
+    if (retell.stream === this.own?.stream.key) sender.sendAgain(this.own.stream, retell);
   }
 
   receiveKeep(sender: Sender, { stream: key, from = 1, behind = [] }: Keep): void {
@@ -377,8 +380,21 @@ export class Streams {
       this.senders.to(member)?.grown(stream, false);
   }
 
-  receiveNotes(sender: Sender, notes: readonly Note[]): string | undefined {
+  receiveNotes(sender: Sender, { notes, wantsAges, ages }: Notes): string | undefined {
+    if (ages !== undefined) this.table.find(ages[0])?.stream.ages.answered(ages[1]);
+    if (wantsAges !== undefined) this.tellAges(sender.channel, wantsAges[0], wantsAges[1]);
     return notes.every((note) => this.noted(sender, note)) ? undefined : 'too many new streams';
+  }
+
+  private tellAges(channel: Channel, key: StreamKey, from: number): void {
+    const log = this.find(key)?.log;
+    if (log === undefined || !this.takeRequest(channel)) return;
+    const ages = agesIn(log, from, this.context.runtime.monotonicMs());
+    channel.send({ type: 'notes', notes: [], ages: [key, ages] });
+  }
+
+  private find(key: StreamKey): Stream | undefined {
+    return (key === this.own?.stream.key ? this.own : this.table.find(key))?.stream;
   }
 
   private noted(sender: Sender, note: Note): boolean {

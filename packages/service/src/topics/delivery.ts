@@ -1,34 +1,43 @@
 /**
- * Gives the messages of the streams to the users of this peer, if they have subscribed to them. A
- * message that a subscriber will never get is reported as a gap.
+ * Reads the streams for the `SubscriptionTable`. It lets the validators judge each batch, says when
+ * the batch was published, and gives the table its runs. Messages that are lost become gaps.
  */
 
-import type { NodeId } from '@hearsay/common/address';
-import type { Gap, Message } from '@hearsay/common/api';
+import type { Message } from '@hearsay/common/api';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Answers } from '../queries/answers.js';
-import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
-import { add, sumOf, type Totals } from '../streams/totals.js';
-import { type Entry, idOf } from '../wire/batch.js';
-import type { TopicTotals } from '../wire/stream-message.js';
-import { keyOf, topicIn, unpacked } from '../wire/topic-key.js';
-import type { Moment } from './local-subscribers.js';
+import { clockOffsetOf, clockToleranceMs } from '../streams/start-time.js';
+import {
+  type Arrived,
+  refusedOnTheWay,
+  type Stream,
+  type StreamReader,
+} from '../streams/stream.js';
+import type { Skipped } from '../streams/stream-log.js';
+import { anyTopic, isPrefix } from '../streams/topic-outline.js';
+import { add, type Totals } from '../streams/totals.js';
+import { decodeHeader, type Entry, idOf } from '../wire/batch.js';
+import { topicIn } from '../wire/topic-key.js';
+import { gapsOf, type Lost } from './gaps.js';
+import { copyOf, messageOf } from './message-object.js';
+import { always, type Moment, type Run } from './sink.js';
+import type { SubscriptionTable } from './subscription-table.js';
 import type { Subscriptions } from './subscriptions.js';
 import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
 
-/** A program that wants the history makes its subscriptions within this time after its start. */
-const historySubscriptionMs = 5_000;
+/** Ages come from the clocks of other machines, which may run faster by this share. */
+const driftMax = 0.001;
 
 export class Delivery implements StreamReader {
   readonly validation: Validation;
   readonly limiter: TopicLimiter;
   /** The IDs that earlier processes have stored. A batch has that of its first message. */
   private readonly formerIds: ReadonlySet<string>;
-  private readonly startMs: number;
+  private readonly table: SubscriptionTable;
 
   /** @param onGossip is called for gossip that has come in a stream, before it is delivered. */
   constructor(
@@ -38,23 +47,37 @@ export class Delivery implements StreamReader {
     private readonly answers: Answers,
     private readonly onGossip: (arrived: Arrived) => void,
   ) {
-    this.startMs = context.peer.runtime.monotonicMs();
+    this.table = subscriptions.table;
     this.validation = new Validation(context);
     this.limiter = new TopicLimiter(context.peer, members, subscriptions);
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
   }
 
-  subscribes(key: string | undefined, name?: string): boolean {
-    return key === undefined || this.subscriptions.local.wants(key, name);
-  }
-
   judgesOtherTopics(): boolean {
     for (const topic of this.validation.validators.keys())
-      if (!this.subscribes(keyOf(topic), topic)) return true;
+      if (this.table.live.matching(topic).length === 0) return true;
     return false;
   }
 
   judge(arrived: Arrived, done: () => void): void {
+    const { stream, batch, channel, isCopy } = arrived;
+    const { askedAgain, ages } = stream;
+    arrived.serial = batch.first <= askedAgain.last ? askedAgain.serial : this.table.serial;
+    const mayBegin = channel !== undefined && !isCopy && stream.begun < arrived.serial;
+    if (!mayBegin || !ages.observe(arrived) || !this.mayBeginTooEarly(arrived))
+      return this.validate(arrived, done);
+    ages.ask(channel, arrived, () => this.validate(arrived, done));
+  }
+
+  /** Whether the batch matches a new subscription that its author's clock dates long after it. */
+  private mayBeginTooEarly({ stream, batch }: Arrived): boolean {
+    const isMuchLater = ({ serial, wallMs }: Moment) =>
+      serial > stream.begun && wallMs > batch.sentAt + clockToleranceMs;
+    const topics = new Set(batch.entries.map((one) => one?.topic ?? ''));
+    return this.table.within([...topics]).some(isMuchLater);
+  }
+
+  private validate(arrived: Arrived, done: () => void): void {
     const { validation, limiter } = this;
     const { batch, refusals, neighbor } = arrived;
     // A copy may hold messages that have counted against their topic's rate already.
@@ -104,7 +127,8 @@ export class Delivery implements StreamReader {
 
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined {
     const { budget } = this.subscriptions;
-    const { batch, refusals } = arrived;
+    const { table } = this;
+    const { stream, batch, refusals, serial } = arrived;
     const { author, entries, form } = batch;
     // An earlier process at this address has published it, and this peer only passes it on.
     if (author === this.context.peer.selfId) return;
@@ -119,7 +143,16 @@ export class Delivery implements StreamReader {
     /** Consecutive messages with the same outcome share one receipt. */
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
     const refused: Totals = new Map();
-    const isRetold = batch.first <= arrived.stream.cleared.last;
+    const published =
+      stream.begun < table.serial
+        ? this.momentOf(stream.ages.publishedMsOf(arrived), batch.sentAt, serial)
+        : undefined;
+    let run: Run | undefined;
+    const endRun = () => {
+      if (run !== undefined && run.messages.length > 0) table.deliver(run);
+      run = undefined;
+    };
+    table.endTurn();
     let index = start;
     // A flooded line never waits, because no window would bound the lines behind it.
     for (; index < entries.length && !(budget.mustYield() && form === 'Batch'); index += 1) {
@@ -127,12 +160,19 @@ export class Delivery implements StreamReader {
       if (entry === undefined) continue;
       const { topic, content, wantsReceipt } = entry;
       const name = topic === undefined ? undefined : topicIn(topic, content);
-      if (!this.subscribes(topic, name) || (isRetold && this.precedesSubscription(arrived, name)))
-        continue;
       const error = refusals.size === 0 ? undefined : refusals.get(index);
+      if (run === undefined || run.topic !== name || error !== undefined) {
+        endRun();
+        run = table.match(name, 'member', stream.begun, published);
+        stream.begun = run.begun;
+      }
+      if (name !== undefined && run.owed.length === 0) continue;
       if (error === undefined) {
-        this.reportRefused(author, refused);
-        this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
+        this.reportRefused(stream, refused);
+        const message = messageOf(envelopeAt(index), topic, content);
+        // Gossip has a record of its own.
+        if (form !== 'Gossip') this.record(message);
+        run.messages.push(message);
       } else if (!isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
       if (!wantsReceipt || this.context.isClosing) continue;
@@ -140,7 +180,8 @@ export class Delivery implements StreamReader {
       if (last && last.start + last.count === index && last.error === error) last.count += 1;
       else receipts.push({ start: index, count: 1, error });
     }
-    this.reportRefused(author, refused);
+    endRun();
+    this.reportRefused(stream, refused);
     for (const { start: index, count, error } of receipts)
       this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
     if (index === entries.length) return undefined;
@@ -148,82 +189,89 @@ export class Delivery implements StreamReader {
     return index;
   }
 
-  /**
-   * An author that sends messages again also sends those from just before the subscription. Clocks
-   * may sleep or be set, so a message counts as earlier only if all of them say so.
-   */
-  private precedesSubscription(arrived: Arrived, topic: string | undefined): boolean {
-    if (topic === undefined) return false;
-    const { local } = this.subscriptions;
-    local.passOnBeginnings();
-    const all = local.matching(topic);
-    return all.every(({ since }) => since !== undefined && this.precedes(arrived, since));
+  /** Delivers a message that has no place in a stream to all present subscriptions. */
+  deliverUnordered(message: Message): void {
+    const run = this.table.match(message.topic, 'member');
+    run.messages.push(message);
+    this.table.deliver(run);
   }
 
-  private precedes({ batch, publishedMs }: Arrived, since: Moment): boolean {
-    const { runtime, settings } = this.context.peer;
-    if (settings.wantsHistory && since.monotonicMs < this.startMs + historySubscriptionMs)
-      return false;
-    const publishedAt = runtime.wallMs() - (runtime.monotonicMs() - publishedMs);
-    return publishedMs < since.monotonicMs && Math.max(publishedAt, batch.sentAt) < since.wallMs;
+  /** Whether a message with this key may have a sink. */
+  mayWant(key: string | undefined, name = key && this.table.nameOf(key)): boolean {
+    const { live } = this.table;
+    if (key === undefined) return true;
+    return (name === undefined ? live.patterns.size : live.matching(name).length) > 0;
   }
 
-  skipped(author: NodeId, count: number, totals: Totals | undefined, isVague: boolean): void {
+  /** Counts and logs a message that is delivered. */
+  record(message: Message): void {
+    this.context.counts.delivered += 1;
+    if (!this.context.logsMessages) return;
+    const { author = '', topic, data } = message;
+    const text = data === undefined ? message.text : undefined;
+    const [bytes, id] = [Buffer.byteLength(data ?? message.text), messageIdOf(message.id)];
+    this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
+  }
+
+  /** The latest moment that this peer's clocks or the author's clock give for a message. */
+  private momentOf(publishedMs: number, sentAt: number, serial = this.table.serial): Moment {
+    const { runtime } = this.context.peer;
+    const nowMs = runtime.monotonicMs();
+    const monotonicMs = nowMs - (1 - driftMax) * (nowMs - publishedMs);
+    return { serial, monotonicMs, wallMs: Math.max(monotonicMs + clockOffsetOf(runtime), sentAt) };
+  }
+
+  // Gaps
+
+  skipped({ author, begun }: Stream, skipped: Skipped, isExact: boolean): void {
     if (author === this.context.peer.selfId) return;
-    const wanted = [...(totals ?? [])].filter(
-      ([topic, some]) => some > 0 && this.subscribes(topic || undefined),
-    );
-    const { own, local } = this.subscriptions;
-    const named = wanted.map(([key, some]) => [local.nameOf(key), some] as const);
-    // The totals never have the key of a pattern, which may match any uncounted topic.
-    const areCounted =
-      totals && own.size <= totals.size && [...own.keys()].every((topic) => totals.has(topic));
-    const uncounted = areCounted ? 0 : count - sumOf(totals ?? []);
-    const isExact = !isVague && uncounted === 0 && named.every(([name]) => name !== undefined);
-    this.report(author, isExact ? (named as TopicTotals) : sumOf(wanted) + uncounted, 'expired');
+    const { topics: outline, firstMs, lastMs, proof = '' } = skipped;
+    const counts: Totals = new Map(skipped.counts && [['', 0]]);
+    const onlyKeys = outline.some(isPrefix) ? undefined : new Set(outline);
+    let { count } = skipped;
+    for (const { key, name } of this.table.matchAll(skipped.counts?.keys() ?? [])) {
+      const number = skipped.counts?.get(key) as number;
+      // The counts can include messages that this peer had passed before the gap.
+      counts.set(name, onlyKeys?.has(key) === false ? 0 : number);
+      count -= number;
+    }
+    const sentAt = decodeHeader(proof, this.context.signer !== undefined)?.sentAt ?? Infinity;
+    const first = this.momentOf(firstMs + clockToleranceMs, -Infinity);
+    const last = this.momentOf(lastMs === -Infinity ? Infinity : lastMs, sentAt);
+    const others = { count, outline };
+    this.report({ author, reason: 'expired', counts, others, isExact, begun, first, last });
+  }
+
+  private reportRefused({ author, begun }: Stream, counts: Totals): void {
+    if (counts.size === 0) return;
+    const others = { count: 0, outline: [] };
+    const times = { begun, first: always, last: always };
+    this.report({ author, reason: 'refused', counts, others, isExact: true, ...times });
+    counts.clear();
+  }
+
+  private report(lost: Lost): void {
+    const gaps = gapsOf(this.table, lost);
+    const whole = gaps.get('all');
+    if (whole === undefined) return;
+    const { author, missed, exact, reason } = whole;
+    const doubt = !exact && { atMost: 'yes' };
+    this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
+    this.table.report(gaps);
   }
 
   lostTrack(): void {
+    const { table } = this;
     const fields = { author: '', missed: 0, reason: 'expired' } as const;
-    this.context.peer.runtime.record({
-      event: 'gap',
-      ...fields,
-      unknown: 'an unknown number of messages',
-    });
-    this.context.emit({
-      event: 'gap',
-      gap: { ...fields, exact: false, topics: {}, unknown: true },
-    });
-  }
-
-  /** @param isLogged is false for gossip, which has a record of its own. */
-  emit(envelope: Envelope, key: string | undefined, content: string | Buffer, isLogged = true) {
-    const message = messageOf(envelope, key, content);
-    if (isLogged) this.context.counts.delivered += 1;
-    if (isLogged && this.context.logsMessages) {
-      const [{ author }, { topic, data }] = [envelope, message];
-      const text = data === undefined ? message.text : undefined;
-      const [bytes, id] = [Buffer.byteLength(data ?? message.text), messageIdOf(envelope.id)];
-      this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
-    }
-    this.context.emit({ event: 'message', message });
-  }
-
-  private reportRefused(author: NodeId, refused: Totals): void {
-    if (refused.size === 0) return;
-    this.report(author, [...refused], 'refused');
-    refused.clear();
-  }
-
-  /** @param lost the number on each topic, or the number of all messages that may be concerned. */
-  private report(author: NodeId, lost: TopicTotals | number, reason: Gap['reason']): void {
-    const exact = typeof lost !== 'number';
-    const missed = exact ? sumOf(lost) : lost;
-    if (missed === 0) return;
-    const gap = { author, missed, exact, topics: exact ? Object.fromEntries(lost) : {}, reason };
-    const doubt = !gap.exact && { atMost: 'yes' };
-    this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
-    this.context.emit({ event: 'gap', gap });
+    const unknown = 'an unknown number of messages';
+    this.context.peer.runtime.record({ event: 'gap', ...fields, unknown });
+    const gap = { ...fields, exact: false, topics: {}, unknown: true } as const;
+    const sinks = [
+      'all' as const,
+      table.program,
+      ...table.within(anyTopic).map(({ sink }) => sink),
+    ];
+    table.report(new Map(sinks.map((sink) => [sink, gap])));
   }
 
   private envelopesOf({ stream, batch, from }: Arrived): (index: number) => Envelope {
@@ -237,56 +285,4 @@ export class Delivery implements StreamReader {
       signer,
     });
   }
-}
-
-/** A base class that returns its argument lets a subclass add a private field to any object. */
-const Adopter = function (this: unknown, target: object) {
-  return target;
-} as unknown as new (
-  target: object,
-) => object;
-
-/** Keeps the text of a message out of sight. Changing the property `text` would be far slower. */
-class DecodedText extends Adopter {
-  #text = '';
-
-  static of(message: Message): string {
-    if (#text in message) return message.#text;
-    const text = String(message.data);
-    if (Object.isExtensible(message)) new DecodedText(message).#text = text;
-    return text;
-  }
-}
-
-/** Decoding bytes is slow and often needless, so `text` does it when it is first read. */
-const lazyText = {
-  enumerable: true,
-  configurable: true,
-  get(this: Message): string {
-    return DecodedText.of(this);
-  },
-};
-
-/** @param sent is given to users, so it must be a copy of what this peer sends to others. */
-export function messageOf(
-  { author, receivedFrom, sentAt, id, signer }: Envelope,
-  key: string | undefined,
-  sent: string | Buffer,
-): Message {
-  const topic = key === undefined ? undefined : topicIn(key, sent);
-  const content = key === undefined || key === topic ? sent : unpacked(key, sent);
-  if (typeof content === 'string') {
-    return topic === undefined
-      ? { text: content, author, receivedFrom, sentAt, id, signer }
-      : { text: content, author, receivedFrom, sentAt, id, signer, topic };
-  }
-  const message =
-    topic === undefined
-      ? { author, receivedFrom, sentAt, id, signer, data: content }
-      : { author, receivedFrom, sentAt, id, signer, topic, data: content };
-  return Object.defineProperty(message, 'text', lazyText) as Envelope as Message;
-}
-
-export function copyOf(content: string | Buffer): string | Buffer {
-  return typeof content === 'string' ? content : Buffer.from(content);
 }

@@ -124,6 +124,7 @@ export class NumberedLines {
       neighbor,
       refusals,
       isJudged: false,
+      serial: 0,
     };
     if (batch.first === stream.position.next) stream.add(arrived);
     else this.earlyLinesOf(stream).add(arrived, source.current !== undefined || hasStreams);

@@ -7,7 +7,6 @@
  * regular expressions that backtrack.
  */
 
-import type { TopicSelector } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { type ByteString, bytesOfName } from '@hearsay/common/protocol/topic-name';
 
@@ -26,11 +25,10 @@ export function matchesTopic(pattern: string, topic: string): boolean {
   return matchesBytes(bytesOfName(pattern), bytesOfName(topic));
 }
 
-/** For two patterns, this compares only the bytes before their first wildcards. */
-export function mayOverlap(pattern: string, other: TopicSelector): boolean {
-  if (typeof other === 'string') return matchesTopic(pattern, other);
-  const [start, otherStart] = [startOf(pattern), startOf(other.pattern)];
-  return start.startsWith(otherStart) || otherStart.startsWith(start);
+/** Whether a pattern may match a name that begins with one of these texts. */
+export function mayMatchStarts(pattern: string, starts: readonly ByteString[]): boolean {
+  const fixed = bytesOfName(pattern).replace(/[*?[\\].*/s, '');
+  return starts.some((start) => start.startsWith(fixed) || fixed.startsWith(start));
 }
 
 /**
@@ -256,8 +254,4 @@ export class PatternMap<V> {
     this.weight += growth * weightOf(pattern);
     this.recent.clear();
   }
-}
-
-function startOf(pattern: string): ByteString {
-  return bytesOfName(pattern).replace(/[*?[\\].*/s, '');
 }

@@ -19,7 +19,8 @@ import type { Streams } from '../streams/streams.js';
 import type { Checked, Done, PublishOptions, Sent } from '../types.js';
 import { fitsLine } from '../wire/compat/topic-lines.js';
 import { keyOf, packed, unpacked } from '../wire/topic-key.js';
-import { type Delivery, messageOf } from './delivery.js';
+import type { Delivery } from './delivery.js';
+import { messageOf } from './message-object.js';
 import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
 import type { Receipts } from './receipts.js';
@@ -189,14 +190,16 @@ export class Publisher {
   }
 
   private deliverToSelf({ topic, name, content, isLarge, options }: Checked, sent: Sent): void {
-    const { context, delivery } = this;
-    if (context.ownMessageListeners.size === 0 || !delivery.subscribes(topic, name)) return;
+    const { context } = this;
+    const { table } = this.subscriptions;
+    const run = table.match(name, options.isOfClient ? 'client' : 'program');
+    if (!table.hasSink(run)) return;
     const author = context.peer.selfId;
     const { id, sentAt } = sent;
     const own = { author, receivedFrom: author, sentAt, id, signer: context.signer?.fingerprint };
     const message = messageOf(own, topic, isLarge ? Buffer.from(content) : (content as string));
-    for (const listener of context.ownMessageListeners)
-      listener(message, options.isOfClient === true);
+    run.messages.push(message);
+    table.deliver(run);
   }
 }
 

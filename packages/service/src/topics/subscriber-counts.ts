@@ -4,13 +4,13 @@ import type { NodeId } from '@hearsay/common/address';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import { isPatternKey, keyOf } from '../wire/topic-key.js';
-import { type LocalSubscribers, subscriberCountOf } from './local-subscribers.js';
 import type { MemberTopics } from './member-topics.js';
+import type { SubscriptionTable } from './subscription-table.js';
 import type { TopicIndex } from './topic-index.js';
 
 export class SubscriberCounts {
   constructor(
-    private readonly local: LocalSubscribers,
+    private readonly table: SubscriptionTable,
     private readonly index: TopicIndex,
     private readonly members: MemberList,
     private readonly lists: ReadonlyMap<NodeId, MemberTopics>,
@@ -24,29 +24,27 @@ export class SubscriberCounts {
   }
 
   byName(topic: string): number {
-    const key = keyOf(topic);
-    const own = this.local.get(key);
-    return (own === undefined ? 0 : subscriberCountOf(own)) + this.othersOf(key);
+    return this.table.countOf(this.table.live.get(topic)) + this.othersOf(keyOf(topic));
   }
 
   /** A subscriber counts once for each of its patterns that match. */
   byPattern(topic: string): number {
-    if (this.local.patterns.size + this.index.patterns.size === 0) return 0;
+    if (this.table.live.patterns.size + this.index.patterns.size === 0) return 0;
     let count = 0;
-    for (const one of this.local.patterns.matching(topic)) count += subscriberCountOf(one);
+    for (const one of this.table.live.patterns.matching(topic)) count += this.table.countOf(one);
     for (const key of this.index.patterns.matching(topic)) count += this.othersOf(key);
     return count;
   }
 
   /** The topics to which any subscriber has subscribed by name. */
   topics(): string[] {
-    const own = this.local.selectors.filter((one) => typeof one === 'string');
+    const own = this.table.selectors.filter((one) => typeof one === 'string');
     const keys = [...this.index.topics()].filter((key) => !isPatternKey(key));
     return [...new Set([...own, ...this.namesInUse(keys)])];
   }
 
   patterns(): string[] {
-    const own = this.local.selectors.flatMap((one) => (typeof one === 'string' ? [] : one.pattern));
+    const own = this.table.selectors.flatMap((one) => (typeof one === 'string' ? [] : one.pattern));
     return [...new Set([...own, ...this.namesInUse([...this.index.patterns.values()])])];
   }
 

@@ -8,7 +8,6 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { TopicSelector } from '@hearsay/common/api';
 import type { Neighbor, NeighborChange } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
@@ -16,18 +15,18 @@ import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
 import type { MemberList } from '../members/member-list.js';
 import type { MemberClaim } from '../wire/agent-message.js';
-import { keyOf } from '../wire/topic-key.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
-import { type LocalChange, LocalSubscribers, type Moment } from './local-subscribers.js';
 import { MatchingBudget } from './matching-budget.js';
 import { OtherTopics } from './other-topics.js';
 import { OwnTopics } from './own-topics.js';
+import { always } from './sink.js';
 import { SubscriberCounts } from './subscriber-counts.js';
+import { SubscriptionTable } from './subscription-table.js';
 import type { TopicExchange } from './topic-exchange.js';
 import { type StatedTerms, TopicIndex } from './topic-index.js';
 
 export class Subscriptions {
-  readonly local = new LocalSubscribers();
+  readonly table: SubscriptionTable;
   readonly own: OwnTopics;
   readonly budget: MatchingBudget;
   readonly counts: SubscriberCounts;
@@ -52,13 +51,16 @@ export class Subscriptions {
     const others = new OtherTopics(context, members, this.index, own, () => this.updateRecord());
     this.others = others;
     this.exchange = others.exchange;
-    this.budget = new MatchingBudget(peer, this.local.patterns, this.index.patterns);
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
-    for (const topic in topics) this.apply(topic, (one) => (one.ofProgram = topics[topic]));
+    const table = new SubscriptionTable(peer, own, (key) => this.ownChanged(key));
+    this.table = table;
+    this.budget = new MatchingBudget(peer, table.live.patterns, this.index.patterns);
+    for (const topic in topics)
+      table.subscribe(topic, table.program, undefined, topics[topic], always);
     for (const pattern of peer.settings.patterns)
-      this.apply({ pattern }, (one) => (one.ofProgram = {}));
-    this.counts = new SubscriberCounts(this.local, this.index, members, others.lists);
+      table.subscribe({ pattern }, table.program, undefined, {}, always);
+    this.counts = new SubscriberCounts(table, this.index, members, others.lists);
     members.own.currentTopics = () => {
       this.sendChanges();
       return { own, areForOldNodes: others.hasOldMembers };
@@ -68,31 +70,16 @@ export class Subscriptions {
 
   // This peer
 
-  /** Changes who at this peer subscribes to a topic or a pattern. */
-  change(selector: TopicSelector, change: LocalChange): void {
-    const { runtime } = this.context.peer;
-    const since = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
-    if (!this.apply(selector, change, since)) return;
-    this.members.activate();
-    runtime.requestBatchEnd();
-  }
-
-  /** @returns whether the list has changed. */
-  private apply(selector: TopicSelector, change: LocalChange, since?: Moment): boolean {
-    const key = keyOf(selector);
-    const ofProgram = this.local.get(key)?.ofProgram;
-    const terms = this.local.change(key, selector, change, since);
-    const limits = terms && { ...terms, count: undefined };
-    const hasChanged = terms === undefined ? this.own.delete(key) : this.own.set(key, terms);
-    if (!hasChanged) return false;
-    this.index.setTerms(this.context.peer.selfId, key, limits);
-    if (this.local.get(key)?.ofProgram !== ofProgram) this.own.programVersion = this.own.version;
-    return true;
+  private ownChanged(key: string): void {
+    const { selfId, runtime } = this.context.peer;
+    this.index.setTerms(selfId, key, { ...this.own.termsOf(key), count: undefined });
+    // The options' subscriptions are made before the peer's start.
+    if (this.table.serial > 0) runtime.requestBatchEnd();
   }
 
   /** Sends the pending changes to the neighbors. This runs at the end of each turn. */
   flush(): void {
-    this.local.passOnBeginnings();
+    this.table.endTurn();
     if (this.sendChanges() && this.others.hasOldMembers) this.updateRecord();
   }
 

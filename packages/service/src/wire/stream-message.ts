@@ -42,6 +42,9 @@ export type TopicTotals = readonly (readonly [topic: string, count: number])[];
  */
 export type Sample = readonly [stream: StreamKey, last: number, ageMs: number, isOwed: boolean];
 
+/** The messages up to each number are at least so old. */
+export type AgeList = readonly (readonly [last: number, ageMs: number])[];
+
 const mapKinds = [
   // The checksum, the level, and the last numbers of the writers that have changed.
   'note',
@@ -62,6 +65,8 @@ const mapKinds = [
 const isName = is.where(is.text, (text) => text.length <= 64);
 const isAddress = is.where(isName, is.address);
 const areTotals = is.listOf(is.tupleOf(is.either(is.oneOf(''), isTopicKey), is.count));
+/** An outline covers the topics of some messages. streams/topic-outline.ts explains it. */
+const isOutline = is.listOf(is.where(is.text, (text) => /^[\w.:/-]{0,128}\*?$/.test(text)));
 
 /** The position in a stream that lies before the message `next`. */
 const position = {
@@ -72,6 +77,11 @@ const position = {
   /** The header of a batch, which proves that the author has come this far. */
   proof: is.optional(is.where(is.text, (text) => text.length <= LIMITS.messageBytesMax)),
 };
+
+/** This describes the messages from `from` to before `next`. None of them is older than `ageMs`. */
+const skipped = is.optional(
+  is.objectOf({ from: is.count, topics: isOutline, ageMs: is.optional(is.count) }),
+);
 
 /** Each type of frame, with its fields. */
 const frames = {
@@ -92,7 +102,12 @@ const frames = {
     /** The names of the frames that the sender understands, such as `data` and `map/push`. */
     frames: is.optional(is.listOf(isName)),
   },
-  notes: { notes: is.listOf(is.tupleOf<Note>(isName, is.count, is.count, is.boolean)) },
+  notes: {
+    notes: is.listOf(is.tupleOf<Note>(isName, is.count, is.count, is.boolean)),
+    /** The receiver should answer with the `ages` in this stream, from this message on. */
+    wantsAges: is.optional(is.tupleOf(isName, is.count)),
+    ages: is.optional(is.tupleOf(isName, is.listOf(is.tupleOf(is.count, is.count)))),
+  },
   forgot: { streams: is.listOf(is.tupleOf<Sample>(isName, is.count, is.count, is.boolean)) },
   /** The receiver becomes the sender's source for this stream. */
   want: {
@@ -114,6 +129,7 @@ const frames = {
   /** The following batches of the stream begin with the message `next`. */
   base: {
     ...position,
+    skipped,
     /** The age of the message before `next`, and that of the stream's first message, if known. */
     ageMs: is.optional(is.count),
     streamAgeMs: is.optional(is.count),
@@ -127,7 +143,7 @@ const frames = {
     marks: is.optional(is.listOf(is.tupleOf(is.count, is.count, is.count, areTotals))),
   },
   /** The author leaves, and its last message is the one before `next`. */
-  end: position,
+  end: { ...position, skipped },
   /** The sender is about to leave, and so are the members in `others`. */
   closing: { others: is.optional(is.listOf(isName)) },
   /** A neighbor that is not about to leave answers `closing` with this frame. */
@@ -168,6 +184,8 @@ const frames = {
     /** Unlike the totals, these count only the messages from `since` on. */
     counts: is.optional(areTotals),
     since: is.optional(is.count),
+    /** This covers the topics of the messages, unless the counts name them all. */
+    topics: is.optional(isOutline),
   },
   /** The author should tell its position and its totals, and go back to `from` if that is given. */
   retell: {
@@ -227,6 +245,7 @@ export type StreamMessage<Type extends keyof Frames = keyof Frames> = {
 
 export type Hello = StreamMessage<'hello'>;
 export type Want = StreamMessage<'want'>;
+export type Notes = StreamMessage<'notes'>;
 export type Base = StreamMessage<'base'>;
 export type End = StreamMessage<'end'>;
 export type Keep = StreamMessage<'keep'>;

@@ -14,7 +14,7 @@ import { hash } from 'node:crypto';
 import type { TopicSelector } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
-import { bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
+import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 
 type Content = string | Buffer;
 
@@ -69,6 +69,13 @@ export function nameOf(key: string, spelling?: string): string | undefined {
   if (!isCoded(key)) return key;
   if (isHashed(key)) return spelling === undefined ? undefined : decode(spelling);
   return recentNames.getOrCreate(key, () => decode(key.slice(headLength)));
+}
+
+/** The bytes with which each name begins whose key begins with this text. */
+export function nameStartsOf(keyStart: string): ByteString[] {
+  if (`${prefix}t:`.startsWith(keyStart) || keyStart.startsWith(`${prefix}T`)) return [''];
+  if (!isCoded(keyStart)) return [keyStart];
+  return [keyStart, Buffer.from(keyStart.slice(headLength), 'base64url').toString('latin1')];
 }
 
 /** The content as it travels under a key. */

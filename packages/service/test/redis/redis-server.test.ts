@@ -124,7 +124,7 @@ describe('across members', () => {
     const clients = lines.map((line) => cluster.client(2, 'client setname web', line));
     const events: AgentEvent[] = [];
     const agent = cluster.agent(2);
-    agent.listen(agent.topics.forProgram((event) => 'member' in event || events.push(event)));
+    agent.listen((event) => 'member' in event || events.push(event));
     const publisher = cluster.client(1, 'publish n first');
     cluster.wait(2_000).cut([1], [2]);
     publisher.call('publish n lost');

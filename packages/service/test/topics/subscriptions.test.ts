@@ -212,10 +212,12 @@ describe.each(['mesh', 'ring'])('in a %s', (shape) => {
       cluster.simulator.heal();
       cluster.wait(90_000);
       for (const about of ports) {
-        const { own, local } = cluster.serviceAt(about).subscriptions;
+        const { own, table } = cluster.serviceAt(about).subscriptions;
         for (const port of ports.filter((one) => one !== about)) {
           const known = cluster.knownAt(port, about, names);
-          expect(known, `${about} at ${port}`).toEqual(names.filter((topic) => local.wants(topic)));
+          expect(known, `${about} at ${port}`).toEqual(
+            names.filter((topic) => table.live.topics.has(topic)),
+          );
           if (shape === 'mesh') expect(cluster.versionAt(port, about)).toBe(own.version);
         }
       }

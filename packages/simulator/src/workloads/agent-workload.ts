@@ -168,7 +168,7 @@ export class AgentWorkload {
     if (!isWanted) {
       agent.unsubscribe(topic);
       // A peer that is leaving ignores the call.
-      if (!agent.topics.selectors.includes(topic)) topics.delete(topic);
+      if (!agent.table.selectors.includes(topic)) topics.delete(topic);
     } else if (agent.subscribe(topic).ok) topics.add(topic);
   }
 

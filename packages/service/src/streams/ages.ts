@@ -1,0 +1,85 @@
+/**
+ * Tells when the batches of a stream were published, so that a subscription can find its beginning.
+ *
+ * The age in a frame leaves out the time that the frame has spent on the way, which after a
+ * partition or a pause can be long. The author's time on the batch shows such a delay, but so would
+ * a clock that was set back. So where it matters, this peer asks its source for the ages again.
+ */
+
+import type { HostContext } from '@hearsay/common/node/service';
+import type { Channel } from '../link/channel.js';
+import type { Batch } from '../wire/batch.js';
+import type { AgeList, StreamKey } from '../wire/stream-message.js';
+import { clockOffsetOf, clockToleranceMs } from './start-time.js';
+import type { StreamLog } from './stream-log.js';
+
+interface Dated {
+  readonly batch: Batch;
+  readonly publishedMs: number;
+}
+
+/** The batches of this many milliseconds share an entry of the answer. */
+const stepMs = 250;
+const entriesMax = 1_200;
+
+export function agesIn(log: StreamLog, from: number, nowMs: number): AgeList {
+  const ages: [last: number, ageMs: number][] = [];
+  let sinceMs = Number.NEGATIVE_INFINITY;
+  for (const { last, publishedMs } of log.batchesIn(from)) {
+    if (publishedMs < sinceMs + stepMs) ages.pop();
+    else sinceMs = publishedMs;
+    ages.push([last, Math.floor(nowMs - publishedMs)]);
+  }
+  return ages.slice(0, entriesMax);
+}
+
+export class Ages {
+  /** The author's clock seems to be behind that of this peer by this much. */
+  private behindMs = 0;
+  /** The messages up to each number were published by that time. */
+  private told: (readonly [last: number, publishedMs: number])[] = [];
+  private endWait: (() => void) | undefined;
+
+  constructor(
+    private readonly context: HostContext,
+    private readonly key: StreamKey,
+  ) {}
+
+  /** The latest time at which the batch may have been published, by this peer's monotonic clock. */
+  publishedMsOf({ batch, publishedMs }: Dated): number {
+    if (batch.first > (this.told.at(-1)?.[0] ?? 0)) return publishedMs;
+    return Math.min(publishedMs, this.told.find(([last]) => last >= batch.first)?.[1] ?? Infinity);
+  }
+
+  /** @returns whether the batch seems to be delayed, and no question about that is open. */
+  observe(dated: Dated): boolean {
+    const lagMs = this.lagMsOf(dated);
+    this.behindMs = Math.min(this.behindMs, lagMs);
+    return lagMs > this.behindMs + clockToleranceMs && this.endWait === undefined;
+  }
+
+  /** An older neighbor gives no answer, so the wait is short. */
+  ask(channel: Channel, dated: Dated, done: () => void): void {
+    const timer = this.context.timers.create(() => this.endWait?.());
+    this.endWait = () => {
+      timer.clear();
+      this.endWait = undefined;
+      this.behindMs = this.lagMsOf(dated);
+      done();
+    };
+    timer.after(this.context.limits.syncMs);
+    channel.send({ type: 'notes', notes: [], wantsAges: [this.key, dated.batch.first] });
+  }
+
+  answered(ages: AgeList): void {
+    if (this.endWait === undefined) return;
+    const nowMs = this.context.runtime.monotonicMs();
+    this.told = ages.slice(0, entriesMax).map(([last, ageMs]) => [last, nowMs - ageMs]);
+    this.endWait();
+  }
+
+  private lagMsOf(dated: Dated): number {
+    const publishedAt = this.publishedMsOf(dated) + clockOffsetOf(this.context.runtime);
+    return Math.max(0, publishedAt - dated.batch.sentAt);
+  }
+}

@@ -1,0 +1,251 @@
+/**
+ * All subscriptions at this peer, and the rule for what each is owed.
+ *
+ * A subscription begins at one position of each author's stream, and ends at another. Its sink
+ * gets exactly the matching messages in between, or a gap. The sinks are the program with its
+ * handlers, the Redis clients, the monitors and the shell handlers.
+ *
+ * - It begins at the first matching message that may have been published after its call. Older
+ *   subscriptions begin no later, so one serial for each stream says which have begun. That serial
+ *   only grows, so no clock can cause a hole after the first message.
+ * - It ends at the last message that its sink has taken. What is on its way then goes to the
+ *   subscription that replaces it (`Predecessors`), or to nobody.
+ */
+
+import type { Gap, TopicSelector } from '@hearsay/common/api';
+import type { HostContext } from '@hearsay/common/node/service';
+import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { isPrefix, type Outline, outlineOf } from '../streams/topic-outline.js';
+import { keyOf, nameOf, nameStartsOf, spellingOf } from '../wire/topic-key.js';
+import type { OwnTopics } from './own-topics.js';
+import { mayMatchStarts } from './patterns.js';
+import { Predecessors } from './predecessors.js';
+import { SelectorMap } from './selector-map.js';
+import {
+  always,
+  type Follower,
+  type Moment,
+  precedes,
+  type Run,
+  type Sink,
+  type Subscription,
+  sinkOfFollowers,
+} from './sink.js';
+
+/** A program that wants the history makes its subscriptions within this time after its start. */
+const historySubscriptionMs = 5_000;
+
+/** Each subscription is compared with each prefix of an outline, so their number needs a bound. */
+const prefixesMax = 64;
+
+const none: readonly never[] = [];
+
+export class SubscriptionTable {
+  readonly live = new SelectorMap<Subscription>();
+  readonly followers = new Set<Follower>();
+  /** The program counts as one subscriber, and gets its messages through its followers. */
+  readonly program: Sink = sinkOfFollowers();
+  /** The serial of the newest subscription. */
+  serial = 0;
+  private revision = 0;
+  private readonly predecessors = new Predecessors();
+  private readonly historyUntilMs: number;
+
+  /** @param onListChanged follows each change of a key in the topic list `own`. */
+  constructor(
+    private readonly context: HostContext,
+    private readonly own: OwnTopics,
+    private readonly onListChanged: (key: string) => void,
+  ) {
+    const untilMs = context.runtime.monotonicMs() + historySubscriptionMs;
+    this.historyUntilMs = context.settings.wantsHistory ? untilMs : -Infinity;
+  }
+
+  // Changes
+
+  /**
+   * A call with the same selector, sink and detail returns the same subscription.
+   * @param limits replace the program's limits for the topic.
+   */
+  subscribe<Detail>(
+    selector: TopicSelector,
+    sink: Sink<Detail>,
+    detail: Detail,
+    limits?: TopicLimits,
+    { serial, monotonicMs, wallMs } = this.nextMoment(),
+  ): Subscription<Detail> {
+    const all = this.live.get(selector);
+    let found = all.find((one) => one.sink === sink && one.detail === detail);
+    if (found === undefined) {
+      const version = all[0]?.version ?? this.own.version + 1;
+      found = { selector, sink, detail, serial, monotonicMs, wallMs, version, isLeaving: false };
+      this.live.add(found);
+    }
+    this.changed(found, limits);
+    return found as Subscription<Detail>;
+  }
+
+  markLeaving(subscription: Subscription): void {
+    subscription.isLeaving = true;
+    this.changed(subscription);
+  }
+
+  end(subscription: Subscription): void {
+    if (!this.live.delete(subscription)) return;
+    this.predecessors.ended.push(subscription);
+    this.context.runtime.requestBatchEnd();
+    this.changed(subscription);
+  }
+
+  /** A subscription that is made after this call follows the ended ones with a pause. */
+  endTurn(): void {
+    if (this.predecessors.ended.length > 0) this.predecessors.endTurn(this.live, this.serial);
+  }
+
+  /** Brings the topic list, from which the other members learn of the table, up to date. */
+  private changed({ selector, sink }: Subscription, limits?: TopicLimits): void {
+    const { own } = this;
+    const [key, all] = [keyOf(selector), this.live.get(selector)];
+    this.revision += 1;
+    const { rate, size } = all.some(this.isOfProgram) ? (limits ?? own.termsOf(key)) : {};
+    const spelling = spellingOf(key, typeof selector === 'string' ? selector : selector.pattern);
+    const terms = { rate, size, count: this.countOf(all), spelling };
+    if (!(all.length === 0 ? own.delete(key) : own.set(key, terms))) return;
+    if (sink === this.program) own.programVersion = own.version;
+    this.onListChanged(key);
+  }
+
+  private nextMoment(): Moment {
+    const { runtime } = this.context;
+    const nowMs = runtime.monotonicMs();
+    this.serial += 1;
+    const monotonicMs = nowMs < this.historyUntilMs ? -Infinity : nowMs;
+    return { serial: this.serial, monotonicMs, wallMs: runtime.wallMs() };
+  }
+
+  // Questions
+
+  readonly isOfProgram = ({ sink }: Subscription): boolean => sink === this.program;
+
+  /** The number of subscribers behind the subscriptions of one selector. */
+  countOf(all: readonly Subscription[]): number {
+    let count = Number(all.some(this.isOfProgram));
+    for (const { sink, isLeaving } of all) if (sink !== this.program && !isLeaving) count += 1;
+    return count;
+  }
+
+  /** The topics and patterns that have a subscriber. */
+  get selectors(): TopicSelector[] {
+    const all = [...this.live.topics.values(), ...this.live.patterns.values()];
+    return all.flatMap((some) => some.find(({ isLeaving }) => !isLeaving)?.selector ?? []);
+  }
+
+  /** The name of a key, which for a hash is known only if it has a subscriber here. */
+  nameOf(key: string): string | undefined {
+    return nameOf(key, this.own.termsOf(key).spelling);
+  }
+
+  /** This leaves out prefixes, unknown hashes, and the keys that would take too long to match. */
+  *matchAll(keys: Iterable<string>) {
+    const { live } = this;
+    for (const key of keys) {
+      const hasTime = live.patterns.steps < 2 * this.context.limits.matchingStepsMax;
+      const name = hasTime && !isPrefix(key) ? this.nameOf(key) : undefined;
+      if (key === '') yield { key, name: key, matching: none };
+      else if (name !== undefined) yield { key, name, matching: live.matching(name) };
+    }
+  }
+
+  /** The subscriptions that may match a topic of an outline, and that a version did not list. */
+  within(outline: Outline, afterVersion = 0): Subscription[] {
+    const { live } = this;
+    const found = new Set<Subscription>();
+    const isLater = ({ version }: Subscription) => version > afterVersion;
+    const vague = new Set(outline);
+    for (const { key, matching } of this.matchAll(outline)) {
+      vague.delete(key);
+      for (const one of matching) found.add(one);
+    }
+    if (vague.size === 0) return [...found].filter(isLater);
+    const keyStarts = outlineOf(vague, prefixesMax).map((entry) => entry.replace('*', ''));
+    const nameStarts = keyStarts.flatMap(nameStartsOf);
+    const mayMatch = ({ selector }: Subscription) =>
+      typeof selector === 'string'
+        ? keyStarts.some((start) => keyOf(selector).startsWith(start))
+        : mayMatchStarts(selector.pattern, nameStarts);
+    for (const lists of [live.topics.values(), live.patterns.values()])
+      for (const all of lists)
+        for (const one of all) if (isLater(one) && mayMatch(one)) found.add(one);
+    return [...found].filter(isLater);
+  }
+
+  /** The moment from which a subscription is owed the messages on a topic, or on an unknown one. */
+  startOf(subscription: Subscription, topic: string | undefined): Moment {
+    // A program can add its handlers only after the options' subscriptions have got messages.
+    const isHandler = topic !== undefined && this.isOfProgram(subscription);
+    if (isHandler && this.live.matching(topic).some(({ serial }) => serial === 0)) return always;
+    this.endTurn();
+    return this.predecessors.startOf(subscription, topic);
+  }
+
+  // Messages
+
+  /**
+   * Finds the subscriptions that are owed the next messages on a topic.
+   * @param begun the result of the stream's last run. Without a stream, all have begun.
+   * @param published is needed unless all have begun. It is the latest that it may have been.
+   */
+  match(topic: Run['topic'], origin: Run['origin'], begun = this.serial, published?: Moment): Run {
+    const all = topic === undefined ? none : this.live.matching(topic);
+    const run = { topic, messages: [], origin, begun, owed: all, revision: this.revision };
+    if (published === undefined || all.every(({ serial }) => serial <= begun)) return run;
+    for (const one of all) {
+      const start = precedes(published, one) ? this.startOf(one, topic) : one;
+      if (!precedes(published, start)) run.begun = Math.max(run.begun, start.serial);
+    }
+    run.owed = this.begunAmong(all, run);
+    return run;
+  }
+
+  /** A sink that has queued a run asks this when it takes a message, so none follows an end. */
+  stillOwed(run: Run): readonly Subscription[] {
+    if (run.revision === this.revision || run.topic === undefined) return run.owed;
+    run.revision = this.revision;
+    run.owed = this.begunAmong(this.live.matching(run.topic), run);
+    return run.owed;
+  }
+
+  private begunAmong(all: readonly Subscription[], { begun, topic }: Run): Subscription[] {
+    return all.filter((one) => one.serial <= begun || this.startOf(one, topic).serial <= begun);
+  }
+
+  /** Whether `deliver` would call any sink. */
+  hasSink(run: Run): boolean {
+    for (const follower of this.followers) if (this.isFor(follower, run)) return true;
+    return !run.owed.every(this.isOfProgram);
+  }
+
+  deliver(run: Run): void {
+    const { owed } = run;
+    for (const follower of this.followers) if (this.isFor(follower, run)) follower.receive(run);
+    if (owed.length <= 1) return owed[0]?.sink.receive(run, owed);
+    const bySink = new Map<Sink, Subscription[]>();
+    for (const one of owed) bySink.get(one.sink)?.push(one) ?? bySink.set(one.sink, [one]);
+    for (const [sink, subscriptions] of bySink) sink.receive(run, subscriptions);
+  }
+
+  /** @param gaps the gap of each sink that has one, and that of all sinks together. */
+  report(gaps: ReadonlyMap<Sink | 'all', Gap>): void {
+    for (const follower of this.followers) {
+      const gap = gaps.get(follower.follows === 'all' ? 'all' : this.program);
+      if (gap !== undefined) follower.gap(gap);
+    }
+    for (const [sink, gap] of gaps) if (sink !== 'all') sink.gap(gap);
+  }
+
+  private isFor({ follows, echo }: Follower, { topic, origin, owed }: Run): boolean {
+    if (origin === 'program' && !echo) return false;
+    if (topic === undefined) return true;
+    return follows === 'all' ? owed.length > 0 : owed.some(this.isOfProgram);
+  }
+}

@@ -30,7 +30,7 @@ export class StoryUser {
   }
 
   sync(): void {
-    this.agent.topics.afterRoundTrip(() => this.tell('the round trip is complete'));
+    this.agent.afterRoundTrip(() => this.tell('the round trip is complete'));
   }
 
   close(): void {

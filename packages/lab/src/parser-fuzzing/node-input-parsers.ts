@@ -213,7 +213,7 @@ function acceptsRequests(text: string): boolean {
     refreshMembers: () => accept(),
     watchMembers: () => accept(),
     listen: () => () => {},
-    subscribeSink: (() => accept()) as Agent['subscribeSink'],
+    subscribeSink: (() => accept()) as unknown as Agent['subscribeSink'],
     table: { selectors: [], end: accept } as unknown as Agent['table'],
   };
   const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };

@@ -32,7 +32,7 @@ export class ClosingMembers {
     const { context, addresses } = this;
     for (const { neighbor } of channels)
       if (context.closing.has(neighbor)) addresses.add(neighbor.id);
-    for (const channel of channels.filter((one) => one.understands('closing'))) {
+    for (const channel of channels.filter((one) => one.can.announceClosing)) {
       const told = this.told.get(channel);
       // A neighbor that stays would not keep the addresses.
       const count = context.closing.has(channel.neighbor) ? addresses.size : 0;

@@ -144,7 +144,7 @@ export class StreamHandover {
     // A neighbor may have stopped, or may have been fetching other messages when it was asked.
     if (isLate) this.copiers.clear();
     if (!isLate || (this.keeper !== undefined && staying.includes(this.keeper))) return;
-    this.keeper = staying.find((one) => this.isLatecomer(one) && one.channel.understands('keep'));
+    this.keeper = staying.find((one) => this.isLatecomer(one) && one.channel.can.keepCopies);
     this.keeper?.channel.send({ type: 'keep', stream: this.stream.key });
   }
 

@@ -7,7 +7,7 @@
  * sign of life at both ends: the reader sees the bytes, and tells the sender so in `read` frames.
  * A neighbor that sends only short lines may be deaf, and must answer the requests.
  *
- * Each end names in its `hello` the frames that it understands, and no other frame is sent to it.
+ * Each end names in its `hello` the frames that it understands, and `can` follows from those.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
@@ -16,11 +16,9 @@ import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
-import { firstFrames } from '../wire/compat/first-frames.js';
 import {
   type Ack,
   type Frame,
-  type FrameName,
   frameOf,
   type Hello,
   knownFrames,
@@ -31,6 +29,7 @@ import {
 } from '../wire/stream-message.js';
 import type { BlockWatch } from './block-watch.js';
 import { bytesPerReply, sendUnaskedReply } from './compat/unasked-reply.js';
+import { type Features, featuresOf, sendableFrames } from './features.js';
 import { Pacer } from './pacer.js';
 import { type Lane, lanes, Windows } from './windows.js';
 
@@ -41,7 +40,9 @@ export class Channel {
   startMs: number | undefined;
   /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
-  private understood: ReadonlySet<string> = firstFrames;
+  /** The neighbor's greeting sets this once. Until then, it counts as a node of 0.1.2. */
+  can: Features = featuresOf();
+  private sendable = sendableFrames();
   /** When the neighbor last said that bytes reach it. */
   readMs = Number.NEGATIVE_INFINITY;
   /** An older neighbor confirms no pieces, so it has no pacer. */
@@ -75,20 +76,22 @@ export class Channel {
     this.send({ type: 'hello', ...fields, frames: knownFrames });
   }
 
-  greeted({ frames = [], uptimeMs, awakeMs = uptimeMs }: Hello): void {
+  greeted({ frames, uptimeMs, awakeMs = uptimeMs }: Hello): void {
     this.startMs = this.offeredMs - awakeMs;
-    this.understood = new Set([...firstFrames, ...frames.slice(0, 2 * knownFrames.length)]);
-    if (!this.understands('piece') || !this.understands('read')) return;
+    const named = frames?.slice(0, 2 * knownFrames.length);
+    this.can = featuresOf(named);
+    this.sendable = sendableFrames(named);
+    if (!this.can.pace) return;
     const { context, connection, blocks } = this;
     const write = (bytes: FrameBytes) => context.connections.sendBytes(connection, bytes, true);
     this.pacer = new Pacer(context, blocks, write, context.runtime.monotonicMs() - this.offeredMs);
-    this.sent.isShared = false;
-    this.received.isShared = false;
+    this.separateWindows();
   }
 
-  /** A feature with a newer frame must ask this, and do without the frame if necessary. */
-  understands(name: FrameName): boolean {
-    return this.understood.has(name);
+  /** If either end paces its frames, messages and maps have a window each. */
+  private separateWindows(): void {
+    this.sent.isShared = false;
+    this.received.isShared = false;
   }
 
   // Sending
@@ -130,7 +133,7 @@ export class Channel {
   /** Sends a frame that counts against a window. @param notify follows its acknowledgement. */
   sendCounted(frame: Frame, notify?: () => void): boolean {
     const bytes = partsOf(frame);
-    if (this.pacer && this.understands(frame.name) && !this.isClosed) this.pacer.add(bytes);
+    if (this.pacer && this.sendable.has(frame.name) && !this.isClosed) this.pacer.add(bytes);
     else if (!this.writeUnpaced(frame)) return false;
     const lane = frame.name.startsWith('map/') ? 'maps' : 'messages';
     this.sent.counted[lane] += lengthOf(bytes) - binaryHeadBytes;
@@ -150,7 +153,7 @@ export class Channel {
   private write(frame: Frame, isForwarded: boolean): boolean {
     const [{ name }, bytes] = [frame, partsOf(frame)];
     const { connections, log, selfId } = this.context;
-    if (this.understands(name)) return connections.sendBytes(this.connection, bytes, isForwarded);
+    if (this.sendable.has(name)) return connections.sendBytes(this.connection, bytes, isForwarded);
     log.recordDropped(
       `${this.neighbor.id} does not know this frame`,
       name,
@@ -215,7 +218,7 @@ export class Channel {
     if (isBulk && !this.pollTimer.isSet) this.pollTimer.after(context.limits.stallMs / 2);
     if (!isDue && pieces === this.reported.pieces) return;
     const { bytes } = this.received.complete;
-    if (pacer === undefined) sendUnaskedReply(context, this.neighbor);
+    if (pacer === undefined && pieces === 0) sendUnaskedReply(context, this.neighbor);
     else {
       const isBusy = this.isHeldBack || undefined;
       const isTransfer = bytes > this.reported.bytes || this.joined !== undefined;
@@ -227,6 +230,7 @@ export class Channel {
 
   /** @returns the frame that the piece completes, or false if that frame is too long. */
   join({ more }: Piece, part: Buffer): Buffer | false | undefined {
+    if (this.pieceCount === 0) this.separateWindows();
     this.pieceCount += 1;
     if (part.length === 0) return undefined;
     const { limits, health } = this.context;

@@ -29,6 +29,15 @@ const fetching = 'this peer is still fetching the maps';
 const awaitingNeighbors = 'this peer waits to hear from a neighbor that has caught up';
 const sourceLost = 'this peer has lost the neighbor with the maps before they arrived';
 
+/** The levels that the two ends have given without maps. */
+interface Levels {
+  own?: number | undefined;
+  readonly said: number;
+  readonly fromMs: number;
+  /** The neighbor exchanges no levels, so `said` is only an assumption. */
+  readonly isAssumed?: true;
+}
+
 export class CatchUp {
   level = 0;
   /** This is undefined until the maps are first used. */
@@ -39,8 +48,7 @@ export class CatchUp {
   private isFounder = false;
   private wasAlone = false;
   private hasHadNeighbor = false;
-  /** The levels that the two ends have given without maps. */
-  private readonly levels = new WeakMap<Channel, { own?: number; said: number; fromMs: number }>();
+  private readonly levels = new WeakMap<Channel, Levels>();
   /** These neighbors had no maps when they connected, so their later entries were not missed. */
   private readonly withoutMaps = new WeakSet<Connection>();
   /** A neighbor has answered over these connections, so any offer of streams has arrived too. */
@@ -155,12 +163,12 @@ export class CatchUp {
   heard(channel: Channel, said?: number): void {
     this.awaitSkippedContacts();
     const known = this.levels.get(channel);
-    if (said !== undefined) this.levels.set(channel, { ...known, said, fromMs: -Infinity });
-    else if (channel.understands('level')) this.levels.set(channel, { said: -1, fromMs: 0 });
+    if (said !== undefined) this.levels.set(channel, { own: known?.own, said, fromMs: -Infinity });
+    else if (channel.can.exchangeLevels) this.levels.set(channel, { said: -1, fromMs: 0 });
     else {
       // An older version gives no level, but it sends a note at once if it has maps.
       const fromMs = this.nowMs + this.context.peer.limits.memberSettleMs;
-      this.levels.set(channel, { said: readyLevel, fromMs });
+      this.levels.set(channel, { said: readyLevel, fromMs, isAssumed: true });
     }
     if (said !== undefined && channel.neighbor.connection)
       this.withoutMaps.add(channel.neighbor.connection);
@@ -188,7 +196,7 @@ export class CatchUp {
   private tell(channel: Channel): void {
     const known = this.levels.get(channel);
     const level = this.shownLevel;
-    if (this.maps || !known || known.own === level || !channel.understands('level')) return;
+    if (this.maps || !known || known.own === level || known.isAssumed) return;
     if (channel.send({ type: 'level', level })) known.own = level;
     if (known.own !== this.toldLevel) this.toldLevel = undefined;
   }

@@ -130,7 +130,7 @@ export class Detours {
     // The next peer would blame this one for a frame that is too long.
     const fitting = frame.bytes.length <= limits.frameBytesMax ? candidates : [];
     const chosen = random.shuffle(fitting).slice(0, relaysMax);
-    if (chosen.filter((one) => one.understands('detour') && one.forward(frame)).length > 0) return;
+    if (chosen.filter((one) => one.can.relayDetours && one.forward(frame)).length > 0) return;
     const [id = ''] = /[0-9a-f]{16}/.exec(body.toString('latin1', 0, 32)) ?? [];
     log.write({ event: 'answer-failed', id, reason: 'no way for a detour', peer: head.to });
   }
@@ -139,7 +139,7 @@ export class Detours {
     return [...this.context.partners]
       .filter(({ id, isAnswering }) => isAnswering && !excluded.includes(id))
       .flatMap((neighbor) => this.channelTo(neighbor) ?? [])
-      .filter((channel) => channel.understands('detour'));
+      .filter((channel) => channel.can.relayDetours);
   }
 }
 

@@ -42,7 +42,7 @@ export class DirectLinks {
     if (channel?.pacer === undefined || channel.isClosed) return false;
     let link = this.links.get(channel);
     if (link === undefined) {
-      if (!channel.understands('direct')) return false;
+      if (!channel.can.takeDirect) return false;
       link = new DirectLink(this, channel, channel.pacer);
       this.links.set(channel, link);
     }

@@ -43,7 +43,7 @@ export function chooseKeepers(senders: readonly Sender[], stream: Stream, count:
     (one.held.get(stream)?.first ?? stream.log.next);
   const turn = stream.run % Math.max(1, senders.length);
   return [...senders.slice(turn), ...senders.slice(0, turn)]
-    .filter(({ channel }) => channel.understands('pass'))
+    .filter(({ channel }) => channel.can.select)
     .sort((a, b) => rankOf(a) - rankOf(b))
     .slice(0, count);
 }
@@ -93,9 +93,7 @@ export class Keepers {
     const usualMs = patientChecks * keepCheckMs;
     const channel = this.senders.to(id)?.channel;
     if (channel === undefined) return usualMs;
-    return nowMs - channel.acknowledgedMs < usualMs || !channel.understands('pass')
-      ? stallMs
-      : usualMs;
+    return nowMs - channel.acknowledgedMs < usualMs || !channel.can.select ? stallMs : usualMs;
   }
 
   private get isCalm(): boolean {

@@ -194,7 +194,7 @@ export class Selection {
   }
 
   private get version(): number | undefined {
-    return this.subscriptions.versionOf(this.channel);
+    return this.channel.can.select ? this.subscriptions.versionOf(this.channel) : undefined;
   }
 
   private get nowMs(): number {

@@ -185,7 +185,7 @@ export class Sender {
    */
   grown(stream: Stream, isQuiet: boolean): void {
     if (this.cursors.has(stream)) return;
-    const isServed = this.supplied.get(stream) === 'has-source' && this.channel.understands('pass');
+    const isServed = this.supplied.get(stream) === 'has-source' && this.channel.can.select;
     if (isQuiet && isServed) return;
     const note = this.host.noteOf(stream, this.channel);
     if (`${note}` !== `${this.lastNotes.get(stream)}`) this.noteSoon(stream);
@@ -375,7 +375,7 @@ export class Sender {
 
   /** A node of 0.1.2 ignores `vague` and `offset`. */
   private get isRecent(): boolean {
-    return this.channel.understands('forgot');
+    return this.channel.can.takeSamples;
   }
 
   private sendPart(current: NonNullable<Sender['current']>): boolean {

@@ -104,7 +104,7 @@ export class Source {
   /** The channel to the author, if that is the source and may leave messages out. */
   get selectingAuthor(): Channel | undefined {
     const channel = this.current?.channel;
-    const isAuthor = channel?.neighbor.id === this.stream.author && channel.understands('pass');
+    const isAuthor = channel?.neighbor.id === this.stream.author && channel.can.select;
     return isAuthor && this.context.settings.overlay === 'mesh' ? channel : undefined;
   }
 

@@ -178,7 +178,7 @@ export class StreamTable {
   }
 
   private tell({ channel, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
-    if (start === undefined || !channel.understands('forgot')) return;
+    if (start === undefined || !channel.can.takeSamples) return;
     const streams = all
       .filter(([, { last, activeMs }]) => last > 0 && activeMs > -Infinity)
       .sort(([, a], [, b]) => a.activeMs - b.activeMs)

@@ -89,7 +89,7 @@ export class RoundTrips {
   private ask(): void {
     const { version } = this.subscriptions.own;
     for (const sender of this.streams.senders.values()) {
-      if (!sender.channel.understands('sync')) continue;
+      if (!sender.channel.can.sync) continue;
       if (!this.trips.has(sender))
         this.trips.set(sender, { completed: this.sentNumber, answers: new Fifo(), lateUntil: 0 });
       sender.channel.send({ type: 'sync', number: this.sentNumber + 1, version });

@@ -81,7 +81,7 @@ export class TopicExchange {
   }
 
   add(channel: Channel): void {
-    if (!channel.understands('topics') || this.isCurrent(channel)) return;
+    if (!channel.can.exchangeTopics || this.isCurrent(channel)) return;
     this.remove(channel.neighbor);
     const { own, run } = this;
     const link = new Link(channel);

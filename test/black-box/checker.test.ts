@@ -34,6 +34,18 @@ const [closing, closed] = [by('a', { is: 'closing' }), by('a', { is: 'closed' })
 const deletion = by('a', { is: 'delete', key: 'k' });
 const all = got([0, 1, 2, 3]);
 
+const subscribe = (selector: string, id = 0, sink: 'handler' | 'redis' = 'handler') =>
+  by('b', { is: 'subscribing', id, selector, sink }, { is: 'subscribed', id });
+const heard = (numbers: number[], id = 0) =>
+  numbers.flatMap((number) => by('b', { is: 'heard', id, author: 'a', number }));
+/** The handler and the client match the first three of these posts. */
+const posts = by('a', { is: 'post', count: 4 }, { is: 'posted', count: 4 });
+const [handler, client] = [subscribe('room:a*'), subscribe('room:a*', 0, 'redis')];
+const stop = by('b', { is: 'unsubscribed', id: 0 });
+const firstRoom = gap({ topics: { 'room:a1': 1 } });
+const [cut, healed] = [by('schedule', { is: 'cut', text: '' }), by('schedule', { is: 'healed' })];
+const dead = later(by('b', { is: 'dead', name: 'a' }));
+
 function checkerAfter(history: Line[][]): Checker {
   const checker = new Checker();
   for (const line of [start('a'), start('b'), ...history].flat()) checker.add(line);
@@ -53,19 +65,43 @@ const correct = {
   'either of two concurrent writes': [set('1'), set('2', 'b'), end('1')],
   'a late write of a killed member': [set('1'), kill, end(), end('1')],
   'readiness without a write that is in flight': [set('1'), end('1'), set('2'), ready('1')],
+  'the posts that match a pattern': [handler, posts, heard([0, 1, 2]), end()],
+  'a subscription without earlier posts': [posts, handler, end()],
+  'posts from just before the call': [posts, handler, heard([1, 2]), end()],
+  'old posts that a cut has delayed': [cut, posts, later(handler), later(healed), heard([0])],
+  'an end before the posts arrive': [handler, posts, heard([0]), stop, end()],
+  'a gap in place of a post': [handler, posts, firstRoom, heard([1, 2]), end()],
+  'a disconnected client': [client, posts, by('b', { is: 'disconnected', id: 0 }), end()],
+  'the loss of posts after the last flush': [handler, flush, posts, kill, end()],
 };
 
 const faulty: Record<string, Record<string, Line[][]>> = {
+  early: {
+    'a post from long before the call': [posts, later(handler), heard([0])],
+    'an old post over a new connection': [cut, posts, dead, later(handler), healed, heard([0])],
+  },
+  ended: { 'a call after the end': [handler, posts, stop, heard([0])] },
   order: {
+    'a repeated post': [handler, posts, heard([0, 0])],
     'a duplicate': [four, all, got([3])],
     'swapped messages': [four, got([1, 0])],
     'a message after its gap': [overflow, got([0, 1, 2]), gap(red), end(), got([3])],
   },
   invented: {
+    'a post that does not match': [handler, posts, heard([3])],
     'a message that was never published': [got([0])],
     'a message on another topic': [start('c', ['red']), four, got([1], 'c')],
   },
   lost: {
+    'a missing first post': [handler, posts, heard([1])],
+    'a missing last post': [handler, posts, heard([0, 1]), end()],
+    'a hole among the posts from before the call': [posts, handler, heard([0, 2])],
+    'a loss of flushed posts': [handler, posts, flush, kill, end()],
+    'a gap in another room': [handler, posts, firstRoom, heard([0, 2])],
+    'one gap for two posts': [handler, posts, posts, firstRoom, heard([1, 2, 7])],
+    'a hole at a client that stays connected': [client, posts, firstRoom, heard([1])],
+    'an end without arrived posts': [handler, subscribe('room:b1', 1), posts, heard([3], 1), stop],
+    'a gap of posts in place of a message': [overflow, firstRoom, got([1, 2, 3])],
     'a missing last message': [four, got([0, 1, 2]), end()],
     'a hole at a subscriber that has ended': [four, got([1]), by('b', { is: 'killed' }), end()],
     'a loss after a flush': [four, flush, kill, end()],
@@ -124,5 +160,6 @@ test('the checker fails a run in which too little has happened', () => {
 test('the checker imports nothing of the product', () => {
   const importsOf = (file: string) =>
     readFileSync(new URL(file, import.meta.url), 'utf8').match(/(?<=from ')[^']+/g);
-  expect(['checker.ts', 'history.ts'].flatMap(importsOf)).toEqual(['./history.js', 'node:fs']);
+  const imports = new Set(['checker.ts', 'room-checker.ts', 'history.ts'].flatMap(importsOf));
+  expect([...imports]).toEqual(['./history.js', './room-checker.js', 'node:fs']);
 });

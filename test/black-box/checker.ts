@@ -4,18 +4,23 @@
  * A message or a write is *safe* if its author still runs, has flushed it, or has closed without a
  * warning. A subscriber is *owed* the messages on its topics that were published after its start.
  * At the end of a round, it must have each of them that is safe, or that a running member has.
+ * `RoomChecker` judges the subscriptions that change.
  */
-import { type Gap, type Line, type Maps, topicOf, topics } from './history.js';
+import {
+  type Gap,
+  type Line,
+  type Maps,
+  rooms,
+  topicOf,
+  topics,
+  type Violation,
+} from './history.js';
+import { RoomChecker } from './room-checker.js';
 
 /** A gap may count messages from this long before the start, which authors can only estimate. */
 const startSlackMs = 10_000;
 /** For this long, the kernel may still deliver what a process has sent before its end. */
 const lingerMs = 120_000;
-
-export interface Violation {
-  readonly rule: 'order' | 'invented' | 'lost' | 'gap' | 'ready' | 'maps' | 'error' | 'too-little';
-  readonly text: string;
-}
 
 type Act = { author: Member; line: number; at: number };
 type Message = Act & { number: number };
@@ -75,9 +80,11 @@ export class Checker {
   private mayExpire = false;
   private line = 0;
   private roundLine = 0;
+  private readonly rooms = new RoomChecker(this.report.bind(this), this.count.bind(this));
 
   add(fact: Line): void {
     this.line += 1;
+    this.rooms.add(fact);
     if (fact.is === 'delivered') this.count(fact.is, fact.numbers.length);
     else this.count(fact.is, 'count' in fact ? fact.count : 1);
     if (fact.is === 'error') this.report({ rule: 'error', text: `${fact.by}: ${fact.text}` });
@@ -96,7 +103,8 @@ export class Checker {
 
   /** What would be wrong if the round ended now. */
   unsettled(): Violation[] {
-    return [...this.present.flatMap((one) => [...this.checkMessages(one)]), ...this.checkMaps()];
+    const ofMessages = this.present.flatMap((one) => [...this.checkMessages(one)]);
+    return [...ofMessages, ...this.rooms.unsettled(), ...this.checkMaps()];
   }
 
   /** A run in which little has happened proves nothing. */
@@ -137,8 +145,7 @@ export class Checker {
         for (const number of fact.numbers) this.deliver(member, fact.author, number);
         break;
       case 'gap':
-        member.gaps.push(fact);
-        if (fact.exact) this.count('exact-gap');
+        this.addGap(member, fact);
         break;
       case 'set':
       case 'delete':
@@ -156,14 +163,24 @@ export class Checker {
         break;
       case 'flushed':
         member.handoverLine = this.line;
+        this.rooms.handedOver(member.name);
         break;
       case 'closed':
       case 'killed':
         member.isRunning = false;
         if (fact.is === 'killed' || member.wasWarned) break;
         member.handoverLine = this.line;
+        this.rooms.handedOver(member.name);
         this.count('closed-unwarned');
     }
+  }
+
+  /** The posts that an exact gap counts must not excuse the loss of other messages. */
+  private addGap(member: Member, gap: Gap): void {
+    const posts = sum(rooms.map((room) => gap.topics[room] ?? 0));
+    if (posts > 0 && posts === gap.missed) return;
+    member.gaps.push({ ...gap, missed: gap.missed - posts });
+    if (gap.exact) this.count('exact-gap');
   }
 
   private isOwed(member: Member, { line }: Message): boolean {

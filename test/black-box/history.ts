@@ -8,6 +8,23 @@ export const historyFile = 'history.jsonl';
 export const topics = ['red', 'green', 'blue'];
 export const topicOf = (number: number) => topics[number % topics.length] as string;
 
+/** The subscriptions to these topics change all the time. A message on one of them is a *post*. */
+export const rooms = ['room:a1', 'room:a2', 'room:a3', 'room:b1', 'room:b2', 'room:b3'];
+export const roomOf = (number: number) => rooms[number % rooms.length] as string;
+export const patterns: Readonly<Record<string, readonly string[]>> = {
+  'room:*': rooms,
+  'room:a*': ['room:a1', 'room:a2', 'room:a3'],
+  'room:?1': ['room:a1', 'room:b1'],
+  '*:b[23]': ['room:b2', 'room:b3'],
+};
+
+type MessageRule = 'order' | 'invented' | 'lost' | 'gap' | 'early' | 'ended';
+
+export interface Violation {
+  readonly rule: MessageRule | 'ready' | 'maps' | 'error' | 'too-little';
+  readonly text: string;
+}
+
 export interface Gap {
   readonly author: string;
   readonly missed: number;
@@ -29,6 +46,14 @@ export type Fact =
   /** Each process numbers its messages from 0. */
   | { is: 'publish'; count: number }
   | { is: 'delivered'; author: string; numbers: number[] }
+  /** Posts have numbers of their own, and so have the subscriptions of each process. */
+  | { is: 'post' | 'posted'; count: number }
+  | { is: 'subscribing'; id: number; selector: string; sink: 'handler' | 'redis' }
+  | { is: 'subscribed' | 'unsubscribed' | 'disconnected'; id: number }
+  | { is: 'heard'; id: number; author: string; number: number }
+  /** The process has not run for a while, because of a fault or a busy machine. */
+  | { is: 'stalled' }
+  | { is: 'dead'; name: string }
   | ({ is: 'gap' } & Gap)
   | { is: 'set' | 'delete'; key: string; value?: string }
   | { is: 'ballast'; count: number }

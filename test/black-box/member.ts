@@ -1,7 +1,9 @@
-/** One process of the cluster. Only this file imports Hearsay, and it does so as a user would. */
+/** One process of the cluster. Only this file loads Hearsay, and it does so as a user would. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createPeer, type PeerOptions } from 'hearsay';
 import { Dice } from './dice.js';
-import { append, type Fact, topicOf } from './history.js';
+import { append, type Fact, roomOf, topicOf } from './history.js';
+import { Rooms } from './rooms.js';
 
 export interface Setup {
   readonly seed: string;
@@ -20,6 +22,7 @@ const textOf = (author: string, number: number, bytes: number) =>
   `${author} ${number} ${bytes} `.padEnd(bytes, `${number}.`);
 
 let published = 0;
+let posted = 0;
 let written = 0;
 let blockMs = 0;
 let isWorking = false;
@@ -28,9 +31,16 @@ let queue: Promise<unknown> = Promise.resolve();
 note({ is: 'starting', address: `${host}:${port}`, topics });
 const peer = await createPeer(options);
 note({ is: 'started' });
-peer.on('warning', (text) => note({ is: 'warning', text }));
+const roomDice = new Dice(`${seed} ${name} rooms`);
+const rooms = new Rooms(peer, roomDice, note);
+peer.on('warning', (text, { code }) => {
+  // A warning during `close` excuses a loss, which one about a Redis client must not do.
+  if (code !== 'REDIS_CLOSED') note({ is: 'warning', text });
+});
 peer.on('gap', (gap) => note({ is: 'gap', ...gap }));
+peer.on('member-dead', (member) => note({ is: 'dead', name: member.name }));
 peer.on('message', ({ text, topic }) => {
+  if (text.startsWith('post ')) return;
   const [author = '', ...figures] = text.split(' ', 3);
   const [number = 0, bytes = 0] = figures.map(Number);
   if (text !== textOf(author, number, bytes) || topic !== topicOf(number))
@@ -51,6 +61,15 @@ async function publish(count: number, bytes: number): Promise<void> {
     const text = textOf(name, published, bytes);
     await peer.publish(published % 2 ? Buffer.from(text) : text, { topic: topicOf(published) });
   }
+}
+
+async function post(count: number): Promise<void> {
+  note({ is: 'post', count });
+  for (const end = posted + count; posted < end; posted++)
+    await peer.publish(`post ${name} ${posted}`, { topic: roomOf(posted) });
+  // The peer sends its messages at the end of the turn.
+  await nextTurn();
+  note({ is: 'posted', count });
 }
 
 function write(): Promise<void> {
@@ -89,6 +108,7 @@ const commands = {
       () => note({ is: 'flush-failed' }),
     ),
   async close() {
+    isWorking = false;
     note({ is: 'closing' });
     await peer.close();
     note({ is: 'closed' });
@@ -117,6 +137,19 @@ async function tick(): Promise<void> {
   setTimeout(tick, 300);
 }
 
+async function keepPosting(): Promise<void> {
+  await enqueue(() => isWorking && post(1 + roomDice.below(4)));
+  setTimeout(keepPosting, 30);
+}
+
+/** This does not wait for the queue, so subscriptions also change while a step waits. */
+function keepSubscribing(lastMs: number): void {
+  const nowMs = performance.now();
+  if (nowMs - lastMs > 800) note({ is: 'stalled' });
+  if (isWorking) rooms.change();
+  setTimeout(keepSubscribing, roomDice.below(300), nowMs);
+}
+
 process.on('message', (order: Command[] | { blockMs: number }) => {
   if ('blockMs' in order) blockMs = order.blockMs;
   else {
@@ -125,3 +158,5 @@ process.on('message', (order: Command[] | { blockMs: number }) => {
   }
 });
 void tick();
+void keepPosting();
+keepSubscribing(performance.now());

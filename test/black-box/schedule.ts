@@ -134,6 +134,7 @@ export class Schedule {
       name: `m${number}`,
       host: formerHost ?? `10.${number >> 14}.${(number >> 7) % 128}.${number % 128}`,
       port: 7000,
+      redis: 0,
       connect: number === 1 ? undefined : this.running.map(({ host }) => `${host}:7000`),
       topics: topics.filter((topic) => number === 1 || topic !== left),
       retentionSize: number === 1 ? undefined : ('4MB' as const),

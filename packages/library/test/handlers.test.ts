@@ -141,3 +141,59 @@ test('a program hears that an older version slows its publishing down', () => {
   const record = { event: 'old-version', perSecond: 50, remedy: 'upgrade it' } as const;
   expect(warningOf(record, () => '')?.text).toMatch(/at most 50 messages a second: upgrade it$/);
 });
+
+test('nothing is called or queued for a subscription after its end', async () => {
+  const { receiver, send } = await setUp();
+  const calls: string[] = [];
+  receiver.subscribe('t', ({ text }) => {
+    calls.push(`first ${text}`);
+    receiver.unsubscribe('t');
+  });
+  receiver.subscribe('t', ({ text }) => calls.push(`second ${text}`));
+  await send('t', 'a', 'b', 'c');
+  await send(undefined, 'plain');
+  expect(calls).toEqual(['first a']);
+  expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('plain');
+});
+
+test('a handler that replaces another gets the messages that wait in the peer', async () => {
+  const { receiver, send } = await setUp();
+  const calls: string[] = [];
+  const handleOne = (n: number) => {
+    const stop = receiver.subscribe(n % 2 === 0 ? 't' : { pattern: 't*' }, ({ text }) => {
+      calls.push(`${n} ${text}`);
+      stop();
+      handleOne(n + 1);
+    });
+  };
+  handleOne(0);
+  await send('t', 'a', 'b', 'c', 'd');
+  expect(calls).toEqual(['0 a', '1 b', '2 c', '3 d']);
+});
+
+test('a handler gets the waiting messages of a topic from the options', async () => {
+  const { receiver, send } = await setUp({ topics: ['t'] });
+  const texts: string[] = [];
+  receiver.once('message', () => receiver.subscribe('t', ({ text }) => texts.push(text)));
+  await send('t', 'a', 'b', 'c');
+  expect(texts).toEqual(['b', 'c']);
+});
+
+test('a responder or a validator that was removed is not called for what has waited', async () => {
+  const { sender, receiver, send } = await setUp({ topics: ['t'] });
+  const calls: string[] = [];
+  receiver.validate('t', ({ text }) => {
+    calls.push(text);
+    receiver.validate('t', undefined);
+    return 'accept';
+  });
+  receiver.respond(({ text }) => {
+    calls.push(text);
+    receiver.respond(undefined);
+    return text;
+  });
+  await send('t', 'a', 'b');
+  const answers = await Promise.all(['c', 'd'].map((one) => sender.request(receiver.address, one)));
+  expect(calls).toEqual(['a', 'c']);
+  expect(answers).toMatchObject([{ text: 'c' }, { error: 'no handler' }]);
+});

@@ -115,3 +115,12 @@ test('a closed peer knows no owner, and wrong arguments are errors', async () =>
   await web.close();
   expect(web.owner('job')).toBeUndefined();
 });
+
+test('a listener is not called after its watch has ended', async () => {
+  const { network, web } = await clusterWith(0);
+  const calls: string[] = [];
+  web.watchOwner('job', () => calls.push('ended'))();
+  web.watchOwner('job', () => calls.push('lasting'));
+  await network.run('1s');
+  expect(calls).toEqual(['lasting']);
+});

@@ -58,9 +58,12 @@ export class PastTopics {
   private newest = new Map<string, number>();
   private previous: ReadonlyMap<string, number> = new Map();
   private older = { outline: [] as Outline, last: 0 };
+  /** The last message whose topic is unknown. In `older`, it would hide all that is known. */
+  private lastUnknown = 0;
 
   add(entry: string, last: number): void {
-    if (this.newest.set(entry, last).size >= recentTopicsMax) this.age();
+    if (entry === '*') this.lastUnknown = last;
+    else if (this.newest.set(entry, last).size >= recentTopicsMax) this.age();
   }
 
   /** Leaves only a short outline of all topics. */
@@ -77,6 +80,7 @@ export class PastTopics {
   }
 
   since(first: number): string[] {
+    if (this.lastUnknown >= first) return [...anyTopic];
     const entries = this.older.last >= first ? [...this.older.outline] : [];
     for (const generation of [this.previous, this.newest])
       for (const [entry, last] of generation) if (last >= first) entries.push(entry);

@@ -60,3 +60,20 @@ test('when the budget is spent, only a member with patterns counts for any new t
   mesh.wait(1);
   expect(subscribersOf('new')).toEqual([]);
 });
+
+test('a reader that has paused in a batch acknowledges nothing until it has read the rest', () => {
+  const mesh = new CostlyMesh(['']).subscribe().publishAll();
+  const { streams } = mesh.serviceAt(2);
+  mesh.until(() => mesh.messagesAt(2).length > 0);
+  for (const { channel } of streams.senders.values()) streams.inflow.acknowledge(channel);
+  expect(streams.inflow.acknowledgeAll()).toBe(true);
+  mesh.until(() => mesh.messagesAt(2).length === matching.length);
+  expect(streams.inflow.acknowledgeAll()).toBe(false);
+});
+
+test('later batches wait behind the one in which the reader has paused', () => {
+  const mesh = new CostlyMesh(['']).subscribe().publishAll();
+  mesh.serviceAt(1).streams.own?.seal();
+  const heard = mesh.send('a').wait(3_000).messagesAt(2);
+  expect(heard.map(({ topic }) => topic)).toEqual([...matching, 'a']);
+});

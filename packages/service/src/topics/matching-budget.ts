@@ -15,8 +15,8 @@ export class MatchingBudget {
 
   constructor(
     private readonly context: HostContext,
-    private readonly ours: PatternMap<unknown>,
-    private readonly theirs: PatternMap<unknown>,
+    private readonly ours: Pick<PatternMap<unknown>, 'steps'>,
+    private readonly theirs: Pick<PatternMap<unknown>, 'steps'>,
   ) {}
 
   /** If the budget is spent, this also sees to it that `renew` follows. */

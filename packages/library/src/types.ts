@@ -321,7 +321,10 @@ export interface Peer
    *
    * In a mesh, a message is sent only to subscribers and to members that keep a copy. With seeds,
    * every peer forwards it. A subscription that replaces another without a pause gets the messages
-   * that were on their way. A peer that is catching up may also get earlier messages, or their gap.
+   * that were on their way.
+   *
+   * Messages from more than a second before the call can arrive if they were stuck in a connection
+   * whose other end does not answer within a second, or runs version 0.2.0 or older.
    * If a topic with a long name loses messages, every pattern gets a gap with `exact: false`.
    */
   subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;
@@ -330,7 +333,7 @@ export interface Peer
    * handler. The subscription ends with its last handler, unless it was also made without one.
    */
   subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
-  /** Ends the subscription, and removes its handlers. */
+  /** Ends the subscription and removes its handlers. No listener gets its waiting messages. */
   unsubscribe(topic: api.TopicSelector): void;
   /**
    * Checks each message of another peer on a topic before it is delivered or forwarded. The message

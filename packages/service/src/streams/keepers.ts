@@ -5,7 +5,7 @@
  *
  * If an author crashes before its keepers have their copies, a subscriber that was cut off for less
  * than a second, or slow for less than three, can get a gap. If that author has used over 32 topics
- * a second (`passedTopicsMax`), any member can get a gap with `exact: false`.
+ * a second (`passedTopicsMax`), that gap can have `exact: false`.
  *
  * The copying can take up to three seconds to begin. Until then, a crash of the author can lose
  * messages that a subscriber still lacks, or that a later member wants as history.

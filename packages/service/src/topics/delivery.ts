@@ -66,7 +66,14 @@ export class Delivery implements StreamReader {
     const mayBegin = channel !== undefined && !isCopy && stream.begun < arrived.serial;
     if (!mayBegin || !ages.observe(arrived) || !this.mayBeginTooEarly(arrived))
       return this.validate(arrived, done);
-    ages.ask(channel, arrived, () => this.validate(arrived, done));
+    // Validators must see the batches in their order, so they do not wait for the answer.
+    let openCount = 2;
+    const finish = () => {
+      openCount -= 1;
+      if (openCount === 0) done();
+    };
+    ages.ask(channel, arrived, finish);
+    this.validate(arrived, finish);
   }
 
   /** Whether the batch matches a new subscription that its author's clock dates long after it. */
@@ -126,8 +133,7 @@ export class Delivery implements StreamReader {
   }
 
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined {
-    const { budget } = this.subscriptions;
-    const { table } = this;
+    const { budget, table } = this.subscriptions;
     const { stream, batch, refusals, serial } = arrived;
     const { author, entries, form } = batch;
     // An earlier process at this address has published it, and this peer only passes it on.
@@ -143,10 +149,7 @@ export class Delivery implements StreamReader {
     /** Consecutive messages with the same outcome share one receipt. */
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
     const refused: Totals = new Map();
-    const published =
-      stream.begun < table.serial
-        ? this.momentOf(stream.ages.publishedMsOf(arrived), batch.sentAt, serial)
-        : undefined;
+    const published = this.momentOf(stream.ages.publishedMsOf(arrived), batch.sentAt, serial);
     let run: Run | undefined;
     const endRun = () => {
       if (run !== undefined && run.messages.length > 0) table.deliver(run);

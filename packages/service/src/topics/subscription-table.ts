@@ -193,7 +193,7 @@ export class SubscriptionTable {
   /**
    * Finds the subscriptions that are owed the next messages on a topic.
    * @param begun the result of the stream's last run. Without a stream, all have begun.
-   * @param published is needed unless all have begun. It is the latest that it may have been.
+   * @param published the latest moment at which the stream's author may have published them.
    */
   match(topic: Run['topic'], origin: Run['origin'], begun = this.serial, published?: Moment): Run {
     const all = topic === undefined ? none : this.live.matching(topic);

@@ -16,6 +16,7 @@ import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import { invariant } from '../invariant.js';
 import {
   type Ack,
   type Frame,
@@ -49,6 +50,7 @@ export class Channel {
   pacer: Pacer | undefined;
   readonly received = new Windows();
   private readonly sent = new Windows();
+  /** These wait for frames that the neighbor has not acknowledged yet. */
   private readonly watchers = { messages: new Fifo<Watcher>(), maps: new Fifo<Watcher>() };
   private bytesSinceReply = 0;
   private isKnownAsFast = false;
@@ -197,6 +199,16 @@ export class Channel {
 
   close(): void {
     this.context.connections.closeAndNotify(this.connection, 'evicted');
+  }
+
+  checkInvariants(): void {
+    this.sent.checkInvariants();
+    this.received.checkInvariants();
+    this.pacer?.checkInvariants();
+    for (const lane of lanes) {
+      const ack = this.watchers[lane].at(0)?.ack;
+      invariant(!ack || !this.sent.covers(lane, ack), 'only unacknowledged frames are watched');
+    }
   }
 
   // Receiving

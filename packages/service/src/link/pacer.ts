@@ -13,6 +13,7 @@ import { Fifo } from '@hearsay/common/fifo';
 import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import { invariant } from '../invariant.js';
 import { encodeStreamMessage, type Read } from '../wire/stream-message.js';
 import type { BlockWatch } from './block-watch.js';
 import { PathDelay } from './path-delay.js';
@@ -38,7 +39,9 @@ const expiry = { ms: 2_000, roundTrips: 200 };
 
 export class Pacer {
   sentPieces = 0;
+  /** This is the sum of `wholeBytes` and the bytes of all flights. */
   private bytesInFlight = 0;
+  /** This never falls below `limitBytesMin`. */
   private limitBytes = firstLimitBytes;
   private usedMs = 0;
   private pieceMs = Number.NEGATIVE_INFINITY;
@@ -152,6 +155,13 @@ export class Pacer {
       if (flight.bytes > 0 || this.path.isPaused) this.adjust(flight);
       this.bytesInFlight -= flight.bytes;
     }
+  }
+
+  checkInvariants(): void {
+    let bytes = this.wholeBytes;
+    for (let at = 0; at < this.flights.length; at += 1) bytes += this.flights.at(at)?.bytes ?? 0;
+    invariant(bytes === this.bytesInFlight, 'the bytes in flight are the unconfirmed ones');
+    invariant(this.limitBytes >= limitBytesMin, 'the limit of a pacer lets data pass');
   }
 
   private adjust(flight: Flight): void {

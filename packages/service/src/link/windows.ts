@@ -3,6 +3,7 @@
  * each, so that neither waits for the reader of the other. With an older neighbor they share one.
  */
 
+import { invariant } from '../invariant.js';
 import type { Ack } from '../wire/stream-message.js';
 
 export const lanes = ['messages', 'maps'] as const;
@@ -11,6 +12,7 @@ export type Lane = (typeof lanes)[number];
 export class Windows {
   isShared = true;
   readonly counted = { messages: 0, maps: 0 };
+  /** In neither lane does this exceed the counted bytes. */
   private readonly acknowledged = { bytes: 0, mapBytes: 0 };
 
   openBytes(lane: Lane): number {
@@ -43,6 +45,11 @@ export class Windows {
 
   covers(lane: Lane, ack: Ack): boolean {
     return this.positionIn(lane, ack) <= this.positionIn(lane, this.acknowledged);
+  }
+
+  checkInvariants(): void {
+    for (const lane of lanes)
+      invariant(this.openBytes(lane) >= 0, 'only counted bytes are acknowledged');
   }
 
   private positionIn(lane: Lane, { bytes, mapBytes = 0 }: Omit<Ack, 'type'>): number {

@@ -5,6 +5,7 @@
  */
 
 import type { HostContext } from '@hearsay/common/node/service';
+import { invariant } from '../invariant.js';
 import type { Channel } from '../link/channel.js';
 import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
 import { baseAt, firstBase, skippedBefore } from './bases.js';
@@ -62,7 +63,7 @@ export class Sender {
   /** This is undefined until this peer publishes in a mesh. */
   selection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
-  /** The streams with a cursor that may have something to send. The first one has its turn. */
+  /** All streams with a cursor that may have something to send. The first one has its turn. */
   private readonly ready = new Set<Stream>();
   /** The notes on these streams can wait, since the neighbor has a source or was told of one. */
   private readonly supplied = new WeakMap<Stream, 'has-source' | 'told'>();
@@ -167,6 +168,8 @@ export class Sender {
     if (cursor === undefined || cursor.next === 0 || cursor.next > last) return;
     cursor.next = last + 1;
     this.selectionOf(stream)?.reset();
+    // A cursor that has waited for missing messages may now be past them.
+    if (stream.log.find(cursor.next)) this.changed(stream);
   }
 
   /** Whether the neighbor must hear of each change of the stream at once. */
@@ -255,6 +258,16 @@ export class Sender {
     if (!selection || !next || next < selection.stream.log.first) return;
     if (this.current !== undefined || !channel.hasRoom || !selection.tell(next, isTick))
       this.hurry(selection.stream);
+  }
+
+  checkInvariants(): void {
+    const { cursors, ready, current } = this;
+    for (const stream of ready) invariant(cursors.has(stream), 'a ready stream has a cursor');
+    for (const [stream, { next }] of cursors)
+      invariant(!stream.log.find(next) || ready.has(stream), 'a stream with unsent data is ready');
+    invariant(!current || current.stored.readers > 0, 'a batch is retained while it is sent');
+    invariant(!this.isBlocked || this.host.schedule.due.has(this), 'a sender with work is due');
+    this.channel.checkInvariants();
   }
 
   private sendBatches(): void {

@@ -3,6 +3,7 @@
 import { Backoff } from '@hearsay/common/backoff';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import { invariant } from '../invariant.js';
 import type { Channel } from '../link/channel.js';
 import type { AbsentMembers } from './absent-members.js';
 import type { Stream, StreamHost } from './stream.js';
@@ -58,6 +59,7 @@ export class Source {
   readonly suppliers = new Map<Channel, Supplier>();
   /** Whether the neighbors were told that this peer has its present source. */
   isAnnounced = false;
+  /** Its neighbor is one of the suppliers. During a backfill, the timer is always set. */
   private state: SourceState = { kind: 'seeking' };
   /** The bytes of new batches that have arrived. */
   private bytes = 0;
@@ -201,6 +203,12 @@ export class Source {
     this.missingSinceMs ??= nowMs;
     const isLate = nowMs >= this.missingSinceMs + limits.holderWaitMs;
     return isLate || absent.probeMembers(stream, this.missingSinceMs);
+  }
+
+  checkInvariants(): void {
+    const { current, suppliers } = this;
+    invariant(!current || suppliers.get(current.channel) === current, 'a source is a supplier');
+    invariant(!this.isBackfilling || this.timer.isSet, 'a backfill has a timeout');
   }
 
   // Backfilling

@@ -5,6 +5,7 @@
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
+import { invariant } from '../invariant.js';
 import type { Batch } from '../wire/batch.js';
 import type { Pass, StreamKey } from '../wire/stream-message.js';
 import {
@@ -84,6 +85,7 @@ export class StreamLog {
   offset = 0;
   /** Why the log lacks the messages before `first`. The author may have those that it passed. */
   before: 'unread' | 'passed' | 'evicted' = 'unread';
+  /** These hold all messages from `first` to before `next`. */
   private batches = new Fifo<Stored>();
   /** These cover all messages before `first`. */
   private spans: Span[] = [];
@@ -324,6 +326,13 @@ export class StreamLog {
       marks.unshift({ next: span.first, lastMs, nextMs: span.firstMs, totals: new Map(totals) });
     }
     return marks;
+  }
+
+  checkInvariants(): void {
+    const newest = this.batches.at(this.batches.length - 1);
+    const span = this.spans.at(-1);
+    invariant(!newest || newest.last + 1 === this.next, 'the batches reach the end of their log');
+    invariant(span ? span.first < this.first : this.first <= 1, 'spans cover what a log lacks');
   }
 
   private indexOf(number: number): number {

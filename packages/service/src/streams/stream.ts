@@ -6,6 +6,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import { invariant } from '../invariant.js';
 import type { Channel } from '../link/channel.js';
 import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
 import { type Note, type StreamKey, streamKeyOf } from '../wire/stream-message.js';
@@ -148,7 +149,7 @@ export class Stream {
   /** This holds the flooded lines that have come too early, if any ever did. */
   earlyLines: { release(): void; clear(): void } | undefined;
   private readonly at: Position = { kind: 'unknown', next: 0, isGapExact: true, orderedFrom: 0 };
-  /** These lead from the end of the log to the position. The first one waits for its verdict. */
+  /** These lead from the log's end to the position. They wait only for a verdict or `unread`. */
   private waiting = new Fifo<Arrived | Jump | Passed>();
   /** The log's last batch, while the reader has paused in it. */
   private unread: { readonly arrived: Arrived; readonly start: number } | undefined;
@@ -261,6 +262,16 @@ export class Stream {
     this.sentAt = doubt.sentAt;
     this.at.isGapExact = isGapExact;
     if (this.sentAt > -Infinity) this.settle();
+  }
+
+  checkInvariants(): void {
+    const { kind, next } = this.at;
+    const step = this.waiting.at(0);
+    invariant((kind === 'unknown') === (next === 0), 'only an unknown position is 0');
+    invariant(step ? this.log.next <= next : this.log.next === next, 'a log follows the position');
+    const isReady = step !== undefined && !('batch' in step && !step.isJudged);
+    invariant(!isReady || this.unread !== undefined, 'only a verdict or a reader delays a stream');
+    this.log.checkInvariants();
   }
 
   private enqueue(step: Arrived | Jump | Passed, next: number): void {

@@ -26,6 +26,7 @@ import {
   type SeedMember,
 } from './cluster-member.js';
 import { deterministicSigner } from './deterministic-keys.js';
+import { watchInvariants } from './invariant-checks.js';
 import { MetPeers } from './met-peers.js';
 import { NodeFactory } from './node-factory.js';
 import { SimulatedDisk } from './simulated-disk.js';
@@ -256,6 +257,7 @@ export class SimulatedCluster {
       this.factory.lanPeer(runtime, peer, lan.ips(), options?.network),
     );
     lan.updateRecord(peer, 1);
+    watchInvariants(peer.instance);
     for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
   }
 
@@ -293,6 +295,7 @@ export class SimulatedCluster {
     }
     const lastNumber = keepsState ? (peer.instance?.node.gossip.lastNumber ?? 0) : 0;
     peer.instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));
+    watchInvariants(peer.instance);
     for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
   }
 

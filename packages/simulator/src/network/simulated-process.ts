@@ -69,6 +69,8 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   isAsleep = false;
   /** Gives the bytes that are sent in place of each frame of the node. */
   tamper: ((frame: Uint8Array) => Uint8Array) | undefined;
+  /** Runs when the node has handled received bytes, a wake or the end of a batch of input. */
+  afterTurn: (() => void) | undefined;
 
   private interceptor: Interceptor | undefined;
   /** The sockets that the node has closed on its way out. */
@@ -254,7 +256,10 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   }
 
   requestBatchEnd(): void {
-    this.run(() => this.node.batchEnded());
+    this.run(() => {
+      this.node.batchEnded();
+      this.afterTurn?.();
+    });
   }
 
   record(record: LogEntry['record']): void {
@@ -297,6 +302,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   bytesReceived(socket: SimulatedSocket, chunk: Uint8Array): void {
     this.interceptor?.received(Buffer.from(chunk).toString());
     this.node.bytesReceived(socket.id, chunk);
+    this.afterTurn?.();
   }
 
   ended(socket: SimulatedSocket): void {
@@ -341,5 +347,6 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
     if (this.requestedWakeMs > this.monotonicMs()) return this.scheduleWake();
     this.requestedWakeMs = undefined;
     this.node.wake();
+    this.afterTurn?.();
   }
 }

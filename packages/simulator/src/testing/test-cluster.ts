@@ -20,6 +20,7 @@ import { Seed } from '@hearsay/seed/seed';
 import type { SeedSettings } from '@hearsay/seed/settings';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
 import { InMemoryFileStore } from '../cluster/in-memory-file-store.js';
+import { watchInvariants } from '../cluster/invariant-checks.js';
 import type { SimulatedProcess } from '../network/simulated-process.js';
 import { Simulator, type SimulatorOptions } from '../simulator.js';
 import { firstPort, sixNodeGraphFrom } from './six-node-graph.js';
@@ -228,6 +229,7 @@ export class TestCluster {
     const make = (runtime: Runtime) =>
       new ServicePeer({ ...parts, runtime, random, self, settings, limits });
     const instance = this.simulator.spawn(self, make, 'peer', undefined, parts.signer?.fingerprint);
+    watchInvariants(instance);
     this.peers.set(formatAddress(self), instance);
     return instance;
   }

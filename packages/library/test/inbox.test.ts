@@ -1,7 +1,6 @@
 /** The order and the time slices in which the code of the program runs. */
 import { expect, test } from 'vitest';
-import { Inbox } from '../src/inbox.js';
-import type { Message } from '../src/index.js';
+import { Inbox, type Received } from '../src/inbox.js';
 import { realEnvironment } from '../src/real-environment.js';
 
 /** An inbox whose clock only the test moves. `deferred` counts its turns of the event loop. */
@@ -67,7 +66,7 @@ test.each(['follows', 'may-be-taken'] as const)(
       await null;
       for (; inbox.offered !== undefined; handle()) inbox.takeOffered();
     };
-    for (let index = 0; index < 100; index += 1) inbox.add({} as Message);
+    for (let index = 0; index < 100; index += 1) inbox.add({} as Received);
     await new Promise((resolve) => setImmediate(resolve));
     expect(count).toBeGreaterThan(20);
     expect(count).toBeLessThanOrEqual(26);

@@ -6,6 +6,7 @@
 
 import type { TopicSelector } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
+import { LIMITS } from '@hearsay/common/limits';
 import { SelectorMap } from './selector-map.js';
 import { always, type Moment, type Subscription } from './sink.js';
 
@@ -32,9 +33,9 @@ export class Predecessors {
     for (const { selector, sink, serial, monotonicMs, wallMs } of this.ended.splice(0)) {
       const isSuccessor = (one: Subscription) => one.sink === sink && one.serial > serial;
       // No index finds the subscriptions that overlap with a pattern, so each later one may.
-      const mayHaveSuccessor =
-        typeof selector === 'string' ? live.matching(selector).some(isSuccessor) : serial < until;
-      if (!mayHaveSuccessor) continue;
+      const canSearch =
+        typeof selector === 'string' && live.patterns.steps < LIMITS.matchingStepsMax;
+      if (serial === until || (canSearch && !live.matching(selector).some(isSuccessor))) continue;
       const predecessor = { selector, sinkId: sink.id, serial, monotonicMs, wallMs, until };
       bySelector.add(predecessor);
       oldestFirst.push(predecessor);

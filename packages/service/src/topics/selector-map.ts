@@ -5,7 +5,7 @@ import { PatternMap } from './patterns.js';
 
 const none: readonly never[] = [];
 
-export class SelectorMap<V extends { readonly selector: TopicSelector }> {
+export class SelectorMap<V extends { readonly selector: TopicSelector; readonly serial: number }> {
   readonly topics = new Map<string, readonly V[]>();
   readonly patterns = new PatternMap<readonly V[]>();
 
@@ -26,11 +26,12 @@ export class SelectorMap<V extends { readonly selector: TopicSelector }> {
     return at >= 0;
   }
 
-  /** The values under the topic itself come first. */
+  /** The values under the topic itself come first, and the others follow by their age. */
   matching(topic: string): readonly V[] {
     const named = this.topics.get(topic) ?? none;
     const others = this.patterns.matching(topic);
-    return others.length === 0 ? named : (named as V[]).concat(...others);
+    if (others.length <= 1) return others[0] ? named.concat(others[0]) : named;
+    return named.concat(others.flat().sort((a, b) => a.serial - b.serial));
   }
 
   private replace(selector: TopicSelector, values: readonly V[]): void {

@@ -130,6 +130,7 @@ export class SimulationRun {
     this.simulator.tapStreams((socket, bytes) => {
       streams.sent(socket, bytes);
       lan?.sent(socket, bytes);
+      this.agent?.subscriptions?.resends.sent(socket, bytes);
       observer.sent?.(socket, bytes, this);
     });
     this.schedule();
@@ -199,6 +200,12 @@ export class SimulationRun {
     if (agent !== null) {
       const call = () => this.agent?.makeRandomCall();
       this.repeat(agent.callIntervalMs, new Random(rng ^ 0xca11), call);
+    }
+    if (agent?.subscriptions !== undefined) {
+      const { publishIntervalMs, changeIntervalMs } = agent.subscriptions;
+      const workload = this.agent?.subscriptions;
+      this.repeat(publishIntervalMs, new Random(rng ^ 0x9ab), () => workload?.publishSome());
+      this.repeat(changeIntervalMs, new Random(rng ^ 0xc4a), () => workload?.makeRandomChange());
     }
     if (maps !== undefined)
       this.repeat(maps.callIntervalMs, new Random(rng ^ 0x3a9), () => this.maps?.makeRandomCalls());

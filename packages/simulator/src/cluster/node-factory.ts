@@ -53,7 +53,7 @@ export class NodeFactory {
     this.values = {
       ...peerDefaults,
       ...plan.peer,
-      ...plan.agent?.settings,
+      ...agentSettingsOf(plan),
       ...(plan.isClosed && { secretFile: placeholder }),
       indirectProbes,
       transport,
@@ -138,8 +138,13 @@ export class NodeFactory {
     const { plan, limits, readSigned, hashCache } = this;
     const { address: self, signer } = peer;
     const closure = signer && ({ transport: 'tls', secretFile: placeholder } as const);
-    const { overlay, agent } = plan;
-    const given = { overlay, neighborsMin: plan.peer.neighborsMin, network, ...agent?.settings };
+    const { overlay } = plan;
+    const given = {
+      overlay,
+      neighborsMin: plan.peer.neighborsMin,
+      network,
+      ...agentSettingsOf(plan),
+    };
     const values = { ...peerDefaults, ...given, ...closure, preset: 'lan', quiet: true } as const;
     return startPeer(
       withPreset(values, (name) => name in given),
@@ -165,6 +170,10 @@ export class NodeFactory {
       let isGenuine: boolean | undefined;
       return signed && { ...signed, isGenuine: () => (isGenuine ??= signed.isGenuine()) };
     });
+}
+
+function agentSettingsOf({ agent }: Plan) {
+  return { ...agent?.settings, ...(agent?.subscriptions?.history && { wantsHistory: true }) };
 }
 
 function startFactsOf({ index }: Pick<Member, 'index'>) {

@@ -153,6 +153,25 @@ const files = z.strictObject({
 /** How a neighbor can lie about streams; see ../faults/lying-peer.ts. `forges` needs `tls`. */
 export const peerLies = ['claims', 'withholds', 'replays', 'skips', 'refuses', 'forges'] as const;
 
+const subscriptions = z.strictObject({
+  rooms: z.int().min(1).max(2_000).default(4).describe('number of topics with steady messages'),
+  publishIntervalMs: distribution
+    .default(50)
+    .describe('time between two batches in the whole network'),
+  changeIntervalMs: distribution
+    .default([10, 300])
+    .describe('time between two changes of subscriptions in the whole network'),
+  unused: z
+    .number()
+    .min(0)
+    .max(1)
+    .default(0)
+    .describe('share of the changes that concern topics without messages'),
+  patterns: z.boolean().default(false).describe('whether some subscriptions are patterns'),
+  redisClients: z.int().min(0).max(100).default(0).describe('Redis clients of each peer'),
+  history: z.boolean().default(false).describe('whether all peers have `--history`'),
+});
+
 const agent = z.strictObject({
   topics: z.int().min(1).max(20).default(2).describe('number of topics'),
   callIntervalMs: distribution
@@ -164,6 +183,9 @@ const agent = z.strictObject({
   old: share.default(0).describe('share of the processes that act like a version without streams'),
   busyMs: time.default(0).describe('time for which a user sometimes reads no messages'),
   requests: z.boolean().optional().describe('whether users also send requests to single members'),
+  subscriptions: subscriptions
+    .optional()
+    .describe('subscriptions that begin, overlap and end under steady messages on further topics'),
   lie: z.enum(peerLies).optional().describe('how peer 1 lies to its neighbors for the whole run'),
   settings: z
     .partialRecord(z.enum(['retentionBytes', 'retentionMs', 'messageRate']), positive)

@@ -6,6 +6,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import type { KillMode } from '../network/simulated-process.js';
+import { withChangingSubscriptions } from './changing-subscriptions.js';
 import { drawsFrom } from './draws.js';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
 import {
@@ -19,8 +20,10 @@ import {
 } from './plan.js';
 import { withServiceFaults } from './service-faults.js';
 
-export const randomLanPlan = (rng: number) => withServiceFaults(lanPlan(rng));
-export const randomStreamsPlan = (rng: number) => withServiceFaults(streamsPlan(rng));
+export const randomLanPlan = (rng: number) =>
+  withChangingSubscriptions(withServiceFaults(lanPlan(rng)));
+export const randomStreamsPlan = (rng: number) =>
+  withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
 export const randomMapsPlan = (rng: number) => withServiceFaults(mapsPlan(rng));
 
 /** By the value of `lab fuzz --profile`. */

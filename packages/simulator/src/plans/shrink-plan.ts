@@ -27,6 +27,14 @@ function simplerPlans(plan: Plan): Plan[] {
     const simplest = { topics: 1, ...none, lie: undefined, burstMax: agent.burstMax >> 2 };
     for (const [key, value] of Object.entries(simplest)) add({ agent: { ...agent, [key]: value } });
   }
+  if (agent?.subscriptions !== undefined) {
+    const { subscriptions, ...others } = agent;
+    add({ agent: others });
+    const rooms = Math.ceil(subscriptions.rooms / 2);
+    const simplest = { redisClients: 0, patterns: false, history: false, rooms };
+    for (const [key, value] of Object.entries(simplest))
+      add({ agent: { ...agent, subscriptions: { ...subscriptions, [key]: value } } });
+  }
   add({ churn: null });
   add({ network: defaults.network });
   add({ limits: {} });

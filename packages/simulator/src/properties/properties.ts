@@ -44,12 +44,17 @@ export const properties = {
     'than receivers',
   'in-order-or-gap':
     "a subscriber gets an author's messages in order, and a gap in place of those that it misses",
+  'begins-at-call':
+    'where the clocks agree, a subscription without `history` gets no message from much more ' +
+    'than a second before its call',
+  'no-needless-resend':
+    'in a healthy mesh, an author sends a message again only after a subscription to its topics',
   'no-needless-gap':
     'only a validator causes a gap while the author, or the member to which it has handed over, ' +
     'retains the messages',
   'gaps-true':
     "a gap counts only the subscriber's topics and no messages from before its start, and is " +
-    'vague only if the peer cannot know better',
+    'vague only if the peer cannot know better; it disconnects only clients that it can concern',
   'handed-over':
     'what a peer has accepted before it closes reaches a member that stays, or the peer reports ' +
     'the loss',

@@ -17,7 +17,9 @@ import { lyingPeer } from '../faults/lying-peer.js';
 import type { Plan } from '../plans/plan.js';
 import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
-import { Publication, SequenceChecker, spam, User } from '../properties/sequence-checker.js';
+import { SequenceChecker } from '../properties/sequence-checker.js';
+import { Publication, spam, User } from '../properties/user.js';
+import { SubscriptionWorkload } from './subscription-workload.js';
 
 /** The values of the tag `group`, by which queries choose their members. */
 const groups = ['a', 'b'];
@@ -30,6 +32,7 @@ export class AgentWorkload {
   /** Messages and queries that were sent, their deliveries, and the answers that came back. */
   readonly counts = { messages: 0, largeMessages: 0, deliveries: 0, queries: 0, answers: 0 };
   readonly sequences: SequenceChecker;
+  readonly subscriptions: SubscriptionWorkload | undefined;
   private readonly publications = new Map<string, Publication>();
   private readonly users = new Map<PeerMember, User>();
   private readonly topics: readonly string[];
@@ -45,6 +48,18 @@ export class AgentWorkload {
     this.random = new Random(cluster.plan.rng ^ 0xa6e7);
     this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
     this.sequences = new SequenceChecker(cluster, checker);
+    this.subscriptions =
+      options.subscriptions &&
+      new SubscriptionWorkload(
+        cluster,
+        options.subscriptions,
+        checker,
+        this.sequences,
+        (user, text, topic) => {
+          this.counts.messages += 1;
+          return this.publish(user, text, { topic });
+        },
+      );
     cluster.onPeerStarted.push((peer, node) => this.addUser(peer, node));
     cluster.onJob.push((peer) => {
       const user = this.userOf(peer);
@@ -61,7 +76,7 @@ export class AgentWorkload {
     const topic = this.random.pick(this.topics);
     const group = this.random.pick(groups);
     const call = this.random.pick<(user: User) => void>([
-      (user) => this.setSubscription(user, topic, !user.topics.has(topic)),
+      (user) => this.toggle(user, topic),
       (user) => this.setGroup(user, group),
       (user) => this.publishText(user, topic),
       (user) => this.publishLarge(user, this.random.pick([topic, undefined])),
@@ -107,7 +122,7 @@ export class AgentWorkload {
   sendFinalCalls(peers: readonly PeerMember[]): () => UnmetProperty[] {
     const component = peers.filter(({ instance }) => !instance?.tamper);
     if (component.length === 0) return () => [];
-    for (const peer of component) this.setSubscription(this.userOf(peer), finalTopic, true);
+    for (const peer of component) this.toggle(this.userOf(peer), finalTopic);
     const anyUser = () => this.userOf(this.random.pick(component));
     const [receipts, answers] = [new Set<NodeId>(), new Set<NodeId>()];
     const text = this.publishText(anyUser(), finalTopic);
@@ -134,7 +149,9 @@ export class AgentWorkload {
   private addUser(peer: PeerMember, node: ServicePeer): void {
     const { agent } = node;
     const { validators, burstMax, lie } = this.options;
-    const user = new User(peer, agent, validators > 0 && this.random.fraction() < validators);
+    const validates = validators > 0 && this.random.fraction() < validators;
+    const allTopics = [...this.topics, finalTopic, ...(this.subscriptions?.topics ?? [])];
+    const user = new User(peer, agent, validates, allTopics);
     this.users.set(peer, user);
     if (lie && peer.instance && peer === this.cluster.peers[0])
       peer.instance.tamper = lyingPeer(lie, new Random(peer.processNumber), peer.signer);
@@ -157,19 +174,14 @@ export class AgentWorkload {
         return true;
       });
       for (const topic of this.topics)
-        if (this.random.pick([true, false])) this.setSubscription(user, topic, true);
+        if (this.random.pick([true, false])) this.toggle(user, topic);
       if (this.random.pick([true, false])) this.setGroup(user, this.random.pick(groups));
+      this.subscriptions?.addUser(user);
     });
   }
 
-  private setSubscription(user: User, topic: string, isWanted: boolean): void {
-    const { agent, topics, changedMs } = user;
-    changedMs.set(topic, this.cluster.simulator.nowMs);
-    if (!isWanted) {
-      agent.unsubscribe(topic);
-      // A peer that is leaving ignores the call.
-      if (!agent.table.selectors.includes(topic)) topics.delete(topic);
-    } else if (agent.subscribe(topic).ok) topics.add(topic);
+  private toggle(user: User, topic: string): void {
+    user.toggle([topic], this.cluster.simulator.nowMs);
   }
 
   /** The tag `since` makes each change visible, even if the group stays the same. */
@@ -180,7 +192,7 @@ export class AgentWorkload {
 
   private publishText(user: User, topic: string): string {
     this.counts.messages += 1;
-    return this.publish(user, `message ${this.counts.messages}`, { topic });
+    return this.publish(user, `message ${this.counts.messages}`, { topic }).name;
   }
 
   private stopReading({ agent, instance }: User): void {
@@ -213,16 +225,15 @@ export class AgentWorkload {
     const name = `large message ${this.counts.largeMessages}`;
     const filling = generateContent(name, Math.round(sample(this.options.largeBytes, this.random)));
     const content = Buffer.concat([Buffer.from(name), filling]);
-    return this.publish(user, content, { topic, receipts: 'large' }, onEnd);
+    return this.publish(user, content, { topic, receipts: 'large' }, onEnd).name;
   }
 
-  /** @returns the name under which the oracle knows the message. */
   private publish(
     user: User,
     content: string | Buffer,
     options: PublishOptions,
     onEnd?: (missing: NodeId[]) => void,
-  ): string {
+  ): Publication {
     const [{ peer, agent, published }, { topic }] = [user, options];
     const { oracle, report } = this.checker;
     const name = nameOf(content, peer.id, topic);
@@ -252,23 +263,21 @@ export class AgentWorkload {
         report('calls-succeed', [peer], `${silent[0]?.address} has not confirmed ${name}`);
       onEnd?.(missing.map(({ address }) => address));
     });
-    return name;
+    return publication;
   }
 
   private checkMessage(user: User, message: Message): void {
-    const { peer, topics } = user;
+    const { peer, program } = user;
     const { text, data, topic, author = '', receivedFrom: from, signer } = message;
     // The gossip of the assignment is checked by its log records.
     if (topic === undefined && data === undefined && !text.startsWith('message')) return;
     const name = nameOf(data ?? text, author, topic);
-    if (topic !== undefined && !topics.has(topic)) {
-      this.checker.report('delivered-if-wanted', [peer], `${name}, without a subscription`);
+    if (author !== peer.id) {
+      this.counts.deliveries += 1;
+      this.checker.checkDelivery(peer, { message: name, from, signer });
     }
-    if (author === peer.id) return;
-    this.counts.deliveries += 1;
-    this.checker.checkDelivery(peer, { message: name, from, signer });
     const publication = this.publications.get(name);
-    if (publication !== undefined) this.sequences.checkMessage(user, publication);
+    if (publication !== undefined) this.sequences.checkMessage(program, publication);
   }
 
   private ask({ peer, agent }: User, tags: Tags, onAnswer?: (address: NodeId) => void): void {

@@ -184,11 +184,11 @@ test.each<[string, () => void]>([
   expect(play(planWith(lossy)).breaches[0]?.property).toBe('in-order-or-gap');
 });
 
-test('in-order-or-gap finds a restarted peer that gets messages from long before its start', () => {
+test('begins-at-call finds a restarted peer that gets messages from long before its start', () => {
   const faults: PlanInput['faults'] = [{ kind: 'crash', atMs: 9_000, forMs: 500, node: 'peer 4' }];
   expect(play(planWith({ ...ample, faults })).breaches).toEqual([]);
   replace(StreamLog.prototype, 'firstSince', (real) => real(Number.NEGATIVE_INFINITY));
-  expect(play(planWith({ ...ample, faults })).breaches[0]?.found).toMatch('is not for this');
+  expect(play(planWith({ ...ample, faults })).breaches[0]?.property).toBe('begins-at-call');
 });
 
 test('no-needless-gap finds a peer that forgets messages before the retention ends', () => {

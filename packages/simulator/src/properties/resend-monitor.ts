@@ -1,0 +1,49 @@
+/**
+ * Checks that a subscription to an unrelated topic makes no author send its messages again. The
+ * monitor looks for their texts in the bytes of each connection, whatever frames carry them. Faults
+ * and validators are other reasons to send a message again, so it checks only meshes without those.
+ */
+import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
+import type { SimulatedSocket } from '../network/simulated-socket.js';
+import type { SafetyChecker } from './safety-checker.js';
+import type { Publication, User } from './user.js';
+
+/** An author names what it has left out within a second, and then has to hear the answer. */
+const resendMsMax = 3_000;
+
+export const roomText = (number: number) => `message ${number} to a room`;
+const roomTexts = /message \d+ to a room/g;
+
+export class ResendMonitor {
+  private readonly sentBy = new WeakMap<SimulatedSocket, Set<Publication>>();
+
+  /** @param messages by their `roomText`. */
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly checker: Pick<SafetyChecker, 'report' | 'troubles'>,
+    private readonly users: readonly User[],
+    private readonly messages: ReadonlyMap<string, Publication>,
+  ) {}
+
+  sent(socket: SimulatedSocket, bytes: Uint8Array): void {
+    if (!this.cluster.isMesh || this.cluster.plan.agent?.validators) return;
+    for (const text of Buffer.from(bytes).toString('latin1').match(roomTexts) ?? []) {
+      const message = this.messages.get(text);
+      if (message?.author.instance !== socket.owner) continue;
+      const sent = this.sentBy.get(socket) ?? new Set();
+      if (sent.has(message)) this.checkRepeat(socket, message);
+      this.sentBy.set(socket, sent.add(message));
+    }
+  }
+
+  private checkRepeat({ counterpart }: SimulatedSocket, message: Publication): void {
+    const { author, calledMs, name } = message;
+    const { troubles, report } = this.checker;
+    const reader = this.users.find(({ instance }) => instance === counterpart?.owner);
+    if (!reader || troubles.since(0).length > 0 || !troubles.isMeshWhole(calledMs)) return;
+    const isNewlyWanted = ({ topic }: Publication) =>
+      (reader.subscribedMs.get(topic) ?? -Infinity) > calledMs - resendMsMax;
+    if (!author.published.some(isNewlyWanted))
+      report('no-needless-resend', [author.peer, reader.peer], `${name} was sent again`);
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * What the simulated users have really done: their processes, their messages and their sinks. The
+ * oracle compares the events of the peers with this record.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { Tags, TopicSelector } from '@hearsay/common/api';
+import type { Agent } from '@hearsay/service/agent';
+import type { PeerMember } from '../cluster/cluster-member.js';
+
+/** Validators ignore the messages that begin with this word. */
+export const spam = 'spam';
+
+/** One process of a peer, as author and as subscriber. Times are virtual milliseconds. */
+export class User {
+  readonly instance: PeerMember['instance'];
+  readonly address: NodeId;
+  readonly startMs: number;
+  readonly program = new Sink(this, 'the program');
+  /** The program, and the present subscriptions of the Redis clients. */
+  readonly sinks = new Set([this.program]);
+  /** When one of its sinks last began to cover each topic. */
+  readonly subscribedMs = new Map<string, number>();
+  readonly published: Publication[] = [];
+  /** When it was last told of a gap of unknown size, which covers all earlier messages. */
+  unknownGapMs = -1;
+  tags: Tags = {};
+
+  /**
+   * @param validates whether it has validators, which ignore spam.
+   * @param allTopics all topics of the run.
+   */
+  constructor(
+    readonly peer: PeerMember,
+    readonly agent: Agent,
+    readonly validates: boolean,
+    readonly allTopics: readonly string[],
+  ) {
+    [this.instance, this.address, this.startMs] = [peer.instance, peer.id, peer.changedAtMs];
+    this.program.begin('', this.startMs);
+  }
+
+  /** In one turn, the program ends each of these subscriptions if it has it, or else begins it. */
+  toggle(selectors: readonly TopicSelector[], nowMs: number): void {
+    const present = new Set(this.program.selectors);
+    for (const selector of selectors) {
+      if (present.delete(selector)) this.agent.unsubscribe(selector);
+      else if (this.agent.subscribe(selector).ok) present.add(selector);
+    }
+    this.program.select([...present], nowMs);
+  }
+
+  ignores({ name }: Publication): boolean {
+    return this.validates && name.startsWith(spam);
+  }
+}
+
+/** The message gets its number between the call of `publish` and the end of that call. */
+export class Publication {
+  endedMs = Number.POSITIVE_INFINITY;
+  isRefused = false;
+  isAccepted = false;
+  readonly receivers: User[] = [];
+  /** Its place among the messages of its author. */
+  readonly index: number;
+
+  /** @param topic empty for none. */
+  constructor(
+    readonly name: string,
+    readonly author: User,
+    readonly topic: string,
+    readonly calledMs: number,
+  ) {
+    this.index = author.published.length;
+  }
+}
+
+export interface Interval {
+  readonly calledMs: number;
+  /**
+   * The call of an interval that has ended in the millisecond in which this one began, or else
+   * `calledMs`. The peer may have seen both calls in one turn, and so have continued the former.
+   */
+  readonly earliestCallMs: number;
+  /** The index of its first message from each author. The topics of one call share this table. */
+  readonly firsts: Map<User, number>;
+}
+
+/**
+ * A program, or one subscription of a Redis client. A sink has an interval for each topic that it
+ * covers, which lasts for as long as any of its selectors matches the topic after each turn.
+ */
+export class Sink {
+  selectors: readonly TopicSelector[] = [];
+  /** By topic, where `''` stands for no topic. */
+  readonly intervals = new Map<string, Interval>();
+  /** The index at which its peer may have guessed that an author's stream begins. */
+  readonly guesses = new Map<User, number>();
+  private readonly ended = new Map<string, Interval & { endedMs: number }>();
+
+  /** @param name how a breach names the sink. */
+  constructor(
+    readonly user: User,
+    readonly name: string,
+  ) {}
+
+  /** Takes the selectors that the sink has after a turn, oldest first. */
+  select(selectors: readonly TopicSelector[], nowMs: number): void {
+    this.selectors = selectors;
+    const firstsOfCalls = selectors.map(() => new Map<User, number>());
+    for (const topic of this.user.allTopics) {
+      const firsts = firstsOfCalls[selectors.findIndex((one) => matches(one, topic))];
+      if (firsts === undefined) this.end(topic, nowMs);
+      else if (!this.intervals.has(topic)) this.begin(topic, nowMs, firsts);
+    }
+  }
+
+  begin(topic: string, calledMs: number, firsts = new Map<User, number>()): void {
+    const former = this.ended.get(topic);
+    const interval =
+      former?.endedMs === calledMs
+        ? { calledMs, earliestCallMs: former.earliestCallMs, firsts: new Map() }
+        : { calledMs, earliestCallMs: calledMs, firsts };
+    this.intervals.set(topic, interval);
+    this.user.subscribedMs.set(topic, calledMs);
+  }
+
+  private end(topic: string, endedMs: number): void {
+    const interval = this.intervals.get(topic);
+    if (interval !== undefined) this.ended.set(topic, { ...interval, endedMs });
+    this.intervals.delete(topic);
+  }
+}
+
+/** The oracle must not rely on the matcher under test. Its patterns have only `*` and `?`. */
+export function matches(selector: TopicSelector, topic: string): boolean {
+  if (typeof selector === 'string') return selector === topic;
+  const source = selector.pattern.replaceAll('?', '.').replaceAll('*', '.*');
+  return new RegExp(`^${source}$`).test(topic);
+}

@@ -20,12 +20,18 @@ function smallMesh({ rng, lan }: Plan): PlanInput {
       ? { kind: 'cut' as const, atMs, forMs, from, to: [node], isOneWay: oneOf(true, false) }
       : { kind: 'stop' as const, atMs, forMs, node };
   };
+  const towardsFirst = {
+    kind: 'cut' as const,
+    from: names.slice(1),
+    to: ['peer 1'],
+    isOneWay: true,
+  };
   const crash = (atMs: number) =>
     ({ kind: 'crash', atMs, forMs: between(100, 2_000), node: oneOf(...names) }) as const;
   const every = (ms: number) =>
     Array.from(
       { length: (forMs - settledMs) / ms },
-      (_, n) => settledMs + n * ms + between(0, 500),
+      (_, n) => settledMs + n * ms + between(0, 250),
     );
   return {
     peers,
@@ -35,7 +41,7 @@ function smallMesh({ rng, lan }: Plan): PlanInput {
     graph: undefined,
     lan: lan && { dnsDelayMs: 0 },
     limits: {},
-    network: { latencyMs: [1, oneOf(2, 20, 40)] },
+    network: { latencyMs: oneOf<[number, number]>([1, 2], [1, 20], [70, 90]) },
     agent: {
       callIntervalMs: oneOf(1_000, forMs),
       largeBytes: 2_000,
@@ -44,6 +50,8 @@ function smallMesh({ rng, lan }: Plan): PlanInput {
     },
     faults: oneOf<PlanInput['faults']>(
       [],
+      // The author hears of each change at once, while its messages are late.
+      every(1_000).map((atMs) => ({ ...towardsFirst, atMs, forMs: 700 })),
       every(4_000).map(crash),
       every(1_500).map((atMs) => delay(atMs, between(200, 900))),
       [delay(settledMs, between(3_000, 11_000))],

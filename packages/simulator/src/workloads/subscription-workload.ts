@@ -96,7 +96,9 @@ export class SubscriptionWorkload {
       () => {
         // After a pause or an overlap this short, messages from before it are still on their way.
         toggle(one);
-        this.after(1 + this.random.below(this.random.pick([30, 600])), user, () => toggle(other));
+        this.after(1 + this.random.below(this.random.pick([30, 200, 600])), user, () =>
+          toggle(other),
+        );
       },
     ])();
   }

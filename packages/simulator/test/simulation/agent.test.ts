@@ -4,6 +4,8 @@
  * @module-tag slow
  */
 
+import type { Gap } from '@hearsay/common/api';
+import { Agent } from '@hearsay/service/agent';
 import { ListExchange } from '@hearsay/service/members/list-exchange';
 import { MemberList } from '@hearsay/service/members/member-list';
 import { Answers } from '@hearsay/service/queries/answers';
@@ -13,6 +15,8 @@ import { Source } from '@hearsay/service/streams/source';
 import type { Arrived } from '@hearsay/service/streams/stream';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
 import { Delivery } from '@hearsay/service/topics/delivery';
+import type { Run } from '@hearsay/service/topics/sink';
+import { SubscriptionTable } from '@hearsay/service/topics/subscription-table';
 import type { Reply } from '@hearsay/service/types';
 import { type Plan, type PlanInput, parsePlan, peerLies } from '@hearsay/simulator/plans/plan';
 import { randomPlan } from '@hearsay/simulator/plans/random-plan';
@@ -58,13 +62,23 @@ test('the same plan gives the same calls', () => {
   expect(runOutcomeOf(play(planWith()))).toEqual(runOutcomeOf(play(planWith())));
 });
 
-const deliverEveryTopic = () => replace(Delivery.prototype, 'subscribes', () => true);
+const deliverEveryTopic = () => {
+  const { listen } = Agent.prototype;
+  vi.spyOn(Agent.prototype, 'listen').mockImplementation(function (this: Agent, ...args) {
+    this.subscribe({ pattern: '*' });
+    return listen.apply(this, args);
+  });
+};
 
 test.each<[Property, string, () => void]>([
   [
     'delivered-once',
     'delivers a message twice',
-    () => replace(Delivery.prototype, 'emit', (real, ...args) => [real(...args), real(...args)]),
+    () =>
+      replace(SubscriptionTable.prototype, 'deliver', (real, ...args) => [
+        real(...args),
+        real(...args),
+      ]),
   ],
   [
     'delivered-once',
@@ -75,9 +89,10 @@ test.each<[Property, string, () => void]>([
     'delivered-if-made',
     'drops a byte of a large message',
     () =>
-      replace(Delivery.prototype, 'emit', (real, envelope, topic, content: string | Buffer) =>
-        real(envelope, topic, typeof content === 'string' ? content : content.subarray(1)),
-      ),
+      replace(SubscriptionTable.prototype, 'deliver', (real, run: Run) => {
+        const messages = run.messages.map((one) => ({ ...one, data: one.data?.subarray(1) }));
+        real({ ...run, messages });
+      }),
   ],
   ['delivered-if-wanted', 'delivers every topic', deliverEveryTopic],
   [
@@ -100,7 +115,7 @@ test.each<[Property, string, () => void]>([
   [
     'answers-true',
     'confirms a large message that it has not delivered',
-    () => replace(Delivery.prototype, 'emit', () => {}),
+    () => replace(SubscriptionTable.prototype, 'deliver', () => {}),
   ],
   [
     'members-agree',
@@ -136,14 +151,14 @@ test.each<PlanInput>([{}, { graph: 'ring' }, { transport: 'tls', isClosed: true 
   },
 );
 
-type Totals = Map<string, number>;
-
-/** Changes what a peer believes that it has missed. */
-function changeGaps(change: (count: number, totals: Totals) => [number, Totals | undefined]) {
-  replace(Delivery.prototype, 'skipped', (real, author, count: number, totals: Totals) =>
-    real(author, ...change(count, totals)),
+/** Changes what a peer tells its sinks that they have missed. */
+function changeGaps(change: (gap: Gap) => Partial<Gap>) {
+  replace(SubscriptionTable.prototype, 'report', (real, gaps: Map<unknown, Gap>) =>
+    real(new Map([...gaps].map(([sink, gap]) => [sink, { ...gap, ...change(gap) }]))),
   );
 }
+
+const inexact = (missed: number) => ({ missed, exact: false, topics: {} });
 
 test.each<[string, () => void]>([
   ['reports no gaps', () => replace(Delivery.prototype, 'skipped', () => {})],
@@ -153,12 +168,15 @@ test.each<[string, () => void]>([
   ],
   [
     'counts too many messages in an exact gap',
-    () => changeGaps((count, totals) => [count, new Map([...totals].map(([k, n]) => [k, n + 1]))]),
+    () =>
+      changeGaps(({ exact, missed, topics }) =>
+        exact ? { missed: missed + 1, topics: { ...topics, '': (topics[''] ?? 0) + 1 } } : {},
+      ),
   ],
-  ['counts too few messages in an inexact gap', () => changeGaps(() => [1, undefined])],
+  ['counts too few messages in an inexact gap', () => changeGaps(() => inexact(1))],
   [
     'counts messages that were never published',
-    () => changeGaps((count) => [count + 1_000, undefined]),
+    () => changeGaps(({ missed }) => inexact(missed + 1_000)),
   ],
   [
     'reports a gap after the messages that follow it',

@@ -14,12 +14,7 @@ import { version } from '@hearsay/runtime/version';
 import { REDIS_LIMITS } from '../redis/limits.js';
 import { type RedisHost, RedisServer } from '../redis/redis-server.js';
 
-export interface RedisPort {
-  /** Call this in the turn in which the port has opened, before the peer starts. */
-  serve(peer: Pick<RedisHost, 'agent' | 'record'>): RedisServer;
-  /** Frees the port, and disconnects all clients. */
-  close(): void;
-}
+export type RedisPort = Awaited<ReturnType<typeof openRedisPort>>;
 
 /** Time for a disconnected client to read its last bytes. */
 const lingerMs = 5_000;
@@ -47,10 +42,7 @@ export function redisPasswordOf({ redis, redisPasswordFile: path }: ServiceValue
 }
 
 /** Throws a `StartError`. */
-export async function openRedisPort(
-  endpoint: Endpoint,
-  password: string | undefined,
-): Promise<RedisPort> {
+export async function openRedisPort(endpoint: Endpoint, password: string | undefined) {
   const listener = createServer({
     allowHalfOpen: true,
     noDelay: true,
@@ -59,15 +51,16 @@ export async function openRedisPort(
   });
   const url = `redis://${await listenAt(listener, endpoint, '--redis')}`;
   // The peer needs files too.
-  const clientsMax = Math.min(REDIS_LIMITS.clientsMax, (openFilesMax() ?? Infinity) / 2);
+  const clientsMax = Math.min(
+    REDIS_LIMITS.clientsMax,
+    Math.floor((openFilesMax() ?? Infinity) / 2),
+  );
   let server: RedisServer | undefined;
   return {
-    serve: (peer) => {
+    /** Call this in the turn in which the port has opened, before the peer starts. */
+    serve: (peer: Pick<RedisHost, 'agent' | 'record'>) => {
       const host = { ...peer, version, password, monotonicMs: () => performance.now(), after };
-      const started = new RedisServer(host, {
-        ...REDIS_LIMITS,
-        clientsMax: Math.floor(clientsMax),
-      });
+      const started = new RedisServer(host, { ...REDIS_LIMITS, clientsMax });
       server = started;
       listener.on('connection', (socket) => serve(socket, started));
       // Some clients never repeat what they have sent over a connection that ended at once.
@@ -76,6 +69,7 @@ export async function openRedisPort(
       peer.record({ event: 'redis-listening', url });
       return started;
     },
+    /** Frees the port, and disconnects all clients. */
     close: () => {
       listener.close();
       server?.closeAll();

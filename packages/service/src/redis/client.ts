@@ -32,8 +32,14 @@ export interface Cause {
   readonly remedy: string;
 }
 
-export interface ClientHost {
+/** The server, as a client and its commands see it. */
+export interface Port {
   readonly agent: Agent;
+  readonly clients: ReadonlySet<Client>;
+  /** The version of Hearsay. */
+  readonly version: string;
+  /** This is undefined if the port has no password. */
+  readonly isPassword: ((given: ByteString) => boolean) | undefined;
   readonly limits: RedisLimits;
   readonly memory: ClientMemory;
   execute(client: Client, words: Words): void;
@@ -64,6 +70,7 @@ export class Client {
   isCommitting = false;
   readonly subscribed: Channels;
   readonly outbox: Outbox;
+  inputBytes = 0;
   /** The number of times that the socket has taken all that was written. */
   drainCount = 0;
   /** Whether messages may be on their way that were published before its last request. */
@@ -82,25 +89,20 @@ export class Client {
   private isExecuting = false;
   /** After `ended`, the requests so far are still executed. After `quit`, none is. */
   private input: 'open' | 'ended' | 'quit' = 'open';
-  private countedBytes = 0;
 
   constructor(
     readonly id: number,
     readonly socket: ClientSocket,
-    private readonly host: ClientHost,
+    readonly port: Port,
   ) {
-    this.subscribed = new Channels(host.agent, this);
-    this.parser = new RequestParser(host.limits);
-    this.outbox = new Outbox((parts) => socket.write(parts), host.memory);
+    this.subscribed = new Channels(port.agent, this);
+    this.parser = new RequestParser(port.limits);
+    this.outbox = new Outbox((parts) => socket.write(parts), port.memory);
   }
 
   get isSubscriber(): boolean {
     const { channel, pattern, shard } = this.subscribed;
     return channel.size + pattern.size + shard.size > 0;
-  }
-
-  get inputBytes(): number {
-    return this.countedBytes;
   }
 
   // The socket
@@ -135,7 +137,7 @@ export class Client {
       if (request === undefined) break;
       if ('problem' in request) return this.refuse(request);
       this.isExecuting = true;
-      this.host.execute(this, request);
+      this.port.execute(this, request);
       this.isExecuting = false;
       if (!this.isWaiting) this.finishRequest();
     }
@@ -144,7 +146,7 @@ export class Client {
     this.socket.setReading(!this.isWaiting);
     this.countInput(this.parser.bytes + (this.transaction?.bytes ?? 0));
     this.flush();
-    if (!this.isClosed) this.host.checkBuffers(this);
+    if (!this.isClosed) this.port.checkBuffers(this);
   }
 
   private flush(): void {
@@ -180,7 +182,7 @@ export class Client {
   confirm(text: ByteString): void {
     if (this.isClosed) return;
     this.outbox.add(text, this.slot);
-    if (this.outbox.bytes > this.host.limits.lagBytes) this.host.checkBuffers(this);
+    if (this.outbox.bytes > this.port.limits.lagBytes) this.port.checkBuffers(this);
   }
 
   /** Messages that arrive before the present request is finished will follow its reply. */
@@ -189,15 +191,18 @@ export class Client {
     return this.slot;
   }
 
-  /** The present reply, and all that follows it, waits until the returned function is called. */
-  holdReply(): () => void {
+  /**
+   * The present reply, and all that follows it, waits until the other members count a changed
+   * subscription, as a later `PUBLISH` there expects.
+   */
+  replyWhenKnown(): void {
     const slot = this.keepPlace();
     slot.holds += 1;
-    return () => {
+    this.port.agent.afterRoundTrip(() => {
       slot.holds -= 1;
       this.isConfirmedSubscriber = this.isSubscriber;
-      this.host.schedule(this);
-    };
+      this.port.schedule(this);
+    });
   }
 
   /** No further request is executed before `resume`. */
@@ -209,13 +214,13 @@ export class Client {
     this.isWaiting = false;
     if (this.isExecuting) return;
     this.finishRequest();
-    this.host.schedule(this);
+    this.port.schedule(this);
   }
 
-  /** The request is executed again after the returned function, whose wait serves all so far. */
-  postpone(request: Words): () => void {
+  /** The request is executed again after a round trip, which also serves all requests so far. */
+  postpone(request: Words): void {
     [this.postponed, this.isWaiting, this.mayLackMessages] = [request, true, false];
-    return () => this.resume();
+    this.port.agent.afterRoundTrip(() => this.resume());
   }
 
   /** Executes these requests next. Their replies belong to that of the present one. */
@@ -228,8 +233,8 @@ export class Client {
     if (this.isClosed || this.input === 'quit') return;
     this.outbox.add(pushMark(this.protocol) + text);
     if (rest !== undefined) this.outbox.addShared(rest);
-    this.host.schedule(this);
-    this.host.checkBuffers(this);
+    this.port.schedule(this);
+    this.port.checkBuffers(this);
   }
 
   // The end
@@ -262,12 +267,12 @@ export class Client {
   private release(cause: Cause | undefined): Part[] {
     this.isClosed = true;
     this.countInput(0);
-    this.host.removed(this, cause);
+    this.port.removed(this, cause);
     return this.outbox.takeAll();
   }
 
   private countInput(bytes: number): void {
-    this.host.memory.bytes += bytes - this.countedBytes;
-    this.countedBytes = bytes;
+    this.port.memory.bytes += bytes - this.inputBytes;
+    this.inputBytes = bytes;
   }
 }

@@ -1,18 +1,8 @@
-/** What a command of the Redis port is, and what it may use. */
+/** What a command of the Redis port is. */
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
-import type { Agent } from '../agent.js';
 import type { Client } from './client.js';
 import type { Words } from './request-parser.js';
-
-export interface Port {
-  readonly agent: Agent;
-  readonly clients: ReadonlySet<Client>;
-  /** The version of Hearsay. */
-  readonly version: string;
-  /** This is undefined if the port has no password. */
-  readonly isPassword: ((given: ByteString) => boolean) | undefined;
-}
 
 export interface Command {
   /** The least and the most words of a request, including those of the command's name. */
@@ -28,7 +18,7 @@ export interface Command {
   /** A transaction does not hold it back. */
   readonly isImmediate?: true;
   /** @returns the reply, unless the command sends it itself. */
-  run(client: Client, words: Words, port: Port): ByteString | undefined;
+  run(client: Client, words: Words): ByteString | undefined;
 }
 
 /** The commands by their names in lower case. A subcommand has a name like `client|id`. */

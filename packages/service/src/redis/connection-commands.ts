@@ -6,8 +6,7 @@
 import { formatAddress } from '@hearsay/common/address';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Client } from './client.js';
-import type { Command, Commands, Port } from './command.js';
-import { replyWhenKnown } from './pubsub-commands.js';
+import type { Command, Commands } from './command.js';
 import { array, bulk, error, integer, map, nothing, ok, verbatim, wrongCount } from './replies.js';
 import { integerIn, type Words } from './request-parser.js';
 
@@ -27,24 +26,24 @@ function labelError(subject: string, label: ByteString): ByteString | undefined 
   return error(`${subject} cannot contain spaces, newlines or special characters.`);
 }
 
-function authenticate(client: Client, user: ByteString, password: ByteString, port: Port): boolean {
-  const isRight = user === 'default' && port.isPassword?.(password) !== false;
+function authenticate(client: Client, user: ByteString, password: ByteString): boolean {
+  const isRight = user === 'default' && client.port.isPassword?.(password) !== false;
   if (isRight) client.isStranger = false;
   return isRight;
 }
 
-function auth(client: Client, words: Words, port: Port): ByteString {
+function auth(client: Client, words: Words): ByteString {
   if (words.length > 3) return syntaxError;
   const [user = '', password = ''] = words.length === 3 ? words.slice(1) : ['default', words[1]];
-  if (words.length === 3 || port.isPassword !== undefined)
-    return authenticate(client, user, password, port) ? ok : wrongPassword;
+  if (words.length === 3 || client.port.isPassword !== undefined)
+    return authenticate(client, user, password) ? ok : wrongPassword;
   return error(
     'AUTH <password> called without any password configured for the default user. ' +
       'Are you sure your configuration is correct?',
   );
 }
 
-function hello(client: Client, [, version, ...options]: Words, port: Port): ByteString {
+function hello(client: Client, [, version, ...options]: Words): ByteString {
   const protocol = version === undefined ? client.protocol : integerIn(version);
   if (Number.isNaN(protocol)) return error('Protocol version is not an integer or out of range');
   if (protocol !== 2 && protocol !== 3) return error('unsupported protocol version', 'NOPROTO');
@@ -60,7 +59,7 @@ function hello(client: Client, [, version, ...options]: Words, port: Port): Byte
   }
   const invalid = labelError('Client names', name);
   if (invalid !== undefined) return invalid;
-  if (login !== undefined && !authenticate(client, ...login, port)) return wrongPassword;
+  if (login !== undefined && !authenticate(client, ...login)) return wrongPassword;
   if (client.isStranger) {
     return error(
       'HELLO must be called with the client already authenticated, otherwise the HELLO <proto> ' +
@@ -96,12 +95,12 @@ function select(client: Client, [, text = '']: Words): ByteString {
   return ok;
 }
 
-function reset(client: Client, _: Words, port: Port): ByteString {
+function reset(client: Client): ByteString {
   const wasSubscriber = client.isSubscriber;
   client.subscribed.removeAll();
-  if (wasSubscriber) replyWhenKnown(client, port);
+  if (wasSubscriber) client.replyWhenKnown();
   [client.protocol, client.name, client.database, client.unansweredCount] = [2, '', 0, 0];
-  [client.transaction, client.isStranger] = [undefined, port.isPassword !== undefined];
+  [client.transaction, client.isStranger] = [undefined, client.port.isPassword !== undefined];
   return '+RESET\r\n';
 }
 
@@ -111,7 +110,7 @@ function quit(client: Client): ByteString {
   return ok;
 }
 
-function info({ protocol }: Client, [, ...given]: Words, port: Port): ByteString {
+function info({ protocol, port }: Client, [, ...given]: Words): ByteString {
   const { clients, version } = port;
   const subscribers = [...clients].filter(({ isSubscriber }) => isSubscriber);
   const sections = {
@@ -221,7 +220,7 @@ export const connectionCommands: Commands = {
   'client|info': { words: [2, 2], run: (client) => verbatim(client.protocol, describe(client)) },
   'client|list': {
     words: [2, 2],
-    run: ({ protocol }, _, { clients }) => verbatim(protocol, [...clients].map(describe).join('')),
+    run: ({ protocol, port }) => verbatim(protocol, [...port.clients].map(describe).join('')),
   },
   'cluster|slots': { words: [2, 2], run: slots },
   'cluster|info': {

@@ -6,7 +6,7 @@
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Client } from './client.js';
-import type { Command, Commands, Port } from './command.js';
+import type { Command, Commands } from './command.js';
 import { connectionCommands } from './connection-commands.js';
 import { pubsubCommands } from './pubsub-commands.js';
 import { array, error, ok, wrongCount } from './replies.js';
@@ -74,7 +74,7 @@ function nameIn(words: Words): string {
   return families.has(first) && words.length > 1 ? `${first}|${words[1]}`.toLowerCase() : first;
 }
 
-export function execute(client: Client, words: Words, port: Port): void {
+export function execute(client: Client, words: Words): void {
   const name = nameIn(words);
   const command = commands.get(name);
   if (command === undefined) return refuse(client, name, unknown(name, words));
@@ -88,9 +88,9 @@ export function execute(client: Client, words: Words, port: Port): void {
   }
   if (command.followsMessages && client.mayLackMessages) {
     command.prepare?.(client, words);
-    return port.agent.afterRoundTrip(client.postpone(words));
+    return client.postpone(words);
   }
-  const reply = command.run(client, words, port);
+  const reply = command.run(client, words);
   if (reply !== undefined) client.reply(reply);
 }
 

@@ -6,16 +6,11 @@ import { type ByteString, isAscii } from '@hearsay/common/protocol/topic-name';
 import { matchesBytes, weightOfBytes } from '../topics/patterns.js';
 import { channelOf, isShardTopic, type Kind, nameFor } from './channels.js';
 import type { Client } from './client.js';
-import type { Command, Commands, Port } from './command.js';
+import type { Command, Commands } from './command.js';
 import { array, bulk, error, integer, nothing, pushMark, utf8Of } from './replies.js';
 import type { Words } from './request-parser.js';
 
 const prefixes = { channel: '', pattern: 'p', shard: 's' };
-
-/** The reply waits until the other members count the change, as a later `PUBLISH` there expects. */
-export function replyWhenKnown(client: Client, { agent }: Port): void {
-  agent.afterRoundTrip(client.holdReply());
-}
 
 function confirmation(client: Client, kind: Kind, verb: string, name: string | undefined) {
   const { protocol, subscribed } = client;
@@ -29,7 +24,7 @@ function confirmation(client: Client, kind: Kind, verb: string, name: string | u
 const subscribe = (kind: Kind): Command => ({
   words: [2],
   isForSubscribers: true,
-  run: (client, [, ...given], port) => {
+  run: (client, [, ...given]) => {
     const names = given.map((one) => nameFor(kind, one));
     const added = names.filter((name) => !client.subscribed[kind].has(name));
     let confirmations = '';
@@ -41,7 +36,7 @@ const subscribe = (kind: Kind): Command => ({
       }
       confirmations += confirmation(client, kind, 'subscribe', name);
     }
-    if (added.length > 0) replyWhenKnown(client, port);
+    if (added.length > 0) client.replyWhenKnown();
     return void client.confirm(confirmations);
   },
 });
@@ -59,7 +54,7 @@ const unsubscribe = (kind: Kind): Command => ({
   prepare: (client, words) => {
     for (const name of namesToLeave(client, kind, words)) client.subscribed.markLeaving(kind, name);
   },
-  run: (client, words, port) => {
+  run: (client, words) => {
     const [own, names] = [client.subscribed[kind], namesToLeave(client, kind, words)];
     const sizeBefore = own.size;
     let confirmations =
@@ -68,7 +63,7 @@ const unsubscribe = (kind: Kind): Command => ({
       client.subscribed.remove(kind, name);
       confirmations += confirmation(client, kind, 'unsubscribe', name);
     }
-    if (own.size < sizeBefore) replyWhenKnown(client, port);
+    if (own.size < sizeBefore) client.replyWhenKnown();
     return void client.confirm(confirmations);
   },
 });
@@ -82,7 +77,8 @@ function contentOf(given: ByteString): string | Buffer {
 
 const publish = (kind: Kind): Command => ({
   words: [3, 3],
-  run: (client, words, { agent }) => {
+  run: (client, words) => {
+    const { agent } = client.port;
     const topic = nameFor(kind, words[1] as ByteString);
     const counts = agent.subscribers;
     if (client.isSubscriber) client.keepPlace();
@@ -110,14 +106,14 @@ function isTooSlow(pattern: ByteString, channels: readonly ByteString[]): boolea
 
 const listChannels = (kind: Kind): Command => ({
   words: [2],
-  run: (_, [, subcommand = '', pattern, ...surplus], { agent }) => {
+  run: ({ port }, [, subcommand = '', pattern, ...surplus]) => {
     if (surplus.length > 0) {
       const problem = `unknown subcommand or wrong number of arguments for '${subcommand}'`;
       return error(`${problem}. Try PUBSUB HELP.`);
     }
     const isMatch = (channel: ByteString) =>
       pattern === undefined || matchesBytes(pattern, channel);
-    const all = agent.subscribers.topics();
+    const all = port.agent.subscribers.topics();
     const ofKind = all.filter((topic) => isShardTopic(topic) === (kind === 'shard'));
     const channels = ofKind.map((topic) => channelOf(kind, topic));
     if (pattern !== undefined && isTooSlow(pattern, channels))
@@ -128,8 +124,8 @@ const listChannels = (kind: Kind): Command => ({
 
 const countSubscribers = (kind: Kind): Command => ({
   words: [2],
-  run: (_, [, , ...channels], { agent }) => {
-    const countOf = (channel: ByteString) => agent.subscribers.byName(nameFor(kind, channel));
+  run: ({ port }, [, , ...channels]) => {
+    const countOf = (channel: ByteString) => port.agent.subscribers.byName(nameFor(kind, channel));
     return array(channels.flatMap((channel) => [bulk(channel), integer(countOf(channel))]));
   },
 });
@@ -137,9 +133,9 @@ const countSubscribers = (kind: Kind): Command => ({
 /** Programs such as socket.io wait for as many answers as they count, so a low count does harm. */
 const ifComplete = ({ words, run }: Command): Command => ({
   words,
-  run: (client, request, port) => {
-    const { uncounted } = port.agent.subscribers;
-    if (uncounted === undefined) return run(client, request, port);
+  run: (client, request) => {
+    const { uncounted } = client.port.agent.subscribers;
+    if (uncounted === undefined) return run(client, request);
     const cause = `the subscriptions of ${uncounted} exceed the memory of this peer`;
     return error(`${cause}, so it cannot count them: use fewer channels and patterns`);
   },
@@ -160,6 +156,6 @@ export const pubsubCommands: Commands = {
   'pubsub|shardnumsub': ifComplete(countSubscribers('shard')),
   'pubsub|numpat': ifComplete({
     words: [2, 2],
-    run: (_client, _words, { agent }) => integer(agent.subscribers.patterns().length),
+    run: ({ port }) => integer(port.agent.subscribers.patterns().length),
   }),
 };

@@ -12,13 +12,11 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import { bytesText } from '@hearsay/common/sizes';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
-import { type Cause, Client, type ClientHost, type ClientSocket } from './client.js';
-import type { Port } from './command.js';
+import { type Cause, Client, type ClientSocket, type Port } from './client.js';
 import { execute } from './execute.js';
 import { REDIS_LIMITS, type RedisLimits } from './limits.js';
 import { ClientMemory } from './outbox.js';
 import { error } from './replies.js';
-import type { Words } from './request-parser.js';
 
 export interface RedisHost {
   readonly agent: Agent;
@@ -40,12 +38,13 @@ interface Lag {
 const lagCheckMs = 250;
 const readFaster = 'let it read faster, or give its work to more subscribers';
 
-export class RedisServer implements Port, ClientHost {
+export class RedisServer implements Port {
   readonly agent: Agent;
   readonly version: string;
   readonly clients = new Set<Client>();
   readonly memory = new ClientMemory();
   readonly isPassword: Port['isPassword'];
+  readonly execute = execute;
   private lastId = 0;
   private disconnectCount = 0;
   private isSettled = false;
@@ -102,10 +101,6 @@ export class RedisServer implements Port, ClientHost {
   }
 
   // The calls of the clients
-
-  execute(client: Client, words: Words): void {
-    execute(client, words, this);
-  }
 
   schedule(client: Client): void {
     if (client.isScheduled) return;

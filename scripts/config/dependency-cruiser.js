@@ -10,9 +10,9 @@ export const layers = {
   'runtime/src': 'version system process ports files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
   'service/src':
-    'wire * link members queries streams topics maps compat handover frame-router service ' +
+    'wire * link members queries streams topics maps compat handover service ' +
     'agent control redis handlers cli',
-  'service/src/wire': 'compat *',
+  'service/src/wire': 'field-checks compat *',
   'service/src/link': 'compat *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +

@@ -1,6 +1,6 @@
 /**
- * The messaging service, as the peer sees it. This class builds the parts, and gives each event and
- * each line to the part that handles it. `Agent` is the side that programs see.
+ * The messaging service, as the peer sees it. This class builds the parts, and gives each event,
+ * line and frame to the part that handles it. `Agent` is the side that programs see.
  *
  * The service sends nothing until its user or a neighbor uses it. Then it offers two extensions:
  * `agent` has the lines of members and queries, and `streams` has the frames of topics and maps.
@@ -22,7 +22,6 @@ import { Bridge } from './compat/bridge.js';
 import { OldNodes } from './compat/old-nodes.js';
 import { TopicLists } from './compat/topic-lists.js';
 import { ServiceContext, type SigningOptions } from './context.js';
-import { routeFrame } from './frame-router.js';
 import { Handover } from './handover/handover.js';
 import { Broadcasts } from './link/broadcasts.js';
 import { StalledLinks } from './link/stalled-links.js';
@@ -35,6 +34,7 @@ import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
 import { Requests } from './queries/requests.js';
 import { Receiver } from './streams/receiver.js';
+import type { Sender } from './streams/sender.js';
 import { Streams } from './streams/streams.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
@@ -51,6 +51,10 @@ import {
   hasAgentTitle,
   probeTitle,
 } from './wire/agent-message.js';
+import { decodeStreamMessage, type StreamMessage } from './wire/stream-message.js';
+
+const malformed = 'malformed stream message';
+const countedTypes = new Set<StreamMessage['type']>(['data', 'base', 'pass', 'map']);
 
 /** These parts decide how published messages travel. A caller may give its own subclasses. */
 const usualCarriers = { Streams, NumberedLines, Bridge };
@@ -73,7 +77,7 @@ export class MessagingService implements Service {
   readonly queries: Queries;
   readonly requests: Requests;
   readonly streams: Streams;
-  readonly receiver: Receiver;
+  private readonly receiver: Receiver;
   readonly roundTrips: RoundTrips;
   readonly delivery: Delivery;
   readonly lines: NumberedLines;
@@ -124,7 +128,7 @@ export class MessagingService implements Service {
       reader: this.delivery,
       members: this.members,
       subscriptions: this.subscriptions,
-      receive: (sender, payload) => routeFrame(this, sender, payload),
+      receive: (sender, payload) => this.receiveFrame(sender, payload),
     });
     this.roundTrips = new RoundTrips(context.peer, this.streams, this.subscriptions);
     this.receiver = new Receiver(context, this.streams);
@@ -303,6 +307,92 @@ export class MessagingService implements Service {
     return (text: string) => this.broadcasts.isWithheld(neighbor, text);
   }
 
+  // Frames
+
+  private receiveFrame(sender: Sender, given: Buffer): void {
+    const { channel } = sender;
+    let [payload, frame] = [given, decodeStreamMessage(given)];
+    if (frame?.message.type === 'piece') {
+      const whole = channel.join(frame.message, frame.part);
+      if (whole === undefined) return;
+      if (whole !== false) [payload, frame] = [whole, decodeStreamMessage(whole)];
+    }
+    const bytes = payload.length;
+    const problem = frame ? this.handleFrame(sender, frame.message, frame.part, bytes) : malformed;
+    if (problem === undefined) return;
+    const { peer, trust } = this.context;
+    peer.log.recordDropped(problem, payload.toString('latin1', 0, 64), channel.neighbor.id, bytes);
+    trust.recordOffence(channel.neighbor, 'invalid messages');
+  }
+
+  /** @returns why the frame was dropped, if the neighbor is to blame. */
+  private handleFrame(
+    sender: Sender,
+    message: StreamMessage,
+    body: Buffer,
+    bytes: number,
+  ): string | undefined {
+    const { streams, context } = this;
+    const { channel } = sender;
+    const isCounted = countedTypes.has(message.type);
+    if (!isCounted || this.roundTrips.isWaiting) context.peer.runtime.requestBatchEnd();
+    if (isCounted && !streams.inflow.count(channel, message, bytes))
+      return 'more data than the window allows';
+    switch (message.type) {
+      case 'data':
+        return this.receiver.receiveData(channel, message, body);
+      case 'base':
+        return this.receiver.receiveBase(channel, message);
+      case 'end':
+        return void this.receiver.receiveEnd(channel, message);
+      case 'notes':
+        return streams.receiveNotes(sender, message);
+      case 'want':
+        return streams.receiveWant(sender, message);
+      case 'lacks':
+        return void streams.table.find(message.stream)?.source.lacked(channel);
+      case 'forgot':
+        return void streams.table.receiveSamples(message.streams);
+      case 'pass':
+        return this.receiver.receivePass(channel, message, body);
+      case 'retell':
+        return void streams.receiveRetell(sender, message);
+      case 'keep':
+        return void streams.receiveKeep(sender, message);
+      case 'closing':
+      case 'staying':
+        return void this.handover.closingMembers.receive(channel, message);
+      case 'map':
+        return this.useMaps().replication.receive(channel, message, body)
+          ? undefined
+          : 'malformed map message';
+      case 'level':
+        return void this.catchUp.heard(channel, message.level);
+      case 'detour':
+        return void this.detours.receive(channel.neighbor, message, body);
+      case 'topics':
+        sender.topicsChanged();
+        return this.subscriptions.receive(channel, message, body);
+      case 'sync':
+        return void this.roundTrips.receiveSync(sender, message);
+      case 'synced':
+        return void this.roundTrips.receiveSynced(sender, message);
+      case 'direct':
+        return this.queries.receiveFrame(channel.neighbor, message, body);
+      case 'hello':
+        streams.greeted(sender, message);
+        this.subscriptions.greeted(channel);
+        this.members.clocks.greeted(channel.neighbor, streams.startMs - (channel.startMs ?? 0));
+        return void this.catchUp.heard(channel);
+      case 'ack':
+        return void channel.acknowledged(message);
+      case 'read':
+        return void channel.confirmed(message);
+      case 'piece':
+        return malformed;
+    }
+  }
+
   // Lines
 
   gossipReceived(message: Message, line: string, sender: NodeId | undefined): void {
@@ -320,13 +410,13 @@ export class MessagingService implements Service {
       this.members.clocks.read(source.neighbor, text);
     const isTooLong = this.bridge.contents.isTooLong(text);
     if (!isTooLong && !hasAgentTitle(text)) return false;
-    const problem = isTooLong ? 'too long' : this.handle(text, source);
+    const problem = isTooLong ? 'too long' : this.handleLine(text, source);
     if (problem !== undefined) this.context.peer.log.recordDropped(problem, text, source.from);
     return true;
   }
 
   /** This method and the next three return why the message was dropped, if it was. */
-  private handle(text: string, source: LineSource): string | undefined {
+  private handleLine(text: string, source: LineSource): string | undefined {
     const { connection, neighbor } = source;
     if (neighbor !== undefined && this.broadcasts.receiveCopy(text, neighbor)) return undefined;
     const message = decodeAgentMessage(text);

@@ -17,8 +17,8 @@ import {
   type ContentMessage,
   decodeContentMessage,
   encodeContentMessage,
-  isTopicBody,
   type TopicBody,
+  topicBodies,
 } from './compat/topic-lines.js';
 import * as is from './field-checks.js';
 import { areTerms } from './topics-frame.js';
@@ -48,6 +48,8 @@ const isQuery = is.objectOf({
   /** The author has sent the query to every member itself. */
   direct: is.mark,
 });
+
+const broadcastBodies = { ...topicBodies, Query: isQuery };
 
 type RequestKey = [run: number, number: number, receiverRun: number];
 const isRequestKey = is.tupleOf<RequestKey>(is.integer, is.integer, is.integer);
@@ -182,7 +184,7 @@ function decodeBroadcast(text: string): Broadcast | undefined {
     broadcastPattern.exec(text) ?? [];
   const [author, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (author === undefined || !fields) return;
-  if (!(type === 'Query' ? isQuery(fields) : isTopicBody(type, fields))) return;
+  if (!broadcastBodies[type as BroadcastBody['type']](fields)) return;
   const typed = { ...fields, type } as BroadcastBody;
   return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
 }

@@ -5,25 +5,26 @@
 
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
-import type { Fields } from '@hearsay/common/json';
 import { isKey, isSize, isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { timestampMs } from '@hearsay/common/protocol/message';
+import * as is from '../field-checks.js';
 
 /** These fields tie a broadcast to its author's stream. */
-interface StreamFields {
-  readonly run?: number | undefined;
+const streamFields = {
+  run: is.optional(is.integer),
   /** The real topic, if `topic` is a stand-in that older versions accept. */
-  readonly name?: string | undefined;
-}
+  name: is.optional(isTopicKey),
+};
+const sha256 = is.where(is.text, (text) => /^[0-9a-f]{64}$/.test(text));
+
+export const topicBodies = {
+  Topic: is.objectOf({ ...streamFields, topic: isKey, text: is.text }),
+  Large: is.objectOf({ ...streamFields, topic: is.optional(isKey), sha256, size: isSize }),
+};
 
 export type TopicBody =
-  | (StreamFields & { readonly type: 'Topic'; readonly topic: string; readonly text: string })
-  | (StreamFields & {
-      readonly type: 'Large';
-      readonly topic?: string | undefined;
-      readonly sha256: string;
-      readonly size: number;
-    });
+  | ({ readonly type: 'Topic' } & is.Checked<typeof topicBodies.Topic>)
+  | ({ readonly type: 'Large' } & is.Checked<typeof topicBodies.Large>);
 
 export type ContentMessage =
   /** `Content Wanted:id` · `Content Held:id` · `Content Gone:id`; the ID is that of a broadcast. */
@@ -33,7 +34,6 @@ export type ContentMessage =
 
 const contentPattern = /^Content (Wanted|Held|Gone):([0-9a-f]{16})$/;
 const blockPattern = /^Block:([0-9a-f]{16}):(\d{1,6})(:|$)/;
-const sha256Pattern = /^[0-9a-f]{64}$/;
 
 /** Older versions drop a line whose topic they do not accept, so a stand-in takes its place. */
 function namesOf(topic: string | undefined) {
@@ -73,15 +73,6 @@ function jsonBytesOf(text: string): number {
   for (let index = 0; index < length; index += 1)
     bytes += jsonWidths[utf8[index] as number] as number;
   return bytes;
-}
-
-export function isTopicBody(type: string | undefined, fields: Fields): boolean {
-  const { run, name, topic, text, sha256, size } = fields;
-  if (run !== undefined && !Number.isSafeInteger(run)) return false;
-  if (name !== undefined && !isTopicKey(name)) return false;
-  if (type === 'Topic') return isKey(topic) && typeof text === 'string';
-  const isHash = typeof sha256 === 'string' && sha256Pattern.test(sha256);
-  return (topic === undefined || isKey(topic)) && isHash && isSize(size);
 }
 
 export function decodeContentMessage(text: string): ContentMessage | undefined {

@@ -77,8 +77,8 @@ export class ControlClient {
   readonly closed: Promise<ControlError>;
   private readonly socket: Socket;
   private readonly pending = new Map<unknown, PendingRequest>();
-  private readonly listeners = new Set<(event: AgentEvent) => void>();
   private readonly checkTimer: NodeJS.Timeout;
+  private onEvent: ((event: AgentEvent) => void) | undefined;
   private onChange: ((change: JsonChange) => void) | undefined;
   private lastId = greetingId;
   private silentChecks = 0;
@@ -145,7 +145,7 @@ export class ControlClient {
   monitor(
     listener: (event: AgentEvent) => void,
   ): Promise<{ topics: readonly string[]; patterns?: readonly string[] }> {
-    this.listeners.add(listener);
+    this.onEvent = listener;
     // An older peer refuses this request, and has no gaps to report.
     this.request('monitor', { gaps: true }).catch(() => {});
     return this.request('monitor', {});
@@ -220,21 +220,13 @@ export class ControlClient {
 
   private settle(line: ControlLine): void {
     if ('change' in line) return this.onChange?.(line.change);
-    if ('event' in line) {
-      const event = eventFromJson(line);
-      for (const listener of this.listeners) listener(event);
-      return;
-    }
+    if ('event' in line) return this.onEvent?.(eventFromJson(line));
     const request = this.pending.get(line.id);
     if ('update' in line) return request?.onUpdate?.(line.update as never);
     this.pending.delete(line.id);
     if (!('error' in line)) return request?.resolve(line.result as never);
-    const error = new ControlError(
-      line.error.code,
-      line.error.message,
-      line.error.unconfirmed,
-      true,
-    );
+    const { code, message, unconfirmed } = line.error;
+    const error = new ControlError(code, message, unconfirmed, true);
     if (line.id === undefined) this.end(error);
     else request?.reject(error);
   }

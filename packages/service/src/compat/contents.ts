@@ -120,9 +120,11 @@ export class Contents {
   }
 
   receive(neighbor: Neighbor, message: ContentMessage): void {
-    if (message.kind === 'content') this.receiveNotice(neighbor, message.what, message.id);
-    else if (message.data === undefined) this.sendBlock(neighbor, message.id, message.index);
-    else this.receiveBlock(neighbor, message.id, message.index, message.data);
+    if (message.kind === 'content') return this.receiveNotice(neighbor, message.what, message.id);
+    const { id, index, data } = message;
+    if (data === undefined) return this.sendBlock(neighbor, id, index);
+    const transfer = this.transfers.get(neighbor);
+    if (transfer?.content.id === id) transfer.receive(index, data);
   }
 
   private receiveNotice(neighbor: Neighbor, what: 'Wanted' | 'Held' | 'Gone', id: MessageId): void {
@@ -141,11 +143,6 @@ export class Contents {
     } else if (content.state === 'known') {
       this.want(content);
     }
-  }
-
-  private receiveBlock(neighbor: Neighbor, id: MessageId, index: number, base64: string): void {
-    const transfer = this.transfers.get(neighbor);
-    if (transfer?.content.id === id) transfer.receive(index, base64);
   }
 
   private sendBlock(neighbor: Neighbor, id: MessageId, index: number): void {
@@ -240,7 +237,8 @@ export class Contents {
       const { peer } = this.context;
       const transfer = new BlockTransfer(peer, neighbor, content, hasOther, (result) => {
         this.endTransfer(neighbor);
-        this.transferEnded(transfer, result);
+        if (result.ok) this.fetched(transfer, result.value);
+        else this.transferFailed(transfer, result.error);
         this.startTransfers();
       });
       this.transfers.set(neighbor, transfer);
@@ -255,27 +253,23 @@ export class Contents {
     return this.transfers.delete(neighbor);
   }
 
-  private transferEnded(
-    { content, neighbor, startMs }: BlockTransfer,
-    result: Result<Buffer, TransferFailure>,
-  ): void {
+  private fetched({ content, neighbor, startMs }: BlockTransfer, data: Buffer): void {
     const { runtime, log } = this.context.peer;
-    if (!result.ok) return this.transferFailed(content, neighbor, result.error);
     const { id, size: bytes } = content;
     const ms = Math.round(runtime.monotonicMs() - startMs);
     log.writeRequired({ event: 'content-fetched', id, bytes, ms, from: neighbor.id });
     this.failures.delete(neighbor);
     content.askTimer.clear();
     content.state = 'checking';
-    content.data = result.value;
-    content.onFetched?.(result.value, (isAccepted) => {
+    content.data = data;
+    content.onFetched?.(data, (isAccepted) => {
       if (isAccepted && content.state === 'checking') return this.offer(content);
       content.state = 'over';
       content.data = undefined;
     });
   }
 
-  private transferFailed(content: Content, neighbor: Neighbor, reason: TransferFailure): void {
+  private transferFailed({ content, neighbor }: BlockTransfer, reason: TransferFailure): void {
     const { log } = this.context.peer;
     log.writeRequired({ event: 'content-failed', id: content.id, reason, from: neighbor.id });
     const { all, empty } = this.failures.get(neighbor) ?? { all: 0, empty: 0 };

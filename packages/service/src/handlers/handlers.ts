@@ -47,15 +47,11 @@ interface Queue {
   unlogged: number;
 }
 
-interface Run {
-  readonly queue: Queue;
-  abandon(): void;
-}
-
 export class Handlers {
   private readonly self: NamedMember;
   private readonly queues: readonly Queue[];
-  private readonly runs = new Set<Run>();
+  /** The function that abandons each running command, with the queue of that command. */
+  private readonly runs = new Map<() => void, Queue>();
   private readonly dropRecords = new TokenBucket(20, 1);
   private lastNumber = 0;
   private isStopped = false;
@@ -90,7 +86,7 @@ export class Handlers {
   /** Ends all commands. The peer calls this before it writes its last record. */
   stop(): void {
     this.isStopped = true;
-    for (const run of this.runs) run.abandon();
+    for (const abandon of this.runs.keys()) abandon();
     for (const queue of this.queues) {
       queue.unlogged += Math.max(0, queue.jobs.length - 1);
       const last = queue.jobs.splice(0).at(-1);
@@ -146,12 +142,11 @@ export class Handlers {
   private nextQueue(): Queue | undefined {
     const { handlersMax } = this.context.settings;
     const isForQueries = ({ handler }: Queue) => handler.event === 'query';
+    const running = [...this.runs.values()];
     const ready = this.queues.filter((queue) => {
-      const rivals = [...this.runs].filter(
-        (run) => isForQueries(run.queue) === isForQueries(queue),
-      );
+      const rivals = running.filter((one) => isForQueries(one) === isForQueries(queue));
       if (queue.jobs.length === 0 || rivals.length >= handlersMax) return false;
-      return isForQueries(queue) || rivals.every((run) => run.queue !== queue);
+      return isForQueries(queue) || !rivals.includes(queue);
     });
     const sinceMs = ({ jobs }: Queue) => (jobs[0] as Job).arrivedMs;
     return ready.sort((a, b) => sinceMs(a) - sinceMs(b))[0];
@@ -179,7 +174,7 @@ export class Handlers {
       child.end();
     };
     const finish = (reason: string | undefined) => {
-      this.runs.delete(run);
+      this.runs.delete(abandon);
       cancelTimeout();
       output.stdout.end();
       output.stderr.end();
@@ -209,8 +204,7 @@ export class Handlers {
       child.abandon();
       finish('ended with the peer');
     };
-    const run = { queue, abandon };
-    this.runs.add(run);
+    this.runs.set(abandon, queue);
   }
 
   private drop(queue: Queue, job: Job, reason: string): void {

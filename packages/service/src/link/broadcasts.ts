@@ -27,7 +27,6 @@ export interface Envelope extends Omit<Message, 'text' | 'topic' | 'data'> {
 /** A new broadcast. It goes no further unless `forward` is called. */
 export interface Arrival {
   readonly envelope: Envelope;
-  readonly neighbor: Neighbor;
   forward(): void;
 }
 
@@ -106,7 +105,6 @@ export class Broadcasts {
     const signer = this.context.signer && this.context.readSigned(text)?.signer;
     return {
       envelope: { author, receivedFrom: from, sentAt, id: kept.id, signer },
-      neighbor,
       forward: () => {
         this.unforwarded.delete(text);
         if (kept.isHistory) return;

@@ -51,10 +51,8 @@ export async function openRedisPort(endpoint: Endpoint, password: string | undef
   });
   const url = `redis://${await listenAt(listener, endpoint, '--redis')}`;
   // The peer needs files too.
-  const clientsMax = Math.min(
-    REDIS_LIMITS.clientsMax,
-    Math.floor((openFilesMax() ?? Infinity) / 2),
-  );
+  const filesMax = Math.floor((openFilesMax() ?? Infinity) / 2);
+  const clientsMax = Math.min(REDIS_LIMITS.clientsMax, filesMax);
   let server: RedisServer | undefined;
   return {
     /** Call this in the turn in which the port has opened, before the peer starts. */

@@ -33,9 +33,6 @@ export type Note = readonly [
   hasPassed?: true,
 ];
 
-/** The number of messages on each topic, where `''` stands for no topic. */
-export type TopicTotals = readonly (readonly [topic: string, count: number])[];
-
 /**
  * The sender will not name this stream. It is owed if it has grown since the receiver's start. A
  * receiver that lacks an owed stream reports a gap of unknown size.

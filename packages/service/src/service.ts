@@ -119,7 +119,7 @@ export class MessagingService implements Service {
     );
     this.answers = new Answers(context, list, this.detours);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
-    this.topicLists = new TopicLists(context.peer, list, this.answers, this.subscriptions);
+    this.topicLists = new TopicLists(context.peer, list, this.answers, this.subscriptions.others);
     this.delivery = new Delivery(context, list, this.subscriptions, this.answers, (one) =>
       this.lines.addToGossip(one),
     );
@@ -149,7 +149,7 @@ export class MessagingService implements Service {
       lines,
       oldNodes,
     );
-    const receipts = new Receipts(context, members, subscriptions, answers);
+    const receipts = new Receipts(context, members, subscriptions.index, answers);
     this.publisher = new Publisher(
       context,
       subscriptions,

@@ -11,7 +11,7 @@ import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import { hashOfTopics } from '../members/own-record.js';
 import type { Answers } from '../queries/answers.js';
-import type { Subscriptions } from '../topics/subscriptions.js';
+import type { OtherTopics } from '../topics/other-topics.js';
 import { isTopics, type MemberClaim } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
 
@@ -23,13 +23,13 @@ export class TopicLists {
     private readonly context: HostContext,
     private readonly members: MemberList,
     private readonly answers: Answers,
-    private readonly subscriptions: Subscriptions,
+    private readonly others: OtherTopics,
   ) {}
 
   /** Gives a claim its list before `merge`, unless the list is late or a suspicion may be over. */
   complete(claim: MemberClaim, neighbor: Neighbor, done: () => void): void {
     const [{ entries }, from] = [this.members, neighbor.id];
-    const merge = () => this.subscriptions.prepare(claim, neighbor, done);
+    const merge = () => this.others.prepare(claim, neighbor, done);
     const { topicsHash: hash } = claim.profile;
     if (hash === undefined) return merge();
     const known = this.claimsWith(hash).find((one) => one.topicsText);
@@ -56,7 +56,7 @@ export class TopicLists {
     const late = this.claimsWith(hash);
     for (const claim of [...late, ...waiting.keys()]) Object.assign(claim, { topicsText: text });
     this.wanted.delete(hash);
-    for (const { address } of late) this.subscriptions.recordCompleted(address);
+    for (const { address } of late) this.others.follow(address);
     for (const merge of waiting.values()) merge();
     return undefined;
   }
@@ -77,7 +77,8 @@ export class TopicLists {
   }
 
   private send(to: NodeId, text: string): void {
-    this.answers.sendTo(to, { type: 'Topics', id: '0'.repeat(16), body: { text } });
+    const head = { kind: 'direct', type: 'Topics', id: '0'.repeat(16) } as const;
+    this.answers.sendMessage(to, { ...head, from: this.context.selfId, body: { text } });
   }
 
   private claimsWith(hash: string): MemberClaim[] {

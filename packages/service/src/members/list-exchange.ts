@@ -98,7 +98,7 @@ export class ListExchange {
       if (!untold.has(entry) || address === neighbor.id) this.send(neighbor, entry.claim);
   }
 
-  private send(neighbor: Neighbor, claim: MemberClaim): void {
+  send(neighbor: Neighbor, claim: MemberClaim): void {
     neighbor.forwardByConnection(encodeAgentMessage(claim));
   }
 

@@ -117,6 +117,12 @@ export class MemberList {
     return this.own.claim.profile;
   }
 
+  /** The entry of a member that is alive or suspect. */
+  liveAt(address: NodeId): MemberEntry | undefined {
+    const entry = this.entries.get(address);
+    return entry !== undefined && isLive(entry.status) ? entry : undefined;
+  }
+
   setProfile(profile: Profile): void {
     this.own.claim = { ...this.own.claim, profile };
     this.revision += 1;
@@ -162,8 +168,7 @@ export class MemberList {
   receive(neighbor: Neighbor, claim: MemberClaim, prepare: (merge: () => void) => void) {
     const { runtime, selfId } = this.context.peer;
     // A member learns from this echo that its neighbor knows it.
-    const echo = () =>
-      claim.address === neighbor.id && neighbor.forwardByConnection(encodeAgentMessage(claim));
+    const echo = () => claim.address === neighbor.id && this.exchange.send(neighbor, claim);
     if (claim.record === this.own.claim.record) this.context.unconfirmed.delete(neighbor);
     if (!this.isNews(claim)) {
       if (claim.address === neighbor.id) this.exchange.correct(neighbor, claim);
@@ -183,11 +188,11 @@ export class MemberList {
       ? undefined
       : this.context.forgeryReason(claim.record, claim.address, neighbor);
     if (forgery !== undefined) return forgery;
-    if (!this.entries.has(claim.address) && !this.makeRoom()) return 'too many members';
+    if (!this.makeRoomFor(claim)) return 'too many members';
     this.pendingCount += 1;
     prepare(() => {
       this.pendingCount -= 1;
-      if (this.entries.has(claim.address) || this.makeRoom()) this.merge(claim, neighbor);
+      if (this.makeRoomFor(claim)) this.merge(claim, neighbor);
       echo();
     });
     return undefined;
@@ -282,7 +287,8 @@ export class MemberList {
     return this.context.peer.settings.trustsOwnConnections && this.context.isAnswering(address);
   }
 
-  private makeRoom(): boolean {
+  private makeRoomFor({ address }: MemberClaim): boolean {
+    if (this.entries.has(address)) return true;
     if (this.entries.size < this.context.peer.limits.memberPeersMax) return true;
     const [oldest] = this.former;
     if (oldest !== undefined) this.forget(oldest);

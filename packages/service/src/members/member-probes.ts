@@ -21,6 +21,7 @@ import { encodeAgentMessage, probeAnswers } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
 import { endContest, isLive, type MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
+import type { UnreachedMembers } from './unreached-members.js';
 
 /** So many members dial a newcomer in one interval, if it is slow to dial them. */
 const dialsPerInterval = 4;
@@ -42,7 +43,7 @@ export class MemberProbes {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
-    private readonly onSilent: (entry: MemberEntry) => void,
+    private readonly unreached: UnreachedMembers,
   ) {
     this.intervalTimer = context.peer.timers.create(() => this.probeNext());
     this.measureTimer = context.peer.timers.create(() => this.endMeasuring());
@@ -167,7 +168,7 @@ export class MemberProbes {
       } else if (outcome.kind === 'answered') {
         if (isCurrent) this.members.accuse(claim.address, 'dead');
       } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {
-        if (isCurrent) this.onSilent(entry);
+        if (isCurrent) this.unreached.probeFailed(entry);
       }
       done?.(outcome.kind === 'answered');
     };

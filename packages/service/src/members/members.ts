@@ -24,11 +24,12 @@ export class Members {
   readonly list: MemberList;
   readonly clocks: Clocks;
   readonly unreached: UnreachedMembers;
+  /** Whether the wait for the first list is over. */
+  isSettled = false;
   private readonly probes: MemberProbes;
   private readonly settleTimer: Timer;
   private readonly arrivalTimer: Timer;
   private settleEndMs = 0;
-  private firstList: 'awaited' | 'settled' = 'awaited';
   private readonly waiting: (() => void)[] = [];
   /** Former neighbors are remembered while the lists of the seeds may still name them. */
   private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
@@ -53,9 +54,7 @@ export class Members {
     this.list.listeners.add((change) => {
       if (change === 'join') this.postponeSettling();
     });
-    this.probes = new MemberProbes(context, this.list, (entry) =>
-      this.unreached.probeFailed(entry),
-    );
+    this.probes = new MemberProbes(context, this.list, this.unreached);
     this.settleTimer = timers.create((nowMs) => {
       if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();
       else this.postponeSettling();
@@ -112,13 +111,9 @@ export class Members {
 
   /** Selects members by their status and profile. The result may include this peer. */
   select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedMember[] {
-    const hasStatus = (entry: MemberEntry) =>
-      status === 'live' ? isLive(entry.status) : entry.status === 'dead';
     return [...(status === 'live' ? this.list.live : this.list.former)]
-      .filter(
-        (entry) =>
-          hasStatus(entry) && entry.identity !== 'replaced' && isWanted(entry.claim.profile),
-      )
+      .filter((entry) => entry.status !== 'left' && entry.identity !== 'replaced')
+      .filter(({ claim }) => isWanted(claim.profile))
       .map(nameOf);
   }
 
@@ -133,10 +128,6 @@ export class Members {
     // Only the seeds know whether peers without a record are still there.
     if (this.withoutAgent().length > 0) this.context.neighbors.refreshLists();
     this.whenSettled(() => this.probes.measureAll(done));
-  }
-
-  get isSettled(): boolean {
-    return this.firstList === 'settled';
   }
 
   /** Activates the list, and calls back when it is complete. Only the first calls must wait. */
@@ -200,7 +191,7 @@ export class Members {
   }
 
   private settle(): void {
-    this.firstList = 'settled';
+    this.isSettled = true;
     this.settleTimer.clear();
     this.arrivalTimer.clear();
     for (const callback of this.waiting.splice(0)) callback();

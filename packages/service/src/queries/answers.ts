@@ -1,7 +1,11 @@
 /**
- * Answers, receipts and other direct messages. A peer sends them to their receiver over the
- * connection to a neighbor, and otherwise over a new one, which they share until it has opened.
- * `Detours` takes over where neither works. Only a recent neighbor gets frames instead of lines.
+ * Waits for answers and receipts, and sends these and other direct messages. A message takes the
+ * first route that is open:
+ *
+ * 1. A frame, if the receiver is a neighbor of a recent version (`DirectLinks`).
+ * 2. Lines, if it is any other neighbor.
+ * 3. Lines over a new connection, which all messages share until it has opened.
+ * 4. A detour through other members, if that connection is late (`Detours`).
  */
 
 import { addressOf, type NodeId } from '@hearsay/common/address';
@@ -9,6 +13,7 @@ import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import type { Timer } from '@hearsay/common/node/timers';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
@@ -31,14 +36,15 @@ interface CollectOptions {
   onEnd(collected: Omit<AskResult, 'dead'>): void;
 }
 
-/** The answers to one message of this peer. */
-interface Collection {
-  receive(address: NodeId, reply: Reply): void;
-  stopWaitingFor(address: NodeId): void;
-  end(): void;
+/** The wait for the answers to one message of this peer. */
+interface Wait {
+  readonly id: MessageId;
+  readonly startMs: number;
+  readonly timer: Timer;
+  /** Gets a member's answer, or none if the member has ended. @returns whether the wait is over. */
+  hear(address: NodeId, answer?: Answer): boolean;
+  onEnd(lastAnswer?: Answer): void;
 }
-
-type Outgoing = Omit<DirectMessage, 'kind' | 'from'>;
 
 /** The lines that wait for the connection to one peer, and their messages without a detour. */
 type Parcel = { text: string; messages: DirectMessage[]; isLate: boolean };
@@ -48,7 +54,7 @@ const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
 
 export class Answers {
   readonly links: DirectLinks;
-  private readonly collections = new IdTable<Collection>();
+  private readonly waits = new IdTable<Wait>();
   private readonly parcels = new Map<NodeId, Parcel>();
   private readonly beginnings = new WeakMap<Connection, string>();
   private readonly listBeginnings = new BoundedMap<Connection, string>(64);
@@ -62,57 +68,48 @@ export class Answers {
     members.listeners.add((change, { address }) => {
       // A member that is dead or has left will not answer.
       if (change !== 'dead' && change !== 'left') return;
-      for (const one of this.collections.values()) one.stopWaitingFor(address);
+      for (const wait of this.waits.values()) if (wait.hear(address)) this.end(wait);
     });
   }
 
   /** Collects the answers to a message of this peer, until all expected ones have arrived. */
   collect(envelope: Pick<Envelope, 'id'>, options: CollectOptions): void {
     const { expected, timeoutMs, onAnswer, onEnd } = options;
-    const { runtime, timers } = this.context.peer;
-    const id = messageIdOf(envelope.id);
-    const startMs = runtime.monotonicMs();
     const awaited = new Set(expected.map(({ address }) => address));
     const answers = new Map<NodeId, Answer>();
-    const end = () => {
-      if (!this.collections.delete(id)) return;
-      timer.clear();
+    const hear: Wait['hear'] = (address, answer) => {
+      if (answer !== undefined && !answers.has(address)) {
+        answers.set(address, answer);
+        onAnswer(answer);
+      }
+      return awaited.delete(address) && awaited.size === 0;
+    };
+    const wait = this.begin(messageIdOf(envelope.id), timeoutMs, hear, () => {
       const silent = expected.filter(({ address }) => !answers.has(address));
-      const ms = Math.round(runtime.monotonicMs() - startMs);
+      const ms = Math.round(this.context.peer.runtime.monotonicMs() - wait.startMs);
       onEnd({ answers: [...answers.values()], silent, ms });
-    };
-    const stopWaitingFor = (address: NodeId) => {
-      if (awaited.delete(address) && awaited.size === 0) end();
-    };
-    const receive: Collection['receive'] = (address, reply) => {
-      const answer = answers.has(address) ? undefined : this.answerOf(address, reply, startMs);
-      if (answer === undefined) return;
-      answers.set(address, answer);
-      onAnswer(answer);
-      stopWaitingFor(address);
-    };
-    const timer = timers.create(end);
-    timer.after(timeoutMs);
-    this.collections.set(id, { receive, stopWaitingFor, end });
-    if (awaited.size === 0) end();
+    });
+    if (awaited.size === 0) this.end(wait);
   }
 
   /** Waits for one member's answer. `onEnd` gets undefined if that cannot come any more. */
-  expect(id: MessageId, from: NodeId, timeoutMs: number, onEnd: (answer?: Answer) => void): void {
+  expect(id: MessageId, from: NodeId, timeoutMs: number, onEnd: Wait['onEnd']): void {
+    this.begin(id, timeoutMs, (address) => address === from, onEnd);
+  }
+
+  private begin(id: MessageId, timeoutMs: number, hear: Wait['hear'], onEnd: Wait['onEnd']): Wait {
     const { runtime, timers } = this.context.peer;
-    const startMs = runtime.monotonicMs();
-    const end = (answer?: Answer) => {
-      if (!this.collections.delete(id)) return;
-      timer.clear();
-      onEnd(answer);
-    };
-    const timer = timers.create(() => end());
-    timer.set(startMs + timeoutMs);
-    this.collections.set(id, {
-      receive: (address, reply) => address === from && end(this.answerOf(from, reply, startMs)),
-      stopWaitingFor: (address) => address === from && end(),
-      end,
-    });
+    const timer = timers.create(() => this.end(wait));
+    const wait: Wait = { id, startMs: runtime.monotonicMs(), timer, hear, onEnd };
+    timer.set(wait.startMs + timeoutMs);
+    this.waits.set(id, wait);
+    return wait;
+  }
+
+  private end(wait: Wait, lastAnswer?: Answer): void {
+    if (!this.waits.delete(wait.id)) return;
+    wait.timer.clear();
+    wait.onEnd(lastAnswer);
   }
 
   private answerOf(address: NodeId, { text, error }: Reply, startMs: number): Answer | undefined {
@@ -139,11 +136,14 @@ export class Answers {
   /** Late answers, second answers and those of unknown peers are ignored. */
   receive({ id, from, body }: Pick<DirectMessage, 'id' | 'from' | 'body'>): void {
     const reply = this.bounded(body);
-    this.collections.visit(id, body.count ?? 1, (one) => one.receive(from, reply));
+    this.waits.visit(id, body.count ?? 1, (wait) => {
+      const answer = this.answerOf(from, reply, wait.startMs);
+      if (answer !== undefined && wait.hear(from, answer)) this.end(wait, answer);
+    });
   }
 
   endAll(): void {
-    for (const collection of this.collections.values()) collection.end();
+    for (const wait of this.waits.values()) this.end(wait);
   }
 
   // Sending
@@ -162,32 +162,40 @@ export class Answers {
     }
   }
 
-  sendTo(peer: NodeId, outgoing: Outgoing): void {
-    this.sendMessage(peer, { kind: 'direct', from: this.context.peer.selfId, ...outgoing });
+  sendMessage(peer: NodeId, message: DirectMessage): void {
+    if (!this.route(peer, message)) this.logFailure(message.id, peer, 'too many answers at once');
   }
 
-  sendMessage(peer: NodeId, message: DirectMessage): void {
-    const { limits, settings } = this.context.peer;
+  /** Tries the four routes in their order. @returns false if the message finds no room. */
+  private route(peer: NodeId, message: DirectMessage): boolean {
     const neighbor = this.context.neighbors.get(peer);
     const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
     if (partner && mayDetour(message)) {
-      if (this.links.waitingBytes >= limits.directQueueBytesMax)
-        return this.logFailure(message.id, peer, 'too many answers at once');
-      if (this.links.send(this.detours.channelTo(partner), message)) return;
+      if (this.links.waitingBytes >= this.context.peer.limits.directQueueBytesMax) return false;
+      if (this.links.send(this.detours.channelTo(partner), message)) return true;
     }
     const text = this.linesOf(withBase64(message)).join('\n');
-    if (partner?.send(text)) return;
-    let parcel = this.parcels.get(peer);
-    if (parcel === undefined && this.parcels.size < limits.answerLinksMax) {
+    if (partner?.send(text)) return true;
+    const isInParcel = this.addToParcel(peer, message, text);
+    const parcel = this.parcels.get(peer);
+    if (!parcel?.isLate) return isInParcel;
+    this.divert(peer, parcel);
+    return isInParcel || (mayDetour(message) && this.detours.send(peer, [message]));
+  }
+
+  private addToParcel(peer: NodeId, message: DirectMessage, text: string): boolean {
+    const { limits, settings } = this.context.peer;
+    const parcel = this.parcels.get(peer);
+    if (parcel === undefined) {
+      if (this.parcels.size >= limits.answerLinksMax) return false;
       // In a mesh, the link to a member that is not connected has failed already.
-      parcel = { text, messages: [message], isLate: settings.overlay === 'mesh' };
-      this.dial(peer, parcel, 1);
-    } else if (parcel !== undefined && parcel.text.length < limits.linkQueueBytesMax) {
+      this.dial(peer, { text, messages: [message], isLate: settings.overlay === 'mesh' }, 1);
+    } else {
+      if (parcel.text.length >= limits.linkQueueBytesMax) return false;
       parcel.text += `\n${text}`;
       parcel.messages.push(message);
-    } else if (!parcel?.isLate || !mayDetour(message) || !this.detours.send(peer, [message]))
-      this.logFailure(message.id, peer, 'too many answers at once');
-    if (parcel?.isLate) this.divert(peer, parcel);
+    }
+    return true;
   }
 
   private divert(peer: NodeId, parcel: Parcel): void {

@@ -12,7 +12,6 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
-import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import {
   type DirectMessage,
@@ -38,7 +37,7 @@ export class Detours {
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly members: MemberList,
+    readonly members: MemberList,
     readonly channelTo: (neighbor: Neighbor) => Channel | undefined,
     private readonly onMessage: OnMessage,
   ) {
@@ -56,12 +55,8 @@ export class Detours {
     this.failedMs.setNewest(member, this.context.peer.runtime.monotonicMs());
   }
 
-  isLive(member: NodeId): boolean {
-    return isLive(this.members.entries.get(member)?.status ?? 'dead');
-  }
-
   canReach(to: NodeId): boolean {
-    return this.isLive(to) && this.relaysBut(to).length > 0;
+    return this.members.liveAt(to) !== undefined && this.relaysBut(to).length > 0;
   }
 
   /** @returns false if there is no other way. */

@@ -228,8 +228,8 @@ class DirectLink {
     const { context, detours } = this.all;
     const { isClosed, neighbor } = this.channel;
     if (!isClosed) return false;
-    if (!context.isAnswering(neighbor.id))
-      return !detours.isLive(neighbor.id) || nowMs > askedMs + context.peer.limits.queryMsMax;
+    const isExpired = nowMs > askedMs + context.peer.limits.queryMsMax;
+    if (!context.isAnswering(neighbor.id)) return isExpired || !detours.members.liveAt(neighbor.id);
     for (const frame of frames) this.resend(frame);
     return true;
   }

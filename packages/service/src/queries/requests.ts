@@ -26,8 +26,8 @@ export class Requests {
   private count = 0;
   private openCount = 0;
   private idStart = '';
-  /** The entries that each name or address has found, until the member list changes. */
-  private readonly index = new Map<string, MemberEntry[]>();
+  /** The member that each name or address has found, until the member list changes. */
+  private readonly receivers = new Map<string, MemberEntry>();
   private revision = -1;
 
   constructor(
@@ -47,7 +47,7 @@ export class Requests {
     const overload = this.loadRefusal();
     if (overload !== undefined) return done(overload);
     const { selfId: from } = this.context.peer;
-    const { own, entries } = this.members.list;
+    const { own } = this.members.list;
     const { address, profile } = found.value.claim;
     if (this.count % idEnds.length === 0)
       this.idStart = messageIdOf(hash('sha256', `${from} ${own.run} ${this.count}`)).slice(0, -2);
@@ -57,7 +57,7 @@ export class Requests {
     this.answers.expect(id, address, ms, (answer) => {
       this.openCount -= 1;
       if (answer !== undefined) return done(success(answer));
-      const { error } = isLive(entries.get(address)?.status ?? 'dead')
+      const { error } = this.members.list.liveAt(address)
         ? refusal('TIMEOUT', `${member} has not answered within ${ms} ms`)
         : unavailable(`${member} has died or left before it answered`);
       done(failure({ ...error, unconfirmed: true }));
@@ -94,7 +94,15 @@ export class Requests {
   }
 
   private find(member: string) {
-    const named = this.entriesOf(member);
+    const { entries, names, revision } = this.members.list;
+    if (revision !== this.revision) this.receivers.clear();
+    this.revision = revision;
+    const known = this.receivers.get(member);
+    if (known !== undefined) return success(known);
+    const named = names.named(member);
+    const atAddress = entries.get(member);
+    if (atAddress && atAddress.identity !== 'replaced' && !named.includes(atAddress))
+      named.push(atAddress);
     const live = named.filter(({ status }) => isLive(status));
     const [found] = live;
     // A peer that has no record is known only by its address.
@@ -108,20 +116,9 @@ export class Requests {
     if (found === undefined && bare?.status !== 'alive')
       return unavailable(`${member} is dead or has left`);
     const isSelf = found?.claim.address === this.context.peer.selfId;
-    if (found && (isSelf || knowsDirectLines(found.claim.profile))) return success(found);
-    return unavailable(`${member} runs a version without requests: upgrade it, or send a query`);
-  }
-
-  private entriesOf(member: string): MemberEntry[] {
-    const { entries, names, revision } = this.members.list;
-    if (revision !== this.revision) this.index.clear();
-    this.revision = revision;
-    const known = this.index.get(member);
-    if (known !== undefined) return known;
-    const found = new Set(names.named(member));
-    const atAddress = entries.get(member);
-    if (atAddress !== undefined && atAddress.identity !== 'replaced') found.add(atAddress);
-    if (found.size > 0) this.index.set(member, [...found]);
-    return [...found];
+    if (found === undefined || !(isSelf || knowsDirectLines(found.claim.profile)))
+      return unavailable(`${member} runs a version without requests: upgrade it, or send a query`);
+    this.receivers.set(member, found);
+    return success(found);
   }
 }

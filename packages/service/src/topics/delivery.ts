@@ -49,7 +49,7 @@ export class Delivery implements StreamReader {
   ) {
     this.table = subscriptions.table;
     this.validation = new Validation(context);
-    this.limiter = new TopicLimiter(context.peer, members, subscriptions);
+    this.limiter = new TopicLimiter(context.peer, members, subscriptions.index);
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
   }
 

@@ -1,31 +1,54 @@
 /** What this peer knows of the topics of one other process. The index holds the topics. */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { TokenBucket } from '@hearsay/common/token-bucket';
 import { type Page, type Subscription, topicOf } from '../wire/topics-frame.js';
 import type { Alone, TopicIndex } from './topic-index.js';
 import { TopicLog } from './topic-log.js';
 
+type State =
+  /** A new member stays off the member list until this version of its topics has arrived. */
+  | {
+      readonly kind: 'joining';
+      readonly version: number;
+      readonly incarnation: number;
+      readonly untilMs: number;
+      /** These merge the claim that each neighbor has sent. */
+      readonly merges: Map<NodeId, () => void>;
+    }
+  | { readonly kind: 'live' }
+  /** The list is kept for the retention time, since the member may come back. */
+  | { readonly kind: 'dead' };
+
 export class MemberTopics {
+  state: State = { kind: 'live' };
   /** This is undefined while the list is incomplete, and for an old node. */
   version: number | undefined;
   /** The last version at which the log was complete. */
   loggedVersion = -1;
+  /** The highest version that users know of. */
+  reportedVersion = 0;
+  reportRate: TokenBucket | undefined;
   size = 0;
   /** The topics come either from the member's log, or from its record. */
   log: TopicLog | undefined;
   private recorded: readonly Subscription[] = [];
+  /** This tells whether a record has other topics than the one that was read. */
+  recordKey: string | undefined;
+  lastPage: Pick<Page, 'version' | 'size' | 'programVersion'> | undefined;
   /** The page with which this peer began to read. */
   private firstRead = 0;
   /** If the list was dropped for lack of memory, this is what each of its topics took. */
   refusedBytesPerTopic: number | undefined;
   private readonly alone: Alone;
 
-  /** @param memory counts the bytes of all logs. */
+  /** @param timer ends the state `joining` or `dead`, or reports an update of a live list. */
   constructor(
     readonly member: NodeId,
     readonly run: number | undefined,
     private readonly index: TopicIndex,
-    private readonly memory: { logBytes: number },
+    readonly timer: Timer,
   ) {
     this.alone = [member];
   }
@@ -45,13 +68,15 @@ export class MemberTopics {
     if (page.number !== log?.next) return false;
     this.add(page.add);
     this.remove(page.remove);
-    this.memory.logBytes -= log.bytes;
+    this.index.bytes -= log.bytes;
     log.append(text);
     const isComplete = page.first !== undefined && page.first >= this.firstRead;
     if (isComplete) log.dropBefore(page.first);
-    this.memory.logBytes += log.bytes;
+    this.index.bytes += log.bytes;
     this.version = isComplete ? page.version : undefined;
     this.loggedVersion = this.version ?? this.loggedVersion;
+    this.lastPage = { version: page.version, size: page.size, programVersion: page.programVersion };
+    [this.recordKey, this.refusedBytesPerTopic] = [undefined, undefined];
     return true;
   }
 
@@ -69,7 +94,7 @@ export class MemberTopics {
       this.remove(log.pageAt(number).add);
     // A log that breaks the rules may have dropped the page of a topic.
     if (this.size > 0) this.remove(this.index.topics());
-    this.memory.logBytes -= log?.bytes ?? 0;
+    this.index.bytes -= log?.bytes ?? 0;
     [this.log, this.recorded, this.version, this.loggedVersion] = [undefined, [], undefined, -1];
   }
 

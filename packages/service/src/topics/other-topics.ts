@@ -6,7 +6,6 @@
 import type { NodeId } from '@hearsay/common/address';
 import { parseObject } from '@hearsay/common/json';
 import type { Neighbor } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { isLive } from '../members/member-entry.js';
@@ -18,35 +17,13 @@ import type { OwnTopics } from './own-topics.js';
 import { TopicExchange } from './topic-exchange.js';
 import type { TopicIndex } from './topic-index.js';
 
-/** A new member stays off the member list until this version of its topics has arrived. */
-interface Joining {
-  readonly version: number;
-  readonly incarnation: number;
-  readonly untilMs: number;
-  /** These merge the claim that each neighbor has sent. */
-  readonly merges: Map<NodeId, () => void>;
-}
-
-/** A list with its state on the member list. */
-class Followed extends MemberTopics {
-  /** The highest version that users know of. */
-  reportedVersion = 0;
-  reportRate: TokenBucket | undefined;
-  /** This tells whether a record has other topics than the one that was read. */
-  recordKey: string | undefined;
-  joining: Joining | undefined;
-  lastPage: Pick<Page, 'version' | 'size' | 'programVersion'> | undefined;
-  isDead = false;
-  /** This ends the wait of the claims, reports an update, or drops the list of a dead member. */
-  timer: Timer | undefined;
-}
-
 /** A list that was dropped is read again if this multiple of its size is free. */
 const roomFactor = 1.1;
 
+const isDead = ({ state }: MemberTopics) => state.kind === 'dead';
+
 export class OtherTopics {
-  readonly lists = new Map<NodeId, Followed>();
-  logBytes = 0;
+  readonly lists = new Map<NodeId, MemberTopics>();
   readonly oldMembers = new Set<NodeId>();
   readonly exchange: TopicExchange;
 
@@ -71,8 +48,9 @@ export class OtherTopics {
 
   // The member list
 
+  /** Calls `merge`, which puts the claim on the member list, once the claim's topics are known. */
   prepare(claim: MemberClaim, from: Neighbor, merge: () => void): void {
-    const { address, status, profile } = claim;
+    const { address, status, incarnation, profile } = claim;
     const { run, topicsVersion: version } = profile;
     const entry = this.members.entries.get(address);
     const finish = () => {
@@ -80,11 +58,11 @@ export class OtherTopics {
       this.follow(address);
     };
     // A claim that has waited for the list of an old node may be outdated.
-    const isOutdated = entry !== undefined && claim.incarnation < entry.claim.incarnation;
+    const isOutdated = entry !== undefined && incarnation < entry.claim.incarnation;
     const isKnown = entry !== undefined && isLive(entry.status) && entry.claim.profile.run === run;
     const known = this.lists.get(address);
-    const isFormerRun =
-      known?.run !== run && claim.incarnation < (known?.joining?.incarnation ?? 0);
+    const awaited = known?.state.kind === 'joining' ? known.state.incarnation : 0;
+    const isFormerRun = known?.run !== run && incarnation < awaited;
     if (!isLive(status) || isOutdated || isFormerRun) return finish();
     const list = this.listOf(claim);
     if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version ?? 0);
@@ -96,12 +74,12 @@ export class OtherTopics {
     // A refutation must not wait.
     if (!isComing || isKnown || entry?.status === 'suspect') return finish();
     const { runtime, limits } = this.context.peer;
-    if (list.joining === undefined) {
+    if (list.state.kind !== 'joining') {
       const untilMs = runtime.monotonicMs() + limits.topicListWaitMs;
-      list.joining = { version, incarnation: claim.incarnation, untilMs, merges: new Map() };
-      this.timerOf(list).after(limits.refuteMs);
+      list.state = { kind: 'joining', version, incarnation, untilMs, merges: new Map() };
+      list.timer.after(limits.refuteMs);
     }
-    list.joining.merges.set(from.id, finish);
+    list.state.merges.set(from.id, finish);
   }
 
   /** Brings a member's list in line with its entry. */
@@ -110,17 +88,17 @@ export class OtherTopics {
     if (member === this.context.peer.selfId) return;
     const isThere = entry !== undefined && isLive(entry.status);
     this.setIsOld(member, isThere && entry.claim.profile.topicsVersion === undefined);
-    if (this.lists.get(member)?.joining !== undefined) return;
+    if (this.lists.get(member)?.state.kind === 'joining') return;
     const list = isThere ? this.listOf(entry.claim) : this.lists.get(member);
     if (list === undefined) return;
     if (isThere) {
-      list.isDead = false;
+      list.state = { kind: 'live' };
       this.readRecord(list, entry.claim);
       this.report(list);
     } else if (entry?.status !== 'dead' || entry.identity === 'replaced') this.drop(list);
-    else if (!list.isDead) {
-      list.isDead = true;
-      this.timerOf(list).after(this.context.peer.settings.retentionMs);
+    else if (!isDead(list)) {
+      list.state = { kind: 'dead' };
+      list.timer.after(this.context.peer.settings.retentionMs);
     }
   }
 
@@ -131,55 +109,50 @@ export class OtherTopics {
     if (before !== this.hasOldMembers) this.onOldMembers();
   }
 
-  private listOf({ address, profile }: MemberClaim): Followed {
+  private listOf({ address, profile }: MemberClaim): MemberTopics {
     const known = this.lists.get(address);
     if (known !== undefined && known.run === profile.run) return known;
     if (known !== undefined) this.drop(known);
-    const list = new Followed(address, profile.run, this.index, this);
+    const timer = this.context.peer.timers.create(() => {
+      if (list.state.kind === 'joining') this.endJoining(list);
+      else if (isDead(list)) this.drop(list);
+      else this.report(list);
+    });
+    const list: MemberTopics = new MemberTopics(address, profile.run, this.index, timer);
     list.reportedVersion = profile.topicsVersion ?? 0;
     this.lists.set(address, list);
     this.exchange.askSoon();
     return list;
   }
 
-  private drop(list: Followed): void {
+  private drop(list: MemberTopics): void {
     list.clear();
-    list.timer?.clear();
+    list.timer.clear();
     this.lists.delete(list.member);
     this.exchange.forget(list.member, list.run);
     this.exchange.askSoon();
   }
 
-  private timerOf(list: Followed): Timer {
-    list.timer ??= this.context.peer.timers.create(() => {
-      if (list.joining !== undefined) this.endJoining(list);
-      else if (list.isDead) this.drop(list);
-      else this.report(list);
-    });
-    return list.timer;
-  }
-
-  private endJoining(list: Followed): void {
-    const merges = list.joining?.merges.values() ?? [];
-    list.joining = undefined;
-    list.timer?.clear();
+  private endJoining(list: MemberTopics): void {
+    if (list.state.kind !== 'joining') return;
+    const { merges } = list.state;
+    list.state = { kind: 'live' };
+    list.timer.clear();
     list.reportedVersion = Math.max(list.reportedVersion, list.version ?? 0);
-    for (const merge of merges) merge();
+    for (const merge of merges.values()) merge();
   }
 
   /** Updates are as rare as a member's records may be, so changes in between share one. */
-  private report(list: Followed): void {
+  private report(list: MemberTopics): void {
     const { runtime, limits } = this.context.peer;
-    const entry = this.members.entries.get(list.member);
+    const entry = this.members.liveAt(list.member);
     const { version, lastPage } = list;
     const programVersion = lastPage?.version === version ? lastPage?.programVersion : undefined;
     if (version === undefined || (programVersion ?? version) <= list.reportedVersion) return;
-    if (entry === undefined || !isLive(entry.status) || entry.claim.profile.run !== list.run)
-      return;
+    if (entry === undefined || entry.claim.profile.run !== list.run) return;
     const nowMs = runtime.monotonicMs();
     list.reportRate ??= new TokenBucket(limits.ownClaimsMax, limits.ownClaimsPerSecondMax);
-    if (!list.reportRate.take(nowMs))
-      return this.timerOf(list).set(list.reportRate.readyAtMs(nowMs));
+    if (!list.reportRate.take(nowMs)) return list.timer.set(list.reportRate.readyAtMs(nowMs));
     list.reportedVersion = version;
     this.members.tellUsers('update', entry, list.member);
   }
@@ -187,7 +160,7 @@ export class OtherTopics {
   // Topics
 
   /** A record counts unless the log has brought, or is bringing, at least as much. */
-  private readRecord(list: Followed, { profile, topicsText }: MemberClaim): void {
+  private readRecord(list: MemberTopics, { profile, topicsText }: MemberClaim): void {
     const { topicsVersion, topicsHash, hasMoreTopics } = profile;
     const isWhole = !hasMoreTopics && (topicsHash === undefined || topicsText !== undefined);
     const version = isWhole ? topicsVersion : undefined;
@@ -205,17 +178,14 @@ export class OtherTopics {
   }
 
   /** @returns false if the page does not continue the list's log. */
-  read(given: MemberTopics, page: Page, text: string, isOldest: boolean): boolean {
-    const list = given as Followed;
+  read(list: MemberTopics, page: Page, text: string, isOldest: boolean): boolean {
     if (!list.read(page, text, isOldest)) return false;
-    list.lastPage = { version: page.version, size: page.size, programVersion: page.programVersion };
-    [list.recordKey, list.refusedBytesPerTopic] = [undefined, undefined];
     this.changed(list);
-    const { joining } = list;
+    const { state } = list;
     const { runtime, limits } = this.context.peer;
-    if (joining === undefined) this.report(list);
-    else if (!list.isBehind(joining.version)) this.endJoining(list);
-    else this.timerOf(list).set(Math.min(joining.untilMs, runtime.monotonicMs() + limits.refuteMs));
+    if (state.kind !== 'joining') this.report(list);
+    else if (!list.isBehind(state.version)) this.endJoining(list);
+    else list.timer.set(Math.min(state.untilMs, runtime.monotonicMs() + limits.refuteMs));
     return true;
   }
 
@@ -226,24 +196,24 @@ export class OtherTopics {
   }
 
   private get freeBytes(): number {
-    return this.context.peer.limits.topicListsBytesMax - this.index.bytes - this.logBytes;
+    return this.context.peer.limits.topicListsBytesMax - this.index.bytes;
   }
 
   /** The lists of dead members give way first, and then the longest. */
-  private changed(list: Followed): void {
+  private changed(list: MemberTopics): void {
     if (list.size === 0) this.exchange.askSoon();
     if (this.freeBytes >= 0) return;
-    const weightOf = (one: Followed) => (one.log?.bytes ?? 0) + 64 * one.size;
+    const weightOf = (one: MemberTopics) => (one.log?.bytes ?? 0) + 64 * one.size;
     const lists = [...this.lists.values()].filter((one) => weightOf(one) > 0);
-    lists.sort((a, b) => Number(b.isDead) - Number(a.isDead) || weightOf(b) - weightOf(a));
+    lists.sort((a, b) => Number(isDead(b)) - Number(isDead(a)) || weightOf(b) - weightOf(a));
     for (const one of lists) {
       if (this.freeBytes >= 0) return;
-      if (one.isDead) this.drop(one);
+      if (isDead(one)) this.drop(one);
       else this.refuse(one);
     }
   }
 
-  private refuse(list: Followed): void {
+  private refuse(list: MemberTopics): void {
     const [{ member, run, size, lastPage }, { freeBytes }] = [list, this];
     list.clear();
     list.refusedBytesPerTopic = (this.freeBytes - freeBytes) / Math.max(1, size);
@@ -251,6 +221,6 @@ export class OtherTopics {
       this.exchange.keepOffer(list, [member, run, lastPage.version, lastPage.size]);
     const remedy = 'use fewer topics, since recipients, receipts and limits leave this member out';
     this.context.peer.log.write({ event: 'topics-unknown', peer: member, remedy });
-    if (list.joining !== undefined) this.endJoining(list);
+    this.endJoining(list);
   }
 }

@@ -5,11 +5,11 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import { failure, success } from '@hearsay/common/result';
 import { ended } from '../checks.js';
 import type { ServiceContext } from '../context.js';
-import { isLive, nameOf } from '../members/member-entry.js';
+import { nameOf } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Answers } from '../queries/answers.js';
 import type { Checked, Sent } from '../types.js';
-import type { Subscriptions } from './subscriptions.js';
+import type { TopicIndex } from './topic-index.js';
 
 export class Receipts {
   /** The live members in each array of subscribers, while the member list stays the same. */
@@ -19,7 +19,7 @@ export class Receipts {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: Members,
-    private readonly subscriptions: Subscriptions,
+    private readonly index: TopicIndex,
     private readonly answers: Answers,
   ) {
     this.recipients = new BoundedMap(context.peer.limits.countedTopicsMax);
@@ -75,17 +75,16 @@ export class Receipts {
   }
 
   recipientsOf({ topic, name }: Checked): NamedMember[] {
-    const { entries, live, revision } = this.members.list;
+    const { live, revision } = this.members.list;
     if (this.revision !== revision) this.recipients.clear();
     this.revision = revision;
-    const subscribers =
-      topic === undefined ? undefined : this.subscriptions.subscribersOf(topic, name);
+    const subscribers = topic === undefined ? undefined : this.index.audienceOf(topic, name);
     const known = this.recipients.get(subscribers);
     if (known !== undefined) return known;
     const recipients: NamedMember[] = [];
     for (const address of subscribers ?? [...live].map(({ claim }) => claim.address)) {
-      const entry = address === this.context.peer.selfId ? undefined : entries.get(address);
-      if (entry !== undefined && isLive(entry.status)) recipients.push(nameOf(entry));
+      const entry = this.members.list.liveAt(address);
+      if (entry && address !== this.context.peer.selfId) recipients.push(nameOf(entry));
     }
     this.recipients.set(subscribers, recipients);
     return recipients;

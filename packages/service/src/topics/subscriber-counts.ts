@@ -1,7 +1,6 @@
 /** Counts the subscribers at this peer and at all live members, as Redis counts its own. */
 
 import type { NodeId } from '@hearsay/common/address';
-import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import { isPatternKey, keyOf } from '../wire/topic-key.js';
 import type { MemberTopics } from './member-topics.js';
@@ -19,7 +18,7 @@ export class SubscriberCounts {
   /** A live member whose subscribers are not counted, since its topics did not fit into memory. */
   get uncounted(): NodeId | undefined {
     for (const { member, refusedBytesPerTopic } of this.lists.values())
-      if (refusedBytesPerTopic !== undefined && this.isLive(member)) return member;
+      if (refusedBytesPerTopic !== undefined && this.members.liveAt(member)) return member;
     return undefined;
   }
 
@@ -54,15 +53,11 @@ export class SubscriberCounts {
 
   private othersOf(key: string): number {
     let sum = 0;
-    for (const member of this.index.subscribersOf(key)) if (this.isLive(member)) sum += 1;
+    for (const member of this.index.subscribersOf(key)) if (this.members.liveAt(member)) sum += 1;
     const terms = this.index.termsOf(key);
     if (terms === undefined) return sum;
     for (const { member, count } of terms)
-      if (count !== undefined && this.isLive(member)) sum += count - 1;
+      if (count !== undefined && this.members.liveAt(member)) sum += count - 1;
     return sum;
-  }
-
-  private isLive(member: NodeId): boolean {
-    return isLive(this.members.entries.get(member)?.status ?? 'dead');
   }
 }

@@ -14,7 +14,6 @@ import { closedBy } from '@hearsay/common/options/node-options';
 import type { ServiceContext } from '../context.js';
 import type { Channel } from '../link/channel.js';
 import type { MemberList } from '../members/member-list.js';
-import type { MemberClaim } from '../wire/agent-message.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
 import { MatchingBudget } from './matching-budget.js';
 import { OtherTopics } from './other-topics.js';
@@ -22,17 +21,15 @@ import { OwnTopics } from './own-topics.js';
 import { always } from './sink.js';
 import { SubscriberCounts } from './subscriber-counts.js';
 import { SubscriptionTable } from './subscription-table.js';
-import type { TopicExchange } from './topic-exchange.js';
-import { type StatedTerms, TopicIndex } from './topic-index.js';
+import { TopicIndex } from './topic-index.js';
 
 export class Subscriptions {
   readonly table: SubscriptionTable;
   readonly own: OwnTopics;
   readonly budget: MatchingBudget;
   readonly counts: SubscriberCounts;
-  private readonly index = new TopicIndex();
-  private readonly others: OtherTopics;
-  private readonly exchange: TopicExchange;
+  readonly index = new TopicIndex();
+  readonly others: OtherTopics;
   /** The members of a closed network trust each other, so their pages need no signature. */
   private readonly signsPages: boolean;
   private readonly needsTimer: Timer;
@@ -50,7 +47,6 @@ export class Subscriptions {
     this.own = own;
     const others = new OtherTopics(context, members, this.index, own, () => this.updateRecord());
     this.others = others;
-    this.exchange = others.exchange;
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
     const table = new SubscriptionTable(peer, own, (key) => this.ownChanged(key));
@@ -85,8 +81,8 @@ export class Subscriptions {
 
   private sendChanges(): boolean {
     const hasChanged = this.own.write();
-    if (hasChanged) this.exchange.ownChanged();
-    this.exchange.flush();
+    if (hasChanged) this.others.exchange.ownChanged();
+    this.others.exchange.flush();
     return hasChanged;
   }
 
@@ -104,15 +100,8 @@ export class Subscriptions {
   /** The version of the list of the process at a channel's other end, if that list is complete. */
   versionOf(channel: Channel): number | undefined {
     const list = this.others.lists.get(channel.neighbor.id);
-    const run = this.exchange.isCurrent(channel)
-      ? this.exchange.runOf(channel.neighbor)
-      : undefined;
+    const run = this.others.exchange.linkOf(channel)?.run;
     return run !== undefined && list?.run === run ? list.version : undefined;
-  }
-
-  /** This includes members that are dead but may come back. A change replaces the array. */
-  subscribersOf(key: string, name = key): readonly NodeId[] {
-    return this.index.audienceOf(key, name);
   }
 
   /** A live subscriber that runs an older version, if there is one. */
@@ -128,37 +117,22 @@ export class Subscriptions {
     return this.index.maySubscribe(member, key, this.budget);
   }
 
-  /** The limits that subscribers have set, including this peer. A change replaces the array. */
-  limitsOf(key: string): readonly StatedTerms[] | undefined {
-    return this.index.termsOf(key);
-  }
-
-  /** Calls `merge`, which puts the claim on the member list, once the claim's topics are known. */
-  prepare(claim: MemberClaim, from: Neighbor, merge: () => void): void {
-    this.others.prepare(claim, from, merge);
-  }
-
-  /** The list that the record of a member names by its hash has arrived. */
-  recordCompleted(member: NodeId): void {
-    this.others.follow(member);
-  }
-
   // Neighbors
 
   greeted(channel: Channel): void {
-    this.exchange.add(channel);
+    this.others.exchange.add(channel);
     this.flush();
   }
 
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
     if (change === 'answered') return;
-    if (change === 'disconnected' || change === 'removed') this.exchange.remove(neighbor);
+    if (change === 'disconnected' || change === 'removed') this.others.exchange.remove(neighbor);
     this.checkNeedsSoon();
   }
 
   /** @returns why the frame was dropped, if it was. */
   receive(channel: Channel, frame: TopicsFrame, body: Buffer): string | undefined {
-    this.exchange.receive(channel, frame);
+    this.others.exchange.receive(channel, frame);
     if (body.length === 0) return undefined;
     const text = body.toString();
     const page = decodePage(text);
@@ -166,7 +140,7 @@ export class Subscriptions {
     const forgery =
       this.signsPages && this.context.forgeryReason(text, page.member, channel.neighbor);
     if (forgery) return forgery;
-    this.exchange.receivePage(channel, page, text, frame.isOldest === true);
+    this.others.exchange.receivePage(channel, page, text, frame.isOldest === true);
     return undefined;
   }
 
@@ -183,11 +157,11 @@ export class Subscriptions {
       const { status, profile } = this.members.entries.get(member)?.claim ?? {};
       const neighbor = this.context.neighbors.get(member);
       const isThere = status === 'alive' || (status === 'suspect' && before.has(member));
-      const isReached = neighbor?.isAnswering && this.exchange.runOf(neighbor) !== undefined;
+      const isReached = neighbor?.isAnswering && this.others.exchange.runOf(neighbor) !== undefined;
       return isThere && !isReached && profile?.topicsVersion !== undefined;
     });
     this.unreached = new Set(unreached);
-    this.exchange.need(unreached.filter((member) => before.has(member)));
+    this.others.exchange.need(unreached.filter((member) => before.has(member)));
     if (unreached.length > 0) this.checkNeedsSoon();
   }
 }

@@ -10,6 +10,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Channel } from '../link/channel.js';
@@ -30,8 +31,6 @@ class Link {
   /** The neighbor's process. */
   run: number | undefined;
   needs: ReadonlySet<NodeId> | 'all' = new Set();
-  /** The neighbor's notes that this peer has not caught up with. */
-  readonly offers = new Map<NodeId, ListNote>();
   /** The members that this peer's open request names. */
   asked: NodeId[] | undefined;
   heardMs = 0;
@@ -41,7 +40,11 @@ class Link {
   readonly dueNotes = new Set<NodeId>();
   dueFields: Pick<TopicsFrame, 'run' | 'needs' | 'isAnswer'> | undefined;
 
-  constructor(readonly channel: Channel) {}
+  constructor(
+    readonly channel: Channel,
+    /** The neighbor's notes that this peer has not caught up with. */
+    readonly offers: Map<NodeId, ListNote>,
+  ) {}
 }
 
 /** So many notes, wants or needs fit into a frame. */
@@ -76,15 +79,18 @@ export class TopicExchange {
     return this.links.get(neighbor)?.run;
   }
 
-  isCurrent(channel: Channel): boolean {
-    return this.links.get(channel.neighbor)?.channel === channel;
+  /** A channel has no link once a newer channel to its neighbor has replaced it. */
+  linkOf(channel: Channel): Link | undefined {
+    const link = this.links.get(channel.neighbor);
+    return link?.channel === channel ? link : undefined;
   }
 
   add(channel: Channel): void {
-    if (!channel.can.exchangeTopics || this.isCurrent(channel)) return;
+    if (!channel.can.exchangeTopics || this.linkOf(channel)) return;
     this.remove(channel.neighbor);
     const { own, run } = this;
-    const link = new Link(channel);
+    // Notes on members that never appear must not crowd out later ones.
+    const link = new Link(channel, new BoundedMap(this.context.limits.memberPeersMax));
     this.links.set(channel.neighbor, link);
     // The neighbor may have most of a long log from an earlier connection.
     const { topicWindowBytes } = this.context.limits;
@@ -115,7 +121,7 @@ export class TopicExchange {
   }
 
   /** This peer has a new version of a list. */
-  announce(member: NodeId, from: Neighbor): void {
+  private announce(member: NodeId, from: Neighbor): void {
     for (const link of this.needing) {
       const { neighbor } = link.channel;
       if (neighbor === from || neighbor.id === member) continue;
@@ -137,7 +143,7 @@ export class TopicExchange {
   /** This peer has dropped a list, which the neighbor that has sent it can send again. */
   keepOffer(list: MemberTopics, note: ListNote): void {
     const link = this.senders.get(list);
-    if (link !== undefined && this.isCurrent(link.channel)) this.offered(link, note);
+    if (link !== undefined && this.linkOf(link.channel)) this.offered(link, note);
   }
 
   /** A list may have become readable. */
@@ -150,8 +156,8 @@ export class TopicExchange {
   // Receiving
 
   receive(channel: Channel, frame: TopicsFrame): void {
-    const link = this.links.get(channel.neighbor);
-    if (link?.channel !== channel) return;
+    const link = this.linkOf(channel);
+    if (link === undefined) return;
     link.run ??= frame.run;
     if (frame.isAnswer === true) {
       for (const member of link.asked ?? []) link.offers.delete(member);
@@ -165,8 +171,8 @@ export class TopicExchange {
 
   receivePage(channel: Channel, page: Page, text: string, isOldest: boolean): void {
     const { member, run, version, size } = page;
-    const [link, list] = [this.links.get(channel.neighbor), this.known.lists.get(member)];
-    if (link?.channel !== channel) return;
+    const [link, list] = [this.linkOf(channel), this.known.lists.get(member)];
+    if (link === undefined) return;
     link.heardMs = this.context.runtime.monotonicMs();
     const isWanted =
       list?.run === run &&
@@ -179,14 +185,10 @@ export class TopicExchange {
   }
 
   private offered(link: Link, note: ListNote): void {
-    const { limits, selfId } = this.context;
     const [member, run, version] = note;
     const list = this.known.lists.get(member);
     link.offers.delete(member);
-    if (member === selfId || (list?.run === run && !list.isBehind(version))) return;
-    // Notes on members that never appear must not crowd out later ones.
-    if (link.offers.size >= limits.memberPeersMax)
-      link.offers.delete(link.offers.keys().next().value as NodeId);
+    if (member === this.context.selfId || (list?.run === run && !list.isBehind(version))) return;
     link.offers.set(member, note);
     this.offering.add(link);
     this.askSoon();

@@ -12,7 +12,7 @@ import { subscriptionOf, type Terms } from '../wire/topics-frame.js';
 import type { MatchingBudget } from './matching-budget.js';
 import { PatternMap } from './patterns.js';
 
-export interface StatedTerms extends Terms {
+interface StatedTerms extends Terms {
   readonly member: NodeId;
 }
 
@@ -25,7 +25,7 @@ const noSubscribers: readonly NodeId[] = [];
 const overheadBytes = { topic: 72, array: 48, subscriber: 8, terms: 200, pattern: 400 };
 
 export class TopicIndex {
-  /** An estimate of the memory that the index takes. */
+  /** An estimate of the memory that the index takes. `MemberTopics` adds that of its log. */
   bytes = 0;
   /** The key of each pattern. */
   readonly patterns = new PatternMap<string>();
@@ -43,8 +43,8 @@ export class TopicIndex {
     return this.subscribers.get(key) ?? noSubscribers;
   }
 
-  /** The members that subscribe to a topic by its name or by a pattern. */
-  audienceOf(key: string, name: string): readonly NodeId[] {
+  /** The members that subscribe to a topic by its name or by a pattern, including dead ones. */
+  audienceOf(key: string, name = key): readonly NodeId[] {
     if (this.patterns.size === 0) return this.subscribersOf(key);
     return this.audiences.getOrCreate(key, () => {
       const keys = [key, ...this.patterns.matching(name)];

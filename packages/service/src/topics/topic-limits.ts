@@ -9,9 +9,8 @@ import type { HostContext } from '@hearsay/common/node/service';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import { refusal } from '../checks.js';
-import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
-import type { Subscriptions } from './subscriptions.js';
+import type { TopicIndex } from './topic-index.js';
 
 interface Limit {
   readonly value: number;
@@ -33,7 +32,7 @@ export class TopicLimiter {
   constructor(
     private readonly context: HostContext,
     private readonly members: MemberList,
-    private readonly subscriptions: Subscriptions,
+    private readonly index: TopicIndex,
   ) {
     const { topicMessagesPerSecondMax, contentBytesMax } = context.limits;
     this.unlimited = {
@@ -85,15 +84,15 @@ export class TopicLimiter {
   }
 
   private limitsOf(topic: string): Limits {
-    const stated = this.subscriptions.limitsOf(topic);
+    const stated = this.index.termsOf(topic);
     if (stated === undefined) return this.unlimited;
-    const { revision, entries } = this.members;
+    const { revision } = this.members;
     const known = this.strictest.get(stated);
     if (known?.revision === revision) return known;
     let { rate, size } = this.unlimited;
     for (const one of stated) {
-      const entry = entries.get(one.member);
-      if (entry === undefined || !isLive(entry.status)) continue;
+      const entry = this.members.liveAt(one.member);
+      if (entry === undefined) continue;
       const by = entry.claim.profile.name ?? one.member;
       if (one.rate !== undefined && one.rate < rate.value) rate = { value: one.rate, by };
       if (one.size !== undefined && one.size < size.value) size = { value: one.size, by };

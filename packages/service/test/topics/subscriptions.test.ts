@@ -129,7 +129,7 @@ describe('in a mesh', () => {
     expect([cluster.versionAt(1, 2), cluster.versionAt(2, 1)]).toEqual([2, 0]);
     cluster.peerAt(2).kill();
     cluster.wait(5_000);
-    expect(cluster.serviceAt(1).subscriptions.subscribersOf('a:1')).toEqual([idAt(2)]);
+    expect(cluster.serviceAt(1).subscriptions.index.audienceOf('a:1')).toEqual([idAt(2)]);
     expect(cluster.publish(1, 'x', { topic: 'a:1' }).recipients).toBe(0);
     cluster.join(2, 'm2', [1]).subscribe(2, ['a:3']);
     cluster.until(() => cluster.versionAt(1, 2) !== undefined);
@@ -143,9 +143,9 @@ describe('in a mesh', () => {
     cluster.wait(50).agent(2).leave();
     cluster.peerAt(3).kill();
     cluster.wait(50);
-    expect(subscriptions.subscribersOf('a:1')).toEqual([idAt(3)]);
+    expect(subscriptions.index.audienceOf('a:1')).toEqual([idAt(3)]);
     cluster.wait(20_000);
-    expect(subscriptions.subscribersOf('a:1')).toEqual([]);
+    expect(subscriptions.index.audienceOf('a:1')).toEqual([]);
   });
 
   test('topicListsBytesMax: the longest list is dropped with a warning, until it fits again', () => {

@@ -47,7 +47,7 @@ test('a connected program has the calls and events of an embedded peer', async (
   expect(await client.publish('hello')).toEqual({ sentTo: 1 });
   await real.runUntil(() => texts.includes('hello') && messages.length === 2);
   expect(messages).toMatchObject([{ topic: 't', data: Buffer.of(0, 255) }, { text: 'hello' }]);
-  await expect(client.publish('a\nb')).rejects.toMatchObject({
+  await expect(client.publish('')).rejects.toMatchObject({
     name: 'PublishError',
     unconfirmed: false,
   });

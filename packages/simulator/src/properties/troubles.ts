@@ -41,6 +41,16 @@ export class Troubles {
     return this.since(0).some(({ kind }) => kind === 'clock' || kind === 'sleep');
   }
 
+  /**
+   * Whether a peer may be unable to date a message of that time. A slow author dates its batch long
+   * after the call. Only a round trip tells a late frame from a clock that was set back, and on a
+   * narrow link or in a slow process the answer is late too.
+   */
+  mayMisdate(atMs: number): boolean {
+    const isSlow = this.since(atMs).some(({ kind }) => kind === 'slow' || kind === 'narrow');
+    return isSlow || this.haveClocksDisagreed;
+  }
+
   /** A version without streams lets its liveness replies wait behind data on a narrow link. */
   get mayStarveOldPeers(): boolean {
     const { plan, simulator } = this.cluster;

@@ -18,7 +18,7 @@ export class User {
   readonly program = new Sink(this, 'the program');
   /** The program, and the present subscriptions of the Redis clients. */
   readonly sinks = new Set([this.program]);
-  /** When one of its sinks last began to cover each topic. */
+  /** When one of its sinks last made a subscription that matches each topic. */
   readonly subscribedMs = new Map<string, number>();
   readonly published: Publication[] = [];
   /** When it was last told of a gap of unknown size, which covers all earlier messages. */
@@ -44,9 +44,17 @@ export class User {
     const present = new Set(this.program.selectors);
     for (const selector of selectors) {
       if (present.delete(selector)) this.agent.unsubscribe(selector);
-      else if (this.agent.subscribe(selector).ok) present.add(selector);
+      else if (this.agent.subscribe(selector).ok) {
+        present.add(selector);
+        this.noteSubscription(selector, nowMs);
+      }
     }
     this.program.select([...present], nowMs);
+  }
+
+  noteSubscription(selector: TopicSelector, nowMs: number): void {
+    for (const topic of this.allTopics)
+      if (matches(selector, topic)) this.subscribedMs.set(topic, nowMs);
   }
 
   ignores({ name }: Publication): boolean {
@@ -121,7 +129,6 @@ export class Sink {
         ? { calledMs, earliestCallMs: former.earliestCallMs, firsts: new Map() }
         : { calledMs, earliestCallMs: calledMs, firsts };
     this.intervals.set(topic, interval);
-    this.user.subscribedMs.set(topic, calledMs);
   }
 
   private end(topic: string, endedMs: number): void {

@@ -49,6 +49,7 @@ export class RedisSubscriber {
     sink.select([selector], nowMs);
     this.sinks.set(name, sink);
     this.user.sinks.add(sink);
+    this.user.noteSubscription(selector, nowMs);
     this.send(`${prefix}SUBSCRIBE ${name}`);
   }
 

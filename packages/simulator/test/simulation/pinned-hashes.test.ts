@@ -29,7 +29,7 @@ test('tls: encrypted connections and signed messages', () => {
 
 test('udp: gossip by datagram on a static graph, with packet loss', () => {
   expect(hashOf({ transport: 'udp', network: { loss: 0.1 } })).toMatchInlineSnapshot(
-    `"bcec0a7e4f7d2e4d"`,
+    `"ed5f4b558adb86ec"`,
   );
 });
 

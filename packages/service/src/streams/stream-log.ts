@@ -273,7 +273,7 @@ export class StreamLog {
       yield this.batches.at(at) as Stored;
   }
 
-  /** This covers the topics of those messages, even if they are not retained. It may repeat some. */
+  /** This covers the topics of those messages, even if they are not retained, with repetitions. */
   topicsIn(from: number, next: number): Outline {
     const entries = from < this.first ? this.pastTopics.since(from) : [];
     for (const { topics } of this.batchesIn(from, next))

@@ -18,6 +18,10 @@ export function precedes(one: Moment, other: Moment): boolean {
   return one.monotonicMs < other.monotonicMs && one.wallMs < other.wallMs;
 }
 
+export function laterBy(ms: number, { serial, monotonicMs, wallMs }: Moment): Moment {
+  return { serial, monotonicMs: monotonicMs + ms, wallMs: wallMs + ms };
+}
+
 /** Its moment is that of the call which has made it. */
 export interface Subscription<Detail = unknown> extends Moment {
   readonly selector: TopicSelector;

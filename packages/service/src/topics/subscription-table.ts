@@ -15,6 +15,7 @@
 import type { Gap, TopicSelector } from '@hearsay/common/api';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { clockToleranceMs } from '../streams/start-time.js';
 import { isPrefix, type Outline, outlineOf } from '../streams/topic-outline.js';
 import { keyOf, nameOf, nameStartsOf, spellingOf } from '../wire/topic-key.js';
 import type { OwnTopics } from './own-topics.js';
@@ -24,6 +25,7 @@ import { SelectorMap } from './selector-map.js';
 import {
   always,
   type Follower,
+  laterBy,
   type Moment,
   precedes,
   type Run,
@@ -201,7 +203,11 @@ export class SubscriptionTable {
     if (published === undefined || all.every(({ serial }) => serial <= begun)) return run;
     for (const one of all) {
       const start = precedes(published, one) ? this.startOf(one, topic) : one;
-      if (!precedes(published, start)) run.begun = Math.max(run.begun, start.serial);
+      if (start.serial > begun && precedes(published, start)) continue;
+      // A pattern that takes a recent message over begins on all its topics, so it sees no hole.
+      const isRecent = !precedes(laterBy(clockToleranceMs, published), one);
+      const beginsWhole = isRecent && typeof one.selector !== 'string';
+      run.begun = Math.max(run.begun, (beginsWhole ? one : start).serial);
     }
     run.owed = this.begunAmong(all, run);
     return run;

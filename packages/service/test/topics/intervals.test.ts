@@ -61,6 +61,15 @@ describe('the beginning', () => {
     expect(cluster.send('b2').heal().wait(30_000).streamAt(2)).toEqual(['a0', 'a1', 'b2']);
   });
 
+  test('of a wider subscription covers all its topics if it takes a recent message over', () => {
+    const cluster = new Mesh(['a']).send('a0').wait(1_500);
+    cluster.peerAt(2).suspend();
+    cluster.send('b1', 'a2', 'b3', 'a4').wait(100).agent(2).subscribe({ pattern: '*' });
+    cluster.agent(2).unsubscribe('a');
+    cluster.peerAt(2).resume();
+    expect(cluster.wait(2_000).streamAt(2)).toEqual(['a0', 'a2', 'b3', 'a4']);
+  });
+
   test('loses nothing if more subscriptions are replaced than the peer remembers', () => {
     const [cluster, topics] = [new Mesh(['']), users(1, 2_100)];
     for (const topic of topics) cluster.agent(2).subscribe(topic);

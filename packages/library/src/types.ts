@@ -323,8 +323,9 @@ export interface Peer
    * every peer forwards it. A subscription that replaces another without a pause gets the messages
    * that were on their way.
    *
-   * Messages from more than a second before the call can arrive if they were stuck in a connection
-   * whose other end does not answer within a second, or runs version 0.2.0 or older.
+   * On the topics that it takes over, a pattern can therefore begin earlier than on its others.
+   * Messages from more than a second before the call can also arrive if they were stuck on their
+   * way to a relay, or if their sender takes a second to answer or runs version 0.2.0 or older.
    * If a topic with a long name loses messages, every pattern gets a gap with `exact: false`.
    */
   subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;

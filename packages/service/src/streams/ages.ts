@@ -38,7 +38,7 @@ export class Ages {
   private behindMs = 0;
   /** The messages up to each number were published by that time. */
   private told: (readonly [last: number, publishedMs: number])[] = [];
-  private endWait: (() => void) | undefined;
+  private question: { readonly from: number; end(): void } | undefined;
 
   constructor(
     private readonly context: HostContext,
@@ -55,27 +55,34 @@ export class Ages {
   observe(dated: Dated): boolean {
     const lagMs = this.lagMsOf(dated);
     this.behindMs = Math.min(this.behindMs, lagMs);
-    return lagMs > this.behindMs + clockToleranceMs && this.endWait === undefined;
+    return lagMs > this.behindMs + clockToleranceMs && this.question === undefined;
   }
 
   /** An older neighbor gives no answer, so the wait is short. */
   ask(channel: Channel, dated: Dated, done: () => void): void {
-    const timer = this.context.timers.create(() => this.endWait?.());
-    this.endWait = () => {
+    const end = () => {
       timer.clear();
-      this.endWait = undefined;
+      this.question = undefined;
       this.behindMs = this.lagMsOf(dated);
       done();
     };
+    const timer = this.context.timers.create(end);
     timer.after(this.context.limits.syncMs);
-    channel.send({ type: 'notes', notes: [], wantsAges: [this.key, dated.batch.first] });
+    this.question = { from: dated.batch.first, end };
+    this.sendQuestion(channel);
+  }
+
+  /** Delayed frames are often the last of their connection, so each new source is asked too. */
+  sendQuestion(channel: Channel): void {
+    if (this.question === undefined) return;
+    channel.send({ type: 'notes', notes: [], wantsAges: [this.key, this.question.from] });
   }
 
   answered(ages: AgeList): void {
-    if (this.endWait === undefined) return;
+    if (this.question === undefined) return;
     const nowMs = this.context.runtime.monotonicMs();
     this.told = ages.slice(0, entriesMax).map(([last, ageMs]) => [last, nowMs - ageMs]);
-    this.endWait();
+    this.question.end();
   }
 
   private lagMsOf(dated: Dated): number {

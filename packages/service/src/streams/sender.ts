@@ -334,7 +334,8 @@ export class Sender {
         : baseAt(this.host.context.runtime, stream, copied?.first ?? log.first);
     const passed = this.host.awaitsAuthorOf(stream) && { passed: true as const };
     const { runtime } = this.host.context;
-    const skipped = isStart ? undefined : skippedBefore(runtime, stream, base, cursor.next);
+    const neededFrom = cursor.next || since;
+    const skipped = neededFrom ? skippedBefore(runtime, stream, base, neededFrom) : undefined;
     if (!this.channel.sendCounted(frameOf({ ...base, ...passed, skipped }))) return 'blocked';
     if (isStart && this.selectionOf(stream))
       this.host.schedule.tellPosition(stream, base.next, this);

@@ -320,6 +320,7 @@ export class Source {
       this.state = { kind: 'following', from: supplier };
     }
     if (this.lacksNext(supplier)) this.state = { kind: 'skipping', from: supplier, at: from };
+    this.stream.ages.sendQuestion(supplier.channel);
     supplier.channel.send({
       type: 'want',
       stream: key,

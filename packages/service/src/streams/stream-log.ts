@@ -104,7 +104,9 @@ export class StreamLog {
   /** Drops all batches, and goes on at another number. */
   restart(next: number, { marks = [], isPassed, skipped, ...past }: Past, beganMs = -Infinity) {
     this.evictUpTo(this.next);
-    for (const entry of this.topicsSkipped(skipped)) this.pastTopics.add(entry, next - 1);
+    const { from = next, topics = [] } = skipped ?? {};
+    if (from > this.next) this.pastTopics.add('*', Math.min(from, next) - 1);
+    for (const entry of topics) this.pastTopics.add(entry, next - 1);
     let sinceMs = beganMs;
     for (const { next: border, totals, lastMs, nextMs } of marks) {
       if (border < this.next || border >= next) continue;
@@ -147,11 +149,8 @@ export class StreamLog {
     for (const [topic, number] of arrived)
       if (counts?.has(topic)) counts.set(topic, Math.max(0, (counts.get(topic) ?? 0) - number));
     const firstMs = Math.max(skipped?.firstMs ?? lastMs, this.pastOf(this.next).lastMs);
-    return { count, counts, topics: this.topicsSkipped(skipped), firstMs, lastMs, proof };
-  }
-
-  private topicsSkipped(skipped: Past['skipped']): Outline {
-    return skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
+    const topics = skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
+    return { count, counts, topics, firstMs, lastMs, proof };
   }
 
   private skipTo(next: number, past: Past, sinceMs: number): void {
@@ -173,7 +172,7 @@ export class StreamLog {
     while (this.batches.length > 0) batches.push(this.batches.shift() as Stored);
     this.batches = batches;
     this.spans = spans;
-    this.pastTopics = pastTopics;
+    if (pastTopics.lastUnknown < this.pastTopics.lastUnknown) this.pastTopics = pastTopics;
     if (before === 'evicted') this.before = before;
   }
 

@@ -59,7 +59,7 @@ export class PastTopics {
   private previous: ReadonlyMap<string, number> = new Map();
   private older = { outline: [] as Outline, last: 0 };
   /** The last message whose topic is unknown. In `older`, it would hide all that is known. */
-  private lastUnknown = 0;
+  lastUnknown = 0;
 
   add(entry: string, last: number): void {
     if (entry === '*') this.lastUnknown = last;

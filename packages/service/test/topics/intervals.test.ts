@@ -28,8 +28,11 @@ describe('the beginning', () => {
     expect(heard).toEqual(['b0', ...on('b', seconds), 'a-new']);
   });
 
-  test('lies at the call although old messages have waited in the connection', () => {
-    const settings = { livenessIntervalMs: 13_000 };
+  test.each([
+    ['open', 13_000],
+    ['closed', 1_000],
+  ])('lies at the call although old messages have waited in a connection that is %s', (_, ms) => {
+    const settings = { livenessIntervalMs: ms };
     const cluster = new StreamCluster().line({ name: 'author', settings }, { settings });
     cluster.burst(1, ['first']).wait(500).peerAt(2).suspend();
     cluster.burst(1, ['old']).wait(5_000).agent(2).subscribe('t');

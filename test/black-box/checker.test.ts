@@ -42,6 +42,7 @@ const heard = (numbers: number[], id = 0) =>
 const posts = by('a', { is: 'post', count: 4 }, { is: 'posted', count: 4 });
 const [handler, client] = [subscribe('room:a*'), subscribe('room:a*', 0, 'redis')];
 const stop = by('b', { is: 'unsubscribed', id: 0 });
+const widened = [stop, subscribe('room:*', 1)].flat();
 const firstRoom = gap({ topics: { 'room:a1': 1 } });
 const [cut, healed] = [by('schedule', { is: 'cut', text: '' }), by('schedule', { is: 'healed' })];
 const dead = later(by('b', { is: 'dead', name: 'a' }));
@@ -71,6 +72,7 @@ const correct = {
   'old posts that a cut has delayed': [cut, posts, later(handler), later(healed), heard([0])],
   'an end before the posts arrive': [handler, posts, heard([0]), stop, end()],
   'a gap in place of a post': [handler, posts, firstRoom, heard([1, 2]), end()],
+  'inherited posts alone': [handler, posts, posts, widened, heard([0, 1, 2, 6, 7], 1), end()],
   'a disconnected client': [client, posts, by('b', { is: 'disconnected', id: 0 }), end()],
   'the loss of posts after the last flush': [handler, flush, posts, kill, end()],
 };
@@ -93,6 +95,7 @@ const faulty: Record<string, Record<string, Line[][]>> = {
     'a message on another topic': [start('c', ['red']), four, got([1], 'c')],
   },
   lost: {
+    'a hole in an inherited room': [handler, posts, posts, widened, heard([0, 1, 2, 7], 1)],
     'a missing first post': [handler, posts, heard([1])],
     'a missing last post': [handler, posts, heard([0, 1]), end()],
     'a hole among the posts from before the call': [posts, handler, heard([0, 2])],

@@ -2,6 +2,9 @@
  * Judges the subscriptions that change. Each is owed the matching posts that were published after
  * its call, or a gap, and has no hole from its first post on. It is not owed the posts that are
  * still on their way at its end. It gets nothing from long before its call, or after its end.
+ *
+ * A handler that overlaps or replaces another may *inherit* the earlier posts in the rooms that
+ * both match. Such a post begins the subscription only for its own room.
  */
 import { type Gap, type Line, patterns, roomOf, type Violation } from './history.js';
 
@@ -14,6 +17,8 @@ class Member {
   isRunning = true;
   posted = 0;
   handedOver = 0;
+  /** Its last line has ended this subscription, which its next line may replace. */
+  justEnded: Subscription | undefined;
   /** By these times, its posts had been published. */
   readonly postedAt = new Map<number, number>();
   readonly subscriptions = new Map<number, Subscription>();
@@ -36,22 +41,34 @@ class Subscription {
   /** The posts that it has gone past, which its gaps must cover. */
   readonly skipped = new Map<Member, number[]>();
 
-  constructor(readonly call: Line & { is: 'subscribing' }) {}
+  /** For each author, the rooms in which its posts so far have begun the subscription. */
+  readonly begun = new Map<Member, ReadonlySet<string>>();
+
+  constructor(
+    readonly call: Line & { is: 'subscribing' },
+    readonly inherited: readonly string[],
+  ) {}
 
   get name(): string {
     const { by, sink, id, selector } = this.call;
     return `${sink} ${id} of ${by} on ${selector}`;
   }
 
+  get rooms(): readonly string[] {
+    return patterns[this.call.selector] ?? [this.call.selector];
+  }
+
   matches(number: number): boolean {
-    const { selector } = this.call;
-    return (patterns[selector] ?? [selector]).includes(roomOf(number));
+    return this.rooms.includes(roomOf(number));
   }
 
   lackingBefore(author: Member, end: number): number[] {
-    const from = this.next.get(author) ?? (this.owedFrom ? (this.owedFrom.get(author) ?? 0) : end);
+    const owedFrom = this.owedFrom ? (this.owedFrom.get(author) ?? 0) : end;
+    const from = this.next.get(author) ?? owedFrom;
+    const isOwed = (one: number) =>
+      one >= owedFrom ? this.matches(one) : this.begun.get(author)?.has(roomOf(one));
     const numbers = Array.from({ length: end - from }, (_, index) => from + index);
-    return [...(this.skipped.get(author) ?? []), ...numbers.filter((one) => this.matches(one))];
+    return [...(this.skipped.get(author) ?? []), ...numbers.filter(isOwed)];
   }
 
   lossesBefore(author: Member, end: number): Violation[] {
@@ -120,8 +137,9 @@ export class RoomChecker {
   }
 
   private follow(member: Member, fact: Line): void {
-    const { subscriptions } = member;
+    const { subscriptions, justEnded } = member;
     const subscription = 'id' in fact ? subscriptions.get(fact.id) : undefined;
+    member.justEnded = fact.is === 'unsubscribed' ? subscription : undefined;
     switch (fact.is) {
       case 'post':
         for (let left = fact.count; left > 0; left--)
@@ -131,9 +149,13 @@ export class RoomChecker {
         for (let back = fact.count; back > 0; back--)
           member.postedAt.set(member.posted - back, fact.at);
         break;
-      case 'subscribing':
-        subscriptions.set(fact.id, new Subscription(fact));
+      case 'subscribing': {
+        const inherited = [...subscriptions.values(), justEnded].flatMap((one) =>
+          fact.sink === 'handler' && one?.call.sink === 'handler' ? one.rooms : [],
+        );
+        subscriptions.set(fact.id, new Subscription(fact, inherited));
         break;
+      }
       case 'subscribed':
         if (subscription)
           subscription.owedFrom = new Map([...this.members.values()].map((m) => [m, m.posted]));
@@ -166,7 +188,7 @@ export class RoomChecker {
   }
 
   private hear(member: Member, subscription: Subscription, name: string, number: number): void {
-    const { call, next, skipped } = subscription;
+    const { call, next, skipped, begun } = subscription;
     const author = this.members.get(name);
     const got = `${subscription.name} got ${name}#${number}`;
     if (!author || number >= author.posted || !subscription.matches(number))
@@ -175,12 +197,15 @@ export class RoomChecker {
       return this.report({ rule: 'order', text: `${got} again, or after a later post` });
     const postedAt = author.postedAt.get(number) ?? Number.NEGATIVE_INFINITY;
     const earlyMs = call.at - postedAt;
-    if (!next.has(author) && earlyMs > earlyMsMax && !this.mayBeDelayed(member, author, postedAt))
+    const isInherited = subscription.inherited.includes(roomOf(number));
+    if (!isInherited && earlyMs > earlyMsMax && !this.mayBeDelayed(member, author, postedAt))
       this.report({ rule: 'early', text: `${got} from ${earlyMs} ms before its call` });
     const losses = subscription.lossesBefore(author, number);
     this.report(...losses);
     if (losses.length === 0) skipped.set(author, subscription.lackingBefore(author, number));
     next.set(author, number + 1);
+    const rooms = isInherited ? [...(begun.get(author) ?? []), roomOf(number)] : subscription.rooms;
+    begun.set(author, new Set(rooms));
     if (call.sink === 'handler') member.arrived.set(author, number);
     this.count(`heard-by-${call.sink}`);
   }

@@ -5,8 +5,8 @@
  *
  * The rule has these exceptions:
  *
- * - If a clock has been wrong, a process is slow or a link is narrow, a subscription may begin
- *   earlier by the time for which faults have delayed frames or changed clocks.
+ * - If a peer cannot date a message (`Troubles.mayMisdate`, `User.undated`), a subscription may
+ *   begin earlier by the time for which faults have delayed frames or changed clocks.
  * - Messages without a topic need no subscription. They may precede the start of a process by two
  *   seconds, and by the same time for faults.
  * - If a peer's wall clock and monotonic clock both stand still in its first three seconds, the
@@ -28,7 +28,7 @@ const beforeCallMsMax = 1_500;
 const historyCallMsMax = 5_000;
 
 export class Claims {
-  private readonly wantsHistory: boolean;
+  readonly wantsHistory: boolean;
 
   constructor(
     plan: Plan,
@@ -64,7 +64,9 @@ export class Claims {
     const earlyMs = earliestCallMs - message.endedMs;
     if (earlyMs <= beforeCallMsMax) return false;
     const errorMs = (atMs: number) =>
-      this.troubles.mayMisdate(atMs) ? this.doubtMs(user, atMs) : 0;
+      this.troubles.mayMisdate(atMs) || user.undated.has(message.author)
+        ? this.doubtMs(user, atMs)
+        : 0;
     const historyUntilMs = user.startMs + historyCallMsMax + errorMs(user.startMs);
     if (this.wantsHistory && earliestCallMs <= historyUntilMs) return false;
     return earlyMs > errorMs(message.endedMs);

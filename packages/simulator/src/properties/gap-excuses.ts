@@ -101,16 +101,20 @@ export class GapExcuses {
     return hasFewSpans || missed <= recent.length;
   }
 
+  /** A small retention may be full at any time. */
+  mayBeEvicted({ calledMs }: Publication): boolean {
+    const { plan, simulator } = this.cluster;
+    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
+    const rate = this.checker.troubles.haveClocksDisagreed ? clockRateMax : 1;
+    return retentionBytes !== undefined || rate * (simulator.nowMs - calledMs) >= retentionMs;
+  }
+
   /** Whether the subscriber could still get all these messages, if it waited for them. */
   isAvailable({ instance }: User, [oldest]: readonly Publication[]): boolean {
-    const { plan, simulator } = this.cluster;
     const { troubles, handovers } = this.checker;
-    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
-    // A small retention may be full at any time, an old relay cannot be asked, and a peer that has
-    // lost its position must not risk duplicates.
-    if (oldest === undefined || retentionBytes || plan.agent?.old || this.mayForget) return false;
-    const rate = troubles.haveClocksDisagreed ? clockRateMax : 1;
-    if (rate * (simulator.nowMs - oldest.calledMs) >= retentionMs) return false;
+    if (oldest === undefined || this.mayBeEvicted(oldest)) return false;
+    // An old relay cannot be asked, and a peer that has lost its position must not risk duplicates.
+    if (this.cluster.plan.agent?.old || this.mayForget) return false;
     if (!instance?.isDead && !instance?.isClosing) return true;
     // A subscriber cannot wait for a member that it does not reach, since that may be dead.
     const isWhole = troubles.since(oldest.calledMs).every(({ kind }) => kind === 'narrow');

@@ -44,11 +44,12 @@ export class Troubles {
   /**
    * Whether a peer may be unable to date a message of that time. A slow author dates its batch long
    * after the call. Only a round trip tells a late frame from a clock that was set back, and on a
-   * narrow link or in a slow process the answer is late too.
+   * narrow link or in a slow process the answer is late too. A relay does not know how long its
+   * own copy was on the way, and a version without streams cannot be asked.
    */
   mayMisdate(atMs: number): boolean {
     const isSlow = this.since(atMs).some(({ kind }) => kind === 'slow' || kind === 'narrow');
-    return isSlow || this.haveClocksDisagreed;
+    return isSlow || !this.cluster.isMesh || this.areConstant || this.haveClocksDisagreed;
   }
 
   /** A version without streams lets its liveness replies wait behind data on a narrow link. */

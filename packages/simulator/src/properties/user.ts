@@ -20,6 +20,8 @@ export class User {
   readonly sinks = new Set([this.program]);
   /** When one of its sinks last made a subscription that matches each topic. */
   readonly subscribedMs = new Map<string, number>();
+  /** The authors of which a message has arrived so late that they could no longer date it. */
+  readonly undated = new Set<User>();
   readonly published: Publication[] = [];
   /** When it was last told of a gap of unknown size, which covers all earlier messages. */
   unknownGapMs = -1;
@@ -84,10 +86,7 @@ export class Publication {
 
 export interface Interval {
   readonly calledMs: number;
-  /**
-   * The call of an interval that has ended in the millisecond in which this one began, or else
-   * `calledMs`. The peer may have seen both calls in one turn, and so have continued the former.
-   */
+  /** The call of an interval whose messages this one may take over, or else `calledMs`. */
   readonly earliestCallMs: number;
   /** The index of its first message from each author. The topics of one call share this table. */
   readonly firsts: Map<User, number>;
@@ -123,12 +122,18 @@ export class Sink {
   }
 
   begin(topic: string, calledMs: number, firsts = new Map<User, number>()): void {
+    this.intervals.set(topic, { calledMs, earliestCallMs: calledMs, firsts });
     const former = this.ended.get(topic);
-    const interval =
-      former?.endedMs === calledMs
-        ? { calledMs, earliestCallMs: former.earliestCallMs, firsts: new Map() }
-        : { calledMs, earliestCallMs: calledMs, firsts };
-    this.intervals.set(topic, interval);
+    // The peer may have seen two calls of the same millisecond in one turn.
+    if (former?.endedMs === calledMs) this.mayContinue(topic, former);
+  }
+
+  /** The topic may begin where another interval began, and so before the others of its call. */
+  mayContinue(topic: string, other: Interval): void {
+    const interval = this.intervals.get(topic);
+    if (interval === undefined) return;
+    const earliestCallMs = Math.min(interval.earliestCallMs, other.earliestCallMs);
+    this.intervals.set(topic, { ...interval, earliestCallMs, firsts: new Map() });
   }
 
   private end(topic: string, endedMs: number): void {

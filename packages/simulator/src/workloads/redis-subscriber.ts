@@ -47,6 +47,9 @@ export class RedisSubscriber {
     if (this.selectors.includes(selector)) return this.send(`${prefix}UNSUBSCRIBE ${name}`);
     const sink = new Sink(this.user, `Redis client ${this.session.id} on ${name}`);
     sink.select([selector], nowMs);
+    // If an overlapping subscription ends, this one takes over the messages on their way to it.
+    for (const { intervals } of this.sinks.values())
+      for (const [topic, interval] of intervals) sink.mayContinue(topic, interval);
     this.sinks.set(name, sink);
     this.user.sinks.add(sink);
     this.user.noteSubscription(selector, nowMs);

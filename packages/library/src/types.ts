@@ -332,6 +332,8 @@ export interface Peer
   /**
    * Also calls the handler for each message on the topic. The returned function removes the
    * handler. The subscription ends with its last handler, unless it was also made without one.
+   * In that case, a new handler also gets the earlier messages that are still on their way.
+   * Removing a handler that has a `concurrency` discards its queue.
    */
   subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
   /** Ends the subscription and removes its handlers. No listener gets its waiting messages. */

@@ -171,13 +171,17 @@ test('a handler that replaces another gets the messages that wait in the peer', 
   expect(calls).toEqual(['0 a', '1 b', '2 c', '3 d']);
 });
 
-test('a handler gets the waiting messages of a topic from the options', async () => {
-  const { receiver, send } = await setUp({ topics: ['t'] });
-  const texts: string[] = [];
-  receiver.once('message', () => receiver.subscribe('t', ({ text }) => texts.push(text)));
-  await send('t', 'a', 'b', 'c');
-  expect(texts).toEqual(['b', 'c']);
-});
+test.each(['option', 'call'])(
+  'a handler gets the waiting messages of an earlier %s',
+  async (way) => {
+    const { receiver, send } = await setUp(way === 'option' ? { topics: ['t'] } : {});
+    if (way === 'call') receiver.subscribe({ pattern: 't*' });
+    const texts: string[] = [];
+    receiver.once('message', () => receiver.subscribe('t', ({ text }) => texts.push(text)));
+    await send('t', 'a', 'b', 'c');
+    expect(texts).toEqual(['b', 'c']);
+  },
+);
 
 test('a responder or a validator that was removed is not called for what has waited', async () => {
   const { sender, receiver, send } = await setUp({ topics: ['t'] });

@@ -230,7 +230,8 @@ export class Channel {
     if (isBulk && !this.pollTimer.isSet) this.pollTimer.after(context.limits.stallMs / 2);
     if (!isDue && pieces === this.reported.pieces) return;
     const { bytes } = this.received.complete;
-    if (pacer === undefined && pieces === 0) sendUnaskedReply(context, this.neighbor);
+    const expectsReads = pacer !== undefined || (pieces > 0 && this.sendable.has('read'));
+    if (!expectsReads) sendUnaskedReply(context, this.neighbor);
     else {
       const isBusy = this.isHeldBack || undefined;
       const isTransfer = bytes > this.reported.bytes || this.joined !== undefined;

@@ -58,6 +58,7 @@ export class Channels implements Sink<Kind> {
 
   /** @returns the problem if the peer refuses the subscription. */
   add(kind: Kind, name: string): string | undefined {
+    if (this[kind].has(name)) return undefined;
     const added = this.agent.subscribeSink(
       kind === 'pattern' ? { pattern: name } : name,
       this,

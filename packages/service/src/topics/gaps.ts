@@ -53,9 +53,12 @@ export function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', 
       shares.get(one)?.add(topic, isExact);
     }
   };
+  const starts = new Map<string | undefined, (subscription: Subscription) => Moment>();
   const hasBegunBy = (moment: Moment, subscription: Subscription, topic: string | undefined) => {
     if (subscription.serial <= begun) return true;
-    const start = table.startOf(subscription, topic);
+    const startOf = starts.get(topic) ?? table.startsOn(topic);
+    starts.set(topic, startOf);
+    const start = startOf(subscription);
     return start.serial <= begun || !precedes(moment, start);
   };
   for (const [topic, count] of counts) {

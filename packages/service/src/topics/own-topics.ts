@@ -63,6 +63,11 @@ export class OwnTopics {
     return typeof subscription === 'object' ? subscription[1] : {};
   }
 
+  /** The number of subscribers at this peer. */
+  countOf(topic: string): number {
+    return this.entries.has(topic) ? (this.termsOf(topic).count ?? 1) : 0;
+  }
+
   /** Adds a topic, or replaces its terms. @returns whether that is a change. */
   set(topic: string, terms: Terms): boolean {
     const [entry, subscription] = [this.entries.get(topic), subscriptionOf(topic, terms)];

@@ -8,7 +8,7 @@ import type { TopicSelector } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import { LIMITS } from '@hearsay/common/limits';
 import { SelectorMap } from './selector-map.js';
-import { always, type Moment, type Subscription } from './sink.js';
+import { always, type Moment, type Sink, type Subscription } from './sink.js';
 
 interface Predecessor extends Moment {
   readonly selector: TopicSelector;
@@ -23,6 +23,8 @@ const predecessorsMax = 2_048;
 export class Predecessors {
   /** These subscriptions have ended in the present turn. */
   readonly ended: Subscription[] = [];
+  /** The serial of each sink's newest subscription. */
+  readonly newestSerials = new WeakMap<Sink, number>();
   private readonly bySelector = new SelectorMap<Predecessor>();
   private readonly oldestFirst = new Fifo<Predecessor>();
   /** Subscriptions up to this serial may have a forgotten predecessor, so they are owed all. */
@@ -31,11 +33,12 @@ export class Predecessors {
   endTurn(live: SelectorMap<Subscription>, until: number): void {
     const { bySelector, oldestFirst } = this;
     for (const { selector, sink, serial, monotonicMs, wallMs } of this.ended.splice(0)) {
+      if ((this.newestSerials.get(sink) ?? 0) <= serial) continue;
       const isSuccessor = (one: Subscription) => one.sink === sink && one.serial > serial;
       // No index finds the subscriptions that overlap with a pattern, so each later one may.
       const canSearch =
         typeof selector === 'string' && live.patterns.steps < LIMITS.matchingStepsMax;
-      if (serial === until || (canSearch && !live.matching(selector).some(isSuccessor))) continue;
+      if (canSearch && !live.matching(selector).some(isSuccessor)) continue;
       const predecessor = { selector, sinkId: sink.id, serial, monotonicMs, wallMs, until };
       bySelector.add(predecessor);
       oldestFirst.push(predecessor);
@@ -47,17 +50,24 @@ export class Predecessors {
     }
   }
 
-  /** Since when the sink has covered a topic without a pause. Without a topic, this is a bound. */
-  startOf(subscription: Subscription, topic: string | undefined): Moment {
-    const { serial, sink } = subscription;
-    if (serial <= this.forgottenUntil) return always;
-    const newest = this.oldestFirst.at(this.oldestFirst.length - 1);
-    if (newest === undefined || newest.until < serial) return subscription;
-    if (topic === undefined) return always;
-    const candidates = this.bySelector.matching(topic).filter(({ sinkId }) => sinkId === sink.id);
-    let start: Moment = subscription;
-    for (const one of candidates.sort((a, b) => b.until - a.until))
-      if (one.serial < start.serial && start.serial <= one.until) start = one;
-    return start.serial <= this.forgottenUntil ? always : start;
+  /** Tells since when each subscription's sink has covered a topic. Without one, it is a bound. */
+  startsOn(topic: string | undefined): (subscription: Subscription) => Moment {
+    const { oldestFirst, forgottenUntil } = this;
+    const newestUntil = oldestFirst.at(oldestFirst.length - 1)?.until ?? forgottenUntil;
+    if (topic === undefined) return (one) => (one.serial <= newestUntil ? always : one);
+    /** For each sink, the predecessors that follow each other without a pause. */
+    const chains = new Map<symbol, { start: Moment; until: number }[]>();
+    for (const one of this.bySelector.matching(topic).toSorted((a, b) => a.serial - b.serial)) {
+      const own = chains.get(one.sinkId) ?? [];
+      const last = own.at(-1);
+      if (last && one.serial <= last.until) last.until = Math.max(last.until, one.until);
+      else own.push({ start: one, until: one.until });
+      chains.set(one.sinkId, own);
+    }
+    return (one) => {
+      const chain = chains.get(one.sink.id)?.findLast(({ start }) => start.serial < one.serial);
+      const start = chain !== undefined && one.serial <= chain.until ? chain.start : one;
+      return start.serial <= forgottenUntil ? always : start;
+    };
   }
 }

@@ -14,6 +14,10 @@ export class SelectorMap<V extends { readonly selector: TopicSelector; readonly 
     return (isTopic ? this.topics.get(selector) : this.patterns.get(selector.pattern)) ?? none;
   }
 
+  get lists(): (readonly V[])[] {
+    return [...this.topics.values(), ...this.patterns.values()];
+  }
+
   add(value: V): void {
     this.replace(value.selector, this.get(value.selector).concat(value));
   }

@@ -9,10 +9,12 @@
  *   subscriptions begin no later, so one serial for each stream says which have begun. That serial
  *   only grows, so no clock can cause a hole after the first message.
  * - It ends at the last message that its sink has taken. What is on its way then goes to the
- *   subscription that replaces it (`Predecessors`), or to nobody.
+ *   subscription that replaces it (`Predecessors`), or to nobody. Only in that way can a pattern
+ *   begin earlier on some topics than on others, since the sink would otherwise lose messages.
  */
 
 import type { Gap, TopicSelector } from '@hearsay/common/api';
+import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { clockToleranceMs } from '../streams/start-time.js';
@@ -23,7 +25,6 @@ import { mayMatchStarts } from './patterns.js';
 import { Predecessors } from './predecessors.js';
 import { SelectorMap } from './selector-map.js';
 import {
-  always,
   type Follower,
   laterBy,
   type Moment,
@@ -37,8 +38,9 @@ import {
 /** A program that wants the history makes its subscriptions within this time after its start. */
 const historySubscriptionMs = 5_000;
 
-/** Each subscription is compared with each prefix of an outline, so their number needs a bound. */
+/** Each pattern is compared with each prefix of an outline, so their number needs a bound. */
 const prefixesMax = 64;
+const additionsMax = 1_024;
 
 const none: readonly never[] = [];
 
@@ -51,6 +53,8 @@ export class SubscriptionTable {
   serial = 0;
   private revision = 0;
   private readonly predecessors = new Predecessors();
+  /** The latest selectors on the topic list. They spare a large table a search through all. */
+  private readonly additions = new Fifo<Pick<Subscription, 'selector' | 'version'>>();
   private readonly historyUntilMs: number;
 
   /** @param onListChanged follows each change of a key in the topic list `own`. */
@@ -66,7 +70,7 @@ export class SubscriptionTable {
   // Changes
 
   /**
-   * A call with the same selector, sink and detail returns the same subscription.
+   * Without a detail, a second call for the same selector and sink returns the same subscription.
    * @param limits replace the program's limits for the topic.
    */
   subscribe<Detail>(
@@ -77,26 +81,33 @@ export class SubscriptionTable {
     { serial, monotonicMs, wallMs } = this.nextMoment(),
   ): Subscription<Detail> {
     const all = this.live.get(selector);
-    let found = all.find((one) => one.sink === sink && one.detail === detail);
-    if (found === undefined) {
-      const version = all[0]?.version ?? this.own.version + 1;
-      found = { selector, sink, detail, serial, monotonicMs, wallMs, version, isLeaving: false };
-      this.live.add(found);
+    const isSame = (one: Subscription) => one.sink === sink && one.detail === detail;
+    const known = detail === undefined ? all.find(isSame) : undefined;
+    if (known !== undefined) {
+      this.changed(known, 0, limits);
+      return known as Subscription<Detail>;
     }
-    this.changed(found, limits);
-    return found as Subscription<Detail>;
+    const version = all[0]?.version ?? this.own.version + 1;
+    const one = { selector, sink, detail, serial, monotonicMs, wallMs, version, isLeaving: false };
+    const growth = this.addsSubscriber(one) ? 1 : 0;
+    this.live.add(one);
+    this.predecessors.newestSerials.set(sink, serial);
+    if (all.length === 0) this.additions.push({ selector, version });
+    if (this.additions.length > additionsMax) this.additions.shift();
+    this.changed(one, growth, limits);
+    return one;
   }
 
   markLeaving(subscription: Subscription): void {
+    if (!subscription.isLeaving) this.changed(subscription, -1);
     subscription.isLeaving = true;
-    this.changed(subscription);
   }
 
   end(subscription: Subscription): void {
     if (!this.live.delete(subscription)) return;
     this.predecessors.ended.push(subscription);
     this.context.runtime.requestBatchEnd();
-    this.changed(subscription);
+    this.changed(subscription, this.addsSubscriber(subscription) ? -1 : 0);
   }
 
   /** A subscription that is made after this call follows the ended ones with a pause. */
@@ -105,16 +116,21 @@ export class SubscriptionTable {
   }
 
   /** Brings the topic list, from which the other members learn of the table, up to date. */
-  private changed({ selector, sink }: Subscription, limits?: TopicLimits): void {
+  private changed({ selector, sink }: Subscription, growth: number, limits?: TopicLimits): void {
     const { own } = this;
     const [key, all] = [keyOf(selector), this.live.get(selector)];
     this.revision += 1;
-    const { rate, size } = all.some(this.isOfProgram) ? (limits ?? own.termsOf(key)) : {};
+    const { rate, size } = sink === this.program && growth < 0 ? {} : (limits ?? own.termsOf(key));
     const spelling = spellingOf(key, typeof selector === 'string' ? selector : selector.pattern);
-    const terms = { rate, size, count: this.countOf(all), spelling };
+    const terms = { rate, size, count: own.countOf(key) + growth, spelling };
     if (!(all.length === 0 ? own.delete(key) : own.set(key, terms))) return;
     if (sink === this.program) own.programVersion = own.version;
     this.onListChanged(key);
+  }
+
+  /** Whether a subscription counts as one more subscriber beside those in the table. */
+  private addsSubscriber({ selector, sink, isLeaving }: Subscription): boolean {
+    return sink === this.program ? !this.live.get(selector).some(this.isOfProgram) : !isLeaving;
   }
 
   private nextMoment(): Moment {
@@ -138,8 +154,9 @@ export class SubscriptionTable {
 
   /** The topics and patterns that have a subscriber. */
   get selectors(): TopicSelector[] {
-    const all = [...this.live.topics.values(), ...this.live.patterns.values()];
-    return all.flatMap((some) => some.find(({ isLeaving }) => !isLeaving)?.selector ?? []);
+    return this.live.lists.flatMap(
+      (some) => some.find(({ isLeaving }) => !isLeaving)?.selector ?? [],
+    );
   }
 
   /** The name of a key, which for a hash is known only if it has a subscriber here. */
@@ -160,34 +177,41 @@ export class SubscriptionTable {
 
   /** The subscriptions that may match a topic of an outline, and that a version did not list. */
   within(outline: Outline, afterVersion = 0): Subscription[] {
-    const { live } = this;
     const found = new Set<Subscription>();
-    const isLater = ({ version }: Subscription) => version > afterVersion;
     const vague = new Set(outline);
     for (const { key, matching } of this.matchAll(outline)) {
       vague.delete(key);
       for (const one of matching) found.add(one);
     }
-    if (vague.size === 0) return [...found].filter(isLater);
-    const keyStarts = outlineOf(vague, prefixesMax).map((entry) => entry.replace('*', ''));
-    const nameStarts = keyStarts.flatMap(nameStartsOf);
-    const mayMatch = ({ selector }: Subscription) =>
-      typeof selector === 'string'
-        ? keyStarts.some((start) => keyOf(selector).startsWith(start))
-        : mayMatchStarts(selector.pattern, nameStarts);
-    for (const lists of [live.topics.values(), live.patterns.values()])
-      for (const all of lists)
-        for (const one of all) if (isLater(one) && mayMatch(one)) found.add(one);
-    return [...found].filter(isLater);
+    if (vague.size > 0) {
+      const mayMatch = selectorTestFor([...vague]);
+      for (const all of this.listsAfter(afterVersion))
+        if (all[0] && mayMatch(all[0].selector)) for (const one of all) found.add(one);
+    }
+    return [...found].filter(({ version }) => version > afterVersion);
   }
 
-  /** The moment from which a subscription is owed the messages on a topic, or on an unknown one. */
-  startOf(subscription: Subscription, topic: string | undefined): Moment {
-    // A program can add its handlers only after the options' subscriptions have got messages.
-    const isHandler = topic !== undefined && this.isOfProgram(subscription);
-    if (isHandler && this.live.matching(topic).some(({ serial }) => serial === 0)) return always;
+  /** The subscriptions of at least those selectors that a version of the topic list lacked. */
+  private listsAfter(version: number): (readonly Subscription[])[] {
+    const { live, additions } = this;
+    const lists = [];
+    for (let at = additions.length - 1; at >= 0; at -= 1) {
+      const added = additions.at(at) as Subscription;
+      if (added.version <= version) return lists;
+      lists.push(live.get(added.selector));
+    }
+    return live.lists;
+  }
+
+  /** Tells from when each subscription is owed the messages on a topic, or on an unknown one. */
+  startsOn(topic: string | undefined): (subscription: Subscription) => Moment {
     this.endTurn();
-    return this.predecessors.startOf(subscription, topic);
+    const startOf = this.predecessors.startsOn(topic);
+    // What the program is owed without a handler also goes to the handlers that it adds later.
+    const [plain] = (topic === undefined ? none : this.live.matching(topic))
+      .filter((one) => this.isOfProgram(one) && one.detail === undefined)
+      .sort((a, b) => a.serial - b.serial);
+    return (one) => startOf(plain?.sink === one.sink && plain.serial < one.serial ? plain : one);
   }
 
   // Messages
@@ -201,8 +225,9 @@ export class SubscriptionTable {
     const all = topic === undefined ? none : this.live.matching(topic);
     const run = { topic, messages: [], origin, begun, owed: all, revision: this.revision };
     if (published === undefined || all.every(({ serial }) => serial <= begun)) return run;
+    const startOf = this.startsOn(topic);
     for (const one of all) {
-      const start = precedes(published, one) ? this.startOf(one, topic) : one;
+      const start = precedes(published, one) ? startOf(one) : one;
       if (start.serial > begun && precedes(published, start)) continue;
       // A pattern that takes a recent message over begins on all its topics, so it sees no hole.
       const isRecent = !precedes(laterBy(clockToleranceMs, published), one);
@@ -221,8 +246,10 @@ export class SubscriptionTable {
     return run.owed;
   }
 
-  private begunAmong(all: readonly Subscription[], { begun, topic }: Run): Subscription[] {
-    return all.filter((one) => one.serial <= begun || this.startOf(one, topic).serial <= begun);
+  private begunAmong(all: readonly Subscription[], { begun, topic }: Run) {
+    if (all.every(({ serial }) => serial <= begun)) return all;
+    const startOf = this.startsOn(topic);
+    return all.filter((one) => startOf(one).serial <= begun);
   }
 
   /** Whether `deliver` would call any sink. */
@@ -254,4 +281,16 @@ export class SubscriptionTable {
     if (topic === undefined) return true;
     return follows === 'all' ? owed.length > 0 : owed.some(this.isOfProgram);
   }
+}
+
+/** Tells by the entries' beginnings alone whether a selector may match a topic of an outline. */
+function selectorTestFor(outline: Outline): (selector: TopicSelector) => boolean {
+  const startOf = (entry: string) => entry.replace('*', '');
+  const keyStarts = new Set(outline.map(startOf));
+  const lengths = [...new Set([...keyStarts].map(({ length }) => length))];
+  const nameStarts = outlineOf(outline, prefixesMax).map(startOf).flatMap(nameStartsOf);
+  return (selector) =>
+    typeof selector === 'string'
+      ? lengths.some((length) => keyStarts.has(keyOf(selector).slice(0, length)))
+      : mayMatchStarts(selector.pattern, nameStarts);
 }

@@ -128,6 +128,15 @@ describe('a gap', () => {
     expect(clients.map(({ state }) => state)).toEqual(['open', 'ended']);
   });
 
+  test('on many long names spares a client with another long name', () => {
+    const cluster = new RedisCluster([''], { retentionMs: 2_000 });
+    const names = numbered(1, 200, 100);
+    const clients = names.slice(0, 2).map((one) => cluster.client(2, `subscribe ${one}`));
+    cluster.send('a0').wait(1_500).cut([1], [2]).wait(10_000);
+    notify(cluster, names.slice(1)).wait(10_000).heal().wait(30_000);
+    expect(clients.map(({ state }) => state)).toEqual(['open', 'ended']);
+  });
+
   test.each([
     ['before', ['a1', 'a2'], [], []],
     ['after', [], ['a1', 'a2'], [{ missed: 2, exact: true }]],

@@ -130,7 +130,7 @@ export class SimulationRun {
     this.simulator.tapStreams((socket, bytes) => {
       streams.sent(socket, bytes);
       lan?.sent(socket, bytes);
-      this.agent?.subscriptions?.resends.sent(socket, bytes);
+      this.agent?.sent(socket, bytes);
       observer.sent?.(socket, bytes, this);
     });
     this.schedule();

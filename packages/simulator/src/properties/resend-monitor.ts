@@ -16,6 +16,8 @@ const roomTexts = /message \d+ to a room/g;
 
 export class ResendMonitor {
   private readonly sentBy = new WeakMap<SimulatedSocket, Set<Publication>>();
+  /** A neighbor that keeps messages for a member that is behind fetches whole batches again. */
+  private readonly toKeepers = new WeakSet<SimulatedSocket>();
 
   /** @param messages by their `roomText`. */
   constructor(
@@ -25,8 +27,10 @@ export class ResendMonitor {
     private readonly messages: ReadonlyMap<string, Publication>,
   ) {}
 
-  sent(socket: SimulatedSocket, bytes: Uint8Array): void {
-    if (!this.cluster.isMesh || this.cluster.plan.agent?.validators) return;
+  sent(socket: SimulatedSocket, bytes: Uint8Array, type: string | undefined): void {
+    if (type === 'keep') this.toKeepers.add(socket);
+    if (this.toKeepers.has(socket)) return;
+    if (this.cluster.plan.agent?.validators) return;
     for (const text of Buffer.from(bytes).toString('latin1').match(roomTexts) ?? []) {
       const message = this.messages.get(text);
       if (message?.author.instance !== socket.owner) continue;

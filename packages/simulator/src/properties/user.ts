@@ -20,7 +20,10 @@ export class User {
   readonly sinks = new Set([this.program]);
   /** When one of its sinks last made a subscription that matches each topic. */
   readonly subscribedMs = new Map<string, number>();
-  /** The authors of which a message has arrived so late that they could no longer date it. */
+  /**
+   * The authors whose messages it may be unable to date. It has asked a relay for their stream, or
+   * one of their messages has arrived when they no longer had it.
+   */
   readonly undated = new Set<User>();
   readonly published: Publication[] = [];
   /** When it was last told of a gap of unknown size, which covers all earlier messages. */

@@ -6,14 +6,17 @@
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import type { Message, Query, Tags } from '@hearsay/common/api';
+import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { Random } from '@hearsay/common/random';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { PublishOptions } from '@hearsay/service/types';
+import { decodeStreamMessage, parseStreamKey } from '@hearsay/service/wire/stream-message';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import { generateContent } from '../cluster/generated-content.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { sample } from '../distribution.js';
 import { lyingPeer } from '../faults/lying-peer.js';
+import type { SimulatedSocket } from '../network/simulated-socket.js';
 import type { Plan } from '../plans/plan.js';
 import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
@@ -68,6 +71,18 @@ export class AgentWorkload {
       const calls = user.published.slice(before);
       return () => calls.every(({ endedMs }) => endedMs < Infinity);
     });
+  }
+
+  /** Shows the oracle what a connection carries. @param bytes one frame or line. */
+  sent(socket: SimulatedSocket, bytes: Uint8Array): void {
+    if (!this.cluster.isMesh) return;
+    const frame = decodeStreamMessage(Buffer.from(bytes.subarray(binaryHeadBytes)))?.message;
+    this.subscriptions?.resends.sent(socket, bytes, frame?.type);
+    const author = frame?.type === 'want' ? parseStreamKey(frame.stream)?.author : undefined;
+    if (author === undefined || author === socket.counterpart?.owner.id) return;
+    const { users } = this.sequences;
+    const reader = users.find(({ instance }) => instance === socket.owner);
+    for (const one of users) if (one.address === author) reader?.undated.add(one);
   }
 
   /** Lets the user of a random peer make a random call. */

@@ -11,7 +11,7 @@
  *   seconds, and by the same time for faults.
  * - If a peer's wall clock and monotonic clock both stand still in its first three seconds, the
  *   peer may miss the messages of that time. It may also miss those that a drifting clock dates
- *   before its start.
+ *   before its start, or before the call.
  */
 import type { Plan } from '../plans/plan.js';
 import type { Troubles } from './troubles.js';
@@ -45,7 +45,8 @@ export class Claims {
     const hasBegun = index > (interval.firsts.get(author) ?? Infinity);
     if (!hasBegun && this.isTooOld(user, interval, message)) return 'none';
     if (user.ignores(message) || calledMs <= user.unknownGapMs) return 'allowed';
-    const sinceMs = Math.max(interval.calledMs, this.troubles.apparentStartMs(user));
+    const { troubles } = this;
+    const sinceMs = Math.max(interval.calledMs + troubles.driftMs, troubles.apparentStartMs(user));
     return hasBegun || calledMs > sinceMs ? 'owed' : 'allowed';
   }
 

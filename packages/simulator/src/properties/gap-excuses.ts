@@ -69,7 +69,7 @@ export class GapExcuses {
 
   /**
    * An author with many topics does not count each. That is no excuse if it has only crashed, and
-   * has published nothing for the sink.
+   * has published on no topic like those of the sink.
    */
   private mayLackCounts(sink: Sink, uncovered: readonly Publication[]): boolean {
     const [{ limits }, { troubles }, [first]] = [this.cluster, this.checker, uncovered];
@@ -78,7 +78,10 @@ export class GapExcuses {
       return false;
     const wasHindered = troubles.since(first.calledMs).some(({ kind }) => kind !== 'crash');
     if (wasHindered || troubles.areConstant || !this.cluster.isMesh) return true;
-    return uncovered.some((one) => this.claims.of(sink, one) !== 'none');
+    // An outline of topics covers several messages, and may keep only the first letter of each.
+    const initials = new Set([...topics].map((topic) => topic.charAt(0)));
+    if (initials.size > limits.passedTopicsMax) return true;
+    return [...sink.intervals.keys()].some((topic) => initials.has(topic.charAt(0)));
   }
 
   /** No bounded log knows the time of each evicted message, so a call among them is uncertain. */

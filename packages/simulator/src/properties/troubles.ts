@@ -84,10 +84,15 @@ export class Troubles {
         one.atMs >= startMs &&
         one.atMs < startMs + meetingMs,
     );
+    return startMs + (pause ? this.endOf(pause) - pause.atMs : 0) + this.driftMs;
+  }
+
+  /** By how much a clock that drifts may misjudge a duration. */
+  get driftMs(): number {
     const drifts = this.faults.map((one) =>
       one.kind === 'clock' ? Math.abs(one.rate - 1) * this.cluster.plan.forMs : 0,
     );
-    return startMs + (pause ? this.endOf(pause) - pause.atMs : 0) + Math.max(0, ...drifts);
+    return Math.max(0, ...drifts);
   }
 
   /** Whether a mesh had formed by that time, and has lost at most one link that others replace. */

@@ -12,6 +12,7 @@ import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
 import { isFoundDead } from '@hearsay/common/reasons';
+import { peerDefaults } from '@hearsay/peer/settings/options';
 import { isRunning, type Member } from './cluster/cluster-member.js';
 import { SimulatedCluster } from './cluster/simulated-cluster.js';
 import { type Distribution, sample } from './distribution.js';
@@ -257,7 +258,11 @@ export class SimulationRun {
       agent && (burstMax || lie || settings?.retentionBytes || plan.limits.streamsMax);
     if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
     else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
-    if (agent) yield { withinMs: disseminationMs, unmet: () => agent.sequences.incomplete() };
+    // In a mesh, a gap waits for as long as a vanished author may return with its messages.
+    const hasVanished = this.faults.some((one) => one.kind === 'crash' && one.death === 'silent');
+    const returnMs = cluster.isMesh && hasVanished ? peerDefaults.retentionMs : 0;
+    if (agent)
+      yield { withinMs: disseminationMs + returnMs, unmet: () => agent.sequences.incomplete() };
 
     if (files !== null) {
       this.phase = 'files';

@@ -1,7 +1,7 @@
 /**
  * Checks that a subscription to an unrelated topic makes no author send its messages again. The
- * monitor looks for their texts in the bytes of each connection, whatever frames carry them. Faults
- * and validators are other reasons to send a message again, so it checks only meshes without those.
+ * monitor looks for their texts in the bytes of each connection, whatever frames carry them. It
+ * checks only meshes without faults, validators or a full table of streams, which cause repeats.
  */
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
@@ -30,7 +30,8 @@ export class ResendMonitor {
   sent(socket: SimulatedSocket, bytes: Uint8Array, type: string | undefined): void {
     if (type === 'keep') this.toKeepers.add(socket);
     if (this.toKeepers.has(socket)) return;
-    if (this.cluster.plan.agent?.validators) return;
+    const { agent, limits } = this.cluster.plan;
+    if (agent?.validators || limits.streamsMax) return;
     for (const text of Buffer.from(bytes).toString('latin1').match(roomTexts) ?? []) {
       const message = this.messages.get(text);
       if (message?.author.instance !== socket.owner) continue;

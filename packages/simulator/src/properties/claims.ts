@@ -28,7 +28,7 @@ const beforeCallMsMax = 1_500;
 const historyCallMsMax = 5_000;
 
 export class Claims {
-  readonly wantsHistory: boolean;
+  private readonly wantsHistory: boolean;
 
   constructor(
     plan: Plan,

@@ -78,10 +78,9 @@ export class GapExcuses {
       return false;
     const wasHindered = troubles.since(first.calledMs).some(({ kind }) => kind !== 'crash');
     if (wasHindered || troubles.areConstant || !this.cluster.isMesh) return true;
-    // An outline of topics covers several messages, and may keep only the first letter of each.
-    const initials = new Set([...topics].map((topic) => topic.charAt(0)));
-    if (initials.size > limits.passedTopicsMax) return true;
-    return [...sink.intervals.keys()].some((topic) => initials.has(topic.charAt(0)));
+    return [...sink.intervals.keys()].some((topic) =>
+      first.author.mayOutline(topic, limits.passedTopicsMax),
+    );
   }
 
   /** No bounded log knows the time of each evicted message, so a call among them is uncertain. */

@@ -46,9 +46,9 @@ export class ResendMonitor {
     const { troubles, report } = this.checker;
     const reader = this.users.find(({ instance }) => instance === counterpart?.owner);
     if (!reader || troubles.since(0).length > 0 || !troubles.isMeshWhole(calledMs)) return;
-    const isNewlyWanted = ({ topic }: Publication) =>
-      (reader.subscribedMs.get(topic) ?? -Infinity) > calledMs - resendMsMax;
-    if (!author.published.some(isNewlyWanted))
+    const { passedTopicsMax } = this.cluster.limits;
+    const recent = [...reader.subscribedMs].filter(([, atMs]) => atMs > calledMs - resendMsMax);
+    if (!recent.some(([topic]) => author.mayOutline(topic, passedTopicsMax)))
       report('no-needless-resend', [author.peer, reader.peer], `${name} was sent again`);
   }
 }

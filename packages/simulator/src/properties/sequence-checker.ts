@@ -66,8 +66,7 @@ export class SequenceChecker {
     if (mayGuess && !guesses.has(author)) guesses.set(author, index);
     if (index < (guesses.get(author) ?? 0)) return;
     // Repair may bring the plain gossip of an earlier process at the same address.
-    const getsOldGossip = this.claims.wantsHistory || this.cluster.plan.agent?.old;
-    if (getsOldGossip && topic === '' && author.address === user.address) return;
+    if (topic === '' && author.address === user.address) return;
     if (message.isRefused || user.ignores(message) || author.address === user.address)
       return fail('in-order-or-gap', 'although it is not for this process');
     if (author.instance?.isDead || this.excuses.mayBeEvicted(message)) user.undated.add(author);

@@ -62,6 +62,17 @@ export class User {
       if (matches(selector, topic)) this.subscribedMs.set(topic, nowMs);
   }
 
+  /**
+   * Whether an outline of this author's topics may cover a topic. To fit into `entriesMax` entries,
+   * an outline keeps only the beginnings of the topics, or in the end covers all topics.
+   */
+  mayOutline(topic: string, entriesMax: number): boolean {
+    const topics = new Set(this.published.map((one) => one.topic));
+    if (topics.size <= entriesMax) return topics.has(topic);
+    const initials = new Set([...topics].map((one) => one.charAt(0)));
+    return initials.size > entriesMax || initials.has(topic.charAt(0));
+  }
+
   ignores({ name }: Publication): boolean {
     return this.validates && name.startsWith(spam);
   }

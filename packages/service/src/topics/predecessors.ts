@@ -14,7 +14,7 @@ interface Predecessor extends Moment {
   readonly selector: TopicSelector;
   readonly sinkId: symbol;
   /** The subscriptions up to this serial were made before its end, or in the same turn. */
-  readonly until: number;
+  until: number;
 }
 
 /** This bounds their number and the weight of their patterns together. */
@@ -29,6 +29,7 @@ export class Predecessors {
   private readonly oldestFirst = new Fifo<Predecessor>();
   /** Subscriptions up to this serial may have a forgotten predecessor, so they are owed all. */
   private forgottenUntil = 0;
+  private newestUntil = 0;
 
   endTurn(live: SelectorMap<Subscription>, until: number): void {
     const { bySelector, oldestFirst } = this;
@@ -39,21 +40,27 @@ export class Predecessors {
       const canSearch =
         typeof selector === 'string' && live.patterns.steps < LIMITS.matchingStepsMax;
       if (canSearch && !live.matching(selector).some(isSuccessor)) continue;
+      this.newestUntil = until;
+      // Handlers that come and go on one topic share an entry.
+      const last = bySelector.get(selector).at(-1);
+      if (last?.sinkId === sink.id && last.serial <= serial && serial <= last.until) {
+        last.until = until;
+        continue;
+      }
       const predecessor = { selector, sinkId: sink.id, serial, monotonicMs, wallMs, until };
       bySelector.add(predecessor);
       oldestFirst.push(predecessor);
       while (oldestFirst.length + bySelector.patterns.weight > predecessorsMax) {
         const oldest = oldestFirst.shift() as Predecessor;
         bySelector.delete(oldest);
-        this.forgottenUntil = oldest.until;
+        this.forgottenUntil = Math.max(this.forgottenUntil, oldest.until);
       }
     }
   }
 
   /** Tells since when each subscription's sink has covered a topic. Without one, it is a bound. */
   startsOn(topic: string | undefined): (subscription: Subscription) => Moment {
-    const { oldestFirst, forgottenUntil } = this;
-    const newestUntil = oldestFirst.at(oldestFirst.length - 1)?.until ?? forgottenUntil;
+    const { newestUntil, forgottenUntil } = this;
     if (topic === undefined) return (one) => (one.serial <= newestUntil ? always : one);
     /** For each sink, the predecessors that follow each other without a pause. */
     const chains = new Map<symbol, { start: Moment; until: number }[]>();

@@ -325,7 +325,8 @@ export interface Peer
    *
    * On the topics that it takes over, a pattern can therefore begin earlier than on its others.
    * Messages from more than a second before the call can also arrive if they were stuck on their
-   * way to a relay, or if their sender takes a second to answer or runs version 0.2.0 or older.
+   * way, and no neighbor can tell their true age within a second. That happens behind a relay,
+   * after the `retentionTime`, and beside older versions.
    * If a topic with a long name loses messages, every pattern gets a gap with `exact: false`.
    */
   subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;

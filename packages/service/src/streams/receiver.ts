@@ -148,9 +148,9 @@ export class Receiver {
     if (from < next && !this.mayPass(stream, source.current, pass, topics)) return undefined;
     source.brought(channel, bytes.length);
     const nowMs = this.context.runtime.monotonicMs();
-    const { totals, counts, since } = pass;
+    const { totals, counts, since, version } = pass;
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
-    const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics };
+    const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics, version };
     stream.authorRun ??= this.streams.members.runAt(stream.author);
     if (batch === undefined || next === stream.position.next) stream.pass(passed);
     else this.add(channel, ageMs, { stream, batch, bytes, refusals: new Map(), passed });

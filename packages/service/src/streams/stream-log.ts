@@ -57,6 +57,7 @@ export interface Passed extends Pick<Pass, 'next' | 'proof' | 'totals' | 'counts
   readonly firstMs: number;
   readonly lastMs: number;
   readonly topics: Outline;
+  readonly version: number;
 }
 
 /** Messages that this peer will never deliver. */
@@ -64,6 +65,8 @@ export interface Skipped {
   readonly count: number;
   /** The number on each counted topic, if that is known. */
   readonly counts: Totals | undefined;
+  /** The count can be too high for a topic that this version of the peer's list did not cover. */
+  readonly version?: number | undefined;
   readonly topics: Outline;
   /** When the first and the last of them were published, and the header of the last batch. */
   readonly firstMs: number;
@@ -80,7 +83,7 @@ export class StreamLog {
    */
   totals: Totals | undefined;
   /** The author has yet to count the messages from `first` on. These of them have arrived. */
-  open: { readonly first: number; readonly arrived: Totals } | undefined;
+  open: { readonly first: number; readonly arrived: Totals; readonly version: number } | undefined;
   /** The bytes that the log has taken so far. */
   offset = 0;
   /** Why the log lacks the messages before `first`. The author may have those that it passed. */
@@ -120,7 +123,7 @@ export class StreamLog {
 
   /** Drops all batches, and goes on after messages that were not sent or not all sent. */
   pass(passed: Passed, arrived: Counts = []): void {
-    const { next, totals, firstMs, lastMs, proof } = passed;
+    const { next, totals, firstMs, lastMs, proof, version } = passed;
     const counts = passed.since === (this.open?.first ?? this.next) ? passed.counts : undefined;
     const told = totals && new Map(totals);
     if (next > this.next) {
@@ -136,21 +139,23 @@ export class StreamLog {
     }
     this.totals = told ?? this.totals;
     const isCounted = totals !== undefined || counts !== undefined;
-    this.open = isCounted ? undefined : (this.open ?? { first: this.next, arrived: new Map() });
+    this.open = isCounted
+      ? undefined
+      : (this.open ?? { first: this.next, arrived: new Map(), version });
     this.count(isCounted ? (counts ?? []) : arrived);
     this.next = next;
   }
 
-  /** The messages up to a later position. Counts are right for the topics that were wanted. */
+  /** The messages up to a later position. */
   skippedUpTo(next: number, { totals, lastMs, proof, skipped }: Past): Skipped {
-    const { first = this.next, arrived = [] } = this.open ?? {};
+    const { first = this.next, arrived = [], version } = this.open ?? {};
     const counts = difference(totals, this.totals, next - first);
     const count = counts ? next - first - sumOf(arrived) : next - this.next;
     for (const [topic, number] of arrived)
       if (counts?.has(topic)) counts.set(topic, Math.max(0, (counts.get(topic) ?? 0) - number));
     const firstMs = Math.max(skipped?.firstMs ?? lastMs, this.pastOf(this.next).lastMs);
     const topics = skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
-    return { count, counts, topics, firstMs, lastMs, proof };
+    return { count, counts, version, topics, firstMs, lastMs, proof };
   }
 
   private skipTo(next: number, past: Past, sinceMs: number): void {

@@ -228,7 +228,7 @@ export class Delivery implements StreamReader {
 
   skipped({ author, begun }: Stream, skipped: Skipped, isExact: boolean): void {
     if (author === this.context.peer.selfId) return;
-    const { topics: outline, firstMs, lastMs, proof = '' } = skipped;
+    const { topics: outline, firstMs, lastMs, version, proof = '' } = skipped;
     const counts: Totals = new Map(skipped.counts && [['', 0]]);
     const onlyKeys = outline.some(isPrefix) ? undefined : new Set(outline);
     let { count } = skipped;
@@ -242,7 +242,8 @@ export class Delivery implements StreamReader {
     const first = this.momentOf(firstMs + clockToleranceMs, -Infinity);
     const last = this.momentOf(lastMs === -Infinity ? Infinity : lastMs, sentAt);
     const others = { count, outline };
-    this.report({ author, reason: 'expired', counts, others, isExact, begun, first, last });
+    const times = { begun, first, last };
+    this.report({ author, reason: 'expired', counts, others, isExact, version, ...times });
   }
 
   private reportRefused({ author, begun }: Stream, counts: Totals): void {

@@ -1,13 +1,14 @@
 /** Divides lost messages among the sinks. A sink hears of a gap only if the gap can concern it. */
 
 import type { Gap } from '@hearsay/common/api';
+import type { Skipped } from '../streams/stream-log.js';
 import type { Outline } from '../streams/topic-outline.js';
 import { sumOf, type Totals } from '../streams/totals.js';
 import { keyOf } from '../wire/topic-key.js';
 import { type Moment, precedes, type Sink, type Subscription } from './sink.js';
 import type { SubscriptionTable } from './subscription-table.js';
 
-export interface Lost extends Pick<Gap, 'author' | 'reason'> {
+export interface Lost extends Pick<Gap, 'author' | 'reason'>, Pick<Skipped, 'version'> {
   /** The number on each topic whose name and count are known. This can be 0. */
   readonly counts: Totals;
   /** The number of the other messages, and an outline of their topics. */
@@ -45,7 +46,7 @@ class Share {
 
 /** The gap of each sink that is concerned. `all` has the gap of all sinks together. */
 export function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
-  const { counts, others, begun, first, last } = lost;
+  const { counts, others, begun, first, last, version = Infinity } = lost;
   const shares = new Map<Sink | 'all', Share>();
   const add = (sink: Sink, topic: string | undefined, isExact: boolean) => {
     for (const one of [sink, 'all'] as const) {
@@ -64,8 +65,8 @@ export function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', 
   for (const [topic, count] of counts) {
     if (count === 0) continue;
     const all = topic === '' ? [] : table.live.matching(topic);
-    const owedAll = all.filter((one) => hasBegunBy(first, one, topic)).map(({ sink }) => sink);
-    const exactSinks = new Set(owedAll);
+    const owedAll = all.filter((one) => one.version <= version && hasBegunBy(first, one, topic));
+    const exactSinks = new Set(owedAll.map(({ sink }) => sink));
     if (topic === '') add(table.program, topic, true);
     for (const one of all)
       if (hasBegunBy(last, one, topic)) add(one.sink, topic, exactSinks.has(one.sink));

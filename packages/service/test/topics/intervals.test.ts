@@ -128,6 +128,13 @@ describe('a gap', () => {
     expect(clients.map(({ state }) => state)).toEqual(['open', 'ended']);
   });
 
+  test('is not called exact if it may count messages that were left out before the call', () => {
+    const cluster = new Mesh(['a'], { retentionMs: 2_000 }).send('a0').wait(1_500);
+    notify(cluster.send('a1'), users(1, 100)).wait(50).cut([1], [2]).agent(2).subscribe('user:7');
+    notify(cluster.wait(10_000), ['user:7']).wait(10_000).heal().wait(30_000);
+    expect(cluster.gapsAt(2)).toMatchObject([{ missed: 2, exact: false }]);
+  });
+
   test('on many long names spares a client with another long name', () => {
     const cluster = new RedisCluster([''], { retentionMs: 2_000 });
     const names = numbered(1, 200, 100);

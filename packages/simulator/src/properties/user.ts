@@ -21,7 +21,7 @@ export class User {
   /** When one of its sinks last made a subscription that matches each topic. */
   readonly subscribedMs = new Map<string, number>();
   /**
-   * The authors whose messages it may be unable to date. It has asked a relay for their stream, or
+   * The authors whose messages it may be unable to date. `DatingMonitor` has found a reason, or
    * one of their messages has arrived when they no longer had it.
    */
   readonly undated = new Set<User>();

@@ -10,7 +10,7 @@ import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { Random } from '@hearsay/common/random';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { PublishOptions } from '@hearsay/service/types';
-import { decodeStreamMessage, parseStreamKey } from '@hearsay/service/wire/stream-message';
+import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import { generateContent } from '../cluster/generated-content.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
@@ -18,6 +18,7 @@ import { sample } from '../distribution.js';
 import { lyingPeer } from '../faults/lying-peer.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
 import type { Plan } from '../plans/plan.js';
+import { DatingMonitor } from '../properties/dating-monitor.js';
 import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
 import { SequenceChecker } from '../properties/sequence-checker.js';
@@ -36,6 +37,7 @@ export class AgentWorkload {
   readonly counts = { messages: 0, largeMessages: 0, deliveries: 0, queries: 0, answers: 0 };
   readonly sequences: SequenceChecker;
   readonly subscriptions: SubscriptionWorkload | undefined;
+  private readonly dating: DatingMonitor;
   private readonly publications = new Map<string, Publication>();
   private readonly users = new Map<PeerMember, User>();
   private readonly topics: readonly string[];
@@ -51,6 +53,7 @@ export class AgentWorkload {
     this.random = new Random(cluster.plan.rng ^ 0xa6e7);
     this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
     this.sequences = new SequenceChecker(cluster, checker);
+    this.dating = new DatingMonitor(cluster, this.sequences.users);
     this.subscriptions =
       options.subscriptions &&
       new SubscriptionWorkload(
@@ -78,11 +81,7 @@ export class AgentWorkload {
     if (!this.cluster.isMesh) return;
     const frame = decodeStreamMessage(Buffer.from(bytes.subarray(binaryHeadBytes)))?.message;
     this.subscriptions?.resends.sent(socket, bytes, frame?.type);
-    const author = frame?.type === 'want' ? parseStreamKey(frame.stream)?.author : undefined;
-    if (author === undefined || author === socket.counterpart?.owner.id) return;
-    const { users } = this.sequences;
-    const reader = users.find(({ instance }) => instance === socket.owner);
-    for (const one of users) if (one.address === author) reader?.undated.add(one);
+    if (frame !== undefined) this.dating.sent(socket, frame);
   }
 
   /** Lets the user of a random peer make a random call. */

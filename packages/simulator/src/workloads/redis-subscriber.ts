@@ -14,6 +14,8 @@ export class RedisSubscriber {
   state: 'waiting' | 'idle' | 'closed' = 'waiting';
   /** By channel or pattern. A sink that has ended stays here, and covers no topic. */
   private readonly sinks = new Map<string, Sink>();
+  /** A subscription that has ended in the same millisecond may have ended in the same turn. */
+  private ended: { atMs: number; intervals: Sink['intervals'] }[] = [];
   private readonly session: Client;
 
   /** @param messages by their text. */
@@ -22,6 +24,7 @@ export class RedisSubscriber {
     private readonly user: User,
     private readonly sequences: SequenceChecker,
     private readonly messages: ReadonlyMap<string, Publication>,
+    private readonly clock: { readonly nowMs: number },
   ) {
     this.session = server.accept({
       remote: address,
@@ -42,13 +45,15 @@ export class RedisSubscriber {
   }
 
   /** Ends the subscription if the client has it, and otherwise begins it. */
-  toggle(selector: TopicSelector, nowMs: number): void {
+  toggle(selector: TopicSelector): void {
+    const { nowMs } = this.clock;
     const [prefix, name] = typeof selector === 'string' ? ['', selector] : ['P', selector.pattern];
     if (this.selectors.includes(selector)) return this.send(`${prefix}UNSUBSCRIBE ${name}`);
     const sink = new Sink(this.user, `Redis client ${this.session.id} on ${name}`);
     sink.select([selector], nowMs);
     // If an overlapping subscription ends, this one takes over the messages on their way to it.
-    for (const { intervals } of this.sinks.values())
+    this.ended = this.ended.filter(({ atMs }) => atMs === nowMs);
+    for (const { intervals } of [...this.sinks.values(), ...this.ended])
       for (const [topic, interval] of intervals) sink.mayContinue(topic, interval);
     this.sinks.set(name, sink);
     this.user.sinks.add(sink);
@@ -84,7 +89,8 @@ export class RedisSubscriber {
   }
 
   private end(sink: Sink): void {
-    sink.select([], Infinity);
+    this.ended.push({ atMs: this.clock.nowMs, intervals: new Map(sink.intervals) });
+    sink.select([], this.clock.nowMs);
     this.user.sinks.delete(sink);
   }
 }

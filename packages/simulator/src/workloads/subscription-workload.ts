@@ -108,8 +108,7 @@ export class SubscriptionWorkload {
     const index = this.random.below(this.options.redisClients);
     const client = clients[index];
     if (server && client?.state === 'closed') clients[index] = this.connect(server, user);
-    else if (client?.state === 'idle')
-      client.toggle(this.pickSelector(client.selectors, choices), this.nowMs);
+    else if (client?.state === 'idle') client.toggle(this.pickSelector(client.selectors, choices));
   }
 
   /** This prefers present subscriptions, so that a sink keeps few and leaves most topics out. */
@@ -119,7 +118,7 @@ export class SubscriptionWorkload {
   }
 
   private connect(server: RedisServer, user: User): RedisSubscriber {
-    return new RedisSubscriber(server, user, this.sequences, this.messages);
+    return new RedisSubscriber(server, user, this.sequences, this.messages, this.cluster.simulator);
   }
 
   private inRandomProcess(call: (user: User) => void): void {

@@ -19,7 +19,7 @@ import type * as api from './types.js';
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
 const backlogBytesMax = 8_000_000;
 
-const noHandlers: readonly Handler[] = [];
+const noHandlers: Handler[] = [];
 
 export interface DispatcherHost {
   readonly peer: EventEmitter & { readonly closed: boolean };
@@ -41,9 +41,6 @@ export class Dispatcher implements QueueHost {
   droppedCount = 0;
   private readonly backlogBytes = { messages: 0, maps: 0 };
   private readonly isBusy = { messages: false, maps: false };
-  /** Most messages are for the same subscriptions as the message before. */
-  private lastOwed: unknown;
-  private lastHandlers: readonly Handler[] | undefined;
   private readonly countedBuffers = new WeakSet<ArrayBufferLike>();
 
   constructor(
@@ -126,14 +123,14 @@ export class Dispatcher implements QueueHost {
   /** The handlers that a run is for. This is undefined if the program no longer subscribes. */
   private handlersOf(run: Run): readonly Handler[] | undefined {
     const { table } = this.host.agent();
-    const owed = table.stillOwed(run);
-    if (run.topic === undefined) return noHandlers;
-    if (owed !== this.lastOwed) {
-      const details = owed.filter(table.isOfProgram).map(({ detail }) => detail);
-      this.lastOwed = owed;
-      this.lastHandlers = details.length > 0 ? (details.filter(Boolean) as Handler[]) : undefined;
+    let handlers = run.topic === undefined ? noHandlers : undefined;
+    for (const { sink, detail } of table.stillOwed(run)) {
+      if (sink !== table.program) continue;
+      if (detail === undefined) handlers ??= noHandlers;
+      else if (handlers?.length) handlers.push(detail as Handler);
+      else handlers = [detail as Handler];
     }
-    return this.lastHandlers;
+    return handlers;
   }
 
   private deliver({ message, run }: Received): void {

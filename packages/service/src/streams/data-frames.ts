@@ -1,5 +1,6 @@
 /** Makes the frames that carry batches. Several neighbors usually get the same in one turn. */
 
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
 import { Excerpts } from '../wire/batch.js';
 import { type Frame, frameOfParts } from '../wire/stream-message.js';
@@ -9,10 +10,12 @@ import { type Outline, outlineOf } from './topic-outline.js';
 
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;
+/** The neighbors can be this many batches apart. */
+const sharedOutlinesMax = 128;
 
 export class DataFrames {
   private frames: { stored: Stored; offset: number; end: number; frame: Frame }[] = [];
-  private outlined = { from: 0, next: 0, outline: [] as Outline };
+  private readonly outlines = new BoundedMap<string, Outline>(sharedOutlinesMax);
   private readonly excerpts = new Map<Stored, Excerpts>();
 
   constructor(private readonly context: HostContext) {}
@@ -39,11 +42,9 @@ export class DataFrames {
 
   /** A short outline of some messages of this peer. */
   outlineOf(own: StreamLog, from: number, next: number): Outline {
-    if (this.outlined.from !== from || this.outlined.next !== next) {
-      const outline = outlineOf(own.topicsIn(from, next), this.context.limits.passedTopicsMax);
-      this.outlined = { from, next, outline };
-    }
-    return this.outlined.outline;
+    return this.outlines.getOrCreate(`${from} ${next}`, () =>
+      outlineOf(own.topicsIn(from, next), this.context.limits.passedTopicsMax),
+    );
   }
 
   excerptOf(stored: Stored, isWanted: (topic: string) => boolean): Buffer {

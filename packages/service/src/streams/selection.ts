@@ -35,13 +35,15 @@ interface Untold {
   uncountedTopics: number;
 }
 
-/** A neighbor that has asked for messages again gets long outlines for this time. */
-const detailMs = 10_000;
+/** Long outlines are costly, so they end when the neighbor's topics have rested for this time. */
+const detailMs = 1_000;
 
 export class Selection {
   /** The neighbor gets whole batches while it is a keeper, and until a time if it has asked. */
   isKeeper = false;
   wholeUntilMs = Number.NEGATIVE_INFINITY;
+  /** Whether an outline had to be cut, and whether the neighbor has asked again since. */
+  private outlines: 'exact' | 'cut' | 'misleading' = 'exact';
   private detailedUntilMs = Number.NEGATIVE_INFINITY;
   private hasWantedAny = false;
   private untold: Untold | undefined;
@@ -78,7 +80,11 @@ export class Selection {
 
   /** A short outline may have seemed to match a new subscription. */
   askedAgain(): void {
-    this.detailedUntilMs = this.nowMs + detailMs;
+    if (this.outlines === 'cut') this.outlines = 'misleading';
+  }
+
+  topicsChanged(): void {
+    if (this.outlines === 'misleading') this.detailedUntilMs = this.nowMs + detailMs;
   }
 
   /** The next frame does not wait for the tick. */
@@ -91,18 +97,17 @@ export class Selection {
   shareOf({ topics, header }: Stored): 'all' | 'some' | 'none' {
     // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
     if (this.version === undefined || !header.startsWith('Batch')) return 'all';
-    let wantedCount = 0;
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
-    for (const topic of all) if (this.isWanted(topic)) wantedCount += 1;
-    this.hasWantedAny ||= wantedCount > 0;
-    if (wantedCount === all.length || this.isKeeper) return 'all';
+    const firstWanted = all.findIndex(this.isWanted);
+    this.hasWantedAny ||= firstWanted >= 0;
+    if (this.isKeeper || (firstWanted === 0 && all.slice(1).every(this.isWanted))) return 'all';
     if (this.wholeUntilMs > Number.NEGATIVE_INFINITY) {
       if (this.nowMs < this.wholeUntilMs) return 'all';
       // A relay that still needs all batches learns of their end only from a frame.
       this.wholeUntilMs = Number.NEGATIVE_INFINITY;
       this.hurry();
     }
-    return wantedCount > 0 ? 'some' : 'none';
+    return firstWanted >= 0 ? 'some' : 'none';
   }
 
   /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
@@ -177,20 +182,26 @@ export class Selection {
   private outlineFor(pass: Pass, excerptBytes = 0): Outline {
     const { from, next } = pass;
     const short = this.shortOutlineOf(from, next);
-    if (this.nowMs >= this.detailedUntilMs || !short.some(isPrefix)) return short;
+    if (!short.some(isPrefix)) return short;
+    if (this.outlines === 'exact') this.outlines = 'cut';
+    if (this.nowMs >= this.detailedUntilMs) return short;
     const topics = this.stream.log.topicsIn(from, next);
     return outlineOf(topics, recentTopicsMax, roomIn(pass) - excerptBytes);
   }
 
   private count(stored: Stored): void {
-    const counted = this.stream.log.totals;
-    if (this.hasTotals) this.counts ??= { since: stored.first, topics: new Map() };
-    const { counts, untold } = this;
-    for (const [topic, number] of countsOf(stored)) {
-      if (counted?.has(topic)) {
-        if (counts !== undefined) add(counts.topics, topic, number);
-      } else if (untold !== undefined) untold.uncountedTopics += 1;
-    }
+    const { countedTopicsMax, passedTopicsMax } = this.context.limits;
+    const totals = this.stream.log.totals as Totals;
+    const { untold } = this;
+    if (untold !== undefined && totals.size >= countedTopicsMax)
+      for (const [topic] of countsOf(stored)) if (!totals.has(topic)) untold.uncountedTopics += 1;
+    if (!this.hasTotals) return;
+    this.counts ??= { since: stored.first, topics: new Map() };
+    const { topics } = this.counts;
+    for (const [topic, number] of countsOf(stored))
+      if (totals.has(topic)) add(topics, topic, number);
+    // Once most topics have a count, the totals are hardly longer, and need no further counting.
+    if (topics.size > Math.max(passedTopicsMax, 0.75 * totals.size)) this.forgetTotals();
   }
 
   private get version(): number | undefined {

@@ -118,6 +118,7 @@ export class Sender {
 
   /** The neighbor may now want some of the messages that were just left out. */
   topicsChanged(): void {
+    this.selection?.topicsChanged();
     if (this.selection?.untoldFrom !== undefined) this.hurry(this.selection.stream);
   }
 

@@ -29,8 +29,8 @@ import type { Subscriptions } from './subscriptions.js';
 import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
 
-/** Ages come from the clocks of other machines, which may run faster by this share. */
-const driftMax = 0.001;
+/** Ages come from the clocks of other machines, which may run faster, so they count as less. */
+const driftMax = { share: 0.05, ms: 400 };
 
 export class Delivery implements StreamReader {
   readonly validation: Validation;
@@ -92,7 +92,8 @@ export class Delivery implements StreamReader {
       topic !== undefined && arrived.isCopy !== true && limiter.isLimited(topic);
     const beginsLimitedTopic = (entry: Entry | undefined, index: number) =>
       entry?.topic !== batch.entries[index - 1]?.topic && isLimited(entry?.topic);
-    if (validation.isIdle && !batch.entries.some(beginsLimitedTopic)) return done();
+    const hasLimits = this.subscriptions.index.hasTerms && batch.entries.some(beginsLimitedTopic);
+    if (validation.isIdle && !hasLimits) return done();
     const { runtime, settings } = this.context.peer;
     // Catching up is no burst, so a message counts at the time when it was published. Only the
     // author's clock tells that time for a flooded line.
@@ -157,14 +158,15 @@ export class Delivery implements StreamReader {
     };
     table.endTurn();
     let index = start;
-    // A flooded line never waits, because no window would bound the lines behind it.
-    for (; index < entries.length && !(budget.mustYield() && form === 'Batch'); index += 1) {
+    for (; index < entries.length; index += 1) {
       const entry = entries[index];
       if (entry === undefined) continue;
       const { topic, content, wantsReceipt } = entry;
       const name = topic === undefined ? undefined : topicIn(topic, content);
       const error = refusals.size === 0 ? undefined : refusals.get(index);
       if (run === undefined || run.topic !== name || error !== undefined) {
+        // A flooded line never waits, because no window would bound the lines behind it.
+        if (budget.mustYield() && form === 'Batch') break;
         endRun();
         run = table.match(name, 'member', stream.begun, published);
         stream.begun = run.begun;
@@ -219,8 +221,8 @@ export class Delivery implements StreamReader {
   /** The latest moment that this peer's clocks or the author's clock give for a message. */
   private momentOf(publishedMs: number, sentAt: number, serial = this.table.serial): Moment {
     const { runtime } = this.context.peer;
-    const nowMs = runtime.monotonicMs();
-    const monotonicMs = nowMs - (1 - driftMax) * (nowMs - publishedMs);
+    const ageMs = Math.max(0, runtime.monotonicMs() - publishedMs);
+    const monotonicMs = publishedMs + Math.min(driftMax.share * ageMs, driftMax.ms);
     return { serial, monotonicMs, wallMs: Math.max(monotonicMs + clockOffsetOf(runtime), sentAt) };
   }
 

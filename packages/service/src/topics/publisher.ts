@@ -192,6 +192,7 @@ export class Publisher {
   private deliverToSelf({ topic, name, content, isLarge, options }: Checked, sent: Sent): void {
     const { context } = this;
     const { table } = this.subscriptions;
+    if (name !== undefined && table.live.matching(name).length === 0) return;
     const run = table.match(name, options.isOfClient ? 'client' : 'program');
     if (!table.hasSink(run)) return;
     const author = context.peer.selfId;

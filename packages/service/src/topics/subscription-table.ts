@@ -224,7 +224,13 @@ export class SubscriptionTable {
   match(topic: Run['topic'], origin: Run['origin'], begun = this.serial, published?: Moment): Run {
     const all = topic === undefined ? none : this.live.matching(topic);
     const run = { topic, messages: [], origin, begun, owed: all, revision: this.revision };
-    if (published === undefined || all.every(({ serial }) => serial <= begun)) return run;
+    if (published === undefined || begun === this.serial) return run;
+    return all.every(({ serial }) => serial <= begun) ? run : this.begin(run, published);
+  }
+
+  /** Lets the subscriptions begin that were made before the run was published. */
+  private begin({ ...run }: Run, published: Moment): Run {
+    const { owed: all, topic, begun } = run;
     const startOf = this.startsOn(topic);
     for (const one of all) {
       const start = precedes(published, one) ? startOf(one) : one;

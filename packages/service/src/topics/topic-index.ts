@@ -60,6 +60,10 @@ export class TopicIndex {
     return this.audienceOf(key, name).includes(member);
   }
 
+  get hasTerms(): boolean {
+    return this.terms.size > 0;
+  }
+
   /** This is undefined if no subscriber has stated any. */
   termsOf(key: string): readonly StatedTerms[] | undefined {
     return this.terms.get(key);

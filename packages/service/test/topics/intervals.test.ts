@@ -86,7 +86,7 @@ describe('the beginning', () => {
 test.each([
   ['one other topic', 1, (n: number) => `room:${n}`, 0],
   ['many other topics', 100, (n: number) => ({ pattern: `room:${n}:*` }), 0],
-  ['many topics with like names', 100, (n: number) => `user:${100 * n + 50}x`, 1],
+  ['many topics with like names', 100, (n: number) => `user:${100 * n + 50}x`, 2],
 ])('new subscriptions rewind no stream that has %s', (_, count, selectorOf, rewindsMax) => {
   const cluster = new Mesh(['a']).send('a0').wait(1_500);
   const frames = cluster.tapFrames();

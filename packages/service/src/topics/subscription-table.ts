@@ -9,8 +9,9 @@
  *   subscriptions begin no later, so one serial for each stream says which have begun. That serial
  *   only grows, so no clock can cause a hole after the first message.
  * - It ends at the last message that its sink has taken. What is on its way then goes to the
- *   subscription that replaces it (`Predecessors`), or to nobody. Only in that way can a pattern
- *   begin earlier on some topics than on others, since the sink would otherwise lose messages.
+ *   subscription that replaces it (`Predecessors`), or to nobody.
+ * - A pattern can begin earlier on the topics that its sink had covered before than on its others.
+ *   The sink would otherwise lose messages, or get old ones.
  */
 
 import type { Gap, TopicSelector } from '@hearsay/common/api';

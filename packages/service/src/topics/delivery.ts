@@ -218,12 +218,16 @@ export class Delivery implements StreamReader {
     this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
   }
 
-  /** The latest moment that this peer's clocks or the author's clock give for a message. */
-  private momentOf(publishedMs: number, sentAt: number, serial = this.table.serial): Moment {
+  /** The latest moment of a message. If its age and its author's clock disagree, that is any. */
+  private momentOf(publishedMs: number, sentAt?: number, serial = this.table.serial): Moment {
     const { runtime } = this.context.peer;
     const ageMs = Math.max(0, runtime.monotonicMs() - publishedMs);
     const monotonicMs = publishedMs + Math.min(driftMax.share * ageMs, driftMax.ms);
-    return { serial, monotonicMs, wallMs: Math.max(monotonicMs + clockOffsetOf(runtime), sentAt) };
+    const offsetMs = clockOffsetOf(runtime);
+    const wallMs = monotonicMs + offsetMs;
+    if (sentAt === undefined) return { serial, monotonicMs, wallMs };
+    const isAgreed = Math.abs(publishedMs + offsetMs - sentAt) <= 2 * clockToleranceMs;
+    return { serial, monotonicMs, wallMs: isAgreed ? Math.max(wallMs, sentAt) : Infinity };
   }
 
   // Gaps
@@ -241,8 +245,8 @@ export class Delivery implements StreamReader {
       count -= number;
     }
     const sentAt = decodeHeader(proof, this.context.signer !== undefined)?.sentAt ?? Infinity;
-    const first = this.momentOf(firstMs + clockToleranceMs, -Infinity);
-    const last = this.momentOf(lastMs === -Infinity ? Infinity : lastMs, sentAt);
+    const first = this.momentOf(firstMs + clockToleranceMs);
+    const last = this.momentOf(lastMs, sentAt);
     const others = { count, outline };
     const times = { begun, first, last };
     this.report({ author, reason: 'expired', counts, others, isExact, version, ...times });

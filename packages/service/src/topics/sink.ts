@@ -1,6 +1,7 @@
 /** A sink takes messages from the `SubscriptionTable`, which explains what each sink is owed. */
 
 import type { Gap, Message, TopicSelector } from '@hearsay/common/api';
+import { clockToleranceMs } from '../streams/start-time.js';
 
 /** A time at this peer. The serial is the number of subscriptions that it had made by then. */
 export interface Moment {
@@ -15,6 +16,9 @@ export const always: Moment = { serial: 0, monotonicMs: -Infinity, wallMs: -Infi
 /** A clock may sleep or be set, so one moment precedes another only if both clocks say so. */
 export function precedes(one: Moment, other: Moment): boolean {
   if (one.serial < other.serial) return true;
+  // A wall clock that was set back between the two may hide a sleep.
+  const setBackMs = other.wallMs - other.monotonicMs - (one.wallMs - one.monotonicMs);
+  if (setBackMs > clockToleranceMs) return false;
   return one.monotonicMs < other.monotonicMs && one.wallMs < other.wallMs;
 }
 

@@ -49,6 +49,21 @@ describe('the beginning', () => {
     }
   });
 
+  test.each([
+    ['is set back', -3_600_000],
+    ['stands still', -20_000],
+  ])('lies no later than the call if a clock that was ahead %s during a sleep', (_, jumpMs) => {
+    const cluster = new Mesh(['']).send('a0').wait(1_500);
+    const reader = cluster.peerAt(2);
+    reader.clock.jump(3_600_000);
+    cluster.agent(2).subscribe('a');
+    reader.sleep();
+    cluster.wait(10_000).send('a1').wait(10_000);
+    reader.clock.jump(jumpMs);
+    reader.wakeUp();
+    expect(cluster.wait(30_000).streamAt(2)).toEqual(['a1']);
+  });
+
   test('of a client is its own, although the program has had the topic for long', () => {
     const cluster = new RedisCluster(['a']).send('a0').wait(1_500).cut([1], [2]).wait(10_000);
     const client = cluster.send('a1').wait(5_000).client(2, 'subscribe a');

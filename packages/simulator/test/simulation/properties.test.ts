@@ -215,6 +215,8 @@ test('every property has a test that violates it', () => {
     ...['ready-means-caught-up', 'one-owner'],
     // These are in service-faults.test.ts.
     ...['handed-over', 'closes-in-time', 'gaps-true', 'calls-succeed'],
+    // These are in subscriptions.test.ts.
+    ...['begins-at-call', 'no-needless-resend'],
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

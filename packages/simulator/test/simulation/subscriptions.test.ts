@@ -1,6 +1,8 @@
 /** Short runs with changing subscriptions, and the defects that their oracle finds. */
 import { Agent } from '@hearsay/service/agent';
 import { Client } from '@hearsay/service/redis/client';
+import { Ages } from '@hearsay/service/streams/ages';
+import { SubscriptionTable } from '@hearsay/service/topics/subscription-table';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -90,4 +92,20 @@ test.each<[Property, string, () => void]>([
 ])('%s finds a peer that %s', (property, _, addDefect) => {
   addDefect();
   expect(play(planOf({ redisClients: 1 }, {})).breaches[0]?.property).toBe(property);
+});
+
+test('begins-at-call finds a peer that takes each message for a new one', () => {
+  vi.spyOn(Ages.prototype, 'publishedMsOf').mockReturnValue(Number.POSITIVE_INFINITY);
+  const { breaches } = play(plans['a subscription during a partition gets no older messages']);
+  expect(breaches[0]?.property).toBe('begins-at-call');
+});
+
+test('no-needless-resend finds a peer that ignores the outlines of topics', () => {
+  vi.spyOn(SubscriptionTable.prototype, 'within').mockImplementation(function (
+    this: SubscriptionTable,
+  ) {
+    return this.live.lists.flat();
+  });
+  const plan = plans['subscriptions to unused topics make no author send a message again'];
+  expect(play(plan).breaches[0]?.property).toBe('no-needless-resend');
 });

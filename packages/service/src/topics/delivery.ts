@@ -218,7 +218,7 @@ export class Delivery implements StreamReader {
     this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
   }
 
-  /** The latest moment of a message. If its age and its author's clock disagree, that is any. */
+  /** When a message was published at the latest. If the clocks disagree, it counts as new. */
   private momentOf(publishedMs: number, sentAt?: number, serial = this.table.serial): Moment {
     const { runtime } = this.context.peer;
     const ageMs = Math.max(0, runtime.monotonicMs() - publishedMs);

@@ -30,7 +30,7 @@ export function laterBy(ms: number, { serial, monotonicMs, wallMs }: Moment): Mo
 export interface Subscription<Detail = unknown> extends Moment {
   readonly selector: TopicSelector;
   readonly sink: Sink<Detail>;
-  /** The table does not read this. For example, the library keeps a handler here. */
+  /** The sink's own data, such as a handler. The table asks only whether there is any. */
   readonly detail: Detail;
   /** The version of this peer's topic list since which that list has the selector. */
   readonly version: number;

@@ -8,8 +8,8 @@
  * - It begins at the first matching message that may have been published after its call. Older
  *   subscriptions begin no later, so one serial for each stream says which have begun. That serial
  *   only grows, so no clock can cause a hole after the first message.
- * - It ends at the last message that its sink has taken. What is on its way then goes to the
- *   subscription that replaces it (`Predecessors`), or to nobody.
+ * - It ends at the last message that its sink has taken. The messages on their way are dropped,
+ *   unless another subscription replaces it (`Predecessors`).
  * - A pattern can begin earlier on the topics that its sink had covered before than on its others.
  *   The sink would otherwise lose messages, or get old ones.
  */

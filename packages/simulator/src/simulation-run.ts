@@ -253,9 +253,10 @@ export class SimulationRun {
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
     // In these plans a gap may rightly replace a final message, so the sequences judge those.
-    const { burstMax, lie, settings } = plan.agent ?? {};
-    const endsHere =
-      agent && (burstMax || lie || settings?.retentionBytes || plan.limits.streamsMax);
+    const { burstMax, lie, old, settings } = plan.agent ?? {};
+    // Behind an old relay, a message may wait for a hole before it until it has expired.
+    const mayExpire = settings?.retentionBytes || (old && settings?.retentionMs);
+    const endsHere = agent && (burstMax || lie || mayExpire || plan.limits.streamsMax);
     if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
     else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
     // In a mesh, a gap waits for as long as a vanished author may return with its messages.

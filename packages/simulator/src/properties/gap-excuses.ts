@@ -4,11 +4,15 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { clockRateMax } from '../plans/plan.js';
 import type { Claims } from './claims.js';
 import type { SafetyChecker } from './safety-checker.js';
+import { meetingMs } from './troubles.js';
 import type { Publication, Sink, User } from './user.js';
 
 /** With more peers or longer messages, the way around a ring takes longer than a peer waits. */
-const shortRingPeersMax = 6;
+const shortRingPeersMax = 5;
 const shortBytesMax = 100_000;
+
+const hasHeard = (user: User, author: User) =>
+  author.published.some(({ receivers }) => receivers.includes(user));
 
 /** In all methods, `uncovered` has the messages of one author since the sink's last event. */
 export class GapExcuses {
@@ -22,18 +26,29 @@ export class GapExcuses {
   /** A liar looks like a validator, and no peer can wait forever for a way around it. */
   get mayRefuse(): boolean {
     const { agent, graph, peers } = this.cluster.plan;
-    const hasFaults = this.checker.troubles.since(this.cluster.simulator.nowMs).length > 0;
+    const { nowMs } = this.cluster.simulator;
+    const hasFaults = this.checker.troubles.since(nowMs).length > 0;
+    const isMeeting = !graph && this.users.some(({ startMs }) => nowMs < startMs + meetingMs);
     const hasLarge = [agent?.largeBytes ?? 0].flat().some((bytes) => bytes > shortBytesMax);
-    const isDetourSlow = hasFaults || (graph === 'ring' && (peers > shortRingPeersMax || hasLarge));
+    const isLongRing = graph === 'ring' && (peers > shortRingPeersMax || hasLarge);
+    const isDetourSlow = hasFaults || isMeeting || isLongRing;
     return (agent?.lie === 'refuses' && isDetourSlow) || this.users.some((one) => one.validates);
   }
 
-  /** In an open network, an author's clock that is ahead looks like a relay that hides messages. */
-  mayDistrustStart(user: User, [oldest]: readonly Publication[]): boolean {
+  /**
+   * Whether a peer may report messages from before its start although they are retained. Its store
+   * does not say whether the earlier process has delivered them. In an open network, an author's
+   * clock that is ahead looks like a relay that hides messages.
+   */
+  mayDoubtOlder(user: User, [oldest]: readonly Publication[]): boolean {
+    if (oldest === undefined || oldest.calledMs >= user.startMs) return false;
+    if (user.remembers && hasHeard(user, oldest.author)) return true;
+    return this.isOpen && this.checker.troubles.haveClocksDisagreed;
+  }
+
+  private get isOpen(): boolean {
     const { transport, isClosed, lan } = this.cluster.plan;
-    const isEarly = oldest !== undefined && oldest.calledMs < user.startMs;
-    const isOpen = transport === 'tls' && !isClosed && !lan;
-    return isOpen && isEarly && this.checker.troubles.haveClocksDisagreed;
+    return transport === 'tls' && !isClosed && !lan;
   }
 
   /** Whether there have been more streams than a peer can remember. */
@@ -61,10 +76,20 @@ export class GapExcuses {
     if (agent?.old || agent?.lie || this.mayForget) return true;
     return (
       this.checker.troubles.haveClocksDisagreed ||
+      this.mayDoubtOlder(sink.user, uncovered) ||
+      this.mayKnowOnlyLines(uncovered) ||
       this.mayLackCounts(sink, uncovered) ||
       this.hasSubscribedAmong(sink, uncovered) ||
       this.hasStartedAmong(sink.user, uncovered, missed)
     );
+  }
+
+  /** A flooded line has no counts, and it may be all that is left of an author that has died. */
+  private mayKnowOnlyLines([first, ...later]: readonly Publication[]): boolean {
+    const { simulator, limits } = this.cluster;
+    const hasWaited = ({ topic, calledMs }: Publication) =>
+      topic === '' && calledMs + limits.holeMs <= simulator.nowMs;
+    return first?.author.instance?.isDead === true && later.some(hasWaited);
   }
 
   /**
@@ -97,7 +122,9 @@ export class GapExcuses {
     if (!first || first.calledMs > user.startMs + this.claims.doubtMs(user, user.startMs))
       return false;
     // A peer that has delivered a message of the author knows where the stream begins for it.
-    if (first.author.published.some(({ receivers }) => receivers.includes(user))) return false;
+    if (hasHeard(user, first.author)) return false;
+    // A relay may have no signature that proves an evicted message to be older than this peer.
+    if (this.isOpen && user.undated.has(first.author) && this.mayBeEvicted(first)) return true;
     const recent = uncovered.filter((one) => !this.claims.isBeforeStart(user, one));
     const hasFewSpans = (limits.pastSpansMax ?? limits.detailedStreamsMax) !== undefined;
     return hasFewSpans || missed <= recent.length;

@@ -52,7 +52,8 @@ export class SequenceChecker {
 
   checkMessage(sink: Sink, message: Publication): void {
     const { author, name, receivers, index, topic } = message;
-    const { user, guesses } = sink;
+    const { user } = sink;
+    const { guesses } = user;
     const fail = (property: Property, problem: string) =>
       this.report(property, [user.peer, author.peer], `${name} reaches ${sink.name} ${problem}`);
     const interval = sink.intervals.get(topic);
@@ -117,7 +118,7 @@ export class SequenceChecker {
     const isRefusal = gap.reason === 'refused' && excuses.mayRefuse;
     const isNeedless = ({ author, uncovered }: (typeof fitting)[number]) =>
       excuses.isAvailable(author, uncovered) &&
-      (gap.exact || !excuses.mayDistrustStart(user, uncovered));
+      (gap.exact || !excuses.mayDoubtOlder(user, uncovered));
     if (!isRefusal && fitting.every(isNeedless))
       fail('no-needless-gap', 'is about messages that are still retained');
     this.keep(
@@ -135,7 +136,7 @@ export class SequenceChecker {
       const run = this.runsAt(author.address).indexOf(author);
       const starts = this.readingsOf(sink, author.address).map((one) => (one[run] as Place)[0]);
       const uncovered = author.published.slice(Math.min(...starts));
-      if (excuses.mayDistrustStart(user, uncovered)) return true;
+      if (excuses.mayDoubtOlder(user, uncovered)) return true;
       const concerning = excuses.mayBeVague(sink, uncovered)
         ? uncovered
         : uncovered.filter((one) => claims.of(sink, one) !== 'none');
@@ -183,7 +184,7 @@ export class SequenceChecker {
   }
 
   private firstOwed(sink: Sink, author: User, [, max]: Place, end: number) {
-    const start = Math.max(max, sink.guesses.get(author) ?? 0);
+    const start = Math.max(max, sink.user.guesses.get(author) ?? 0);
     return author.published.slice(start, end).find((one) => this.claims.of(sink, one) === 'owed');
   }
 

@@ -13,7 +13,7 @@ const routine: readonly Fault['kind'][] = ['close', 'deploy', 'job', 'rotate', '
 const delaying: readonly Fault['kind'][] = ['cut', 'stop', 'slow', 'sleep', 'narrow', 'weather'];
 
 /** Milliseconds in which new members meet all others, once they know of one. */
-const meetingMs = 3_000;
+export const meetingMs = 3_000;
 
 export class Troubles {
   /** Whether the network or some peers may hold anything up for any time, in the whole run. */

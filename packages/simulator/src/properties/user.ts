@@ -25,6 +25,10 @@ export class User {
    * one of their messages has arrived when they no longer had it.
    */
   readonly undated = new Set<User>();
+  /** The index at which it may have guessed that an author's stream begins. */
+  readonly guesses = new Map<User, number>();
+  /** Whether it remembers messages of an earlier process, which it must not deliver again. */
+  readonly remembers: boolean;
   readonly published: Publication[] = [];
   /** When it was last told of a gap of unknown size, which covers all earlier messages. */
   unknownGapMs = -1;
@@ -41,6 +45,7 @@ export class User {
     readonly allTopics: readonly string[],
   ) {
     [this.instance, this.address, this.startMs] = [peer.instance, peer.id, peer.changedAtMs];
+    this.remembers = (peer.peerStore?.messages.length ?? 0) > 0;
     this.program.begin('', this.startMs);
   }
 
@@ -114,8 +119,6 @@ export class Sink {
   selectors: readonly TopicSelector[] = [];
   /** By topic, where `''` stands for no topic. */
   readonly intervals = new Map<string, Interval>();
-  /** The index at which its peer may have guessed that an author's stream begins. */
-  readonly guesses = new Map<User, number>();
   private readonly ended = new Map<string, Interval & { endedMs: number }>();
 
   /** @param name how a breach names the sink. */

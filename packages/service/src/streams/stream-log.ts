@@ -63,6 +63,8 @@ export interface Passed extends Pick<Pass, 'next' | 'proof' | 'totals' | 'counts
 /** Messages that this peer will never deliver. */
 export interface Skipped {
   readonly count: number;
+  /** This is less than `count` if the counts include messages that the peer has passed before. */
+  readonly countMax?: number;
   /** The number on each counted topic, if that is known. */
   readonly counts: Totals | undefined;
   /** The count can be too high for a topic that this version of the peer's list did not cover. */
@@ -155,7 +157,7 @@ export class StreamLog {
       if (counts?.has(topic)) counts.set(topic, Math.max(0, (counts.get(topic) ?? 0) - number));
     const firstMs = Math.max(skipped?.firstMs ?? lastMs, this.pastOf(this.next).lastMs);
     const topics = skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
-    return { count, counts, version, topics, firstMs, lastMs, proof };
+    return { count, countMax: next - this.next, counts, version, topics, firstMs, lastMs, proof };
   }
 
   private skipTo(next: number, past: Past, sinceMs: number): void {

@@ -255,7 +255,7 @@ export class StreamTable {
       });
       this.hasLostTrack ||= isOwed;
     }
-    if (this.hasLostTrack) this.host.reader.lostTrack();
+    if (this.hasLostTrack) this.host.reader.gaps?.lostTrack();
     this.hasLostTrack = false;
     const newestMs = Math.max(...lost.map(([, { activeMs }]) => activeMs));
     if (newestMs <= this.passedOnMs + clockToleranceMs) return;

@@ -22,7 +22,6 @@ import {
   StreamLog,
   topicsOf,
 } from './stream-log.js';
-import { anyTopic } from './topic-outline.js';
 import { sumOf } from './totals.js';
 
 /** A verified batch with the facts of its arrival. */
@@ -60,12 +59,16 @@ export interface StreamReader {
    */
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined;
   readonly isPaused?: boolean;
+  readonly gaps?: GapReader;
+  /** Whether `judge` must see topics to which the reader has not subscribed. */
+  judgesOtherTopics?(): boolean;
+}
+
+export interface GapReader {
   /** @param isExact is false if some of the messages may not be owed to the reader. */
   skipped(stream: Stream, skipped: Skipped, isExact: boolean): void;
   /** The reader may have missed any number of messages of any authors. */
   lostTrack(): void;
-  /** Whether `judge` must see topics to which the reader has not subscribed. */
-  judgesOtherTopics?(): boolean;
 }
 
 /** This is `Streams`, or a stand-in without a reader for the older messages of a backfill. */
@@ -136,6 +139,7 @@ export class Stream {
   acknowledged = 0;
   /** This peer's subscriptions up to this serial have begun in the stream. It only grows. */
   begun = 0;
+  hasDelivered = false;
   /**
    * The messages up to `last` were asked for again when this peer's topics had this version, and
    * its newest subscription this serial. Later subscriptions begin after those messages.
@@ -302,21 +306,26 @@ export class Stream {
     const refused = refusals.size > 0 ? [...refusals.keys()] : undefined;
     const topics = topicsOf(batch, start);
     const added = { last: lastOf(batch), header: batch.header, topics, publishedMs, refused };
-    const counts = countsOf({ topics, first: log.next, last: added.last });
     const stored = passed ? undefined : host.retention.store(log, added, [bytes]);
-    if (passed) log.pass(passed, counts);
+    if (passed) log.pass(passed, countsOf({ topics, first: log.next, last: added.last }));
     this.settle();
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = Math.max(this.activeMs, publishedMs);
     this.sentAt = Math.max(this.sentAt, batch.sentAt);
     const mayBeRepeated = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
     this.at.isGapExact = !mayBeRepeated;
-    if (mayBeRepeated) {
-      const lost = { count: sumOf(counts), counts: new Map(counts), topics: anyTopic };
-      const times = { firstMs: publishedMs, lastMs: publishedMs, proof: batch.header };
-      host.reader.skipped(this, { ...lost, ...times }, false);
-    } else this.deliver(arrived, start);
+    if (mayBeRepeated) this.withhold(arrived, start);
+    else this.deliver(arrived, start);
     host.changed(this, stored, arrived.neighbor);
+  }
+
+  /** Reports a gap in place of the messages from an index on, which may have come before. */
+  withhold({ batch, publishedMs }: Arrived, start: number): void {
+    const range = { first: batch.first + start, last: lastOf(batch) };
+    const counts = new Map(countsOf({ topics: topicsOf(batch, start), ...range }));
+    const lost = { count: sumOf(counts), counts, topics: [...counts.keys()] };
+    const times = { firstMs: publishedMs, lastMs: publishedMs, proof: batch.header };
+    this.host.reader.gaps?.skipped(this, { ...lost, ...times }, false);
   }
 
   private deliver(arrived: Arrived, from: number): void {
@@ -336,7 +345,7 @@ export class Stream {
     if (isStart) at.isGapExact &&= doubt.untilMs <= (this.beganMs ?? -Infinity);
     else {
       this.settle();
-      host.reader.skipped(this, log.skippedUpTo(next, past), at.isGapExact);
+      host.reader.gaps?.skipped(this, log.skippedUpTo(next, past), at.isGapExact);
       at.isGapExact = past.lastMs >= doubt.untilMs;
     }
     log.restart(next, past, this.beganMs);

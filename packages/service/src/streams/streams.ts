@@ -223,12 +223,7 @@ export class Streams {
       retention,
       startMs,
       unjudgedBytes: 0,
-      reader: {
-        judge: reader.judge.bind(reader),
-        deliver: () => undefined,
-        skipped() {},
-        lostTrack() {},
-      },
+      reader: { judge: reader.judge.bind(reader), deliver: () => undefined },
       changed: () => source.olderChanged(),
     };
     return source.backfill(mayAsk, since, () => new Stream(host, stream.author, stream.run));

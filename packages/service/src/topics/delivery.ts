@@ -9,32 +9,24 @@ import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Answers } from '../queries/answers.js';
-import { clockOffsetOf, clockToleranceMs } from '../streams/start-time.js';
-import {
-  type Arrived,
-  refusedOnTheWay,
-  type Stream,
-  type StreamReader,
-} from '../streams/stream.js';
-import type { Skipped } from '../streams/stream-log.js';
-import { anyTopic, isPrefix } from '../streams/topic-outline.js';
+import { clockToleranceMs } from '../streams/start-time.js';
+import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
 import { add, type Totals } from '../streams/totals.js';
-import { decodeHeader, type Entry, idOf } from '../wire/batch.js';
+import { type Entry, idOf } from '../wire/batch.js';
 import { topicIn } from '../wire/topic-key.js';
-import { gapsOf, type Lost } from './gaps.js';
+import { Gaps } from './gaps.js';
 import { copyOf, messageOf } from './message-object.js';
-import { always, type Moment, type Run } from './sink.js';
+import { type Moment, momentOf } from './moment.js';
+import type { Run } from './sink.js';
 import type { SubscriptionTable } from './subscription-table.js';
 import type { Subscriptions } from './subscriptions.js';
 import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
 
-/** Ages come from the clocks of other machines, which may run faster, so they count as less. */
-const driftMax = { share: 0.05, ms: 400 };
-
 export class Delivery implements StreamReader {
   readonly validation: Validation;
   readonly limiter: TopicLimiter;
+  readonly gaps: Gaps;
   /** The IDs that earlier processes have stored. A batch has that of its first message. */
   private readonly formerIds: ReadonlySet<string>;
   private readonly table: SubscriptionTable;
@@ -48,6 +40,7 @@ export class Delivery implements StreamReader {
     private readonly onGossip: (arrived: Arrived) => void,
   ) {
     this.table = subscriptions.table;
+    this.gaps = new Gaps(context, this.table);
     this.validation = new Validation(context);
     this.limiter = new TopicLimiter(context.peer, members, subscriptions.index);
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
@@ -141,16 +134,18 @@ export class Delivery implements StreamReader {
     if (author === this.context.peer.selfId) return;
     if (form === 'Gossip') this.onGossip(arrived);
     const envelopeAt = this.envelopesOf(arrived);
-    const { peerStore } = this.context.peer;
+    const { peerStore, runtime } = this.context.peer;
     if (peerStore !== undefined) {
       const { id } = envelopeAt(0);
-      if (this.formerIds.has(id)) return;
+      // No message comes twice. That moves the beginning, or after a first message makes a gap.
+      if (this.formerIds.has(id))
+        return stream.hasDelivered ? void stream.withhold(arrived, start) : undefined;
       if (form !== 'Gossip') peerStore.saveMessage({ hash: id, stampMs: batch.sentAt });
     }
     /** Consecutive messages with the same outcome share one receipt. */
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
     const refused: Totals = new Map();
-    const published = this.momentOf(stream.ages.publishedMsOf(arrived), batch.sentAt, serial);
+    const published = momentOf(runtime, serial, stream.ages.publishedMsOf(arrived), batch.sentAt);
     let run: Run | undefined;
     const endRun = () => {
       if (run !== undefined && run.messages.length > 0) table.deliver(run);
@@ -173,11 +168,12 @@ export class Delivery implements StreamReader {
       }
       if (name !== undefined && run.owed.length === 0) continue;
       if (error === undefined) {
-        this.reportRefused(stream, refused);
+        this.gaps.refused(stream, refused);
         const message = messageOf(envelopeAt(index), topic, content);
         // Gossip has a record of its own.
         if (form !== 'Gossip') this.record(message);
         run.messages.push(message);
+        stream.hasDelivered = true;
       } else if (!isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
       if (!wantsReceipt || this.context.isClosing) continue;
@@ -186,7 +182,7 @@ export class Delivery implements StreamReader {
       else receipts.push({ start: index, count: 1, error });
     }
     endRun();
-    this.reportRefused(stream, refused);
+    this.gaps.refused(stream, refused);
     for (const { start: index, count, error } of receipts)
       this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
     if (index === entries.length) return undefined;
@@ -216,72 +212,6 @@ export class Delivery implements StreamReader {
     const text = data === undefined ? message.text : undefined;
     const [bytes, id] = [Buffer.byteLength(data ?? message.text), messageIdOf(message.id)];
     this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
-  }
-
-  /** When a message was published at the latest. If the clocks disagree, it counts as new. */
-  private momentOf(publishedMs: number, sentAt?: number, serial = this.table.serial): Moment {
-    const { runtime } = this.context.peer;
-    const ageMs = Math.max(0, runtime.monotonicMs() - publishedMs);
-    const monotonicMs = publishedMs + Math.min(driftMax.share * ageMs, driftMax.ms);
-    const offsetMs = clockOffsetOf(runtime);
-    const wallMs = monotonicMs + offsetMs;
-    if (sentAt === undefined) return { serial, monotonicMs, wallMs };
-    const isAgreed = Math.abs(publishedMs + offsetMs - sentAt) <= 2 * clockToleranceMs;
-    return { serial, monotonicMs, wallMs: isAgreed ? Math.max(wallMs, sentAt) : Infinity };
-  }
-
-  // Gaps
-
-  skipped({ author, begun }: Stream, skipped: Skipped, isExact: boolean): void {
-    if (author === this.context.peer.selfId) return;
-    const { topics: outline, firstMs, lastMs, version, proof = '' } = skipped;
-    const counts: Totals = new Map(skipped.counts && [['', 0]]);
-    const onlyKeys = outline.some(isPrefix) ? undefined : new Set(outline);
-    let { count } = skipped;
-    for (const { key, name } of this.table.matchAll(skipped.counts?.keys() ?? [])) {
-      const number = skipped.counts?.get(key) as number;
-      // The counts can include messages that this peer had passed before the gap.
-      counts.set(name, onlyKeys?.has(key) === false ? 0 : number);
-      count -= number;
-    }
-    const sentAt = decodeHeader(proof, this.context.signer !== undefined)?.sentAt ?? Infinity;
-    const first = this.momentOf(firstMs + clockToleranceMs);
-    const last = this.momentOf(lastMs, sentAt);
-    const others = { count, outline };
-    const times = { begun, first, last };
-    this.report({ author, reason: 'expired', counts, others, isExact, version, ...times });
-  }
-
-  private reportRefused({ author, begun }: Stream, counts: Totals): void {
-    if (counts.size === 0) return;
-    const others = { count: 0, outline: [] };
-    const times = { begun, first: always, last: always };
-    this.report({ author, reason: 'refused', counts, others, isExact: true, ...times });
-    counts.clear();
-  }
-
-  private report(lost: Lost): void {
-    const gaps = gapsOf(this.table, lost);
-    const whole = gaps.get('all');
-    if (whole === undefined) return;
-    const { author, missed, exact, reason } = whole;
-    const doubt = !exact && { atMost: 'yes' };
-    this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
-    this.table.report(gaps);
-  }
-
-  lostTrack(): void {
-    const { table } = this;
-    const fields = { author: '', missed: 0, reason: 'expired' } as const;
-    const unknown = 'an unknown number of messages';
-    this.context.peer.runtime.record({ event: 'gap', ...fields, unknown });
-    const gap = { ...fields, exact: false, topics: {}, unknown: true } as const;
-    const sinks = [
-      'all' as const,
-      table.program,
-      ...table.within(anyTopic).map(({ sink }) => sink),
-    ];
-    table.report(new Map(sinks.map((sink) => [sink, gap])));
   }
 
   private envelopesOf({ stream, batch, from }: Arrived): (index: number) => Envelope {

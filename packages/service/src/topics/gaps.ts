@@ -1,14 +1,19 @@
 /** Divides lost messages among the sinks. A sink hears of a gap only if the gap can concern it. */
 
 import type { Gap } from '@hearsay/common/api';
+import type { ServiceContext } from '../context.js';
+import { clockToleranceMs } from '../streams/start-time.js';
+import type { GapReader, Stream } from '../streams/stream.js';
 import type { Skipped } from '../streams/stream-log.js';
-import type { Outline } from '../streams/topic-outline.js';
+import { anyTopic, isPrefix, type Outline } from '../streams/topic-outline.js';
 import { sumOf, type Totals } from '../streams/totals.js';
+import { decodeHeader } from '../wire/batch.js';
 import { keyOf } from '../wire/topic-key.js';
-import { type Moment, precedes, type Sink, type Subscription } from './sink.js';
+import { always, type Moment, momentOf, precedes } from './moment.js';
+import type { Sink, Subscription } from './sink.js';
 import type { SubscriptionTable } from './subscription-table.js';
 
-export interface Lost extends Pick<Gap, 'author' | 'reason'>, Pick<Skipped, 'version'> {
+interface Lost extends Pick<Gap, 'author' | 'reason'>, Pick<Skipped, 'countMax' | 'version'> {
   /** The number on each topic whose name and count are known. This can be 0. */
   readonly counts: Totals;
   /** The number of the other messages, and an outline of their topics. */
@@ -20,6 +25,63 @@ export interface Lost extends Pick<Gap, 'author' | 'reason'>, Pick<Skipped, 'ver
   /** When the first and the last of the messages were published. */
   readonly first: Moment;
   readonly last: Moment;
+}
+
+export class Gaps implements GapReader {
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly table: SubscriptionTable,
+  ) {}
+
+  skipped({ author, begun }: Stream, skipped: Skipped, isExact: boolean): void {
+    const { runtime, selfId } = this.context.peer;
+    if (author === selfId) return;
+    const { topics: outline, firstMs, lastMs, proof = '' } = skipped;
+    const counts: Totals = new Map(skipped.counts && [['', 0]]);
+    const onlyKeys = outline.some(isPrefix) ? undefined : new Set(outline);
+    let { count } = skipped;
+    for (const { key, name } of this.table.matchAll(skipped.counts?.keys() ?? [])) {
+      const number = skipped.counts?.get(key) as number;
+      // The counts can include messages that this peer had passed before the gap.
+      counts.set(name, onlyKeys?.has(key) === false ? 0 : number);
+      count -= number;
+    }
+    const sentAt = decodeHeader(proof, this.context.signer !== undefined)?.sentAt ?? Infinity;
+    const first = momentOf(runtime, this.table.serial, firstMs + clockToleranceMs);
+    const last = momentOf(runtime, this.table.serial, lastMs, sentAt);
+    const others = { count, outline };
+    const times = { begun, first, last };
+    this.report({ ...skipped, author, reason: 'expired', counts, others, isExact, ...times });
+  }
+
+  /** @param counts the refused messages on each topic. This call empties it. */
+  refused({ author, begun }: Stream, counts: Totals): void {
+    if (counts.size === 0) return;
+    const others = { count: 0, outline: [] };
+    const times = { begun, first: always, last: always };
+    this.report({ author, reason: 'refused', counts, others, isExact: true, ...times });
+    counts.clear();
+  }
+
+  lostTrack(): void {
+    const { table } = this;
+    const fields = { author: '', missed: 0, reason: 'expired' } as const;
+    const unknown = 'an unknown number of messages';
+    this.context.peer.runtime.record({ event: 'gap', ...fields, unknown });
+    const gap = { ...fields, exact: false, topics: {}, unknown: true } as const;
+    const sinks = [table.program, ...table.within(anyTopic).map(({ sink }) => sink)];
+    table.report(new Map(['all' as const, ...sinks].map((sink) => [sink, gap])));
+  }
+
+  private report(lost: Lost): void {
+    const gaps = gapsOf(this.table, lost);
+    const whole = gaps.get('all');
+    if (whole === undefined) return;
+    const { author, missed, exact, reason } = whole;
+    const doubt = !exact && { atMost: 'yes' };
+    this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
+    this.table.report(gaps);
+  }
 }
 
 /** What one sink has lost. */
@@ -38,14 +100,16 @@ class Share {
   }
 
   get gap(): Gap {
-    const { author, reason, isExact } = this.lost;
-    const [missed, exact] = [sumOf(this.counts) + this.otherCount, isExact && this.isExact];
+    const { author, reason, isExact, countMax = Infinity } = this.lost;
+    const sum = sumOf(this.counts) + this.otherCount;
+    const missed = Math.min(sum, countMax);
+    const exact = isExact && this.isExact && missed === sum;
     return { author, missed, exact, topics: exact ? Object.fromEntries(this.counts) : {}, reason };
   }
 }
 
 /** The gap of each sink that is concerned. `all` has the gap of all sinks together. */
-export function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
+function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
   const { counts, others, begun, first, last, version = Infinity } = lost;
   const shares = new Map<Sink | 'all', Share>();
   const add = (sink: Sink, topic: string | undefined, isExact: boolean) => {

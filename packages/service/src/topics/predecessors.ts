@@ -7,8 +7,9 @@
 import type { TopicSelector } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import { LIMITS } from '@hearsay/common/limits';
+import { always, type Moment } from './moment.js';
 import { SelectorMap } from './selector-map.js';
-import { always, type Moment, type Sink, type Subscription } from './sink.js';
+import type { Sink, Subscription } from './sink.js';
 
 interface Predecessor extends Moment {
   readonly selector: TopicSelector;

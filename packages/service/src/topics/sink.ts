@@ -1,34 +1,13 @@
 /** A sink takes messages from the `SubscriptionTable`, which explains what each sink is owed. */
 
 import type { Gap, Message, TopicSelector } from '@hearsay/common/api';
-import { clockToleranceMs } from '../streams/start-time.js';
-
-/** A time at this peer. The serial is the number of subscriptions that it had made by then. */
-export interface Moment {
-  readonly serial: number;
-  readonly monotonicMs: number;
-  readonly wallMs: number;
-}
-
-/** The subscriptions from the options are owed all that the peer's streams bring. */
-export const always: Moment = { serial: 0, monotonicMs: -Infinity, wallMs: -Infinity };
-
-/** A clock may sleep or be set, so one moment precedes another only if both clocks say so. */
-export function precedes(one: Moment, other: Moment): boolean {
-  if (one.serial < other.serial) return true;
-  // A wall clock that was set back between the two may hide a sleep.
-  const setBackMs = other.wallMs - other.monotonicMs - (one.wallMs - one.monotonicMs);
-  if (setBackMs > clockToleranceMs) return false;
-  return one.monotonicMs < other.monotonicMs && one.wallMs < other.wallMs;
-}
-
-export function laterBy(ms: number, { serial, monotonicMs, wallMs }: Moment): Moment {
-  return { serial, monotonicMs: monotonicMs + ms, wallMs: wallMs + ms };
-}
+import type { Moment } from './moment.js';
 
 /** Its moment is that of the call which has made it. */
 export interface Subscription<Detail = unknown> extends Moment {
   readonly selector: TopicSelector;
+  /** The selector's name on the topic list. */
+  readonly key: string;
   readonly sink: Sink<Detail>;
   /** The sink's own data, such as a handler. The table asks only whether there is any. */
   readonly detail: Detail;

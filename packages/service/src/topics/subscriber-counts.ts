@@ -4,12 +4,14 @@ import type { NodeId } from '@hearsay/common/address';
 import type { MemberList } from '../members/member-list.js';
 import { isPatternKey, keyOf } from '../wire/topic-key.js';
 import type { MemberTopics } from './member-topics.js';
+import type { OwnTopics } from './own-topics.js';
 import type { SubscriptionTable } from './subscription-table.js';
 import type { TopicIndex } from './topic-index.js';
 
 export class SubscriberCounts {
   constructor(
     private readonly table: SubscriptionTable,
+    private readonly own: OwnTopics,
     private readonly index: TopicIndex,
     private readonly members: MemberList,
     private readonly lists: ReadonlyMap<NodeId, MemberTopics>,
@@ -23,14 +25,16 @@ export class SubscriberCounts {
   }
 
   byName(topic: string): number {
-    return this.table.countOf(this.table.live.get(topic)) + this.othersOf(keyOf(topic));
+    const key = keyOf(topic);
+    return this.own.countOf(key) + this.othersOf(key);
   }
 
   /** A subscriber counts once for each of its patterns that match. */
   byPattern(topic: string): number {
     if (this.table.live.patterns.size + this.index.patterns.size === 0) return 0;
     let count = 0;
-    for (const one of this.table.live.patterns.matching(topic)) count += this.table.countOf(one);
+    for (const [one] of this.table.live.patterns.matching(topic))
+      if (one !== undefined) count += this.own.countOf(one.key);
     for (const key of this.index.patterns.matching(topic)) count += this.othersOf(key);
     return count;
   }

@@ -18,26 +18,20 @@ import type { Gap, TopicSelector } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
-import { clockToleranceMs } from '../streams/start-time.js';
 import { isPrefix, type Outline, outlineOf } from '../streams/topic-outline.js';
 import { keyOf, nameOf, nameStartsOf, spellingOf } from '../wire/topic-key.js';
+import { laterBy, type Moment, precedes } from './moment.js';
 import type { OwnTopics } from './own-topics.js';
 import { mayMatchStarts } from './patterns.js';
 import { Predecessors } from './predecessors.js';
 import { SelectorMap } from './selector-map.js';
-import {
-  type Follower,
-  laterBy,
-  type Moment,
-  precedes,
-  type Run,
-  type Sink,
-  type Subscription,
-  sinkOfFollowers,
-} from './sink.js';
+import { type Follower, type Run, type Sink, type Subscription, sinkOfFollowers } from './sink.js';
 
 /** A program that wants the history makes its subscriptions within this time after its start. */
 const historySubscriptionMs = 5_000;
+
+/** A message may be up to a second older than it seems, so this margin must be short. */
+const recentMs = 500;
 
 /** Each pattern is compared with each prefix of an outline, so their number needs a bound. */
 const prefixesMax = 64;
@@ -79,7 +73,7 @@ export class SubscriptionTable {
     sink: Sink<Detail>,
     detail: Detail,
     limits?: TopicLimits,
-    { serial, monotonicMs, wallMs } = this.nextMoment(),
+    moment = this.nextMoment(),
   ): Subscription<Detail> {
     const all = this.live.get(selector);
     const isSame = (one: Subscription) => one.sink === sink && one.detail === detail;
@@ -88,11 +82,11 @@ export class SubscriptionTable {
       this.changed(known, 0, limits);
       return known as Subscription<Detail>;
     }
-    const version = all[0]?.version ?? this.own.version + 1;
-    const one = { selector, sink, detail, serial, monotonicMs, wallMs, version, isLeaving: false };
+    const { key = keyOf(selector), version = this.own.version + 1 } = all[0] ?? {};
+    const one = { selector, key, sink, detail, version, isLeaving: false, ...moment };
     const growth = this.addsSubscriber(one) ? 1 : 0;
     this.live.add(one);
-    this.predecessors.newestSerials.set(sink, serial);
+    this.predecessors.newestSerials.set(sink, moment.serial);
     if (all.length === 0) this.additions.push({ selector, version });
     if (this.additions.length > additionsMax) this.additions.shift();
     this.changed(one, growth, limits);
@@ -117,9 +111,9 @@ export class SubscriptionTable {
   }
 
   /** Brings the topic list, from which the other members learn of the table, up to date. */
-  private changed({ selector, sink }: Subscription, growth: number, limits?: TopicLimits): void {
+  private changed({ selector, key, sink }: Subscription, growth: number, limits?: TopicLimits) {
     const { own } = this;
-    const [key, all] = [keyOf(selector), this.live.get(selector)];
+    const all = this.live.get(selector);
     this.revision += 1;
     const { rate, size } = sink === this.program && growth < 0 ? {} : (limits ?? own.termsOf(key));
     const spelling = spellingOf(key, typeof selector === 'string' ? selector : selector.pattern);
@@ -145,13 +139,6 @@ export class SubscriptionTable {
   // Questions
 
   readonly isOfProgram = ({ sink }: Subscription): boolean => sink === this.program;
-
-  /** The number of subscribers behind the subscriptions of one selector. */
-  countOf(all: readonly Subscription[]): number {
-    let count = Number(all.some(this.isOfProgram));
-    for (const { sink, isLeaving } of all) if (sink !== this.program && !isLeaving) count += 1;
-    return count;
-  }
 
   /** The topics and patterns that have a subscriber. */
   get selectors(): TopicSelector[] {
@@ -187,7 +174,7 @@ export class SubscriptionTable {
     if (vague.size > 0) {
       const mayMatch = selectorTestFor([...vague]);
       for (const all of this.listsAfter(afterVersion))
-        if (all[0] && mayMatch(all[0].selector)) for (const one of all) found.add(one);
+        if (all[0] && mayMatch(all[0])) for (const one of all) found.add(one);
     }
     return [...found].filter(({ version }) => version > afterVersion);
   }
@@ -237,7 +224,7 @@ export class SubscriptionTable {
       const start = precedes(published, one) ? startOf(one) : one;
       if (start.serial > begun && precedes(published, start)) continue;
       // A pattern that takes a recent message over begins on all its topics, so it sees no hole.
-      const isRecent = !precedes(laterBy(clockToleranceMs, published), one);
+      const isRecent = !precedes(laterBy(recentMs, published), one);
       const beginsWhole = isRecent && typeof one.selector !== 'string';
       run.begun = Math.max(run.begun, (beginsWhole ? one : start).serial);
     }
@@ -291,13 +278,13 @@ export class SubscriptionTable {
 }
 
 /** Tells by the entries' beginnings alone whether a selector may match a topic of an outline. */
-function selectorTestFor(outline: Outline): (selector: TopicSelector) => boolean {
+function selectorTestFor(outline: Outline): (subscription: Subscription) => boolean {
   const startOf = (entry: string) => entry.replace('*', '');
   const keyStarts = new Set(outline.map(startOf));
   const lengths = [...new Set([...keyStarts].map(({ length }) => length))];
   const nameStarts = outlineOf(outline, prefixesMax).map(startOf).flatMap(nameStartsOf);
-  return (selector) =>
+  return ({ selector, key }) =>
     typeof selector === 'string'
-      ? lengths.some((length) => keyStarts.has(keyOf(selector).slice(0, length)))
+      ? lengths.some((length) => keyStarts.has(key.slice(0, length)))
       : mayMatchStarts(selector.pattern, nameStarts);
 }

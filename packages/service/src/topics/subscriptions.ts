@@ -16,9 +16,9 @@ import type { Channel } from '../link/channel.js';
 import type { MemberList } from '../members/member-list.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
 import { MatchingBudget } from './matching-budget.js';
+import { always } from './moment.js';
 import { OtherTopics } from './other-topics.js';
 import { OwnTopics } from './own-topics.js';
-import { always } from './sink.js';
 import { SubscriberCounts } from './subscriber-counts.js';
 import { SubscriptionTable } from './subscription-table.js';
 import { TopicIndex } from './topic-index.js';
@@ -56,7 +56,7 @@ export class Subscriptions {
       table.subscribe(topic, table.program, undefined, topics[topic], always);
     for (const pattern of peer.settings.patterns)
       table.subscribe({ pattern }, table.program, undefined, {}, always);
-    this.counts = new SubscriberCounts(table, this.index, members, others.lists);
+    this.counts = new SubscriberCounts(table, own, this.index, members, others.lists);
     members.own.currentTopics = () => {
       this.sendChanges();
       return { own, areForOldNodes: others.hasOldMembers };

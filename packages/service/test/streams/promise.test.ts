@@ -107,30 +107,42 @@ test('a subscriber gets its gap if the relays ask each other in vain for older m
   expect(cluster.streamAt(4)).toEqual(['1', 1, '3']);
 });
 
-test('a peer that restarts with its store does not deliver the same messages again', () => {
-  const cluster = new StreamCluster({ transport: 'tls' }).line({});
-  const startWith = (peerStore: InMemoryPeerStore) => {
-    const [signer, neighbors] = [testSigner('key of 2'), [addressAt(1)]];
-    const settings = { transport: 'tls', wantsHistory: true } as const;
-    cluster.startWithoutSeeds(2, { signer, neighbors, settings, peerStore });
-    const texts: string[] = [];
-    cluster.agent(2).listen((event) => 'message' in event && texts.push(event.message.text));
-    return texts;
-  };
-  const store = new InMemoryPeerStore(LIMITS);
-  const before = startWith(store);
-  cluster
-    .wait(2_000)
-    .burst(1, [Buffer.from('1')], {})
-    .wait(2_000)
-    .peerAt(2)
-    .kill();
-  const after = startWith(store.forNextRun(cluster.simulator.wallMs));
-  cluster
-    .wait(2_000)
-    .burst(1, [Buffer.from('2')], {})
-    .wait(2_000);
-  expect([before, after]).toEqual([['1'], ['2']]);
+describe('a peer that restarts with its store', () => {
+  /** The first process gets no history. @returns the texts and gaps of both processes. */
+  function restartAfter(earlier: readonly string[]) {
+    const cluster = new StreamCluster({ transport: 'tls' }).line({ name: 'author' });
+    const send = (text: string) =>
+      cluster
+        .wait(2_000)
+        .burst(1, [Buffer.from(text)], {})
+        .wait(2_000);
+    const startWith = (peerStore: InMemoryPeerStore, wantsHistory: boolean) => {
+      const [signer, neighbors] = [testSigner('key of 2'), [addressAt(1)]];
+      const settings = { transport: 'tls', wantsHistory } as const;
+      cluster.startWithoutSeeds(2, { signer, neighbors, settings, peerStore });
+      const heard: string[] = [];
+      cluster.agent(2).listen((event) => {
+        if (event.event === 'message') heard.push(event.message.text);
+        if (event.event === 'gap') heard.push(`gap of ${event.gap.missed}`);
+      });
+      return heard;
+    };
+    earlier.forEach(send);
+    const store = new InMemoryPeerStore(LIMITS);
+    const before = startWith(store, false);
+    send('1').peerAt(2).kill();
+    const after = startWith(store.forNextRun(cluster.simulator.wallMs), true);
+    send('2');
+    return [before, after];
+  }
+
+  test('does not deliver the same messages again', () => {
+    expect(restartAfter([])).toEqual([['1'], ['2']]);
+  });
+
+  test('reports a gap if those messages lie between others that it delivers', () => {
+    expect(restartAfter(['0'])).toEqual([['1'], ['0', 'gap of 1', '2']]);
+  });
 });
 
 test('a restarted author has a new stream, whose numbers are no duplicates', () => {

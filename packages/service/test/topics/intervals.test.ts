@@ -1,4 +1,5 @@
 /** A subscription is an interval of each author's stream, whatever happens around it. */
+import type { Gap } from '@hearsay/common/api';
 import { describe, expect, test } from 'vitest';
 import { Mesh, on } from '../helpers/mesh-cluster.js';
 import { RedisCluster } from '../helpers/redis-cluster.js';
@@ -88,6 +89,13 @@ describe('the beginning', () => {
     expect(cluster.wait(2_000).streamAt(2)).toEqual(['a0', 'a2', 'b3', 'a4']);
   });
 
+  test('lies at the call although thousands of subscriptions follow in the same turn', () => {
+    const cluster = new Mesh(['a']).send('a0').wait(1_500);
+    cluster.agent(2).subscribe('user:50');
+    for (const n of numbered(1, 2_000)) cluster.agent(2).subscribe(`room:${n}`);
+    expect(notify(cluster, users(1, 100)).wait(3_000).streamAt(2)).toEqual(['a0', 'user:50']);
+  });
+
   test('loses nothing if more subscriptions are replaced than the peer remembers', () => {
     const [cluster, topics] = [new Mesh(['']), users(1, 2_100)];
     for (const topic of topics) cluster.agent(2).subscribe(topic);
@@ -146,8 +154,38 @@ describe('a gap', () => {
   test('is not called exact if it may count messages that were left out before the call', () => {
     const cluster = new Mesh(['a'], { retentionMs: 2_000 }).send('a0').wait(1_500);
     notify(cluster.send('a1'), users(1, 100)).wait(50).cut([1], [2]).agent(2).subscribe('user:7');
-    notify(cluster.wait(10_000), ['user:7']).wait(10_000).heal().wait(30_000);
+    notify(cluster.wait(10_000), ['user:7', 'other']).wait(10_000).heal().wait(30_000);
     expect(cluster.gapsAt(2)).toMatchObject([{ missed: 2, exact: false }]);
+  });
+
+  test('counts no more messages than the peer has skipped', () => {
+    const cluster = new Mesh(['a'], { retentionMs: 2_000 }).send('a0').wait(1_500);
+    notify(cluster.send('a1'), users(1, 100)).wait(50).cut([1], [2]).agent(2).subscribe('user:7');
+    notify(cluster.wait(10_000), ['user:7']).wait(10_000).heal().wait(30_000);
+    expect(cluster.gapsAt(2)).toMatchObject([{ missed: 1, exact: false }]);
+  });
+
+  test('on the channel of a client reaches a monitor, but not the program', () => {
+    const cluster = new RedisCluster(['b'], { retentionMs: 2_000 });
+    const monitored: Gap[] = [];
+    cluster.agent(2).listen(() => {}, { follows: 'all', gap: (gap) => monitored.push(gap) });
+    cluster.client(2, 'subscribe a');
+    cluster.send('a0').wait(1_500).cut([1], [2]).wait(10_000);
+    cluster.send('a1', 'c1').wait(10_000).heal().wait(30_000);
+    expect(monitored.map(({ topics }) => topics)).toEqual([{ a: 1 }]);
+    expect(cluster.gapsAt(2)).toEqual([]);
+  });
+
+  test('does not arise if an author crashes after more topics than a member remembers', () => {
+    const cluster = new RedisCluster(['', '']);
+    const client = cluster.client(2, 'subscribe user:2450x');
+    cluster.agent(3).subscribe({ pattern: 'user:*' });
+    notify(cluster, users(1, 1_300)).wait(1_500);
+    for (let first = 2_000; first < 8_000; first += 500)
+      notify(cluster, users(first, first + 499)).wait(10);
+    cluster.peerAt(1).kill();
+    cluster.wait(30_000);
+    expect(client.state).toBe('open');
   });
 
   test('on many long names spares a client with another long name', () => {

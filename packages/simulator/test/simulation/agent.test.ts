@@ -15,6 +15,7 @@ import { Source } from '@hearsay/service/streams/source';
 import type { Arrived } from '@hearsay/service/streams/stream';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
 import { Delivery } from '@hearsay/service/topics/delivery';
+import { Gaps } from '@hearsay/service/topics/gaps';
 import type { Run } from '@hearsay/service/topics/sink';
 import { SubscriptionTable } from '@hearsay/service/topics/subscription-table';
 import type { Reply } from '@hearsay/service/types';
@@ -145,7 +146,7 @@ const ample: PlanInput = { agent: { ...lossy.agent, settings: {} } };
 test.each<PlanInput>([{}, { graph: 'ring' }, { transport: 'tls', isClosed: true }])(
   'bursts and gaps add up if the retention is shorter than a cut: %j',
   (input) => {
-    const skipped = vi.spyOn(Delivery.prototype, 'skipped');
+    const skipped = vi.spyOn(Gaps.prototype, 'skipped');
     expect(play(planWith({ ...lossy, ...input })).breaches.flatMap(breachLines)).toEqual([]);
     expect(skipped).toHaveBeenCalled();
   },
@@ -161,10 +162,10 @@ function changeGaps(change: (gap: Gap) => Partial<Gap>) {
 const inexact = (missed: number) => ({ missed, exact: false, topics: {} });
 
 test.each<[string, () => void]>([
-  ['reports no gaps', () => replace(Delivery.prototype, 'skipped', () => {})],
+  ['reports no gaps', () => replace(Gaps.prototype, 'skipped', () => {})],
   [
     'reports each gap twice',
-    () => replace(Delivery.prototype, 'skipped', (real, ...args) => [real(...args), real(...args)]),
+    () => replace(Gaps.prototype, 'skipped', (real, ...args) => [real(...args), real(...args)]),
   ],
   [
     'counts too many messages in an exact gap',
@@ -182,7 +183,7 @@ test.each<[string, () => void]>([
     'reports a gap after the messages that follow it',
     () => {
       const late: (() => void)[] = [];
-      replace(Delivery.prototype, 'skipped', (real, ...args) => late.push(() => real(...args)));
+      replace(Gaps.prototype, 'skipped', (real, ...args) => late.push(() => real(...args)));
       replace(Delivery.prototype, 'deliver', (real, ...args) => {
         real(...args);
         for (const report of late.splice(0)) report();

@@ -11,7 +11,7 @@ import { StreamHandover } from '@hearsay/service/handover/stream-handover';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { Detours } from '@hearsay/service/queries/detours';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
-import { Delivery } from '@hearsay/service/topics/delivery';
+import { Gaps } from '@hearsay/service/topics/gaps';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -117,7 +117,7 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
     'gaps-true',
     'gives no number although it knows one',
     'a newcomer is cut off',
-    () => vi.spyOn(Delivery.prototype, 'skipped').mockImplementation(Delivery.prototype.lostTrack),
+    () => vi.spyOn(Gaps.prototype, 'skipped').mockImplementation(Gaps.prototype.lostTrack),
   ],
   [
     'calls-succeed',

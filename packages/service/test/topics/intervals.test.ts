@@ -177,13 +177,12 @@ describe('a gap', () => {
   });
 
   test('does not arise if an author crashes after more topics than a member remembers', () => {
-    const cluster = new RedisCluster(['', '']);
+    const cluster = new RedisCluster(['', 'a']);
     const client = cluster.client(2, 'subscribe user:2450x');
-    cluster.agent(3).subscribe({ pattern: 'user:*' });
     notify(cluster, users(1, 1_300)).wait(1_500);
-    for (let first = 2_000; first < 8_000; first += 500)
-      notify(cluster, users(first, first + 499)).wait(10);
-    cluster.peerAt(1).kill();
+    for (let first = 2_000; first < 8_000; first += 25)
+      notify(cluster.send('a'), users(first, first + 24)).wait(1);
+    cluster.wait(10).peerAt(1).kill();
     cluster.wait(30_000);
     expect(client.state).toBe('open');
   });

@@ -28,7 +28,9 @@ export class GapExcuses {
     const { agent, graph, peers } = this.cluster.plan;
     const { nowMs } = this.cluster.simulator;
     const hasFaults = this.checker.troubles.since(nowMs).length > 0;
-    const isMeeting = !graph && this.users.some(({ startMs }) => nowMs < startMs + meetingMs);
+    // A peer that has found no way while the network formed waits before it searches again.
+    const searchMs = meetingMs + this.cluster.limits.sourcePatienceMsMax;
+    const isMeeting = !graph && this.users.some(({ startMs }) => nowMs < startMs + searchMs);
     const hasLarge = [agent?.largeBytes ?? 0].flat().some((bytes) => bytes > shortBytesMax);
     const isLongRing = graph === 'ring' && (peers > shortRingPeersMax || hasLarge);
     const isDetourSlow = hasFaults || isMeeting || isLongRing;

@@ -63,6 +63,8 @@ export class User {
   }
 
   noteSubscription(selector: TopicSelector, nowMs: number): void {
+    // A pattern that matches no topic can still match an outline, by the beginning of its text.
+    if (typeof selector !== 'string') this.subscribedMs.set(selector.pattern, nowMs);
     for (const topic of this.allTopics)
       if (matches(selector, topic)) this.subscribedMs.set(topic, nowMs);
   }

@@ -139,6 +139,7 @@ export class Stream {
   acknowledged = 0;
   /** This peer's subscriptions up to this serial have begun in the stream. It only grows. */
   begun = 0;
+  /** Whether a sink of this process has had one of its messages. */
   hasDelivered = false;
   /**
    * The messages up to `last` were asked for again when this peer's topics had this version, and
@@ -191,7 +192,9 @@ export class Stream {
   /** Sets the first message for the reader, or corrects it while the position is tentative. */
   begin(next = 1, past = emptyPast(), isGapExact = this.at.isGapExact): void {
     this.at.isGapExact = isGapExact;
-    if (past.totals === undefined) this.at.orderedFrom = next;
+    // A neighbor has no totals if it has guessed, or if the author has yet to count its passes.
+    const isGuess = past.totals === undefined && past.isPassed !== true;
+    this.at.orderedFrom = isGuess ? next : 0;
     this.jump({ next, past, isStart: true });
   }
 

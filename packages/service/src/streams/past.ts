@@ -12,7 +12,7 @@ export interface Past {
   /** When the last of them was published, and the header of its batch. */
   readonly lastMs: number;
   readonly proof: string | undefined;
-  /** The author has left them out for a neighbor, and may still have them. */
+  /** Their author in a mesh may still have them. */
   readonly isPassed?: boolean;
   readonly marks?: readonly Mark[] | undefined;
   /** The topics of the messages from `from` on, none of which was published before `firstMs`. */

@@ -47,8 +47,8 @@ export interface SenderHost {
   noteOf(stream: Stream, channel: Channel): Note;
   /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
   backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean;
-  /** Whether the author is out of reach, but may return with the messages that it has left out. */
-  awaitsAuthorOf(stream: Stream): boolean;
+  /** Whether an author in a mesh may still run, and may have the messages just before `next`. */
+  authorMayHave(stream: Stream, next: number): boolean;
 }
 
 const notesPerFrameMax = 512;
@@ -326,18 +326,17 @@ export class Sender {
     if (isMissing) {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
       if (this.host.backfill(stream, (other) => other !== this.channel, from)) return 'idle';
-      const isAwaited = since === undefined && this.host.awaitsAuthorOf(stream);
+      const isAwaited = since === undefined && this.host.authorMayHave(stream, log.first);
       if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) return 'idle';
     }
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
         : baseAt(this.host.context.runtime, stream, copied?.first ?? log.first);
-    const passed = this.host.awaitsAuthorOf(stream) && { passed: true as const };
     const { runtime } = this.host.context;
     const neededFrom = cursor.next || since;
     const skipped = neededFrom ? skippedBefore(runtime, stream, base, neededFrom) : undefined;
-    if (!this.channel.sendCounted(frameOf({ ...base, ...passed, skipped }))) return 'blocked';
+    if (!this.sendBase(stream, { ...base, skipped })) return 'blocked';
     if (isStart && this.selectionOf(stream))
       this.host.schedule.tellPosition(stream, base.next, this);
     cursor.next = base.next;
@@ -376,11 +375,16 @@ export class Sender {
   private correctStart(stream: Stream, cursor: Cursor, sinceMs: number): 'more' | 'blocked' {
     const base = this.startOf(stream, sinceMs);
     const isNews = base.next > cursor.next || base.vague;
-    if (isNews && !this.channel.sendCounted(frameOf({ ...base, start: true }))) return 'blocked';
+    if (isNews && !this.sendBase(stream, { ...base, start: true })) return 'blocked';
     if (base.next > cursor.next) this.selectionOf(stream)?.reset();
     cursor.next = Math.max(cursor.next, base.next);
     cursor.mayBeEarly = false;
     return 'more';
+  }
+
+  private sendBase(stream: Stream, base: Base): boolean {
+    const passed = this.host.authorMayHave(stream, base.next) || undefined;
+    return this.channel.sendCounted(frameOf({ ...base, passed }));
   }
 
   private startOf(stream: Stream, sinceMs: number): Base {

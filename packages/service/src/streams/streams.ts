@@ -42,7 +42,8 @@
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
  *    (`Selection`). The neighbor has them sent again if a new subscription may match (`Receiver`).
  *    While a member is behind or away, a few neighbors get all messages (`Keepers`). A peer that
- *    has passed messages lets no neighbor give them up while their author may return.
+ *    has passed messages, or has begun after them, lets no neighbor give them up while their author
+ *    may return.
  *
  * Limits: A peer reports only the loss of messages that some member has heard of. So the last
  * messages of an author that crashes can vanish without a gap.
@@ -249,11 +250,13 @@ export class Streams {
     return this.isRelayed(stream);
   }
 
-  awaitsAuthorOf({ log, author, authorRun }: Stream): boolean {
+  authorMayHave(stream: Stream, next: number): boolean {
+    const { log, author, authorRun } = stream;
     const { runtime, settings } = this.context;
-    if (log.before !== 'passed' || this.service.isClosing) return false;
+    if (settings.overlay !== 'mesh' || this.service.isClosing) return false;
     const isRetained = runtime.monotonicMs() - log.evictedMs < settings.retentionMs;
-    return isRetained && this.members.mayStillRun(author, authorRun);
+    if (next <= log.first && !(log.before === 'passed' && isRetained)) return false;
+    return stream === this.own?.stream || this.members.mayStillRun(author, authorRun);
   }
 
   /** Sends what is due. This runs at the end of each turn in which a stream has changed. */

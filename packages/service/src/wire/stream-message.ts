@@ -134,7 +134,7 @@ const frames = {
     vague: is.mark,
     /** The messages before `next` are older than the receiver. */
     start: is.mark,
-    /** The sender lacks them only because the author has left them out, and may still have them. */
+    /** In a mesh, the author may still have them, so the receiver lets no neighbor give them up. */
     passed: is.mark,
     /** Earlier positions, with the ages of the messages before and at each, and their totals. */
     marks: is.optional(is.listOf(is.tupleOf(is.count, is.count, is.count, areTotals))),

@@ -256,6 +256,24 @@ describe('gaps', () => {
     const cluster = withLoneReader().cut([1], [3]).wait(30_000);
     expect(cluster.heal().wait(30_000).streamAt(2)).toEqual(['a0', 'a1', 'a2']);
   });
+
+  /** The author, peer 3, is unknown to the subscriber. Only peer 4 meets it, after its messages. */
+  function withLateRelays(): Mesh {
+    const cluster = new Mesh(['a']).cut([1, 2], [3, 4]).add(3, '').wait(3_000);
+    cluster.burst(3, ['a1', 'a2'], { topic: 'a' }).wait(3_000).add(4, 'a').wait(3_000);
+    return cluster.heal().cut([3], [1, 2, 4, 5]).add(5, 'a').wait(30_000);
+  }
+
+  test('wait for a silent author if the other members have joined after its messages', () => {
+    expect(withLateRelays().heal().wait(60_000).streamAt(2)).toEqual(['a1', 'a2']);
+  });
+
+  test('come through such members once that author is found to have ended', () => {
+    const cluster = withLateRelays();
+    cluster.peerAt(3).kill('ended');
+    expect(cluster.gapsAt(2)).toEqual([]);
+    expect(cluster.heal().wait(60_000).gapsAt(2)).toMatchObject([{ missed: 2, exact: true }]);
+  });
 });
 
 test('a newcomer pays nothing for the members that have left', { tags: 'slow' }, () => {

@@ -5,10 +5,12 @@
  *
  * The rule has these exceptions:
  *
+ * - If clocks disagree, a peer cannot tell for how long its machine has slept. A subscription may
+ *   then begin at any earlier time.
  * - If a peer cannot date a message (`Troubles.mayMisdate`, `User.undated`), a subscription may
- *   begin earlier by the time for which faults have delayed frames or changed clocks.
+ *   begin earlier by the time for which faults have delayed frames.
  * - Messages without a topic need no subscription. They may precede the start of a process by two
- *   seconds, and by the same time for faults.
+ *   seconds, and by the time for which faults have delayed frames or changed clocks.
  * - If a peer's wall clock and monotonic clock both stand still in its first three seconds, the
  *   peer may miss the messages of that time. It may also miss those that a drifting clock dates
  *   before its start, or before the call.
@@ -63,7 +65,7 @@ export class Claims {
   private isTooOld(user: User, { earliestCallMs }: Interval, message: Publication): boolean {
     if (message.topic === '') return this.isBeforeStart(user, message);
     const earlyMs = earliestCallMs - message.endedMs;
-    if (earlyMs <= beforeCallMsMax) return false;
+    if (earlyMs <= beforeCallMsMax || this.troubles.haveClocksDisagreed) return false;
     const errorMs = (atMs: number) =>
       this.troubles.mayMisdate(atMs) || user.undated.has(message.author)
         ? this.doubtMs(user, atMs)

@@ -49,7 +49,7 @@ export class Troubles {
    */
   mayMisdate(atMs: number): boolean {
     const isSlow = this.since(atMs).some(({ kind }) => kind === 'slow' || kind === 'narrow');
-    return isSlow || !this.cluster.isMesh || this.areConstant || this.haveClocksDisagreed;
+    return isSlow || !this.cluster.isMesh || this.areConstant;
   }
 
   /** A version without streams lets its liveness replies wait behind data on a narrow link. */

@@ -25,8 +25,6 @@ export class StreamHandover {
   private readonly first: number;
   readonly last: number;
   private readonly asked = new Set<Sender>();
-  /** This latecomer was asked to fetch the messages from before its start. */
-  private keeper: Sender | undefined;
   /** These neighbors were asked to fetch what was left out for them. */
   private readonly copiers = new Set<Sender>();
 
@@ -141,11 +139,11 @@ export class StreamHandover {
   /** @param isLate whether the members that should have the messages have had their time. */
   repeat({ staying }: Heirs, isLate: boolean): void {
     this.asked.clear();
-    // A neighbor may have stopped, or may have been fetching other messages when it was asked.
-    if (isLate) this.copiers.clear();
-    if (!isLate || (this.keeper !== undefined && staying.includes(this.keeper))) return;
-    this.keeper = staying.find((one) => this.isLatecomer(one) && one.channel.can.keepCopies);
-    this.keeper?.channel.send({ type: 'keep', stream: this.stream.key });
+    if (!isLate) return;
+    // A neighbor may have stopped, or may have been unable to fetch the messages when it was asked.
+    this.copiers.clear();
+    const latecomer = staying.find((one) => this.isLatecomer(one) && one.channel.can.keepCopies);
+    latecomer?.channel.send({ type: 'keep', stream: this.stream.key });
   }
 
   private get firstToCopy(): number {

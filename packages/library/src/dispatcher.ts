@@ -11,7 +11,7 @@ import type { Run } from '@hearsay/service/topics/sink';
 import type { Environment } from './environment.js';
 import { HeldBytes } from './held-bytes.js';
 import type { Inbox, Received, Task } from './inbox.js';
-import { MessageQueue, type QueueHost } from './message-queue.js';
+import { MessageQueue, type Queued, type QueueHost } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
 import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -143,10 +143,10 @@ export class Dispatcher implements QueueHost {
     // A program that only listens for events needs no queue.
     const isQueued =
       queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
-    let isReaderAtWork = isQueued && queue.push(message);
+    let isReaderAtWork = isQueued && queue.push({ message, begun: run.begun });
     for (const handler of handlers) {
       // An earlier handler of the same message may have ended this one.
-      if (!handler.hasEnded) isReaderAtWork = handler.deliver(message) || isReaderAtWork;
+      if (!handler.hasEnded) isReaderAtWork = handler.deliver(message, run.begun) || isReaderAtWork;
     }
     const listenerCount = host.peer.listenerCount('message');
     if (listenerCount > 0) host.peer.emit('message', message);
@@ -173,6 +173,11 @@ export class Dispatcher implements QueueHost {
     if (handlers === undefined) return false;
     if (queue === this.queue) return handlers.length === 0;
     return !this.queue.hasReaders && handlers.length === 1 && handlers[0]?.queue === queue;
+  }
+
+  isOwed({ message: { topic }, begun }: Queued): boolean {
+    const { table } = this.host.agent();
+    return topic === undefined || table.owedOn(topic, begun).some(table.isOfProgram);
   }
 
   /** The peer's own messages that wait share this memory, but the largest message always fits. */

@@ -22,11 +22,19 @@ export interface QueueHost {
   droppedCount: number;
   /** Takes the next message out of the inbox, if it is due and only this queue would get it. */
   takeFor(queue: MessageQueue): Message | undefined;
+  /** Whether the program still has a subscription that is owed the message. */
+  isOwed(item: Queued): boolean;
   gap(gap: Gap): void;
 }
 
+/** A message with the `begun` of its run. The run itself would keep its other sinks alive. */
+export interface Queued {
+  readonly message: Message;
+  readonly begun: number;
+}
+
 export class MessageQueue {
-  private readonly items = new Fifo<Message>();
+  private readonly items = new Fifo<Queued>();
   private readonly waitingReaders: (() => void)[] = [];
   private readonly readers = new Set<object>();
   private hasEnded = false;
@@ -53,15 +61,16 @@ export class MessageQueue {
   }
 
   /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
-  push(item: Message): boolean {
+  push(item: Queued): boolean {
     const { host } = this;
+    const { data } = item.message;
     const { held, inbox } = host;
     this.isSlow &&= this.items.length > 0;
     if (this.room === 0) this.dropOldest();
     this.items.push(item);
     host.queuedCount += 1;
-    if (item.data !== undefined) {
-      held.add(item.data, this);
+    if (data !== undefined) {
+      held.add(data, this);
       while (held.bytes > host.heldBytesMax) held.oldestHolder?.dropOldest();
     }
     const wake = this.waitingReaders.shift();
@@ -76,7 +85,9 @@ export class MessageQueue {
   }
 
   private dropOldest(): void {
-    const { receivedFrom, author = receivedFrom, topic = '' } = this.takeOldest();
+    const item = this.takeOldest();
+    if (!this.host.isOwed(item)) return;
+    const { receivedFrom, author = receivedFrom, topic = '' } = item.message;
     if (this.losses.size === 0) this.host.inbox.add(() => this.reportLosses());
     const topics = this.losses.getOrCreate(author, () => new Map());
     topics.set(topic, (topics.get(topic) ?? 0) + 1);
@@ -86,7 +97,11 @@ export class MessageQueue {
   /** Returns the next message, if there is one, after the gaps that precede it. */
   take(): Message | undefined {
     this.reportLosses();
-    return this.items.length > 0 ? this.takeOldest() : this.host.takeFor(this);
+    while (this.items.length > 0) {
+      const item = this.takeOldest();
+      if (this.host.isOwed(item)) return item.message;
+    }
+    return this.host.takeFor(this);
   }
 
   clear(): void {
@@ -138,10 +153,11 @@ export class MessageQueue {
     for (const wake of this.waitingReaders.splice(0)) wake();
   }
 
-  private takeOldest(): Message {
-    const item = this.items.shift() as Message;
+  private takeOldest(): Queued {
+    const item = this.items.shift() as Queued;
+    const { data } = item.message;
     this.host.queuedCount -= 1;
-    if (item.data !== undefined) this.host.held.remove(item.data, this);
+    if (data !== undefined) this.host.held.remove(data, this);
     return item;
   }
 }

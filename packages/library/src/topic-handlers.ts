@@ -19,7 +19,7 @@ export interface Handler {
    * Call this in a callback of the inbox.
    * @returns whether the handler has just become busy, and so needs its promises to run.
    */
-  deliver(message: Message): boolean;
+  deliver(message: Message, begun: number): boolean;
   stop?(): void;
 }
 
@@ -100,8 +100,8 @@ export class TopicHandlers {
     };
     return {
       queue,
-      deliver: (message) => {
-        if (running >= concurrency || queue.length > 0) return queue.push(message);
+      deliver: (message, begun) => {
+        if (running >= concurrency || queue.length > 0) return queue.push({ message, begun });
         withoutContext(() => start(message));
         return running >= concurrency;
       },

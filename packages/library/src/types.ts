@@ -337,7 +337,7 @@ export interface Peer
    * Removing a handler that has a `concurrency` discards its queue.
    */
   subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
-  /** Ends the subscription and removes its handlers. No listener gets its waiting messages. */
+  /** Ends the subscription and removes its handlers. Its waiting messages are discarded. */
   unsubscribe(topic: api.TopicSelector): void;
   /**
    * Checks each message of another peer on a topic before it is delivered or forwarded. The message

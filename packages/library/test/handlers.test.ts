@@ -156,6 +156,29 @@ test('nothing is called or queued for a subscription after its end', async () =>
   expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('plain');
 });
 
+test('a loop gets no queued message of a subscription that has ended, and no gap', async () => {
+  const { receiver, send } = await setUp({ topics: ['t', 'u'], queueSize: 4 });
+  const gaps: unknown[] = [];
+  receiver.on('gap', (gap) => gaps.push(gap));
+  await send('t', 'a', 'b', 'c', 'd');
+  receiver.unsubscribe('t');
+  await send('u', 'e');
+  receiver.subscribe('t');
+  await send('t', 'f');
+  const loop = receiver[Symbol.asyncIterator]();
+  expect([await loop.next(), await loop.next()].map(({ value }) => value.text)).toEqual(['e', 'f']);
+  expect([gaps, receiver.droppedMessages]).toEqual([[], 0]);
+});
+
+test('a loop keeps the queued messages of a subscription that another has replaced', async () => {
+  const { receiver, send } = await setUp({ topics: ['t'] });
+  await send('t', 'a');
+  receiver.unsubscribe('t');
+  receiver.subscribe({ pattern: 't*' });
+  await send('t', 'b');
+  expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('a');
+});
+
 test('a handler that replaces another gets the messages that wait in the peer', async () => {
   const { receiver, send } = await setUp();
   const calls: string[] = [];

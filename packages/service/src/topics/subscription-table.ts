@@ -228,7 +228,7 @@ export class SubscriptionTable {
       const beginsWhole = isRecent && typeof one.selector !== 'string';
       run.begun = Math.max(run.begun, (beginsWhole ? one : start).serial);
     }
-    run.owed = this.begunAmong(all, run);
+    run.owed = this.owedOn(topic as string, run.begun);
     return run;
   }
 
@@ -236,11 +236,13 @@ export class SubscriptionTable {
   stillOwed(run: Run): readonly Subscription[] {
     if (run.revision === this.revision || run.topic === undefined) return run.owed;
     run.revision = this.revision;
-    run.owed = this.begunAmong(this.live.matching(run.topic), run);
+    run.owed = this.owedOn(run.topic, run.begun);
     return run.owed;
   }
 
-  private begunAmong(all: readonly Subscription[], { begun, topic }: Run) {
+  /** The present subscriptions that are owed a run with this topic and this `begun`. */
+  owedOn(topic: string, begun: number): readonly Subscription[] {
+    const all = this.live.matching(topic);
     if (all.every(({ serial }) => serial <= begun)) return all;
     const startOf = this.startsOn(topic);
     return all.filter((one) => startOf(one).serial <= begun);

@@ -207,7 +207,8 @@ export class StreamTable {
     this.unretired.delete(known);
     const { key, log, activeMs } = stream;
     const { next } = log;
-    const last = Math.max(source.knownLast, stream.position.next - 1);
+    // The neighbor that has named the last messages may have left since.
+    const last = Math.max(source.knownLast, stream.acknowledged, stream.position.next - 1);
     if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
     source.release();
     stream.stop();

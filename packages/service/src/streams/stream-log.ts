@@ -155,7 +155,7 @@ export class StreamLog {
     const count = counts ? next - first - sumOf(arrived) : next - this.next;
     for (const [topic, number] of arrived)
       if (counts?.has(topic)) counts.set(topic, Math.max(0, (counts.get(topic) ?? 0) - number));
-    const firstMs = Math.max(skipped?.firstMs ?? lastMs, this.pastOf(this.next).lastMs);
+    const firstMs = skipped?.firstMs ?? lastMs;
     const topics = skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
     return { count, countMax: next - this.next, counts, version, topics, firstMs, lastMs, proof };
   }

@@ -2,7 +2,7 @@
 
 import type { Gap } from '@hearsay/common/api';
 import type { ServiceContext } from '../context.js';
-import { clockToleranceMs } from '../streams/start-time.js';
+import { clockOffsetOf, clockToleranceMs } from '../streams/start-time.js';
 import type { GapReader, Stream } from '../streams/stream.js';
 import type { Skipped } from '../streams/stream-log.js';
 import { anyTopic, isPrefix, type Outline } from '../streams/topic-outline.js';
@@ -33,10 +33,10 @@ export class Gaps implements GapReader {
     private readonly table: SubscriptionTable,
   ) {}
 
-  skipped({ author, begun }: Stream, skipped: Skipped, isExact: boolean): void {
+  skipped({ author, begun, log }: Stream, skipped: Skipped, isExact: boolean): void {
     const { runtime, selfId } = this.context.peer;
     if (author === selfId) return;
-    const { topics: outline, firstMs, lastMs, proof = '' } = skipped;
+    const { topics: outline, firstMs, lastMs, proof } = skipped;
     const counts: Totals = new Map(skipped.counts && [['', 0]]);
     const onlyKeys = outline.some(isPrefix) ? undefined : new Set(outline);
     let { count } = skipped;
@@ -46,9 +46,12 @@ export class Gaps implements GapReader {
       counts.set(name, onlyKeys?.has(key) === false ? 0 : number);
       count -= number;
     }
-    const sentAt = decodeHeader(proof, this.context.signer !== undefined)?.sentAt ?? Infinity;
-    const first = momentOf(runtime, this.table.serial, firstMs + clockToleranceMs);
-    const last = momentOf(runtime, this.table.serial, lastMs, sentAt);
+    // The gap follows the message before it. That one seems too young if its frame was delayed.
+    const before = log.pastOf(log.next);
+    const beforeMs = Math.min(before.lastMs, this.sentAtOf(before.proof) - clockOffsetOf(runtime));
+    const earliestMs = Math.max(firstMs, beforeMs);
+    const first = momentOf(runtime, this.table.serial, earliestMs + clockToleranceMs);
+    const last = momentOf(runtime, this.table.serial, lastMs, this.sentAtOf(proof));
     const others = { count, outline };
     const times = { begun, first, last };
     this.report({ ...skipped, author, reason: 'expired', counts, others, isExact, ...times });
@@ -71,6 +74,10 @@ export class Gaps implements GapReader {
     const gap = { ...fields, exact: false, topics: {}, unknown: true } as const;
     const sinks = [table.program, ...table.within(anyTopic).map(({ sink }) => sink)];
     table.report(new Map(['all' as const, ...sinks].map((sink) => [sink, gap])));
+  }
+
+  private sentAtOf(header = ''): number {
+    return decodeHeader(header, this.context.signer !== undefined)?.sentAt ?? Infinity;
   }
 
   private report(lost: Lost): void {

@@ -158,6 +158,14 @@ describe('a gap', () => {
     expect(cluster.gapsAt(2)).toMatchObject([{ missed: 2, exact: false }]);
   });
 
+  test('is not called exact if a delayed frame makes its first message seem too young', () => {
+    const cluster = new Mesh(['a'], { retentionMs: 2_000 }).send('a0').wait(1_500);
+    cluster.simulator.cut([cluster.peerAt(1)], [cluster.peerAt(2)], true);
+    cluster.send('a1').wait(10).send('b1').wait(2_000).agent(2).subscribe('b');
+    cluster.send('b2').wait(3_500).heal().wait(30_000);
+    expect(cluster.gapsAt(2)).toMatchObject([{ exact: false }]);
+  });
+
   test('counts no more messages than the peer has skipped', () => {
     const cluster = new Mesh(['a'], { retentionMs: 2_000 }).send('a0').wait(1_500);
     notify(cluster.send('a1'), users(1, 100)).wait(50).cut([1], [2]).agent(2).subscribe('user:7');

@@ -2,10 +2,8 @@
 export class Fifo<T> {
   private items: (T | undefined)[] = [];
   private taken = 0;
-
-  get length(): number {
-    return this.items.length - this.taken;
-  }
+  /** Only this class changes the length. */
+  length = 0;
 
   /** The oldest item has the index 0. */
   at(index: number): T | undefined {
@@ -14,6 +12,7 @@ export class Fifo<T> {
 
   push(item: T): void {
     this.items.push(item);
+    this.length += 1;
   }
 
   shift(): T | undefined {
@@ -21,6 +20,7 @@ export class Fifo<T> {
     const item = this.items[this.taken];
     this.items[this.taken] = undefined;
     this.taken += 1;
+    this.length -= 1;
     // A queue that is mostly empty would otherwise need a new array for each item.
     if (this.taken >= 32 && 2 * this.taken >= this.items.length) {
       this.items = this.items.slice(this.taken);

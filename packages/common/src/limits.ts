@@ -607,7 +607,7 @@ export const LIMITS = {
   /** Bytes of a topic's name, and of a pattern. */
   topicBytesMax: 4_096,
   patternBytesMax: 1_024,
-  /** Milliseconds for which a Redis client that subscribes or leaves waits for the neighbors. */
+  /** Milliseconds for which a Redis client waits for a member whose messages it gets. */
   syncMs: 1_000,
   /** Such round trips with one neighbor that wait for its messages. */
   syncsMax: 1_024,
@@ -669,7 +669,7 @@ export const LIMITS = {
   holdMs: 500,
   /** Milliseconds between the notes to a neighbor that takes a stream from another peer. */
   noteIntervalMs: 1_000,
-  /** Neighbors that get all messages of an author in a mesh, while another member lacks some. */
+  /** Neighbors that get a copy of the messages that another member lacks. */
   keepersMax: 2,
   /** Milliseconds until a peer in a mesh acknowledges messages, and between the author's checks. */
   keepCheckMs: 200,

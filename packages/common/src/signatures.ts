@@ -27,8 +27,12 @@ export interface SignedText {
 const derHeader = Buffer.from('302a300506032b6570032100', 'hex');
 /** The PKCS #8 header before the 32 bytes of a private key (RFC 8410, 7). */
 const privateDerHeader = Buffer.from('302e020100300506032b657004220420', 'hex');
-/** Key and signature in Base64url (RFC 4648, 5): 32 and 64 bytes. */
-const signaturePattern = /:Signed:([\w-]{43}):([\w-]{86})$/;
+/**
+ * Key and signature in Base64url (RFC 4648, 5): 32 and 64 bytes. The unused bits at their ends must
+ * be zero. With other encodings of the same bytes, a peer could turn one message into several.
+ */
+const signaturePattern = /^:Signed:([\w-]{42}[AEIMQUYcgkosw048]):([\w-]{85}[AQgw])$/;
+const signatureLength = ':Signed::'.length + 43 + 86;
 
 /** The same secret gives the same key. */
 export function keyFromSecret(secret: string): KeyObject {
@@ -48,10 +52,11 @@ export function signerOf(privateKey: KeyObject): Signer {
 
 /** Undefined if there is no signature. Never throws. */
 export function readSigned(whole: string): SignedText | undefined {
-  const [end, keyText = '', signatureText = ''] = signaturePattern.exec(whole) ?? [];
-  const [key, signature] = [keyOf(keyText), decodeCanonical(signatureText)];
-  if (end === undefined || key === undefined || signature === undefined) return undefined;
-  const text = whole.slice(0, -end.length);
+  const match = signaturePattern.exec(whole.slice(-signatureLength));
+  if (match === null) return undefined;
+  const keyText = match[1] as string;
+  const key = recentKeys.get(keyText) ?? addKey(keyText);
+  const text = whole.slice(0, -signatureLength);
   return {
     text,
     signer: key.fingerprint,
@@ -59,26 +64,18 @@ export function readSigned(whole: string): SignedText | undefined {
       // OpenSSL 3 reads a JWK (RFC 8037, 2) much faster than DER.
       const jwk = { kty: 'OKP', crv: 'Ed25519', x: keyText };
       key.publicKey ??= createPublicKey({ key: jwk, format: 'jwk' });
+      const signature = Buffer.from(match[2] as string, 'base64url');
       return verify(undefined, Buffer.from(text), key.publicKey, signature);
     },
   };
 }
 
+type Key = { readonly fingerprint: Fingerprint; publicKey?: KeyObject };
+
 /** The same few keys sign again and again. */
-const recentKeys = new BoundedMap<string, { fingerprint: Fingerprint; publicKey?: KeyObject }>(256);
+const recentKeys = new BoundedMap<string, Key>(256);
 
-function keyOf(text: string) {
-  const bytes = recentKeys.has(text) ? undefined : decodeCanonical(text);
-  if (bytes?.length)
-    recentKeys.set(text, { fingerprint: fingerprintOf(Buffer.concat([derHeader, bytes])) });
-  return recentKeys.get(text);
-}
-
-/**
- * Rejects other encodings of the same bytes: with them, a forwarding peer could turn one message
- * into several.
- */
-function decodeCanonical(text: string): Buffer | undefined {
-  const bytes = Buffer.from(text, 'base64url');
-  return bytes.toString('base64url') === text ? bytes : undefined;
+function addKey(text: string): Key {
+  const bytes = Buffer.concat([derHeader, Buffer.from(text, 'base64url')]);
+  return recentKeys.getOrCreate(text, () => ({ fingerprint: fingerprintOf(bytes) }));
 }

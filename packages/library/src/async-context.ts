@@ -14,8 +14,8 @@ for (const key of Object.getOwnPropertySymbols(neutral)) {
 }
 
 /** Calls a function that schedules work, so that the work has no caller's context. */
-export function withoutContext(schedule: () => unknown): void {
-  neutral.runInAsyncScope(schedule);
+export function withoutContext<T>(schedule: (given: T) => unknown, given?: T): void {
+  neutral.runInAsyncScope(schedule, undefined, given as T);
 }
 
 /** Calls code of the program, so that a context which it enters does not outlast the call. */

@@ -24,6 +24,7 @@ const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
 const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 });
 const handoverTimeouts = duration({ min: 0, max: 24 * 3_600_000, example: 20_000 });
 const concurrencies = integer({ min: 1, max: 1_000_000, example: 8 });
+const publishNames = ['topic', 'receipts', 'timeout', 'onProgress'];
 const memberCounts = integer({ min: 1, max: LIMITS.memberPeersMax, example: 3 });
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
@@ -74,12 +75,13 @@ export function orThrow<T>(result: Result<T, agent.AgentError>): T {
 export function readPublishOptions(given: api.PublishOptions, defer: Environment['defer']) {
   // `texts.map(peer.publish, peer)` passes an index.
   if (typeof given === 'number') return { waitsForTurn: true };
-  checkNames(given, ['topic', 'receipts', 'timeout', 'onProgress']);
+  checkNames(given, publishNames);
   const { topic, receipts, timeout, onProgress } = given;
   if (receipts !== undefined && typeof receipts !== 'boolean')
     throw invalidOption('receipts', receipts, 'Use true or false.');
-  const report = deferred('onProgress', onProgress, defer);
-  return { topic, receipts, timeoutMs: msOf(timeout), onProgress: report, waitsForTurn: true };
+  const report = onProgress === undefined ? undefined : deferred('onProgress', onProgress, defer);
+  const timeoutMs = timeout === undefined ? undefined : msOf(timeout);
+  return { topic, receipts, timeoutMs, onProgress: report, waitsForTurn: true };
 }
 
 export function readAskOptions(

@@ -7,31 +7,43 @@ import { quote } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Agent } from '@hearsay/service/agent';
 import type { Lane } from '@hearsay/service/link/windows';
-import type { Run } from '@hearsay/service/topics/sink';
+import type { Run, Subscription } from '@hearsay/service/topics/sink';
 import type { Environment } from './environment.js';
 import { HeldBytes } from './held-bytes.js';
-import type { Inbox, Received, Task } from './inbox.js';
+import type { Inbox, Received, Sequel, Task } from './inbox.js';
 import { MessageQueue, type Queued, type QueueHost } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
 import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
 
-/** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
+/** Above this many bytes of undelivered messages, the neighbors wait. */
 const backlogBytesMax = 8_000_000;
+const messageOverheadBytes = 1_000;
 
 const noHandlers: Handler[] = [];
 
+/** A run in the inbox. */
+interface Waiting extends Received {
+  /** What it adds to the backlog, until its last message is taken. */
+  readonly bytes: number;
+  readonly wasValidated: boolean;
+  /** The handlers that it is for at one revision of the table, unless no subscription is left. */
+  handlers: readonly Handler[] | undefined;
+  revision: number;
+}
+
 export interface DispatcherHost {
-  readonly peer: EventEmitter & { readonly closed: boolean };
+  readonly peer: EventEmitter & { readonly closed: boolean; readonly address: string };
   readonly queueSize: number;
   readonly yieldsAfterEachMessage: boolean;
   readonly failed: FailureListener;
-  agent(): Agent;
   notify(task: Task): void;
   gap(gap: api.Gap): void;
 }
 
 export class Dispatcher implements QueueHost {
+  /** The peer sets this when it has started. */
+  agent!: Agent;
   readonly validators = new Map<string, api.Validator>();
   readonly handlers: TopicHandlers;
   /** The queue of the loops. */
@@ -53,30 +65,34 @@ export class Dispatcher implements QueueHost {
     this.handlers = new TopicHandlers(newQueue, (topic, error) =>
       host.failed('HANDLER_FAILED', `a handler of ${quote(topic)} has failed`, error),
     );
-    inbox.onMessage = (received) => {
-      this.addBacklog(-costOf(received.message), 'messages');
-      this.judge(received);
-    };
+    inbox.onMessage = (received) => this.handle(received as Waiting);
   }
 
   /** This runs inside the node, which shows only other members' messages to a validator. */
-  receive(message: api.Message, run: Run): void {
-    if (this.host.peer.closed) return;
-    const wasValidated = run.origin === 'member' && this.validatorOf(message) !== undefined;
-    const pinnedBytes = this.inbox.isBehind ? this.pinnedBytesOf(message) : 0;
-    const bytes = costOf(message) + pinnedBytes;
+  readonly receive = (run: Run): void => {
+    const { host, inbox } = this;
+    const { messages, origin, topic = '' } = run;
+    // Repair can also bring what this address has published before a restart.
+    if (host.peer.closed || (origin === 'member' && messages[0]?.author === host.peer.address))
+      return;
+    let bytes = 0;
+    for (let at = 0; at < messages.length; at += 1) {
+      const message = messages[at] as api.Message;
+      bytes += messageOverheadBytes + (message.data ?? message.text).length;
+      if (inbox.isBehind) bytes += this.pinnedBytesOf(message);
+    }
+    const wasValidated = origin === 'member' && this.validators.has(topic);
+    const waiting: Waiting = {
+      run,
+      next: 0,
+      bytes,
+      wasValidated,
+      handlers: undefined,
+      revision: -1,
+    };
     this.addBacklog(bytes, 'messages');
-    if (wasValidated || pinnedBytes > 0) this.deliverLater({ message, run }, bytes, wasValidated);
-    else this.host.notify({ message, run });
-  }
-
-  private deliverLater(received: Received, bytes: number, wasValidated: boolean): void {
-    this.host.notify(() => {
-      this.addBacklog(-bytes, 'messages');
-      if (wasValidated) this.deliver(received);
-      else this.judge(received);
-    });
-  }
+    host.notify(waiting);
+  };
 
   /** Data may be a view of a whole frame, which then stays in memory too. */
   private pinnedBytesOf({ data }: api.Message): number {
@@ -90,7 +106,7 @@ export class Dispatcher implements QueueHost {
     this.backlogBytes[lane] += bytes;
     if (this.backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1) === wasBusy) return;
     this.isBusy[lane] = !wasBusy;
-    this.host.agent().setBusy(!wasBusy, lane);
+    this.agent.setBusy(!wasBusy, lane);
   }
 
   /** Whether a result would have to wait for many messages, or for more than readers can take. */
@@ -103,48 +119,49 @@ export class Dispatcher implements QueueHost {
     return this.handlers.queues.size > 0 && inbox.size >= room;
   }
 
-  private validatorOf({ topic = '' }: api.Message): api.Validator | undefined {
-    return this.validators.size === 0 ? undefined : this.validators.get(topic);
-  }
-
   /** A message can arrive during the start, before the program could call `validate`. */
-  private judge(received: Received): void {
-    const validator = this.validatorOf(received.message);
-    if (validator === undefined) this.deliver(received);
-    else void this.deliverIfValid(received, validator);
+  private handle(waiting: Waiting): Sequel {
+    const { run, next, wasValidated } = waiting;
+    const message = run.messages[next - 1] as api.Message;
+    if (next === run.messages.length) this.addBacklog(-waiting.bytes, 'messages');
+    const mayJudge = this.validators.size > 0 && !wasValidated;
+    const validator = mayJudge ? this.validators.get(run.topic ?? '') : undefined;
+    if (validator === undefined) return this.deliver(message, waiting);
+    void verdictOf(validator, message as api.TopicMessage, this.host.failed).then((verdict) => {
+      if (verdict === 'accept') this.host.notify(() => this.deliver(message, waiting));
+    });
+    return 'waits';
   }
 
-  private async deliverIfValid(received: Received, validator: api.Validator): Promise<void> {
-    const message = received.message as api.TopicMessage;
-    const verdict = await verdictOf(validator, message, this.host.failed);
-    if (verdict === 'accept') this.host.notify(() => this.deliver(received));
-  }
-
-  /** The handlers that a run is for. This is undefined if the program no longer subscribes. */
-  private handlersOf(run: Run): readonly Handler[] | undefined {
-    const { table } = this.host.agent();
+  private handlersOf(waiting: Waiting): readonly Handler[] | undefined {
+    const { table } = this.agent;
+    const { run } = waiting;
+    if (waiting.revision === table.revision) return waiting.handlers;
+    const owed = table.stillOwed(run);
     let handlers = run.topic === undefined ? noHandlers : undefined;
-    for (const { sink, detail } of table.stillOwed(run)) {
+    for (let at = 0; at < owed.length; at += 1) {
+      const { sink, detail } = owed[at] as Subscription<Handler | undefined>;
       if (sink !== table.program) continue;
       if (detail === undefined) handlers ??= noHandlers;
-      else if (handlers?.length) handlers.push(detail as Handler);
-      else handlers = [detail as Handler];
+      else if (handlers?.length) handlers.push(detail);
+      else handlers = [detail];
     }
+    waiting.revision = table.revision;
+    waiting.handlers = handlers;
     return handlers;
   }
 
-  private deliver({ message, run }: Received): void {
+  private deliver(message: api.Message, waiting: Waiting): Sequel {
     const { queue, host } = this;
-    const handlers = this.handlersOf(run);
-    if (handlers === undefined) {
-      this.inbox.next = 'follows';
-      return;
-    }
+    const { run } = waiting;
+    const handlers = this.handlersOf(waiting);
+    if (handlers === undefined) return 'follows';
     // A program that only listens for events needs no queue.
     const isQueued =
       queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
     let isReaderAtWork = isQueued && queue.push({ message, begun: run.begun });
-    for (const handler of handlers) {
+    for (let at = 0; at < handlers.length; at += 1) {
+      const handler = handlers[at] as Handler;
       // An earlier handler of the same message may have ended this one.
       if (!handler.hasEnded) isReaderAtWork = handler.deliver(message, run.begun) || isReaderAtWork;
     }
@@ -152,45 +169,41 @@ export class Dispatcher implements QueueHost {
     if (listenerCount > 0) host.peer.emit('message', message);
     // A program that waits with `once` needs its turn.
     const isAwaited = listenerCount > 0 && host.peer.listenerCount('message') !== listenerCount;
-    if (isAwaited || host.yieldsAfterEachMessage) return;
-    this.inbox.next = isReaderAtWork ? 'may-be-taken' : 'follows';
+    if (isAwaited || host.yieldsAfterEachMessage) return 'waits';
+    return isReaderAtWork ? 'reads' : 'follows';
   }
 
   // The queues
 
   takeFor(queue: MessageQueue): api.Message | undefined {
-    const { offered } = this.inbox;
-    if (offered === undefined || !this.isOnlyFor(queue, offered)) return undefined;
-    const { message } = offered;
-    this.inbox.takeOffered();
-    this.addBacklog(-costOf(message), 'messages');
-    return message;
+    const waiting = this.inbox.read(this.isOnlyFor, queue) as Waiting | undefined;
+    if (waiting === undefined) return undefined;
+    const { run, next, bytes } = waiting;
+    if (next === run.messages.length) this.addBacklog(-bytes, 'messages');
+    return run.messages[next - 1];
   }
 
-  private isOnlyFor(queue: MessageQueue, { message, run }: Received): boolean {
-    if (this.host.peer.listenerCount('message') > 0 || this.validatorOf(message)) return false;
-    const handlers = this.handlersOf(run);
+  private readonly isOnlyFor = (received: Received, queue: MessageQueue): boolean => {
+    const isJudged = this.validators.has(received.run.topic ?? '');
+    if (isJudged || this.host.peer.listenerCount('message') > 0) return false;
+    const handlers = this.handlersOf(received as Waiting);
     if (handlers === undefined) return false;
     if (queue === this.queue) return handlers.length === 0;
     return !this.queue.hasReaders && handlers.length === 1 && handlers[0]?.queue === queue;
-  }
+  };
 
   isOwed({ message: { topic }, begun }: Queued): boolean {
-    const { table } = this.host.agent();
+    const { table } = this.agent;
     return topic === undefined || table.owedOn(topic, begun).some(table.isOfProgram);
   }
 
   /** The peer's own messages that wait share this memory, but the largest message always fits. */
   get heldBytesMax(): number {
     const { heldContentBytesMax, contentBytesMax } = LIMITS;
-    return Math.max(heldContentBytesMax - this.host.agent().waitingBytes, contentBytesMax);
+    return Math.max(heldContentBytesMax - this.agent.waitingBytes, contentBytesMax);
   }
 
   gap(gap: api.Gap): void {
     this.host.gap(gap);
   }
-}
-
-function costOf(message: api.Message): number {
-  return 1_000 + (message.data ?? message.text).length;
 }

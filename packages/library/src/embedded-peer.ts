@@ -12,13 +12,12 @@ import { closedBy } from '@hearsay/common/options/node-options';
 import { success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { behaviorOf } from '@hearsay/peer/settings/behavior';
-import { joinMs, PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
+import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
-import type { Run } from '@hearsay/service/topics/sink';
 import type { AgentEvent } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
@@ -57,8 +56,6 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
-/** `ready` may wait for hours, so it looks less often than the waits of the start. */
-const readyPollMs = 20;
 
 const overtaking: CallKind = { mayOvertake: true };
 const requesting: CallKind = { mayOvertake: true, isEndedByPeer: true };
@@ -73,6 +70,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   readonly #calls: Calls;
   readonly #monitor = new PeerMonitor();
   readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
+  readonly #waits = new Set<() => void>();
   #maps: Maps | undefined;
   #closeTimeoutMs: number | undefined;
   #loss: api.Loss | undefined;
@@ -97,8 +95,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       queueSize: this.#values.queueSize,
       yieldsAfterEachMessage: behaviorOf(this.#values).yieldsAfterEachMessage,
       failed: this.#failed,
-      agent: () => this.node.agent,
-      notify: (task) => this.notify(task),
+      notify: this.notify.bind(this),
       gap: (gap) => {
         this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
         this.#emitGap(gap);
@@ -209,26 +206,40 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   async ready(given: api.ReadyOptions = {}): Promise<void> {
-    const { environment } = this;
     const { members, timeoutMs, signal } = readReadyOptions(given);
     if (!this.closed) this.node.agent.watchReadiness();
     if (members > 1 && !this.closed) this.node.agent.watchMembers();
-    const untilMs = environment.monotonicMs() + timeoutMs;
-    for (;;) {
-      if (signal?.aborted)
-        throw new AbortError('ABORT_ERR', 'ready() was aborted', { cause: signal.reason });
-      if (this.closed)
-        throw errorOf({ code: 'CLOSED', message: 'the peer was closed before it was ready' });
-      const problem = this.#monitor.whyNotReady(members);
-      if (problem === undefined) break;
-      const leftMs = untilMs - environment.monotonicMs();
-      if (leftMs <= 0)
-        throw new TimeoutError('TIMEOUT', `not ready after ${timeoutMs} ms: ${problem}`);
-      const pauseMs = Math.min(leftMs, readyPollMs);
-      await (environment.sleep?.(pauseMs) ?? environment.waitUntil(() => false, pauseMs));
-    }
+    const whyNot = () => this.#monitor.whyNotReady(members);
+    const isMet = !signal?.aborted && (await this.#until(() => !whyNot(), timeoutMs, signal));
+    if (signal?.aborted)
+      throw new AbortError('ABORT_ERR', 'ready() was aborted', { cause: signal.reason });
+    if (this.closed)
+      throw errorOf({ code: 'CLOSED', message: 'the peer was closed before it was ready' });
+    const problem = isMet ? undefined : whyNot();
+    if (problem !== undefined)
+      throw new TimeoutError('TIMEOUT', `not ready after ${timeoutMs} ms: ${problem}`);
     // The events that have made the peer ready come first.
     await new Promise<void>((resolve) => this.inbox.add(resolve));
+  }
+
+  /** Resolves with false if the time is over, the peer closes or the signal is aborted. */
+  #until(condition: () => boolean, withinMs: number, signal?: AbortSignal): Promise<boolean> {
+    if (this.closed || condition()) return Promise.resolve(!this.closed);
+    return new Promise((resolve) => {
+      let cancel: (() => void) | undefined;
+      const giveUp = () => end(false);
+      const end = (isMet: boolean) => {
+        cancel?.();
+        this.#waits.delete(giveUp);
+        signal?.removeEventListener('abort', giveUp);
+        // The program goes on outside of the peer's own calls.
+        this.environment.defer(() => resolve(isMet));
+      };
+      this.#waits.add(giveUp);
+      signal?.addEventListener('abort', giveUp);
+      cancel = this.node.agent.until(condition, withinMs, end);
+      this.environment.passTimeUntil?.(() => !this.#waits.has(giveUp));
+    });
   }
 
   protected get monitor(): PeerMonitor {
@@ -369,11 +380,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   #listen(agent: ServicePeer['agent']): void {
-    const receive = (run: Run) => {
-      // Repair can also bring what this address has published before a restart.
-      if (run.origin === 'member' && run.messages[0]?.author === this.address) return;
-      for (const message of run.messages) this.#dispatcher.receive(message, run);
-    };
+    const { receive } = this.#dispatcher;
+    this.#dispatcher.agent = agent;
     agent.listen((event) => this.#handleEvent(event), { echo: this.#values.echo, receive });
   }
 
@@ -436,9 +444,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       else this.warn(socket.error, 'CONTROL_SOCKET');
       if (this.closed) this.#controlSocket?.close();
     }
-    await this.environment.waitUntil(() => this.closed || agent.hasJoined, joinMs);
-    const isSettled = () => running.node.isListed && discovery.contacts?.isAnswered !== false;
-    await this.environment.waitUntil(() => this.closed || isSettled(), dialBackMs);
+    const { life } = agent;
+    const joinMs = life.joinEndMs - running.node.context.runtime.monotonicMs();
+    await this.#until(() => !life.isConnecting(), joinMs);
+    const isListed = () => running.node.isListed && discovery.contacts?.isAnswered !== false;
+    await this.#until(isListed, dialBackMs);
     const isAlone = agent.neighbors().length === 0 && this.#monitor.whyNotReady() !== undefined;
     if (isAlone && connect.length + neighbors.length > 0) {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';
@@ -467,6 +477,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   protected override async onClosing(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
     this.#worker?.closeEntrance();
+    for (const giveUp of this.#waits) giveUp();
     agent.refuseWaiting(closedError('publish()'));
     let isHandedOver = false;
     const done: HandoverDone = (loss) => {

@@ -21,8 +21,6 @@ export interface Environment {
   wallMs(): number;
   /** Resolves when the condition holds (true) or the time is over (false). */
   waitUntil(condition: () => boolean, withinMs: number): Promise<boolean>;
-  /** Given if it is cheaper than a `waitUntil` whose condition never holds. */
-  sleep?(ms: number): Promise<void>;
   /** Runs a virtual clock until the condition holds. Giving the same function again is free. */
   passTimeUntil?(condition: () => boolean): void;
   /** A virtual clock stands still until the work is done. */
@@ -34,7 +32,7 @@ export interface Environment {
    */
   defer(callback: () => void): void;
   /** Runs a callback when no microtask is left, before any deferred one. */
-  afterPromises(callback: () => void): void;
+  readonly afterPromises: (callback: () => void) => void;
 }
 
 export interface NodeListener {

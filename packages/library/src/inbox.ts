@@ -4,7 +4,6 @@
  * Only a message that no such program waits for lets the next one follow at once, which is faster.
  * While the program lags behind, the callbacks of the maps go first in every second slice.
  */
-import type { Message } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import type { Run } from '@hearsay/service/topics/sink';
 import { inOwnContext, withoutContext } from './async-context.js';
@@ -20,19 +19,27 @@ const lagMs = 100;
 const quickMs = 0.05;
 const skippedReadings = 3;
 
-/** A message that waits for the program, and the run in which it has come. */
+/** A run of messages that wait for the program. A callback for each message would be slower. */
 export interface Received {
-  readonly message: Message;
   readonly run: Run;
+  /** The index of the next message. */
+  next: number;
 }
 
-/** The inbox gives a message to `onMessage`. A callback for each message would be slower. */
 export type Task = (() => void) | Received;
 
+/**
+ * After a message, the next callback waits for its promises, or follows at once. With `reads`, it
+ * waits too, but the reader that was woken may take the following messages itself meanwhile.
+ */
+export type Sequel = 'waits' | 'follows' | 'reads';
+
 export class Inbox {
+  /** The number of callbacks and messages that wait. */
+  size = 0;
   private readonly callbacks = new Fifo<Task>();
   /** Each of these has its usual place after so many other callbacks. */
-  private readonly mapCallbacks = new Fifo<{ after: number; callback: Task }>();
+  private readonly mapCallbacks = new Fifo<{ after: number; callback: () => void }>();
   private takenCount = 0;
   private activeSinceMs: number | undefined;
   private prefersMaps = false;
@@ -44,28 +51,21 @@ export class Inbox {
   private sliceEndMs = 0;
   private readMs = 0;
   private skipsLeft = 0;
-  private isOffering = false;
+  private sequel: Sequel = 'waits';
   /** Whether a slice has been too short for its callbacks since the inbox was last empty. */
   isBehind = false;
-  onMessage: (received: Received) => void = () => {};
+  /** This gets the message before `next`. */
+  onMessage: (received: Received) => Sequel = () => 'follows';
   /** A callback can set this, so that the next one waits for it. */
   pause: Promise<unknown> | undefined;
-  /**
-   * A callback can set this if the next one need not wait for its promises, or if the reader that
-   * it has woken may take the following messages itself.
-   */
-  next: 'waits' | 'follows' | 'may-be-taken' = 'waits';
 
   constructor(private readonly environment: Environment) {}
 
-  get size(): number {
-    return this.callbacks.length + this.mapCallbacks.length;
-  }
-
-  readonly add = (callback: Task, isOfMaps = false): void => {
-    if (isOfMaps)
-      this.mapCallbacks.push({ after: this.takenCount + this.callbacks.length, callback });
-    else this.callbacks.push(callback);
+  readonly add = (task: Task, isOfMaps = false): void => {
+    if (isOfMaps && typeof task === 'function')
+      this.mapCallbacks.push({ after: this.takenCount + this.callbacks.length, callback: task });
+    else this.callbacks.push(task);
+    this.size += typeof task === 'function' ? 1 : task.run.messages.length;
     this.results = undefined;
     if (this.isActive) return;
     this.isActive = true;
@@ -74,7 +74,7 @@ export class Inbox {
     this.slices += 1;
     // A virtual clock stops only for a deferred callback.
     if (this.environment.passTimeUntil || this.slices % slicesPerTurnMax === 0) this.deferSlice();
-    else withoutContext(this.startSliceSoon);
+    else withoutContext(this.environment.afterPromises, this.startSlice);
   };
 
   /** Consecutive results share one callback, since none needs to wait for another's promises. */
@@ -91,21 +91,17 @@ export class Inbox {
     this.results.push(settle);
   }
 
-  /** The next message, if a reader may take it now. */
-  get offered(): Received | undefined {
-    if (!this.isOffering || this.isMapNext) return undefined;
+  /** Lets a reader take the next message, if that is due. @returns the run, as for `onMessage`. */
+  read<Reader>(isOnlyFor: (received: Received, reader: Reader) => boolean, reader: Reader) {
     const task = this.callbacks.at(0);
-    return typeof task === 'function' ? undefined : task;
-  }
-
-  takeOffered(): void {
+    if (this.sequel !== 'reads' || typeof task !== 'object' || this.isMapNext) return undefined;
+    if (!isOnlyFor(task, reader)) return undefined;
     this.takeNext();
-    this.isOffering = this.hasTime();
+    if (!this.hasTime()) this.sequel = 'waits';
+    return task;
   }
 
   private readonly deferSlice = () => this.environment.defer(this.startSlice);
-
-  private readonly startSliceSoon = () => this.environment.afterPromises(this.startSlice);
 
   private readonly startSlice = () => {
     const nowMs = this.environment.monotonicMs();
@@ -135,42 +131,47 @@ export class Inbox {
     return next !== undefined && (this.prefersMaps || next.after <= this.takenCount);
   }
 
-  private takeNext(): Task | undefined {
-    if (this.isMapNext) return this.mapCallbacks.shift()?.callback;
+  private takeNext(): Task {
+    this.size -= 1;
+    if (this.mapCallbacks.length > 0 && this.isMapNext)
+      return this.mapCallbacks.shift()?.callback as Task;
+    const task = this.callbacks.at(0) as Task;
+    if (typeof task === 'object') task.next += 1;
+    if (typeof task === 'object' && task.next < task.run.messages.length) return task;
     this.takenCount += 1;
-    return this.callbacks.shift();
+    this.callbacks.shift();
+    return task;
   }
 
-  /** @returns whether the next callback may follow at once. */
-  private readonly runFirst = (): boolean => {
-    const task = this.takeNext() as Task;
-    if (typeof task === 'function') task();
-    else this.onMessage(task);
-    return this.next === 'follows' && this.pause === undefined;
+  private readonly runFirst = (): Sequel => {
+    const task = this.takeNext();
+    if (typeof task === 'object') return this.onMessage(task);
+    task();
+    return 'waits';
   };
 
   private readonly runNext = () => {
-    this.isOffering = false;
+    let sequel: Sequel = 'waits';
+    this.sequel = sequel;
     this.isActive = this.size > 0;
     if (!this.isActive) return;
     try {
-      do this.next = 'waits';
-      while (inOwnContext(this.runFirst) && this.size > 0 && this.hasTime());
+      do sequel = inOwnContext(this.runFirst);
+      while (sequel === 'follows' && this.pause === undefined && this.size > 0 && this.hasTime());
     } catch (error) {
       this.pause ??= Promise.resolve();
       this.environment.defer(() => {
         throw error;
       });
     }
-    this.goOn();
+    this.isActive = sequel !== 'follows' || this.pause !== undefined || this.size > 0;
+    if (this.isActive) this.goOn(sequel);
   };
 
-  private goOn(): void {
+  private goOn(sequel: Sequel): void {
     if (this.pause === undefined && this.environment.monotonicMs() < this.sliceEndMs) {
-      this.isOffering = this.next === 'may-be-taken';
-      this.isActive = this.next !== 'follows' || this.size > 0;
-      if (this.isActive) this.environment.afterPromises(this.runNext);
-      return;
+      this.sequel = sequel;
+      return this.environment.afterPromises(this.runNext);
     }
     this.isBehind = true;
     if (this.pause === undefined) this.deferSlice();

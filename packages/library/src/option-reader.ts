@@ -26,11 +26,14 @@ export function checkNames(options: unknown, names: readonly string[]): void {
   if (!isObject(options)) {
     throw invalidOption('options', options, `Use an object, like { ${names[0]}: … }.`);
   }
-  const unknown = Object.keys(options).find((name) => !names.includes(name));
-  if (unknown === undefined) return;
+  for (const name in options)
+    if (!names.includes(name) && Object.hasOwn(options, name)) throw unknownOption(name, names);
+}
+
+function unknownOption(unknown: string, names: readonly string[]): ConfigError {
   const similar = suggestNames(unknown, names).join(' or ');
   const fix = similar === '' ? `The options are ${names.join(', ')}.` : `Did you mean ${similar}?`;
-  throw new ConfigError('INVALID_OPTION', `unknown option ${inspect(unknown)}. ${fix}`);
+  return new ConfigError('INVALID_OPTION', `unknown option ${inspect(unknown)}. ${fix}`);
 }
 
 /** The value of each row of a table: the one that the program has given, or the default. */

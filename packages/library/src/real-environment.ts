@@ -12,7 +12,7 @@ import { serveControl } from '@hearsay/service/cli/serve-control';
 import { withoutContext } from './async-context.js';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
 
-/** Conditions are polled only while a node joins or leaves. */
+/** Conditions are polled only while a seed joins or a node leaves. */
 const pollMs = 2;
 
 export const realEnvironment: Environment = {
@@ -24,9 +24,8 @@ export const realEnvironment: Environment = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
   waitUntil,
-  sleep: elapsed,
   waitForDisk: (work) => work,
-  defer: (callback) => withoutContext(() => setImmediate(callback)),
+  defer: (callback) => withoutContext(setImmediate, callback),
   // A tick that a microtask has scheduled runs when no microtask is left.
   afterPromises: (callback) => void Promise.resolve(callback).then(process.nextTick),
 };

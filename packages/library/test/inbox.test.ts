@@ -54,19 +54,21 @@ test('a loop that awaits two inboxes in turn does not starve the event loop', as
   expect(rounds).toBeLessThan(1_000);
 });
 
-test.each(['follows', 'may-be-taken'] as const)(
+test.each(['follows', 'reads'] as const)(
   'messages that suddenly become slow end the slice soon, if the next one %s',
   async (next) => {
     let [nowMs, count] = [0, 0];
     const inbox = new Inbox({ ...realEnvironment, monotonicMs: () => nowMs });
     const handle = () => (nowMs += ++count > 20 ? 10 : 0);
-    inbox.onMessage = async () => {
+    inbox.onMessage = () => {
       handle();
-      inbox.next = next;
-      await null;
-      for (; inbox.offered !== undefined; handle()) inbox.takeOffered();
+      queueMicrotask(() => {
+        while (inbox.read(() => true, undefined)) handle();
+      });
+      return next;
     };
-    for (let index = 0; index < 100; index += 1) inbox.add({} as Received);
+    for (let index = 0; index < 10; index += 1)
+      inbox.add({ run: { messages: Array(10) }, next: 0 } as Received);
     await new Promise((resolve) => setImmediate(resolve));
     expect(count).toBeGreaterThan(20);
     expect(count).toBeLessThanOrEqual(26);

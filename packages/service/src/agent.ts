@@ -27,6 +27,7 @@ import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
 import type { HandoverDone } from './handover/handover.js';
 import { lossText } from './handover/loss-text.js';
+import type { Lifecycle } from './lifecycle.js';
 import type { Lane } from './link/windows.js';
 
 import type { Maps } from './maps/maps.js';
@@ -184,14 +185,21 @@ export class Agent {
     return topicCountProblem(size + 1, live.patterns.weight + weight);
   }
 
-  /** Calls back when the neighbors count the subscribers so far, and their messages are here. */
-  afterRoundTrip(done: () => void): void {
-    if (!this.context.isStopped) this.service.roundTrips.start(done);
+  /**
+   * Calls back when the neighbors count the subscribers so far.
+   * @param authors is given if the caller also needs the neighbors' messages, above all of these.
+   */
+  afterRoundTrip(done: () => void, authors?: ReadonlyMap<string, unknown>): void {
+    this.whenSettled(() => this.service.roundTrips.start(done, authors));
   }
 
   /** Calls back when this peer knows the other members and their subscriptions. */
   whenSettled(done: () => void): void {
-    if (!this.context.isStopped) this.service.members.whenSettled(done);
+    if (!this.context.isStopped) this.context.life.whenSettled(done);
+  }
+
+  get isSettled(): boolean {
+    return this.service.members.isSettled;
   }
 
   // Receiving
@@ -305,7 +313,7 @@ export class Agent {
 
   /** The memory of the published messages that wait to be sent. */
   get waitingBytes(): number {
-    return this.service.queue.bytes;
+    return this.service.streams.retention.waitingBytes;
   }
 
   /** Sets the rate limit for publishing. The setup of a peer calls this. */
@@ -326,8 +334,8 @@ export class Agent {
     if (context.isStopped) return done(failure(ended));
     const finish: types.Done<T> = (result) =>
       done(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
-    const start = () => (context.isStopped ? done(failure(ended)) : send(finish));
-    members.whenSettled(start);
+    if (members.isSettled) send(finish);
+    else members.whenSettled(() => (context.isClosing ? done(failure(ended)) : send(finish)));
   }
 
   // Joining and leaving
@@ -353,8 +361,15 @@ export class Agent {
     return this.service.members.clocks.problem ?? this.service.catchUp.whyNot();
   }
 
-  get hasJoined(): boolean {
-    return this.context.hasJoined;
+  /** The decisions about having joined. */
+  get life(): Lifecycle {
+    return this.context.life;
+  }
+
+  /** Checks a condition after each event of the peer. @returns a function that ends the wait. */
+  until(condition: () => boolean, withinMs: number, done: (isMet: boolean) => void): () => void {
+    const { turn, peer } = this.context;
+    return turn.until(condition, peer.runtime.monotonicMs() + withinMs, done);
   }
 
   get isClosing(): boolean {

@@ -11,6 +11,7 @@ import { type Failure, failure } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
 import type { AgentError, MapWrite, PublishOptions, QueryOptions } from './types.js';
 import { bytesIn, isMapKey, notJsonIn } from './wire/map-delta.js';
+import { isPlainName } from './wire/topic-key.js';
 
 export const ended = { code: 'CLOSED', message: 'the peer has ended meanwhile' } as const;
 
@@ -72,8 +73,8 @@ export function publishRefusal(
     return invalid(`${cause}: encode the text with JSON.stringify`);
   }
   const { topic, timeoutMs } = options;
-  const problem = topic === undefined ? undefined : topicProblem(topic);
-  const message = problem ?? timeoutProblem(timeoutMs);
+  const problem = topic === undefined || isPlainName(topic) ? undefined : topicProblem(topic);
+  const message = problem ?? (timeoutMs === undefined ? undefined : timeoutProblem(timeoutMs));
   return message === undefined ? undefined : invalidOption(message);
 }
 

@@ -11,6 +11,8 @@ import type {
 } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
+import { Lifecycle } from './lifecycle.js';
+import { Turn } from './turn.js';
 import type { AgentEvent } from './types.js';
 
 export interface SigningOptions {
@@ -25,15 +27,12 @@ export class ServiceContext {
   readonly neighbors: Neighborhood;
   readonly flood: Flood;
   readonly trust: Trust;
-  isStopped = false;
-  /** Whether this peer hands its messages and maps over, in order to leave. */
-  isClosing = false;
-  /** These neighbors do so too. What only they have is not safe. */
+  readonly turn: Turn;
+  readonly life: Lifecycle;
+  /** These neighbors hand over in order to leave. What only they have is not safe. */
   readonly closing = new WeakSet<Neighbor>();
   /** The neighbors that offer the extension `agent`. */
   readonly partners = new Set<Neighbor>();
-  /** The partners with streams that have not yet sent this peer's record back. */
-  readonly unconfirmed = new Set<Neighbor>();
   /** These get the events about members and queries. */
   readonly listeners = new Set<(event: AgentEvent) => void>();
   readonly signer: Signer | undefined;
@@ -48,9 +47,20 @@ export class ServiceContext {
     this.neighbors = host.neighbors;
     this.flood = host.flood;
     this.trust = host.trust;
+    this.turn = new Turn(host);
+    this.life = new Lifecycle(host, this.turn);
     this.logsMessages = this.peer.settings.logEvents === 'all';
     this.signer = options.signer;
     this.readSigned = options.readSigned ?? readSigned;
+  }
+
+  get isStopped(): boolean {
+    return this.life.phase === 'stopped';
+  }
+
+  /** Whether the peer takes no more messages and writes. */
+  get isClosing(): boolean {
+    return this.life.phase === 'closing' || this.life.phase === 'stopped';
   }
 
   emit(event: AgentEvent): void {
@@ -60,12 +70,6 @@ export class ServiceContext {
   /** Whether a member is a neighbor that answers the peer's liveness requests. */
   isAnswering(member: NodeId): boolean {
     return this.neighbors.get(member)?.isAnswering === true;
-  }
-
-  /** Whether the first lists have arrived, and each chosen neighbor knows this peer or failed. */
-  get hasJoined(): boolean {
-    if (this.neighbors.isJoining() || this.unconfirmed.size > 0) return false;
-    return [...this.neighbors.list()].every((one) => one.hasAnswered || one.kind === 'classic');
   }
 
   signed(text: string): string {

@@ -24,6 +24,9 @@ import { TopicLists } from './compat/topic-lists.js';
 import { ServiceContext, type SigningOptions } from './context.js';
 import { Handover } from './handover/handover.js';
 import { Broadcasts } from './link/broadcasts.js';
+import { Inflow } from './link/inflow.js';
+import type { Link } from './link/link.js';
+import { Links } from './link/links.js';
 import { StalledLinks } from './link/stalled-links.js';
 import { CatchUp } from './maps/catch-up.js';
 import type { MapStore } from './maps/map-file.js';
@@ -51,13 +54,10 @@ import {
   hasAgentTitle,
   probeTitle,
 } from './wire/agent-message.js';
-import { decodeStreamMessage, type StreamMessage } from './wire/stream-message.js';
-
-const malformed = 'malformed stream message';
-const countedTypes = new Set<StreamMessage['type']>(['data', 'base', 'pass', 'map']);
+import type { StreamMessage } from './wire/stream-message.js';
 
 /** These parts decide how published messages travel. A caller may give its own subclasses. */
-const usualCarriers = { Streams, NumberedLines, Bridge };
+const usualCarriers = { Links, NumberedLines, Bridge };
 export type Carriers = typeof usualCarriers;
 
 export interface ServiceOptions extends SigningOptions {
@@ -71,6 +71,7 @@ export interface ServiceOptions extends SigningOptions {
 export class MessagingService implements Service {
   readonly context: ServiceContext;
   readonly members: Members;
+  readonly links: Links;
   readonly subscriptions: Subscriptions;
   readonly broadcasts: Broadcasts;
   readonly answers: Answers;
@@ -103,20 +104,18 @@ export class MessagingService implements Service {
     this.context = context;
     this.mapStore = options.mapStore;
     this.members = new Members(context, profile, () => {
-      this.streams.activate([agentExtension]);
+      this.links.activate([agentExtension]);
       for (const neighbor of host.neighbors.list()) this.oldNodes.look(neighbor);
       this.catchUp.changed();
     });
     const { list } = this.members;
-    this.subscriptions = new Subscriptions(context, list);
+    const runAt = (address: NodeId) => this.members.runAt(address);
+    const links = new carriers.Links(context, runAt, this.handleFrame.bind(this));
+    this.links = links;
+    this.subscriptions = new Subscriptions(context, list, links);
     this.broadcasts = new Broadcasts(context);
-    this.stalledLinks = new StalledLinks(context.peer, (address) => this.members.runAt(address));
-    this.detours = new Detours(
-      context,
-      list,
-      (neighbor) => this.streams.senders.get(neighbor)?.channel,
-      (...direct) => this.deliverDirect(...direct),
-    );
+    this.stalledLinks = new StalledLinks(context.peer, runAt);
+    this.detours = new Detours(context, list, links, (...direct) => this.deliverDirect(...direct));
     this.answers = new Answers(context, list, this.detours);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
     this.topicLists = new TopicLists(context.peer, list, this.answers, this.subscriptions.others);
@@ -124,22 +123,29 @@ export class MessagingService implements Service {
       this.lines.addToGossip(one),
     );
     this.requests = new Requests(context, this.members, this.queries, this.answers);
-    this.streams = new carriers.Streams(context, {
+    this.streams = new Streams(context, {
       reader: this.delivery,
       members: this.members,
       subscriptions: this.subscriptions,
-      receive: (sender, payload) => this.receiveFrame(sender, payload),
+      links,
+      inflow: new Inflow(context.peer, () => this.subscriptions.budget.waiting.size > 0),
     });
-    this.roundTrips = new RoundTrips(context.peer, this.streams, this.subscriptions);
+    links.listeners.push({
+      closed: (link) => {
+        this.subscriptions.others.exchange.remove(link);
+        this.streams.inflow.closed(link);
+      },
+    });
+    this.roundTrips = new RoundTrips(context, this.streams, this.subscriptions);
     this.receiver = new Receiver(context, this.streams);
     this.lines = new carriers.NumberedLines(context, this.members, this.streams);
-    this.oldNodes = new OldNodes(context, list, this.streams, () => {
+    this.oldNodes = new OldNodes(context, list, links, () => {
       this.bridge.writeRetainedLines();
       if (this.maps !== undefined) this.oldNodes.warnOfMaps();
     });
     const { members, subscriptions, broadcasts, answers, delivery, streams, lines, oldNodes } =
       this;
-    this.catchUp = new CatchUp(context, members, streams, oldNodes);
+    this.catchUp = new CatchUp(context, members, links, oldNodes);
     this.bridge = new carriers.Bridge(
       context,
       broadcasts,
@@ -160,18 +166,17 @@ export class MessagingService implements Service {
       this.bridge,
     );
     this.queue = new PublishQueue(context, members, streams, this.publisher);
-    this.streams.retention.waitingBytes = () => this.queue.bytes;
     this.handover = new Handover(context, streams, this.queue, oldNodes);
   }
 
   useMaps(): Maps {
     if (this.maps !== undefined) return this.maps;
-    if (this.oldNodes.arePresent) this.oldNodes.warnOfMaps();
-    this.maps = new Maps(this.context, this.members, this.streams, this.catchUp, this.mapStore);
+    if (this.oldNodes.arePresent()) this.oldNodes.warnOfMaps();
+    this.maps = new Maps(this.context, this.members, this.links, this.catchUp, this.mapStore);
     this.handover.maps = this.maps;
     if (!this.context.isStopped) this.members.list.activate();
     this.catchUp.mapsStarted(this.maps);
-    this.context.peer.runtime.requestBatchEnd();
+    this.maps.replication.start(this.links);
     return this.maps;
   }
 
@@ -180,7 +185,8 @@ export class MessagingService implements Service {
   peerChanged(change: PeerChange): void {
     switch (change) {
       case 'turn-ended':
-        return this.flush();
+        if (this.subscriptions.budget.renew()) this.streams.inflow.retry();
+        return this.context.turn.end();
       case 'started':
         return this.start();
       case 'typed':
@@ -203,34 +209,21 @@ export class MessagingService implements Service {
     if (this.mapStore?.data.writers.size) this.useMaps();
   }
 
-  /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
-  private flush(): void {
-    this.subscriptions.budget.renew();
-    this.subscriptions.flush();
-    this.answers.links.flush();
-    this.broadcasts.forwardPending();
-    this.maps?.flush();
-    this.catchUp.flush();
-    this.streams.flush();
-    this.roundTrips.flush();
-    this.handover.check();
-    this.detours.flush();
-  }
-
   /** Says goodbye, and ends all calls that wait. */
   private stop(isLeaving: boolean): void {
-    if (this.context.isStopped) return;
+    const { life, turn, isStopped } = this.context;
+    if (isStopped) return;
     // A neighbor would not wait for answers that come after the goodbye.
-    this.answers.links.flush(true);
-    this.maps?.flush();
+    this.answers.links.release();
+    this.streams.hurry();
+    turn.end();
     this.streams.leave();
     if (isLeaving) this.members.list.leave();
-    this.context.isStopped = true;
+    life.enter('stopped');
     // The goodbye goes first, because a narrow link may never carry the data that still waits.
-    for (const { channel } of this.streams.senders.values()) channel.pacer?.release();
+    for (const link of this.links.open.values()) link.release();
     this.queue.refuseAll(ended);
-    this.flush();
-    this.maps?.stop();
+    turn.stop();
     this.members.stop();
     this.answers.endAll();
   }
@@ -238,12 +231,13 @@ export class MessagingService implements Service {
   // Neighbors
 
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
-    if (change === 'answered') this.catchUp.answered(neighbor);
-    else this.catchUp.changed();
-    this.subscriptions.neighborChanged(neighbor, change);
+    const { links } = this;
+    const isAnswer = change === 'answered';
+    if (isAnswer && neighbor.connection !== undefined) links.talkOf(neighbor).hasAnswered = true;
+    if (!isAnswer || !links.isActive) this.catchUp.changed();
+    if (!isAnswer) this.subscriptions.checkNeedsSoon();
     const hasEnded = change === 'disconnected' || change === 'removed';
-    if (hasEnded && this.roundTrips.isWaiting) this.context.peer.runtime.requestBatchEnd();
-    if (hasEnded && this.streams.isActive) this.stalledLinks.ended(neighbor);
+    if (hasEnded && links.isActive) this.stalledLinks.ended(neighbor);
     switch (change) {
       case 'added':
       case 'answered':
@@ -251,12 +245,12 @@ export class MessagingService implements Service {
       case 'suspect':
         return this.members.list.accuse(neighbor.id, change);
       case 'disconnected':
-        return this.streams.neighborRemoved(neighbor);
+        return links.disconnected(neighbor);
       case 'dead':
       case 'left':
         return this.members.neighborGone(neighbor.id, change);
       case 'removed':
-        this.streams.neighborRemoved(neighbor);
+        links.disconnected(neighbor);
         this.removePartner(neighbor);
         return this.members.clocks.neighborRemoved(neighbor);
     }
@@ -268,22 +262,23 @@ export class MessagingService implements Service {
     const isMember =
       overlay === 'mesh' || transport === 'tls' || this.members.list.entries.has(address);
     const reason = hasClosed ? 'connections close at once' : 'connections get no answer';
-    if (isMember && this.streams.isActive) this.stalledLinks.failed(address, reason);
+    if (isMember && this.links.isActive) this.stalledLinks.failed(address, reason);
   }
 
   extensionsFor(neighbor: Neighbor): string[] {
     this.stalledLinks.connected(neighbor);
-    const streams = this.streams.resetChannel(neighbor);
     // A new connection may lead to a restarted process.
+    this.links.disconnected(neighbor);
     this.removePartner(neighbor);
+    const streams = this.links.offerTo(neighbor);
     const agent = this.members.list.isActive ? agentExtension : undefined;
     return [streams, agent].filter((name) => name !== undefined);
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
-    this.streams.handleExtensions(neighbor, names);
+    this.links.offered(neighbor, names);
     if (names.includes(agentExtension)) this.addPartner(neighbor);
-    this.catchUp.offered(neighbor);
+    this.catchUp.changed();
     this.oldNodes.look(neighbor);
   }
 
@@ -291,13 +286,13 @@ export class MessagingService implements Service {
     if (this.context.partners.has(neighbor)) return;
     this.members.list.activate();
     this.context.partners.add(neighbor);
-    if (this.streams.senders.has(neighbor)) this.context.unconfirmed.add(neighbor);
+    if (this.links.open.has(neighbor)) this.context.life.unconfirmed.add(neighbor);
     this.members.list.exchange.greet(neighbor);
     this.bridge.contents.partnerAdded(neighbor);
   }
 
   private removePartner(neighbor: Neighbor): void {
-    this.context.unconfirmed.delete(neighbor);
+    this.context.life.unconfirmed.delete(neighbor);
     this.oldNodes.neighborRemoved(neighbor);
     if (this.context.partners.delete(neighbor)) this.bridge.contents.partnerRemoved(neighbor);
   }
@@ -309,87 +304,72 @@ export class MessagingService implements Service {
 
   // Frames
 
-  private receiveFrame(sender: Sender, given: Buffer): void {
-    const { channel } = sender;
-    let [payload, frame] = [given, decodeStreamMessage(given)];
-    if (frame?.message.type === 'piece') {
-      const whole = channel.join(frame.message, frame.part);
-      if (whole === undefined) return;
-      if (whole !== false) [payload, frame] = [whole, decodeStreamMessage(whole)];
-    }
-    const bytes = payload.length;
-    const problem = frame ? this.handleFrame(sender, frame.message, frame.part, bytes) : malformed;
-    if (problem === undefined) return;
-    const { peer, trust } = this.context;
-    peer.log.recordDropped(problem, payload.toString('latin1', 0, 64), channel.neighbor.id, bytes);
-    trust.recordOffence(channel.neighbor, 'invalid messages');
+  /** @returns why the frame was dropped, if the neighbor is to blame. */
+  private handleFrame(link: Link, message: StreamMessage, body: Buffer, bytes: number) {
+    const { type } = message;
+    const isCounted = type === 'data' || type === 'pass' || type === 'base' || type === 'map';
+    if (isCounted && !this.streams.inflow.count(link, type === 'map' ? 'maps' : 'messages', bytes))
+      return 'more data than the window allows';
+    if (message.type === 'data') return this.receiver.receiveData(link, message, body);
+    return this.handleOtherFrame(this.streams.senders.get(link.neighbor) as Sender, message, body);
   }
 
-  /** @returns why the frame was dropped, if the neighbor is to blame. */
-  private handleFrame(
+  private handleOtherFrame(
     sender: Sender,
-    message: StreamMessage,
+    message: Exclude<StreamMessage, { type: 'data' }>,
     body: Buffer,
-    bytes: number,
   ): string | undefined {
-    const { streams, context } = this;
-    const { channel } = sender;
-    const isCounted = countedTypes.has(message.type);
-    if (!isCounted || this.roundTrips.isWaiting) context.peer.runtime.requestBatchEnd();
-    if (isCounted && !streams.inflow.count(channel, message, bytes))
-      return 'more data than the window allows';
+    const { streams } = this;
+    const { link } = sender;
     switch (message.type) {
-      case 'data':
-        return this.receiver.receiveData(channel, message, body);
       case 'base':
-        return this.receiver.receiveBase(channel, message);
+        return this.receiver.receiveBase(link, message);
       case 'end':
-        return void this.receiver.receiveEnd(channel, message);
+        return void this.receiver.receiveEnd(link, message);
       case 'notes':
         return streams.receiveNotes(sender, message);
       case 'want':
         return streams.receiveWant(sender, message);
       case 'lacks':
-        return void streams.table.find(message.stream)?.source.lacked(channel);
+        return void streams.table.find(message.stream)?.source.lacked(link);
       case 'forgot':
         return void streams.table.receiveSamples(message.streams);
       case 'pass':
-        return this.receiver.receivePass(channel, message, body);
+        return this.receiver.receivePass(link, message, body);
       case 'retell':
         return void streams.receiveRetell(sender, message);
       case 'keep':
         return void streams.receiveKeep(sender, message);
       case 'closing':
       case 'staying':
-        return void this.handover.closingMembers.receive(channel, message);
+        return void this.handover.closingMembers.receive(link, message);
       case 'map':
-        return this.useMaps().replication.receive(channel, message, body)
+        return this.useMaps().replication.receive(link, message, body)
           ? undefined
           : 'malformed map message';
       case 'level':
-        return void this.catchUp.heard(channel, message.level);
+        return void this.catchUp.heard(link, message.level);
       case 'detour':
-        return void this.detours.receive(channel.neighbor, message, body);
+        return void this.detours.receive(link.neighbor, message, body);
       case 'topics':
         sender.topicsChanged();
-        return this.subscriptions.receive(channel, message, body);
+        return this.subscriptions.receive(link, message, body);
       case 'sync':
-        return void this.roundTrips.receiveSync(sender, message);
+        return void this.roundTrips.receiveSync(link, message);
       case 'synced':
-        return void this.roundTrips.receiveSynced(sender, message);
+        return void this.roundTrips.receiveSynced(link, message);
       case 'direct':
-        return this.queries.receiveFrame(channel.neighbor, message, body);
+        return this.queries.receiveFrame(link.neighbor, message, body);
       case 'hello':
         streams.greeted(sender, message);
-        this.subscriptions.greeted(channel);
-        this.members.clocks.greeted(channel.neighbor, streams.startMs - (channel.startMs ?? 0));
-        return void this.catchUp.heard(channel);
+        this.subscriptions.greeted(link);
+        this.members.clocks.greeted(link.neighbor, streams.startMs - (link.startMs ?? 0));
+        return void this.catchUp.heard(link);
+      // The link handles these itself, and they never come in pieces.
       case 'ack':
-        return void channel.acknowledged(message);
       case 'read':
-        return void channel.confirmed(message);
       case 'piece':
-        return malformed;
+        return 'malformed stream message';
     }
   }
 
@@ -454,7 +434,7 @@ export class MessagingService implements Service {
       return members.list.receive(neighbor, message, (merge) =>
         this.topicLists.complete(message, neighbor, () => {
           merge();
-          if (message.profile.hasOldNeighbor) this.oldNodes.check();
+          if (message.profile.hasOldNeighbor) this.oldNodes.arePresent();
         }),
       );
     }

@@ -36,6 +36,8 @@ export abstract class BaseNode implements Node {
   protected readonly lookups: Lookups;
   protected readonly health: LocalHealth;
   protected readonly networkGate: NetworkGate;
+  /** While this is set, `onBatchEnd` follows each event, so that a waiting caller need not poll. */
+  protected isWatched = false;
   private lastStatus = '';
 
   /**
@@ -97,39 +99,48 @@ export abstract class BaseNode implements Node {
   }
 
   opened(id: ConnectionId, info: ConnectionInfo): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.health.usesTls ||= info.fingerprint !== undefined;
     this.networkGate.opened(id, info);
   }
 
   bytesReceived(id: ConnectionId, chunk: Uint8Array): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.networkGate.bytesReceived(id, chunk);
   }
 
   ended(id: ConnectionId): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.connections.ended(id);
   }
 
   closed(id: ConnectionId): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.connections.closed(id);
   }
 
   dialFailed(id: ConnectionId, reason: DialFailure): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.connections.dialFailed(id, reason);
   }
 
   handshakeFailed(from: Address, reason: HandshakeFailure): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.connections.failedHandshakes.incomingFailed(from, reason);
   }
 
   drained(id: ConnectionId): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.connections.drained(id);
   }
 
   datagramReceived(from: Address, bytes: Uint8Array): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.onDatagram(from, bytes);
   }
 
   lookedUp(host: string, ips: Result<readonly string[], string>): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     this.lookups.finish(host, ips);
   }
 
@@ -147,6 +158,7 @@ export abstract class BaseNode implements Node {
   }
 
   wake(): void {
+    if (this.isWatched) this.runtime.requestBatchEnd();
     const nowMs = this.runtime.monotonicMs();
     const lateMs = nowMs - (this.timers.nextDueMs() ?? nowMs);
     this.health.recordWake(nowMs, lateMs);

@@ -13,6 +13,7 @@ import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import { decode, encode } from '../protocol/codec.js';
 import {
+  binaryHeadBytes,
   encodeFrame,
   FrameDecoder,
   type FrameEvent,
@@ -44,6 +45,16 @@ export interface ConnectionHandler {
   closed(connection: Connection, reason: CloseReason): void;
 }
 
+/** Takes the binary frames of a connection. */
+export interface FrameHandler {
+  /** The payload is never overwritten. */
+  frameReceived(payload: Buffer): void;
+  /** Follows the messages of each chunk. Bulk is a long chunk, or a part of a binary frame. */
+  chunkReceived(isBulk: boolean): void;
+  /** The connection was full, and may have room again. */
+  drained(): void;
+}
+
 /** Sees the messages of all connections, except those that are forwarded for other nodes. */
 export type TrafficObserver = (way: 'sent' | 'received', on: Connection, text: string) => void;
 
@@ -67,13 +78,12 @@ export class Connection {
   withheldBytes = 0;
   /** A service sets this whenever a transfer advances, which shows that the other side is alive. */
   progressMs = Number.NEGATIVE_INFINITY;
-  /** Follows the messages of each chunk. Bulk is a long chunk, or a part of a binary frame. */
-  onChunk: ((isBulk: boolean) => void) | undefined;
+  frameHandler: FrameHandler | undefined;
+  /** Whether further bytes would have to wait in the queue. */
+  isFull = false;
   /** @internal */ readonly decoder: FrameDecoder;
   /** @internal */ evictionClass: EvictionClass = 'retained';
   /** @internal */ readonly sendQueue = new SendQueue();
-  /** @internal */ onBinary: ((payload: Buffer) => void) | undefined;
-  /** @internal */ isFull = false;
   /** @internal */ messageEndTimer: Timer | undefined;
 
   /** @internal Made by {@link Connections}. */
@@ -181,10 +191,9 @@ export class Connections {
     connection.decoder.bytesMax = bytesMax;
   }
 
-  /** Allows binary frames between the lines of a connection. A payload is never overwritten. */
-  acceptBinary(connection: Connection, onBinary: (payload: Buffer) => void): void {
+  /** Allows binary frames between the lines of a connection, for its `frameHandler`. */
+  acceptBinary(connection: Connection): void {
     connection.decoder.binaryBytesMax = this.limits.frameBytesMax;
-    connection.onBinary = onBinary;
     this.runtime.expectBulk?.(connection.id);
   }
 
@@ -224,6 +233,13 @@ export class Connections {
     connection.isFull = ArrayBuffer.isView(bytes)
       ? !runtime.send(id, bytes)
       : !(runtime.sendParts?.(id, bytes) ?? runtime.send(id, Buffer.concat(bytes)));
+  }
+
+  /** Whether `sendBytes` would take any binary frame. If not, `drained` follows. */
+  hasRoom(connection: Connection, isForwarded: boolean): boolean {
+    const bytes = this.limits.frameBytesMax + binaryHeadBytes;
+    if (connection.isClosed) return false;
+    return !connection.isFull || this.canQueue(connection, bytes, isForwarded);
   }
 
   /** Whether a full connection may queue more bytes. Unidentified clients get no queue. */
@@ -279,31 +295,33 @@ export class Connections {
     this.scheduleSilenceCheck(connection);
   }
 
-  bytesReceived(id: ConnectionId, chunk: Uint8Array): void {
-    const connection = this.all.get(id);
-    if (connection === undefined) return;
+  bytesReceived(connection: Connection, chunk: Uint8Array): void {
+    if (connection.isClosed) return;
     if (!connection.hasReceived && isTls(chunk)) return this.refuseTls(connection, chunk);
+    const { decoder, evictionClass } = connection;
+    const nowMs = this.runtime.monotonicMs();
     connection.hasReceived = true;
     connection.framesSinceHeard = 0;
     connection.withheldBytes = 0;
     connection.receivedBytes += chunk.length;
-    const nowMs = this.runtime.monotonicMs();
     connection.lastActiveMs = nowMs;
-    const isFirstData = connection.evictionClass === 'neverSent';
-    this.evictionPolicy.markActive(connection);
-    if (isFirstData) this.scheduleSilenceCheck(connection);
-    const events = connection.decoder.isLineFramed
-      ? connection.decoder.push(chunk)
-      : connection.decoder.push(
-          chunk,
-          (text) => connection.handler.isComplete?.(connection, text) === true,
-        );
-    if (connection.decoder.isLineFramed) connection.isLineFramed = true;
-    for (const event of events) this.deliver(connection, event);
-    if (events.length === 0 && connection.isLineFramed && connection.decoder.pendingBytes === 0)
+    if (evictionClass !== 'retained') this.evictionPolicy.assign(connection, 'unidentified');
+    if (evictionClass === 'neverSent') this.scheduleSilenceCheck(connection);
+    const events = decoder.isLineFramed ? decoder.push(chunk) : this.pushBare(connection, chunk);
+    if (decoder.isLineFramed) connection.isLineFramed = true;
+    for (let at = 0; at < events.length; at += 1) this.deliver(connection, events[at]);
+    if (events.length === 0 && connection.isLineFramed && decoder.pendingBytes === 0)
       connection.handler.emptyLineReceived?.(connection);
-    connection.onChunk?.(chunk.length >= bulkBytesMin || connection.decoder.isInBinary);
-    this.awaitMessageEnd(connection, nowMs + this.limits.stillnessMs);
+    const isBulk = chunk.length >= bulkBytesMin || decoder.binary !== undefined;
+    connection.frameHandler?.chunkReceived(isBulk);
+    if (!decoder.isLineFramed || connection.messageEndTimer !== undefined)
+      this.awaitMessageEnd(connection, nowMs + this.limits.stillnessMs);
+  }
+
+  /** Without line ends, only the handler can tell that a text is complete. */
+  private pushBare(connection: Connection, chunk: Uint8Array): FrameEvent[] {
+    const isComplete = (text: string) => connection.handler.isComplete?.(connection, text) === true;
+    return connection.decoder.push(chunk, isComplete);
   }
 
   /** Looks for progress within a TLS record, which can take many seconds on a narrow link. */
@@ -312,7 +330,7 @@ export class Connections {
     if (bytes <= connection.withheldBytes) return;
     connection.withheldBytes = bytes;
     connection.lastActiveMs = this.runtime.monotonicMs();
-    connection.onChunk?.(true);
+    connection.frameHandler?.chunkReceived(true);
   }
 
   ended(id: ConnectionId): void {
@@ -354,6 +372,7 @@ export class Connections {
     if (connection === undefined) return;
     connection.isFull = false;
     this.flushQueue(connection, () => !connection.isFull);
+    connection.frameHandler?.drained();
   }
 
   private flushQueue(connection: Connection, canSend: () => boolean): void {
@@ -385,7 +404,7 @@ export class Connections {
       connection.handler.messageReceived(connection, event.text);
       return;
     }
-    if (event.kind === 'binary') return connection.onBinary?.(event.payload);
+    if (event.kind === 'binary') return connection.frameHandler?.frameReceived(event.payload);
     const { code, bytes, beginning } = event;
     this.log.recordDropped(code, beginning, connection.from, bytes);
   }
@@ -397,6 +416,7 @@ export class Connections {
   private awaitMessageEnd(connection: Connection, atMs: number): void {
     if (connection.decoder.isLineFramed || connection.decoder.pendingBytes === 0) {
       connection.messageEndTimer?.clear();
+      connection.messageEndTimer = undefined;
       return;
     }
     connection.messageEndTimer ??= this.timers.create((nowMs) =>

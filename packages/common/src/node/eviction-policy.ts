@@ -32,10 +32,6 @@ export class EvictionPolicy<Connection extends Evictable> {
     this.byClass[evictionClass].add(connection);
   }
 
-  markActive(connection: Connection): void {
-    if (connection.evictionClass !== 'retained') this.assign(connection, 'unidentified');
-  }
-
   delete(connection: Connection): void {
     this.byClass[connection.evictionClass].delete(connection);
   }

@@ -57,7 +57,7 @@ export class NetworkGate {
     const isFirstTls = !connection.hasReceived && isTls(chunk);
     if (awaited !== undefined && !isFirstTls) return this.read(connection, awaited, chunk);
     if (connection.hasReceived || !matches(greetingPattern, chunk))
-      return this.connections.bytesReceived(id, chunk);
+      return this.connections.bytesReceived(connection, chunk);
     if (this.allowsUnnamedSeeds && this.name === undefined) this.runtime.send(id, chunk);
     else this.refuse(connection);
   }
@@ -65,7 +65,7 @@ export class NetworkGate {
   private read(connection: Connection, awaited: Awaited, chunk: Uint8Array): void {
     const { id, direction } = connection;
     if (this.allowsUnnamedSeeds && direction === 'in' && matches(livenessRequestPattern, chunk))
-      return this.connections.bytesReceived(id, chunk);
+      return this.connections.bytesReceived(connection, chunk);
     const length = Math.min(awaited.bytes.length, chunk.length);
     if (!awaited.bytes.subarray(0, length).equals(chunk.subarray(0, length)))
       return this.refuse(connection);
@@ -74,7 +74,7 @@ export class NetworkGate {
     this.awaited.delete(connection);
     if (direction === 'out') this.connections.opened(id, awaited.info);
     else this.runtime.send(id, this.greeting);
-    if (chunk.length > length) this.connections.bytesReceived(id, chunk.subarray(length));
+    if (chunk.length > length) this.connections.bytesReceived(connection, chunk.subarray(length));
   }
 
   private certificateRefused(connection: Connection, line: Uint8Array): void {

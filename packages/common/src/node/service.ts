@@ -63,6 +63,8 @@ export interface ServiceHost {
   readonly neighbors: Neighborhood;
   readonly flood: Flood;
   readonly trust: Trust;
+  /** While this is on, `turn-ended` follows each event of the peer. */
+  watchEvents(isOn: boolean): void;
   /** Says goodbye to the seeds and the neighbors. The peer exits after `leaveMs`. */
   leave(): void;
 }
@@ -93,6 +95,8 @@ export interface Neighbor {
   readonly rttMs: number | undefined;
   readonly hasAnswered: boolean;
   readonly answeredMs: number;
+  /** The service sets this if the neighbor's next process will find the network by itself. */
+  rejoins: boolean;
   offer(extensions: readonly string[]): void;
   send(line: string): boolean;
   forward(line: string): boolean;

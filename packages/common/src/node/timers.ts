@@ -10,6 +10,8 @@ export class Timer {
   /** @internal Index in the heap, and the order among equal times. */
   index = -1;
   order = 0;
+  /** Only {@link Timers} changes this. */
+  isSet = false;
 
   /** @internal Made by {@link Timers.create}. */
   constructor(
@@ -20,10 +22,6 @@ export class Timer {
   /** Monotonic milliseconds when the timer fires; undefined if it is not set. */
   get atMs(): number | undefined {
     return this.timers.dueTimeOf(this);
-  }
-
-  get isSet(): boolean {
-    return this.index >= 0;
   }
 
   /** Sets or moves the timer. */
@@ -104,6 +102,7 @@ export class Timers {
     this.remove(timer);
     this.lastOrder += 1;
     timer.order = this.lastOrder;
+    timer.isSet = true;
     // A time in the past counts as now: it must not fire before timers that have been due longer.
     const timeMs = Math.max(atMs, this.firingAtMs);
     this.heap.push(timer);
@@ -129,6 +128,7 @@ export class Timers {
     const index = timer.index;
     if (index < 0) return;
     timer.index = -1;
+    timer.isSet = false;
     const last = this.heap.pop() as Timer;
     const timeMs = this.dueTimesMs.pop() as number;
     if (last === timer) return;

@@ -59,10 +59,15 @@ export function encodeFrame(text: string, isLine: boolean): Uint8Array {
 export function encodeBinaryFrame(text: string, bytes: Uint8Array = emptyBuffer): Buffer {
   const length = Buffer.byteLength(text) + bytes.length;
   const frame = Buffer.allocUnsafe(binaryHeadBytes + length);
-  frame[0] = binaryMark;
-  frame.writeUInt32BE(length, 1);
-  frame.set(bytes, binaryHeadBytes + frame.write(text, binaryHeadBytes));
+  frame.set(bytes, writeBinaryHead(frame, 0, text, length));
   return frame;
+}
+
+/** Begins a frame whose payload has this length and begins with the text. @returns its end. */
+export function writeBinaryHead(target: Buffer, at: number, text: string, length: number): number {
+  target[at] = binaryMark;
+  target.writeUInt32BE(length, at + 1);
+  return at + binaryHeadBytes + target.write(text, at + binaryHeadBytes);
 }
 
 /**
@@ -88,7 +93,7 @@ export class FrameDecoder {
   /** The longest payload of a binary frame. Without it, all bytes are text. */
   binaryBytesMax: number | undefined;
   /** The binary frame that is arriving. Until its length is known, this is only its head. */
-  private binary: { frame: Buffer; filled: number } | undefined;
+  binary: { frame: Buffer; filled: number } | undefined;
   /** The first `bufferedBytes` are in use. */
   private buffer: Buffer = emptyBuffer;
   private bufferedBytes = 0;
@@ -99,10 +104,6 @@ export class FrameDecoder {
 
   /** @param bytesMax maximum message size; it can be changed between messages. */
   constructor(public bytesMax: number) {}
-
-  get isInBinary(): boolean {
-    return this.binary !== undefined;
-  }
 
   get pendingBytes(): number {
     return this.bufferedBytes + this.skippedBytes;
@@ -127,7 +128,8 @@ export class FrameDecoder {
     let encoding: Encoding | undefined;
     let start = 0;
     while (start < bytes.length) {
-      if (this.binary !== undefined || this.beginsBinary(bytes[start])) {
+      const isMark = bytes[start] === binaryMark && this.binaryBytesMax !== undefined;
+      if (this.binary !== undefined || (isMark && this.bufferedBytes + this.skippedBytes === 0)) {
         start = this.takeBinary(bytes, start, events);
         continue;
       }
@@ -172,10 +174,6 @@ export class FrameDecoder {
     return isTooLong
       ? brokenFrame('too long', bytes, total)
       : decodeFrame(bytes, 0, bytes.length, 'utf8', total);
-  }
-
-  private beginsBinary(byte: number | undefined): boolean {
-    return byte === binaryMark && this.binaryBytesMax !== undefined && this.pendingBytes === 0;
   }
 
   /** Reads on in a binary frame. @returns the place of the first byte that it has not used. */

@@ -93,7 +93,9 @@ export class ConnectionsHarness {
 
   /** The other side sends data. */
   receive(id: ConnectionId, data: string | Uint8Array): void {
-    this.connections.bytesReceived(id, typeof data === 'string' ? Buffer.from(data) : data);
+    const connection = this.connections.get(id);
+    if (connection === undefined) return;
+    this.connections.bytesReceived(connection, typeof data === 'string' ? Buffer.from(data) : data);
   }
 
   advance(durationMs: number): void {

@@ -53,7 +53,7 @@ export interface Discovery {
   /** A peer that connected can be reached at its address. */
   addressVerified?(id: NodeId): void;
   /** A neighbor has said goodbye. */
-  peerLeft?(id: NodeId): void;
+  peerLeft?(id: NodeId, rejoins: boolean): void;
   /** The member list names these peers as alive. */
   introduce?(ids: readonly NodeId[]): void;
   /** The peer moved to another address. */

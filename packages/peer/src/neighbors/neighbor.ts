@@ -47,6 +47,8 @@ export class Neighbor {
   isAdjacent = false;
   /** Whether it has answered the last request, and gets the next one only for a reason. */
   isResting = false;
+  /** Whether it has said that its next process needs no dial to find the network. */
+  rejoins = false;
   /** Whether it answered over a connection that was open for an interval. */
   isProven = false;
   /** Whether it connected to this peer and no seed has ever listed it. */

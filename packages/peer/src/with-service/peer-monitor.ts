@@ -6,11 +6,7 @@ import { Monitor } from '@hearsay/common/node/monitor';
 import { whyNotFirst } from './expected-peers.js';
 import type { ServicePeer } from './service-peer.js';
 
-/** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
-export const joinMs = 3_000;
-
 export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
-  private joinEndMs = 0;
   private seedsNeeded = 0;
   private missed = 0;
 
@@ -24,8 +20,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
 
   override watch(peer: ServicePeer): void {
     super.watch(peer);
-    const { runtime, settings } = peer.context;
-    this.joinEndMs = runtime.monotonicMs() + joinMs;
+    const { settings } = peer.context;
     // The metrics and the operator's log need the member list. It starts now, because an HTTP
     // request must change nothing in the network.
     if (settings.http !== undefined || settings.logEvents === 'operator') peer.agent.watchMembers();
@@ -58,19 +53,12 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
 
   protected whyNotJoined(members: number): string | undefined {
     if (this.node.agent.isClosing) return 'this node is leaving';
-    if (this.isJoining()) return 'this peer is still looking for other peers';
+    if (this.node.agent.life.isConnecting()) return 'this peer is still looking for other peers';
     const isAlone = this.node.agent.neighbors().length === 0;
     const problem = (isAlone && whyNotFirst(this.node)) || this.node.agent.whyNotCaughtUp();
     if (problem !== undefined || members <= 1) return problem;
     // Until a member's own record arrives, its topics are unknown, and it may be long dead.
     const live = this.node.agent.liveMembers().filter((one) => one.version !== undefined).length;
     return live < members ? `this peer knows ${live} of ${members} live members` : undefined;
-  }
-
-  /** Only the first attempts count: a peer retries dead members for as long as it runs. */
-  private isJoining(): boolean {
-    const { agent, context } = this.node;
-    if (agent.hasJoined) this.joinEndMs = 0;
-    return context.runtime.monotonicMs() < this.joinEndMs;
   }
 }

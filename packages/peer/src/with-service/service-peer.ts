@@ -73,6 +73,9 @@ export class ServicePeer extends Peer {
           recordOffence(context, neighbors, neighbor, ...rest),
         forgetKey: (address) => neighbors.dialer.forgetKey(address),
       },
+      watchEvents: (isOn) => {
+        this.isWatched = isOn;
+      },
       leave: () => this.leave(),
     };
   }

@@ -153,8 +153,8 @@ export class SocketRuntime implements Runtime {
   send(id: ConnectionId, bytes: Uint8Array): boolean {
     const connection = this.connections.get(id);
     if (connection === undefined) return true; // Closed; the node is about to be notified.
-    this.flushSoon();
-    if (!connection.hasUnsent) this.unflushed.push(connection);
+    if (!this.isFlushDue) this.flushSoon();
+    if (connection.unsentBytes === 0) this.unflushed.push(connection);
     return connection.send(bytes);
   }
 
@@ -197,7 +197,7 @@ export class SocketRuntime implements Runtime {
 
   requestBatchEnd(): void {
     this.isBatchEndRequested = true;
-    this.flushSoon();
+    if (!this.isFlushDue) this.flushSoon();
   }
 
   record(record: LogRecord): void {
@@ -278,27 +278,29 @@ export class SocketRuntime implements Runtime {
   }
 
   private flushSoon(): void {
-    if (this.isFlushDue) return;
     this.isFlushDue = true;
     // `setImmediate` runs once after all events of a poll, unlike a microtask. Messages that thirty
     // neighbors sent at the same time are therefore forwarded in one write.
-    setImmediate(() => {
-      const { isBatchEndRequested } = this;
-      this.isBatchEndRequested = false;
-      if (isBatchEndRequested && !this.isHalted) this.node.batchEnded();
-      this.isFlushDue = false;
-      this.flush();
-      // The node may have requested another one.
-      if (this.isBatchEndRequested) this.flushSoon();
-    });
+    setImmediate(this.endTurn);
   }
+
+  private readonly endTurn = (): void => {
+    const { isBatchEndRequested } = this;
+    this.isBatchEndRequested = false;
+    if (isBatchEndRequested && !this.isHalted) this.node.batchEnded();
+    this.isFlushDue = false;
+    this.flush();
+    // The node may have requested another one.
+    if (this.isBatchEndRequested && !this.isFlushDue) this.flushSoon();
+  };
 
   private flush(): void {
     const flushing = this.unflushed;
     this.unflushed = [];
-    for (const connection of flushing) {
+    for (let at = 0; at < flushing.length; at += 1) {
+      const connection = flushing[at] as TcpConnection;
       connection.flush();
-      connection.notifyDrained();
+      if (connection.isFull) connection.notifyDrained();
     }
   }
 }

@@ -23,14 +23,15 @@ export class TcpConnection implements ReadSource {
   isBulk = false;
   /** Sent in this turn but not written yet. */
   private unsentChunks: Uint8Array[] = [];
-  private unsentBytes = 0;
+  unsentBytes = 0;
   /** Written while dialing, and kept for `redial`. */
   private earlyWrites: Uint8Array[] = [];
   /**
    * Whether `send` has returned false. Exactly one `drained` follows, unless the connection closes.
    */
-  private isFull = false;
+  isFull = false;
   private isOpen = false;
+  private isEncrypted = false;
   private hasTriedSharedBuffer = false;
   private encryptedBytesAtChunk = 0;
   private failure: DialFailure = 'unreachable';
@@ -71,7 +72,7 @@ export class TcpConnection implements ReadSource {
       this.receive(chunk);
       if (!this.isBulk || this.hasTriedSharedBuffer || socket.readableLength > 0) return;
       this.hasTriedSharedBuffer = true;
-      readIntoSharedBuffer(socket, (next) => this.receive(next));
+      readIntoSharedBuffer(socket, this.receive);
     });
     socket.on('end', () => {
       // Otherwise the dial has failed, which `close` reports.
@@ -95,13 +96,13 @@ export class TcpConnection implements ReadSource {
     });
   }
 
-  private receive(chunk: Buffer): void {
-    this.encryptedBytesAtChunk = encryptedBytesOf(this.socket);
+  private readonly receive = (chunk: Buffer): void => {
+    if (this.isEncrypted) this.encryptedBytesAtChunk = encryptedBytesOf(this.socket);
     if (!this.reader.take(this, chunk)) this.socket.pause();
-  }
+  };
 
   get withheldBytes(): number {
-    return encryptedBytesOf(this.socket) - this.encryptedBytesAtChunk;
+    return this.isEncrypted ? encryptedBytesOf(this.socket) - this.encryptedBytesAtChunk : 0;
   }
 
   deliver(bytes: Uint8Array): void {
@@ -123,6 +124,7 @@ export class TcpConnection implements ReadSource {
     if (this.node === undefined || this.socket.destroyed) return;
     clearTimeout(this.timeout);
     this.isOpen = true;
+    this.isEncrypted = info.fingerprint !== undefined;
     this.encryptedBytesAtChunk = encryptedBytesOf(this.socket);
     this.earlyWrites = [];
     this.node.opened(this.id, info);
@@ -144,10 +146,6 @@ export class TcpConnection implements ReadSource {
     this.socket.destroy();
   }
 
-  get hasUnsent(): boolean {
-    return this.unsentBytes > 0;
-  }
-
   /** Queues bytes until the end of this turn. Returns false if the buffer is full. */
   send(bytes: Uint8Array): boolean {
     if (this.node === undefined) return true;
@@ -163,7 +161,7 @@ export class TcpConnection implements ReadSource {
   flush(): void {
     if (this.unsentChunks.length === 0) return;
     const { socket } = this;
-    const chunks = joinSmall(this.unsentChunks);
+    const chunks = this.unsentChunks.length > 1 ? joinSmall(this.unsentChunks) : this.unsentChunks;
     this.unsentChunks = [];
     this.unsentBytes = 0;
     if (!this.isOpen) this.earlyWrites.push(...chunks);
@@ -217,7 +215,6 @@ export class TcpConnection implements ReadSource {
 
 /** Joining is faster for small chunks that follow each other, but a costly copy of large ones. */
 function joinSmall(chunks: Uint8Array[]): Uint8Array[] {
-  if (chunks.length === 1) return chunks;
   const joined: Uint8Array[] = [];
   const isSmall = (chunk?: Uint8Array) => chunk !== undefined && chunk.length <= briefBytesMax;
   for (let start = 0, end = 1; start < chunks.length; end += 1) {

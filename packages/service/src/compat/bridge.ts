@@ -45,7 +45,7 @@ export class Bridge implements FallbackRoute {
   // Writing
 
   get isNeeded(): boolean {
-    return this.oldNodes.arePresent;
+    return this.oldNodes.arePresent();
   }
 
   whyFull(message: Checked): string | undefined {
@@ -161,7 +161,7 @@ export class Bridge implements FallbackRoute {
     const isWanted =
       place === 'unordered'
         ? delivery.mayWant(topic)
-        : place === 'new' && !this.streams.senders.has(neighbor);
+        : place === 'new' && !this.streams.links.open.has(neighbor);
     const content = { id: messageIdOf(envelope.id), sha256: body.sha256, size: body.size, author };
     this.contents.add({ ...content, announcer: neighbor, onFetched: onContent }, isWanted);
   }

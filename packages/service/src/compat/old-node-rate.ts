@@ -13,7 +13,7 @@ export function allowanceBeside(oldNodes: OldNodes, runtime: Runtime, options: R
   const slowed = allowanceOf(burst, old.usual);
   let last = wanted;
   return () => {
-    const current = oldNodes.arePresent ? slowed : wanted;
+    const current = oldNodes.arePresent() ? slowed : wanted;
     if (current === slowed && last !== slowed) {
       const remedy = 'upgrade the older members, or close the network with a secret';
       runtime.record({ event: 'old-version', perSecond: old.usual, remedy });

@@ -7,15 +7,15 @@ import { addressOf } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
+import type { Links } from '../link/links.js';
 import { isLive, type MemberEntry } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
-import type { Streams } from '../streams/streams.js';
 
 export class OldNodes {
   private readonly neighbors = new Set<Neighbor>();
   /** This runs while an old neighbor that was lost still counts. */
   private readonly lostTimer: Timer;
-  private readonly probes = new WeakMap<Neighbor, 'sent' | 'answered' | 'ignores' | 'refused'>();
+  private readonly probes = new WeakMap<Neighbor, 'sent' | 'answered' | 'refused'>();
   private revision = -1;
   private isNamed = false;
   private namedUntilMs = Number.NEGATIVE_INFINITY;
@@ -25,14 +25,10 @@ export class OldNodes {
   constructor(
     private readonly context: ServiceContext,
     private readonly list: MemberList,
-    private readonly streams: Streams,
+    private readonly links: Links,
     private readonly onAppeared: () => void,
   ) {
     this.lostTimer = context.peer.timers.create(() => this.update());
-  }
-
-  get arePresent(): boolean {
-    return this.check();
   }
 
   has(neighbor: Neighbor): boolean {
@@ -43,12 +39,12 @@ export class OldNodes {
     return [...this.neighbors].some((one) => one.isAnswering || one.kind === 'classic');
   }
 
-  /** The neighbors without a channel that may still get one. */
+  /** The neighbors without a link that may still get one. */
   undecided(): Neighbor[] {
-    const { context, streams, probes } = this;
+    const { context, links, probes } = this;
     return [...context.neighbors.list()].filter(
       (one) =>
-        !(streams.senders.has(one) || this.has(one) || context.closing.has(one)) &&
+        !(links.open.has(one) || this.has(one) || context.closing.has(one)) &&
         probes.get(one) !== 'refused',
     );
   }
@@ -61,7 +57,7 @@ export class OldNodes {
     const { context, probes } = this;
     for (const neighbor of this.undecided()) {
       if (probes.get(neighbor) === 'answered' && neighbor.connection !== undefined) {
-        probes.set(neighbor, 'ignores');
+        this.links.talkOf(neighbor).ignoresOffer = true;
         this.look(neighbor);
       }
       if (probes.has(neighbor)) continue;
@@ -76,23 +72,13 @@ export class OldNodes {
 
   /** Decides about a neighbor by what it has sent so far. */
   look(neighbor: Neighbor): void {
-    const { streams, context } = this;
-    if (!streams.isActive) return;
-    const offersOnlyAgent = context.partners.has(neighbor) && !streams.senders.has(neighbor);
-    const isOld = neighbor.kind === 'classic' || offersOnlyAgent || this.hasIgnoredOffer(neighbor);
+    if (!this.links.isActive) return;
+    const state = this.links.stateOf(neighbor);
+    const isOld = state === 'classic' || state === 'lines-only';
     if (isOld === this.neighbors.has(neighbor)) return;
     if (isOld) this.neighbors.add(neighbor);
     else this.neighbors.delete(neighbor);
     this.update();
-  }
-
-  /** Whether a neighbor has answered a later request, but not the offer of `streams`. */
-  private hasIgnoredOffer(neighbor: Neighbor): boolean {
-    const offeredMs = this.streams.offeredMs.get(neighbor) ?? Infinity;
-    // An earlier answer may have been on its way when the offer was sent.
-    const lateMs = offeredMs + this.context.peer.settings.livenessIntervalMs / 2;
-    const hasAnswered = neighbor.answeredMs > lateMs || this.probes.get(neighbor) === 'ignores';
-    return !this.streams.senders.has(neighbor) && hasAnswered;
   }
 
   neighborRemoved(neighbor: Neighbor): void {
@@ -102,7 +88,7 @@ export class OldNodes {
   }
 
   /** Must follow each change of the member list. @returns whether old nodes are present. */
-  check(): boolean {
+  arePresent(): boolean {
     const { runtime, limits } = this.context.peer;
     if (this.revision !== this.list.revision) {
       this.revision = this.list.revision;
@@ -130,6 +116,6 @@ export class OldNodes {
   private update(): void {
     this.list.setHasOldNeighbor(this.neighbors.size > 0 || this.lostTimer.isSet);
     this.revision = -1;
-    this.check();
+    this.arePresent();
   }
 }

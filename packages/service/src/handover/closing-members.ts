@@ -6,45 +6,47 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import type { ServiceContext } from '../context.js';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import type { StreamMessage } from '../wire/stream-message.js';
 
 export class ClosingMembers {
   readonly addresses = new Set<NodeId>();
   /** How many of the addresses each neighbor was told, and whether it has answered. */
-  private readonly told = new WeakMap<Channel, { count: number; hasAnswered: boolean }>();
+  private readonly told = new WeakMap<Link, { count: number; hasAnswered: boolean }>();
 
   constructor(private readonly context: ServiceContext) {}
 
-  receive(channel: Channel, intent: StreamMessage<'closing' | 'staying'>): void {
+  receive(link: Link, intent: StreamMessage<'closing' | 'staying'>): void {
     const { context, addresses } = this;
-    const told = this.told.get(channel);
+    const told = this.told.get(link);
     if (told !== undefined) told.hasAnswered = true;
     if (intent.type === 'staying') return;
-    const isNews = !context.closing.has(channel.neighbor);
-    context.closing.add(channel.neighbor);
-    if (!context.isClosing) return void (isNews && channel.send({ type: 'staying' }));
-    for (const address of [channel.neighbor.id, ...(intent.others ?? [])])
+    link.neighbor.rejoins = intent.rejoins === true;
+    const isNews = !context.closing.has(link.neighbor);
+    context.closing.add(link.neighbor);
+    if (!context.isClosing) return void (isNews && link.send({ type: 'staying' }));
+    for (const address of [link.neighbor.id, ...(intent.others ?? [])])
       if (addresses.size < context.peer.limits.memberPeersMax) addresses.add(address);
   }
 
-  tell(channels: readonly Channel[]): void {
+  tell(links: readonly Link[]): void {
     const { context, addresses } = this;
-    for (const { neighbor } of channels)
-      if (context.closing.has(neighbor)) addresses.add(neighbor.id);
-    for (const channel of channels.filter((one) => one.can.announceClosing)) {
-      const told = this.told.get(channel);
+    for (const { neighbor } of links) if (context.closing.has(neighbor)) addresses.add(neighbor.id);
+    const stays = (id: NodeId) => context.isAnswering(id) && !addresses.has(id);
+    const rejoins = context.neighbors.contacts().some(stays) || undefined;
+    for (const link of links.filter((one) => one.can.announceClosing)) {
+      const told = this.told.get(link);
       // A neighbor that stays would not keep the addresses.
-      const count = context.closing.has(channel.neighbor) ? addresses.size : 0;
+      const count = context.closing.has(link.neighbor) ? addresses.size : 0;
       if (told?.count === count) continue;
       const others = [...addresses].slice(told?.count, count);
-      if (channel.send({ type: 'closing', others }))
-        this.told.set(channel, { hasAnswered: false, ...told, count });
+      link.send({ type: 'closing', others, rejoins });
+      this.told.set(link, { hasAnswered: false, ...told, count });
     }
   }
 
   /** Undefined for a neighbor that could not be told. */
-  hasAnswered(channel: Channel): boolean | undefined {
-    return this.told.get(channel)?.hasAnswered;
+  hasAnswered(link: Link): boolean | undefined {
+    return this.told.get(link)?.hasAnswered;
   }
 }

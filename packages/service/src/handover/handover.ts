@@ -7,7 +7,6 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import type { Loss } from '@hearsay/common/api';
-import type { Timer } from '@hearsay/common/node/timers';
 import { ended } from '../checks.js';
 import type { OldNodes } from '../compat/old-nodes.js';
 import type { ServiceContext } from '../context.js';
@@ -26,7 +25,6 @@ interface Wait {
   readonly isClose: boolean;
   readonly startMs: number;
   endMs: number;
-  readonly done: HandoverDone;
   /** These count the messages that still wait in the queue, and the entries that are not safe. */
   readonly queued: () => number;
   readonly entries: () => number;
@@ -34,7 +32,7 @@ interface Wait {
   streams?: StreamHandover[];
   repeatMs: number;
   /** Keepers are still fetching messages, which only `history` or a second crash would need. */
-  isCopying?: boolean;
+  isCopying: boolean;
 }
 
 /** A question is repeated when the time of the wait has doubled, within these bounds. */
@@ -51,7 +49,6 @@ export class Handover {
   readonly closingMembers: ClosingMembers;
   /** The service sets this when the maps are first used. */
   maps: Maps | undefined;
-  private readonly waits = new Set<Wait>();
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
@@ -59,7 +56,6 @@ export class Handover {
   private flushed = 0;
   private hasLoggedWait = false;
   private hasGivenNotice = false;
-  private readonly timer: Timer;
 
   constructor(
     private readonly context: ServiceContext,
@@ -67,15 +63,12 @@ export class Handover {
     private readonly queue: PublishQueue,
     private readonly oldNodes: OldNodes,
   ) {
-    const { timers, runtime } = context.peer;
     this.closingMembers = new ClosingMembers(context);
-    this.timer = timers.create(() => runtime.requestBatchEnd());
   }
 
   flush(timeoutMs: number, done: HandoverDone): void {
     this.begin(false, timeoutMs, done);
     this.streams.absent.flushedMs = this.nowMs;
-    this.context.peer.runtime.requestBatchEnd();
   }
 
   /** A further call gets the same result, and can shorten the wait. */
@@ -83,43 +76,34 @@ export class Handover {
     const { context, queue, streams } = this;
     if (this.outcome !== undefined) return done(this.outcome.loss);
     this.closers.push(done);
-    context.isClosing = true;
     queue.close(ended);
+    context.life.enter('closing');
     this.closing ??= this.begin(true, timeoutMs, (loss) => this.closed(loss));
     this.closing.endMs = Math.min(this.closing.endMs, this.nowMs + timeoutMs);
-    // The authors learn what this peer has received.
-    streams.flush(true);
-    this.check();
-  }
-
-  /** This runs at the end of each turn. */
-  check(): void {
-    if (this.waits.size === 0) return;
-    const { context, streams } = this;
-    const senders = [...streams.senders.values()];
-    if (context.isClosing) this.closingMembers.tell(senders.map(({ channel }) => channel));
-    const { heirs } = this;
-    let dueMs = Infinity;
-    for (const wait of this.waits) {
-      const loss = this.advance(wait, heirs);
-      const isOver = this.nowMs >= wait.endMs || context.isStopped;
-      const isDone = wait.isClose ? this.mayClose(wait, heirs, loss) : loss === undefined;
-      if (isOver || (isDone && !wait.isCopying)) {
-        this.waits.delete(wait);
-        if (loss === undefined) this.flushed = Math.max(this.flushed, wait.streams?.[0]?.last ?? 0);
-        wait.done(loss);
-      } else dueMs = Math.min(dueMs, wait.repeatMs, wait.endMs);
-    }
-    if (dueMs < Infinity) this.timer.set(dueMs);
+    streams.hurry();
+    // A peer that has nothing to hand over, or no time, ends within this call.
+    context.turn.end();
   }
 
   private begin(isClose: boolean, timeoutMs: number, done: HandoverDone): Wait {
-    const { queue, maps } = this;
+    const { queue, maps, context } = this;
     const startMs = this.nowMs;
     const times = { startMs, endMs: startMs + timeoutMs, repeatMs: startMs + repeatMsMin };
     const entries = maps?.handOver() ?? (() => 0);
-    const wait = { isClose, ...times, done, queued: queue.countDown(), entries };
-    this.waits.add(wait);
+    const wait: Wait = { isClose, ...times, queued: queue.countDown(), entries, isCopying: false };
+    let loss: Loss | undefined;
+    const isOver = (nowMs: number) => {
+      if (isClose) this.closingMembers.tell([...this.streams.links.open.values()]);
+      const { heirs } = this;
+      loss = this.advance(wait, heirs);
+      context.turn.lookAt(Math.min(wait.repeatMs, wait.endMs));
+      const isDone = isClose ? this.mayClose(wait, heirs, loss) : loss === undefined;
+      return nowMs >= wait.endMs || (isDone && !wait.isCopying);
+    };
+    context.turn.until(isOver, Infinity, () => {
+      if (loss === undefined) this.flushed = Math.max(this.flushed, wait.streams?.[0]?.last ?? 0);
+      done(loss);
+    });
     return wait;
   }
 
@@ -127,7 +111,7 @@ export class Handover {
   private advance(wait: Wait, heirs: Heirs): Loss | undefined {
     const { maps, oldNodes } = this;
     const waitedMs = this.nowMs - wait.startMs;
-    const isRepeated = this.nowMs >= wait.repeatMs;
+    const [isRepeated, isLate] = [this.nowMs >= wait.repeatMs, waitedMs >= answerMs];
     if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
     let messages = wait.queued();
     const isHeld = ({ log }: Stream) => wait.isClose && !log.isEmpty;
@@ -139,15 +123,15 @@ export class Handover {
     for (const stream of hasOnlyOld ? [] : (wait.streams ?? this.streamsOf(() => false))) {
       const count = stream.unsafeCount(heirs);
       messages += count;
-      const lacksCopies = waitedMs < copyingMs && stream.lacksCopies(heirs);
-      wait.isCopying ||= lacksCopies;
-      if ((count === 0 && !lacksCopies) || wait.streams === undefined) continue;
-      if (isRepeated) stream.repeat(heirs, waitedMs >= answerMs);
-      stream.ask(heirs);
+      const demands = count > 0 || waitedMs < copyingMs ? stream.openDemands(heirs, isLate) : [];
+      wait.isCopying ||= demands.length > 0 && waitedMs < copyingMs;
+      if (count + demands.length === 0 || wait.streams === undefined) continue;
+      stream.ask(heirs, isRepeated);
+      stream.require(demands, heirs, isLate, isRepeated);
     }
     const entries = isLast(heirs) && maps?.isSaved ? 0 : wait.entries();
     if (messages + entries === 0) return undefined;
-    if (isRepeated && waitedMs >= answerMs) oldNodes.probeUndecided();
+    if (isRepeated && isLate) oldNodes.probeUndecided();
     return { messages, entries };
   }
 
@@ -157,9 +141,11 @@ export class Handover {
     const { own, table } = streams;
     own?.seal();
     const foreign = table.values().filter(({ stream }) => isWanted(stream));
+    const handoverOf = (stream: Stream, upTo?: number) =>
+      new StreamHandover(context.peer.limits, stream, streams.copiesOf(stream), upTo);
     return [
-      ...(own ? [new StreamHandover(context.peer, own.stream, flushed)] : []),
-      ...foreign.map(({ stream }) => new StreamHandover(context.peer, stream)),
+      ...(own ? [handoverOf(own.stream, flushed)] : []),
+      ...foreign.map(({ stream }) => handoverOf(stream)),
     ];
   }
 
@@ -178,7 +164,7 @@ export class Handover {
     if (maps === undefined && wait.streams?.length === 0) return true;
     // A neighbor that still reads may have no other way to the member that has the messages.
     if (streams.own?.unsentBytes) return false;
-    const answers = heirs.staying.map(({ channel }) => this.closingMembers.hasAnswered(channel));
+    const answers = heirs.staying.map(({ link }) => this.closingMembers.hasAnswered(link));
     return (
       !answers.includes(false) || waitedMs >= (answers.includes(true) ? answerMs : limits.stallMs)
     );
@@ -222,8 +208,8 @@ export class Handover {
     const { context, streams, maps } = this;
     const { startMs } = this.closing as Wait;
     const hasWaited = this.nowMs - startMs >= context.peer.limits.stallMs;
-    const isSilent = ({ channel }: Sender) =>
-      hasWaited && this.closingMembers.hasAnswered(channel) === false;
+    const isSilent = ({ link }: Sender) =>
+      hasWaited && this.closingMembers.hasAnswered(link) === false;
     if (!streams.senders.staying.every(isSilent)) return;
     const { heirs } = this;
     // Even for expired messages, this peer may be the only one that can tell of the gap.

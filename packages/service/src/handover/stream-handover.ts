@@ -1,12 +1,14 @@
 /**
  * Finds out whether a member that stays has one stream up to its present end. In a mesh, the others
- * may have only its position, so a few of them are asked to fetch a copy.
+ * may have only its position, so the handover demands `Copies`:
+ * - one of all that it covers, which `history` needs;
+ * - at `close`, a second one of what an absent or late member lacks, in case of a further crash.
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { HostContext } from '@hearsay/common/node/service';
+import type { Limits } from '@hearsay/common/limits';
 import type { AbsentMembers } from '../streams/absent-members.js';
-import { chooseKeepers, hasPassed } from '../streams/keepers.js';
+import type { Copies, Demand } from '../streams/copies.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Note } from '../wire/stream-message.js';
@@ -14,7 +16,7 @@ import type { Note } from '../wire/stream-message.js';
 export interface Heirs {
   /** The neighbors that are not closing. */
   readonly staying: readonly Sender[];
-  /** Whether a member may be alive that has no channel to this peer. */
+  /** Whether a member may be alive that has no link to this peer. */
   readonly isAnyAbsent: boolean;
   readonly absent: AbsentMembers;
   /** Whether there is such a member besides these. */
@@ -25,17 +27,20 @@ export class StreamHandover {
   private readonly first: number;
   readonly last: number;
   private readonly asked = new Set<Sender>();
-  /** These neighbors were asked to fetch what was left out for them. */
-  private readonly copiers = new Set<Sender>();
+  private readonly whole: Demand;
+  private readonly lacked: Demand;
 
   /** @param flushed is given for a flush. The messages up to this one need no further copy. */
   constructor(
-    private readonly context: HostContext,
+    private readonly limits: Limits,
     private readonly stream: Stream,
+    private readonly copies: Copies,
     private readonly flushed?: number,
   ) {
     this.first = stream.log.first;
     this.last = stream.log.next - 1;
+    this.whole = { from: Math.max(this.first, (flushed ?? 0) + 1), upTo: this.last, holders: 1 };
+    this.lacked = { ...this.whole, holders: limits.keepersMax };
   }
 
   /** Counts the messages that would be lost if this peer ended now. */
@@ -51,7 +56,7 @@ export class StreamHandover {
       Math.min(first - 1, stream.acknowledged),
       ...(staying.length === 0 ? absent.positionsIn(stream) : []),
       ...staying
-        .filter((one) => !this.isLatecomer(one) && !this.hasPassed(one))
+        .filter((one) => !this.copies.isLatecomer(one) && !this.hasPassed(one))
         .map((one) => this.lastAt(one)),
     );
     const heldLater = staying.map((one) => {
@@ -61,25 +66,26 @@ export class StreamHandover {
     return Math.max(0, last - safeUpTo - Math.max(0, ...heldLater));
   }
 
-  /** Whether fewer members that stay have all messages than could have them. */
-  lacksCopies({ staying }: Heirs): boolean {
-    const { author } = this.stream;
+  /**
+   * The demands that a neighbor could still meet.
+   * @param isLate whether the members that should have the messages have had their time.
+   */
+  openDemands({ staying, absent }: Heirs, isLate: boolean): Demand[] {
+    const { stream, copies, whole, lacked, last } = this;
     // An author that stays has its messages, and gives out the copies itself.
-    if (staying.some((one) => one.channel.neighbor.id === author && this.lastAt(one) >= this.last))
-      return false;
-    const mayFetch = (one: Sender) => this.hasPassed(one) && one.channel.neighbor.isAnswering;
-    return staying.some(mayFetch) && this.holders(staying).length < this.copiesMin;
-  }
-
-  /** After a flush, the author still has the messages too. */
-  private get copiesMin(): number {
-    return this.flushed === undefined ? this.context.limits.keepersMax : 1;
-  }
-
-  private holders(staying: readonly Sender[]): Sender[] {
-    return staying.filter(
-      (one) => this.lastAt(one) >= this.last && !this.hasPassed(one) && !this.isLatecomer(one),
-    );
+    if (staying.some((one) => one.link.neighbor.id === stream.author && this.lastAt(one) >= last))
+      return [];
+    const isOpen = (demand: Demand) =>
+      staying.some((one) => copies.hasPassed(one, demand.from) && one.link.neighbor.isAnswering) &&
+      copies.holdersOf(demand).length < demand.holders;
+    const demands = [whole];
+    if (this.flushed === undefined && staying.some((one) => this.hasPassed(one))) {
+      const positions = [...absent.awaitedIn(stream).values()].map((one = 0) => one);
+      if (isLate) positions.push(...staying.map((one) => this.lastAt(one)));
+      lacked.from = Math.max(whole.from, Math.min(last, ...positions) + 1);
+      if (lacked.from <= last) demands.push(lacked);
+    }
+    return demands.filter(isOpen);
   }
 
   /** Counts the messages of which an absent member may hear nothing, if no neighbor stays. */
@@ -97,73 +103,39 @@ export class StreamHandover {
    * Asks each neighbor for its position, as soon as it has been sent all messages. Any version
    * answers a seeking note at once if it is ahead, so the first note leaves one message out.
    */
-  ask(heirs: Heirs): void {
+  ask(heirs: Heirs, isRepeated: boolean): void {
     const { stream, last } = this;
+    if (isRepeated) this.asked.clear();
     const [key, first, , , ...passed] = stream.noteOf(false);
     for (const sender of heirs.staying) {
       if (this.asked.has(sender)) continue;
-      if (sender.selection?.untoldFrom !== undefined) sender.hurry(stream);
+      if (sender.selection?.untold !== undefined) sender.hurry(stream);
       if ((sender.positionIn(stream) ?? Infinity) <= last) continue;
       const notes: Note[] = [
         [key, first, last - 1, true, ...passed],
         [key, first, last, false, ...passed],
       ];
-      if (sender.channel.send({ type: 'notes', notes })) this.asked.add(sender);
-    }
-    this.askForCopies(heirs);
-  }
-
-  /** The neighbors that have come to the end can fetch a copy without delaying their messages. */
-  private askForCopies({ staying }: Heirs): void {
-    const { stream, copiers, context } = this;
-    const { runtime, limits } = context;
-    const holders = this.holders(staying).slice(0, this.copiesMin);
-    const able = staying.filter((one) => this.lastAt(one) >= this.last && this.hasPassed(one));
-    const asked = able.filter((one) => copiers.has(one));
-    const count = Math.max(0, this.copiesMin - holders.length - asked.length);
-    const fresh = chooseKeepers(
-      able.filter((one) => !copiers.has(one)),
-      stream,
-      count,
-    );
-    // A further pass would drop a copy before `Keepers` has noticed a member that depends on it.
-    const untilMs = runtime.monotonicMs() + limits.wholeBatchesMs;
-    for (const sender of [...holders, ...asked, ...fresh])
-      if (sender.selection?.stream === stream) sender.sendWhole(untilMs);
-    for (const sender of fresh) {
-      copiers.add(sender);
-      sender.channel.send({ type: 'keep', stream: stream.key, from: this.firstToCopy });
+      sender.link.send({ type: 'notes', notes });
+      this.asked.add(sender);
     }
   }
 
-  /** @param isLate whether the members that should have the messages have had their time. */
-  repeat({ staying }: Heirs, isLate: boolean): void {
-    this.asked.clear();
-    if (!isLate) return;
-    // A neighbor may have stopped, or may have been unable to fetch the messages when it was asked.
-    this.copiers.clear();
-    const latecomer = staying.find((one) => this.isLatecomer(one) && one.channel.can.keepCopies);
-    latecomer?.channel.send({ type: 'keep', stream: this.stream.key });
-  }
-
-  private get firstToCopy(): number {
-    return Math.max(this.first, this.stream.log.first, (this.flushed ?? 0) + 1);
+  /** A latecomer is only asked when no other neighbor has taken the messages in time. */
+  require(open: readonly Demand[], { staying }: Heirs, isLate: boolean, isRepeated: boolean): void {
+    const { stream, copies, whole, last } = this;
+    // A long copy is needless if a neighbor that has yet to answer has the messages.
+    const mayHold = (one: Sender) => this.lastAt(one) < last && !copies.lacks(one, whole.from);
+    const isLong = stream.log.bytesFrom(whole.from) > this.limits.streamWindowBytes;
+    if (!isLate && isLong && staying.some(mayHold)) return;
+    for (const demand of isLate && open.length === 0 ? [whole] : open)
+      copies.require(demand, { isRepeated: isRepeated && isLate });
   }
 
   private hasPassed(sender: Sender): boolean {
-    return hasPassed(sender, this.stream, this.firstToCopy);
+    return this.copies.hasPassed(sender, this.whole.from);
   }
 
   private lastAt(sender: Sender): number {
-    return sender.held.get(this.stream)?.last ?? 0;
-  }
-
-  /** A latecomer has a position in the stream, but not the messages from before its start. */
-  private isLatecomer({ held, start }: Sender): boolean {
-    const { log } = this.stream;
-    const { publishedMs = Infinity } = log.find(log.first) ?? {};
-    return (
-      (held.get(this.stream)?.first ?? 0) > log.first && publishedMs < (start?.earliestMs ?? 0)
-    );
+    return this.copies.lastAt(sender);
   }
 }

@@ -11,6 +11,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { KeptLine, Neighbor } from '@hearsay/common/node/service';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
+import type { Step } from '../turn.js';
 import {
   type Broadcast,
   type BroadcastBody,
@@ -39,8 +40,10 @@ export class Broadcasts {
     string,
     { kept: KeptLine; alreadyHave: NodeId[]; isDirect: boolean }
   >();
+  private readonly step: Step;
 
   constructor(private readonly context: ServiceContext) {
+    this.step = context.turn.step('broadcasts', () => this.forwardPending());
     this.unforwarded = new BoundedMap(context.peer.limits.recentMessagesMax);
   }
 
@@ -82,7 +85,7 @@ export class Broadcasts {
     neighbor: Neighbor,
     limitOf: () => string | undefined,
   ): Arrival | undefined {
-    const { runtime, selfId, log } = this.context.peer;
+    const { selfId, log } = this.context.peer;
     const sentAt = timestampMs(timestamp);
     const from = neighbor.id;
     const added = this.context.flood.addReceived({
@@ -108,7 +111,7 @@ export class Broadcasts {
       forward: () => {
         this.unforwarded.delete(text);
         if (kept.isHistory) return;
-        if (this.pending.size === 0) runtime.requestBatchEnd();
+        this.context.turn.request(this.step);
         const isDirect = body.type === 'Query' && body.direct === true;
         this.pending.set(text, { kept, alreadyHave: [from, author], isDirect });
         // What this peer says about the content must not overtake it.
@@ -124,8 +127,7 @@ export class Broadcasts {
     return true;
   }
 
-  forwardPending(): void {
-    if (this.pending.size === 0) return;
+  private forwardPending(): void {
     for (const [text, { kept, alreadyHave, isDirect }] of this.pending) {
       const isSkipped = ({ id, isFarInRing }: Neighbor) =>
         alreadyHave.includes(id) || (isDirect && isFarInRing);

@@ -6,85 +6,123 @@
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { StreamMessage } from '../wire/stream-message.js';
-import type { Channel } from './channel.js';
+import { type Frame, frameOf } from '../wire/stream-message.js';
+import type { Link } from './link.js';
+import { type Producer, ranks } from './producer.js';
 import { type Lane, lanes } from './windows.js';
 
+/** When a neighbor will be within its rate again. */
+type Rate = { paidUntilMs: number };
+
+/** The acknowledgements that one neighbor is owed. */
+interface Debts extends Producer {
+  readonly link: Link;
+  readonly lanes: Set<Lane>;
+  readonly rates: Readonly<Record<Lane, Rate>>;
+}
+
 export class Inflow {
+  /** The bytes of the batches that wait for a verdict. */
+  unjudgedBytes = 0;
   private readonly isBusy = { messages: false, maps: false };
-  /** The channels whose acknowledgement is due. */
-  private readonly owing = { messages: new Set<Channel>(), maps: new Set<Channel>() };
-  /** When each neighbor will be within its rate again. All unlisted ones share one entry. */
-  private readonly paidUntilMs: BoundedMap<string, number>;
+  private readonly debts = new WeakMap<Link, Debts>();
+  private readonly heldBack = new Set<Debts>();
+  /** These outlast the connections. All unlisted neighbors share one entry. */
+  private readonly rates: BoundedMap<string, Debts['rates']>;
   private readonly rateTimer: Timer;
 
+  /** @param isPaused whether the reader has paused in a batch. */
   constructor(
     private readonly context: HostContext,
-    private readonly streams: {
-      readonly unjudgedBytes: number;
-      readonly reader: { readonly isPaused?: boolean };
-    },
+    private readonly isPaused: () => boolean,
   ) {
-    this.paidUntilMs = new BoundedMap(lanes.length * context.limits.countedNeighborsMax);
-    this.rateTimer = context.timers.create(() => this.acknowledgeAll());
+    this.rates = new BoundedMap(context.limits.countedNeighborsMax);
+    this.rateTimer = context.timers.create(() => this.retry());
   }
 
   /** Counts a frame against the window. @returns false if the neighbor has ignored the window. */
-  count(channel: Channel, { type }: StreamMessage, bytes: number): boolean {
-    const { limits, runtime } = this.context;
-    const lane = type === 'map' ? 'maps' : 'messages';
-    if (!channel.count(lane, bytes)) return false;
-    if (channel.received.openBytes(lane) >= limits.streamWindowBytes / 4) {
-      this.owing[lane].add(channel);
-      runtime.requestBatchEnd();
-    }
-    if (type === 'map') this.charge(channel, 1, lane);
+  count(link: Link, lane: Lane, bytes: number): boolean {
+    const { streamWindowBytes } = this.context.limits;
+    const openBytes = link.received.openBytes(lane);
+    link.received.counted[lane] += bytes;
+    if (openBytes >= streamWindowBytes) return false;
+    if (openBytes + bytes >= streamWindowBytes / 4) this.acknowledge(link, lane);
+    if (lane === 'maps') this.charge(link, 1, lane);
     return true;
   }
 
   /** Acknowledges as soon as that is allowed, however few bytes have arrived. */
-  acknowledge(channel: Channel, lane: Lane = 'messages'): void {
-    this.owing[lane].add(channel);
-    this.acknowledgeAll();
+  acknowledge(link: Link, lane: Lane = 'messages'): void {
+    const debts = this.debts.get(link) ?? this.addDebts(link);
+    debts.lanes.add(lane);
+    link.wake(debts);
   }
 
   setBusy(isBusy: boolean, lane: Lane): void {
     this.isBusy[lane] = isBusy;
-    this.acknowledgeAll();
+    this.retry();
   }
 
-  /** @returns whether an acknowledgement is still due. */
-  acknowledgeAll(): boolean {
-    for (const lane of lanes) {
-      for (const channel of this.owing[lane]) {
-        const opened = channel.received.isShared ? lanes : [lane];
-        const isReady = channel.isClosed || opened.every((one) => this.takesMore(channel, one));
-        if (isReady && channel.acknowledge(lane)) this.owing[lane].delete(channel);
-      }
+  /** The reader may take more now. */
+  retry(): void {
+    for (const debts of this.heldBack) debts.link.wake(debts);
+    this.heldBack.clear();
+  }
+
+  /** A neighbor may save its rate up for as long as a partition can be repaired. */
+  charge(link: Link, count: number, lane: Lane = 'messages'): void {
+    const { limits } = this.context;
+    const debts = this.debts.get(link) ?? this.addDebts(link);
+    const rate = (link.neighbor.isUnlisted ? this.ratesOf('') : debts.rates)[lane];
+    const savedMs = link.connection.lastActiveMs - limits.repairWindowMs;
+    const costMs = (1_000 * count) / limits.neighborMessagesPerSecondMax;
+    rate.paidUntilMs = Math.max(rate.paidUntilMs, savedMs) + costMs;
+  }
+
+  private addDebts(link: Link): Debts {
+    const debts: Debts = {
+      rank: ranks.acknowledgements,
+      link,
+      lanes: new Set(),
+      rates: this.ratesOf(link.neighbor.id),
+      next: () => this.nextAck(debts),
+    };
+    this.debts.set(link, debts);
+    return debts;
+  }
+
+  private ratesOf(payer: string): Debts['rates'] {
+    const unused = () => ({ paidUntilMs: -Infinity });
+    return this.rates.getOrCreate(payer, () => ({ messages: unused(), maps: unused() }));
+  }
+
+  private nextAck(debts: Debts): Frame | undefined {
+    const { received } = debts.link;
+    for (const lane of debts.lanes) {
+      const opened = received.isShared ? lanes : [lane];
+      if (!opened.every((one) => this.takesMore(debts, one))) continue;
+      const ack = received.ackOf(lane);
+      received.apply(ack);
+      debts.lanes.delete(lane);
+      return frameOf(ack);
     }
-    return this.owing.messages.size + this.owing.maps.size > 0;
+    if (debts.lanes.size > 0) this.heldBack.add(debts);
+    return undefined;
   }
 
-  private takesMore(channel: Channel, lane: Lane): boolean {
+  private takesMore({ link, rates }: Debts, lane: Lane): boolean {
     const { runtime, limits } = this.context;
-    if (this.isBusy[lane] || (lane === 'messages' && this.streams.reader.isPaused)) return false;
-    if (lane === 'messages' && this.streams.unjudgedBytes > limits.streamWindowBytes) return false;
-    const readyMs = this.paidUntilMs.get(payerOf(channel, lane)) ?? -Infinity;
+    if (this.isBusy[lane]) return false;
+    const isJudging = this.unjudgedBytes > limits.streamWindowBytes;
+    if (lane === 'messages' && (isJudging || this.isPaused())) return false;
+    const readyMs = (link.neighbor.isUnlisted ? this.ratesOf('') : rates)[lane].paidUntilMs;
     if (readyMs <= runtime.monotonicMs()) return true;
     this.rateTimer.set(Math.min(readyMs, this.rateTimer.atMs ?? Infinity));
     return false;
   }
 
-  /** A neighbor may save its rate up for as long as a partition can be repaired. */
-  charge(channel: Channel, count: number, lane: Lane = 'messages'): void {
-    const { runtime, limits } = this.context;
-    const payer = payerOf(channel, lane);
-    const savedMs = runtime.monotonicMs() - limits.repairWindowMs;
-    const costMs = (1_000 * count) / limits.neighborMessagesPerSecondMax;
-    this.paidUntilMs.set(payer, Math.max(this.paidUntilMs.get(payer) ?? savedMs, savedMs) + costMs);
+  closed(link: Link): void {
+    const debts = this.debts.get(link);
+    if (debts !== undefined) this.heldBack.delete(debts);
   }
-}
-
-function payerOf({ neighbor }: Channel, lane: Lane): string {
-  return neighbor.isUnlisted ? lane : `${lane} ${neighbor.id}`;
 }

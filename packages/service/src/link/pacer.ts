@@ -10,12 +10,12 @@
  */
 
 import { Fifo } from '@hearsay/common/fifo';
-import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
+import type { Connection } from '@hearsay/common/node/connections';
+import type { FrameBytes } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { invariant } from '../invariant.js';
 import { encodeStreamMessage, type Read } from '../wire/stream-message.js';
-import type { BlockWatch } from './block-watch.js';
 import { PathDelay } from './path-delay.js';
 
 /** A piece that the neighbor has yet to confirm. */
@@ -27,7 +27,6 @@ interface Flight {
   readonly sentMs: number;
   /** When the previous piece was sent. */
   readonly sinceMs: number;
-  readonly blockedMs: number;
 }
 
 /** With its headers, a piece of this size fits into one packet. */
@@ -37,29 +36,33 @@ const limitBytesMin = 400;
 /** An unused limit expires, but so late that measuring it again costs little. */
 const expiry = { ms: 2_000, roundTrips: 200 };
 
+const emptyPiece = encodeStreamMessage({ type: 'piece' });
+
 export class Pacer {
   sentPieces = 0;
   /** This is the sum of `wholeBytes` and the bytes of all flights. */
   private bytesInFlight = 0;
   /** This never falls below `limitBytesMin`. */
-  private limitBytes = firstLimitBytes;
+  limitBytes = firstLimitBytes;
+  /** The frame that has yet to be sent. The link adds no other one until it is gone. */
+  waiting: FrameBytes | undefined;
+  private waitingBytes = 0;
+  /** Whether `flush` is due when the neighbor confirms a piece, or the connection has room. */
+  hasWork = false;
   private usedMs = 0;
   private pieceMs = Number.NEGATIVE_INFINITY;
   private readonly path: PathDelay;
   /** The longest trip of the data that was in flight when the current pause began. */
   private slowestMs = 0;
   private wholeBytes = 0;
-  private neighborBlockedMs = 0;
   private readonly flights = new Fifo<Flight>();
-  private readonly frames = new Fifo<FrameBytes>();
-  /** The place in the first frame at which its next piece begins. */
+  /** The place in the waiting frame at which its next piece begins. */
   private offset = binaryHeadBytes;
 
   /** @param roundTripMs the time on a link without a queue, as far as it is known. */
   constructor(
     private readonly context: HostContext,
-    private readonly blocks: BlockWatch,
-    private readonly write: (bytes: FrameBytes) => boolean,
+    private readonly connection: Connection,
     roundTripMs: number,
   ) {
     this.path = new PathDelay(roundTripMs, context.limits.linkDelayMs);
@@ -69,23 +72,26 @@ export class Pacer {
     return this.path.shortestMs;
   }
 
+  get usualRoundTripMs(): number {
+    return this.path.usualMs;
+  }
+
   get isIdle(): boolean {
-    return this.frames.length === 0;
+    return this.waiting === undefined;
   }
 
   get readPieces(): number {
     return this.sentPieces - this.flights.length;
   }
 
-  sendsWhole(frameBytes: number): boolean {
-    return frameBytes <= this.limitBytes / 2;
-  }
-
-  add(frame: FrameBytes): void {
-    const unusedMs = this.context.runtime.monotonicMs() - this.usedMs;
-    if (unusedMs > expiry.ms + expiry.roundTrips * this.path.usualMs)
-      this.limitBytes = Math.min(this.limitBytes, firstLimitBytes);
-    this.frames.push(frame);
+  add(frame: FrameBytes, bytes: number): void {
+    if (this.limitBytes > firstLimitBytes) {
+      const unusedMs = this.context.runtime.monotonicMs() - this.usedMs;
+      if (unusedMs > expiry.ms + expiry.roundTrips * this.path.usualMs)
+        this.limitBytes = firstLimitBytes;
+    }
+    this.waiting = frame;
+    this.waitingBytes = bytes;
     this.flush();
   }
 
@@ -97,33 +103,35 @@ export class Pacer {
   }
 
   flush(): void {
-    const { limitBytes } = this;
+    const { limitBytes, connection } = this;
+    this.hasWork = true;
     if (this.path.isPaused && limitBytes < Infinity) {
       if (this.flights.length === 0) this.sendPiece();
       return;
     }
     const pieceBytes = Math.floor(Math.max(limitBytes / 2, Math.min(limitBytes, packetBytes)));
     while (this.wholeBytes < pieceBytes || this.sendPiece()) {
-      const frame = this.frames.at(0);
-      if (frame === undefined || this.bytesInFlight >= limitBytes) return;
-      const length = lengthOf(frame);
-      if (this.offset === binaryHeadBytes && length <= pieceBytes) {
-        if (!this.write(frame)) return;
-        this.wholeBytes += length;
-        this.bytesInFlight += length;
+      const { waiting, waitingBytes } = this;
+      this.hasWork = waiting !== undefined;
+      if (waiting === undefined || this.bytesInFlight >= limitBytes) return;
+      if (this.offset === binaryHeadBytes && waitingBytes <= pieceBytes) {
+        if (!this.context.connections.sendBytes(connection, waiting, true)) return;
+        this.wholeBytes += waitingBytes;
+        this.bytesInFlight += waitingBytes;
       } else {
         const end = this.offset + pieceBytes;
-        const more = end < length || undefined;
-        if (!this.sendPiece(sliceOf(frame, this.offset, end), more)) return;
+        const more = end < waitingBytes || undefined;
+        if (!this.sendPiece(sliceOf(waiting, this.offset, end), more)) return;
         this.offset = more ? end : binaryHeadBytes;
       }
-      if (this.offset === binaryHeadBytes) this.frames.shift();
+      if (this.offset === binaryHeadBytes) this.waiting = undefined;
     }
   }
 
   /** The confirmation of a piece shows that all earlier lines and frames have arrived too. */
   sendPiece(part?: Uint8Array, more?: true): boolean {
-    if (!this.write(encodeStreamMessage({ type: 'piece', more }, part))) return false;
+    const piece = part ? encodeStreamMessage({ type: 'piece', more }, part) : emptyPiece;
+    if (!this.context.connections.sendBytes(this.connection, piece, true)) return false;
     const partBytes = part?.length ?? 0;
     this.bytesInFlight += partBytes;
     const sentMs = this.context.runtime.monotonicMs();
@@ -134,7 +142,6 @@ export class Pacer {
       isCut: partBytes > 0,
       sentMs,
       sinceMs: this.pieceMs,
-      blockedMs: this.blocks.blockedMs(bytes > 0) + this.neighborBlockedMs,
     });
     this.pieceMs = sentMs;
     this.wholeBytes = 0;
@@ -148,8 +155,8 @@ export class Pacer {
     return (this.flights.at(0)?.sinceMs ?? this.pieceMs) >= sinceMs;
   }
 
-  confirmed({ pieces, blockedMs }: Read): void {
-    this.neighborBlockedMs = blockedMs;
+  confirmed({ pieces }: Read): void {
+    this.hasWork = true;
     while (this.readPieces < Math.min(pieces, this.sentPieces)) {
       const flight = this.flights.shift() as Flight;
       if (flight.bytes > 0 || this.path.isPaused) this.adjust(flight);
@@ -167,8 +174,7 @@ export class Pacer {
   private adjust(flight: Flight): void {
     const { path } = this;
     const nowMs = this.context.runtime.monotonicMs();
-    const blockedMs = this.blocks.blockedMs() + this.neighborBlockedMs - flight.blockedMs;
-    const tookMs = Math.max(1, nowMs - flight.sentMs - blockedMs);
+    const tookMs = Math.max(1, nowMs - flight.sentMs);
     path.recordTrip(nowMs - flight.sentMs);
     if (flight.bytesInFlight >= this.limitBytes / 4) this.usedMs = nowMs;
     if (flight.bytesInFlight === 0) {

@@ -29,7 +29,8 @@ export class PathDelay {
   /** The usual round trip without a queue. With jitter, it is far longer than the shortest one. */
   usualMs: number;
   /** The round trips of the probes in the current pause. */
-  private tripsMs: number[] | undefined;
+  private tripsMs: number[] = [];
+  isPaused = false;
   private probedMs = Number.NEGATIVE_INFINITY;
   private drainedMs = Number.NEGATIVE_INFINITY;
 
@@ -46,10 +47,6 @@ export class PathDelay {
     return this.usualMs + Math.min(this.usualMs, jitterMsMax) + this.queueMs;
   }
 
-  get isPaused(): boolean {
-    return this.tripsMs !== undefined;
-  }
-
   isNarrow(nowMs: number): boolean {
     return nowMs < this.drainedMs + narrowMs;
   }
@@ -63,6 +60,7 @@ export class PathDelay {
 
   beginPause(): void {
     this.tripsMs = [];
+    this.isPaused = true;
   }
 
   recordTrip(tookMs: number): void {
@@ -74,13 +72,13 @@ export class PathDelay {
   recordProbe(sentMs: number, nowMs: number): void {
     const { tripsMs } = this;
     // Requests send empty pieces too. Those that travel together have seen the same queue.
-    if (tripsMs === undefined || sentMs < this.probedMs) return;
+    if (!this.isPaused || sentMs < this.probedMs) return;
     this.probedMs = nowMs;
     tripsMs.push(nowMs - sentMs);
     const bestMs = Math.min(...tripsMs);
     const isDrained = bestMs < this.shortestMs + this.queueMs / 2;
     if (!isDrained && tripsMs.length < this.probesToBelieve(tripsMs, nowMs)) return;
-    this.tripsMs = undefined;
+    this.isPaused = false;
     if (isDrained) this.drainedMs = nowMs;
     else this.usualMs = Math.max(this.usualMs, bestMs);
     this.lowerToward(bestMs);

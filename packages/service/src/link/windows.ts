@@ -1,5 +1,5 @@
 /**
- * Counts the unacknowledged bytes in one direction of a channel. Messages and maps have a window
+ * Counts the unacknowledged bytes in one direction of a link. Messages and maps have a window
  * each, so that neither waits for the reader of the other. With an older neighbor they share one.
  */
 
@@ -16,7 +16,11 @@ export class Windows {
   private readonly acknowledged = { bytes: 0, mapBytes: 0 };
 
   openBytes(lane: Lane): number {
-    return this.positionIn(lane, this.complete) - this.positionIn(lane, this.acknowledged);
+    const { counted, acknowledged } = this;
+    const mapBytes = counted.maps - acknowledged.mapBytes;
+    const bytes = counted.messages + counted.maps - acknowledged.bytes;
+    if (this.isShared) return bytes;
+    return lane === 'maps' ? mapBytes : bytes - mapBytes;
   }
 
   /** The acknowledgement of all bytes so far. */

@@ -6,14 +6,14 @@
  * an audit. Its answer then tells exactly which of the kept writes it would have sent itself.
  */
 
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import { emptyPart, fitsDelta, type Part } from '../wire/map-delta.js';
 import type { Replica } from './replica.js';
 
 export class BrokenAnswers {
   private readonly kept = new Map<string, Part>();
   /** The sender of all kept writes, unless the next request must be an audit in any case. */
-  private source: Channel | undefined;
+  private source: Link | undefined;
 
   constructor(private readonly replica: Replica) {}
 
@@ -31,12 +31,12 @@ export class BrokenAnswers {
     ];
   }
 
-  needsAudit({ neighbor, startMs = Infinity }: Channel): boolean {
+  needsAudit({ neighbor, startMs = Infinity }: Link): boolean {
     const { source } = this;
     return !this.isEmpty && !(source?.neighbor.id === neighbor.id && startMs <= source.offeredMs);
   }
 
-  keep(from: Channel, parts: readonly Part[]): void {
+  keep(from: Link, parts: readonly Part[]): void {
     if (parts.length === 0) return;
     // A later request no longer shows that this peer has missed a forgotten deletion.
     const hasWrites = !this.isEmpty || this.replica.count > 0;
@@ -54,7 +54,7 @@ export class BrokenAnswers {
   }
 
   /** Makes a whole answer of its rest. Where the kept writes do not suffice, a hole remains. */
-  complete(from: Channel, parts: readonly Part[]): Part[] {
+  complete(from: Link, parts: readonly Part[]): Part[] {
     const isAudit = this.needsAudit(from);
     const whole = new Map(isAudit ? [] : this.kept);
     for (const part of parts) {

@@ -13,18 +13,18 @@ export class Fetch {
   private heardAtLook: number;
 
   constructor(
-    readonly link: MapLink,
+    readonly from: MapLink,
     private readonly limits: Limits,
     private progressMs: number,
   ) {
-    this.heardAtFrame = link.channel.heardBytes;
+    this.heardAtFrame = from.link.heardBytes;
     this.heardAtLook = this.heardAtFrame;
   }
 
   /** @returns false if the frame is invalid. */
   read(body: Buffer, nowMs: number): boolean {
     if (body.length >= longFrameBytes(this.limits)) {
-      this.heardAtFrame = this.link.channel.heardBytes;
+      this.heardAtFrame = this.from.link.heardBytes;
       this.heardAtLook = this.heardAtFrame;
       this.progressMs = nowMs;
     }
@@ -33,7 +33,7 @@ export class Fetch {
 
   /** Any bytes count, as long as the next frame can be among them or behind them. */
   lastProgressMs(nowMs: number): number {
-    const { heardBytes } = this.link.channel;
+    const { heardBytes } = this.from.link;
     const mayFollow = heardBytes - this.heardAtFrame < 2 * this.limits.streamWindowBytes;
     if (mayFollow && heardBytes - this.heardAtLook >= progressBytesMin) {
       this.heardAtLook = heardBytes;

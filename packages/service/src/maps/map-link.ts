@@ -2,7 +2,8 @@
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { Limits } from '@hearsay/common/limits';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
+import { type Producer, ranks } from '../link/producer.js';
 import { linesOf, type Part } from '../wire/map-delta.js';
 import { type Frame, frameOf, type MapFrame } from '../wire/stream-message.js';
 import type { Writer } from './replica.js';
@@ -39,10 +40,11 @@ type Sending =
  */
 export function byTurn(a: MapLink, b: MapLink): number {
   if (a.askedMs !== b.askedMs) return a.askedMs - b.askedMs;
-  return (a.channel.startMs ?? Number.MAX_VALUE) - (b.channel.startMs ?? Number.MAX_VALUE);
+  return (a.link.startMs ?? Number.MAX_VALUE) - (b.link.startMs ?? Number.MAX_VALUE);
 }
 
-export class MapLink {
+export class MapLink implements Producer {
+  readonly rank = ranks.maps;
   /** The neighbor's latest checksum and level of readiness, and when it gave them. */
   said: { readonly sum: number; readonly level: number; readonly atMs: number } | undefined;
   /** The neighbor's level when this peer last caught up with it, or -1 before that. */
@@ -62,14 +64,11 @@ export class MapLink {
   answerMark: number | undefined;
   sending: Sending = 'complete';
   private readonly queue = new Fifo<Frame | Iterator<Frame>>();
-  /** The frame that has found no room. */
-  private next: Frame | undefined;
   private queuedBytes = 0;
 
   constructor(
-    readonly channel: Channel,
+    readonly link: Link,
     private readonly limits: Limits,
-    private readonly onQueued: () => void,
   ) {}
 
   get isIdle(): boolean {
@@ -82,31 +81,27 @@ export class MapLink {
     else {
       this.queuedBytes += frame.bytes.length;
       this.queue.push(frame);
-      this.onQueued();
+      this.link.wake(this);
     }
   }
 
   /** Sends a request or an answer. Its frames are made only when the window has room for them. */
   sendLong(head: Head, parts: readonly Part[]): void {
     this.queue.push(this.framesOf(head, parts));
-    this.onQueued();
+    this.link.wake(this);
   }
 
-  flush(): void {
-    while (!this.isIdle || this.sending === 'skipped') {
-      if (this.isIdle) {
-        this.sending = 'awaiting-fetch';
-        this.send(mapFrameOf({ kind: 'missed' }, []));
-      }
-      const item = this.queue.at(0) as Frame | Iterator<Frame>;
-      const frame: Frame | undefined = this.next ?? ('next' in item ? item.next().value : item);
-      this.next = frame;
-      if (frame !== undefined && !(this.channel.hasMapRoom && this.channel.sendCounted(frame)))
-        return;
-      this.next = undefined;
+  next(): Frame | undefined {
+    const { queue } = this;
+    for (let item = queue.at(0); item !== undefined; item = queue.at(0)) {
+      const frame: Frame | undefined = 'next' in item ? item.next().value : item;
       if (frame === item) this.queuedBytes -= frame.bytes.length;
-      if (frame === item || frame === undefined) this.queue.shift();
+      if (frame === item || frame === undefined) queue.shift();
+      if (frame !== undefined) return frame;
     }
+    if (this.sending !== 'skipped') return undefined;
+    this.sending = 'awaiting-fetch';
+    return mapFrameOf({ kind: 'missed' }, []);
   }
 
   private *framesOf(head: Head, parts: readonly Part[]): Generator<Frame> {
@@ -119,7 +114,7 @@ export class MapLink {
       yield mapFrameOf({ kind: head.kind, resumes: head.resumes, more: true }, lines.splice(0));
       bytes = 0;
     }
-    yield mapFrameOf(head, lines);
     if (head.kind === 'answer') this.answerMark = undefined;
+    yield mapFrameOf(head, lines);
   }
 }

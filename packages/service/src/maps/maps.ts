@@ -11,16 +11,16 @@ import { failure, success } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { ended, refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
+import type { Links } from '../link/links.js';
 import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
-import type { Streams } from '../streams/streams.js';
 import type { Done, MapWrite } from '../types.js';
 import * as deltas from '../wire/map-delta.js';
 import type { CatchUp } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
 import { type Entry, Replica } from './replica.js';
-import { pollMs, Replication, type ReplicationHost } from './replication.js';
+import { Replication, type ReplicationHost } from './replication.js';
 
 /** The data file is not rewritten for fewer outdated characters than this. */
 const outdatedCharactersMin = 1_000_000;
@@ -43,18 +43,13 @@ export class Maps implements ReplicationHost {
   /** The writes of this turn travel together. */
   private unsent: { part: deltas.Part; bytes: number } | undefined;
   private readonly writing: { done: Done<undefined>; isLasting: boolean }[] = [];
-  private readonly waiting = new Set<{
-    done: Done<undefined>;
-    sinceMs: number;
-    isWrite: boolean;
-  }>();
   /** The ephemeral entries of these members must be fetched if they turn out to live. */
   private readonly absent: BoundedMap<NodeId, true>;
 
   constructor(
     private readonly context: ServiceContext,
     private readonly members: Members,
-    streams: Streams,
+    links: Links,
     readonly catchUp: CatchUp,
     store: MapStore | undefined,
   ) {
@@ -63,8 +58,8 @@ export class Maps implements ReplicationHost {
     this.replica = replica;
     this.isRestored = replica.count > 0;
     replica.useClock(() => Math.floor(1_000 * members.clocks.latestMs));
-    this.confirmations = new Confirmations(context, members, replica);
-    this.replication = new Replication(streams, this);
+    this.confirmations = new Confirmations(context, members, links, replica);
+    this.replication = new Replication(context, this);
     this.absent = new BoundedMap(peer.limits.memberPeersMax);
     this.journal =
       store &&
@@ -98,9 +93,22 @@ export class Maps implements ReplicationHost {
 
   /** @param isWrite whether the caller waits only for the neighbors that this peer can reach. */
   whenReady(done: Done<undefined>, isWrite = false): void {
-    if (this.context.isStopped) return done(failure(ended));
-    this.waiting.add({ done, isWrite, sinceMs: this.peer.runtime.monotonicMs() });
-    this.peer.runtime.requestBatchEnd();
+    const { context, catchUp, replication } = this;
+    const sinceMs = this.peer.runtime.monotonicMs();
+    const mayWrite = () =>
+      catchUp.hasAllLinks && [...replication.links.values()].every(({ level }) => level >= 0);
+    let problem: string | undefined;
+    const isOver = (nowMs: number) => {
+      problem = isWrite && mayWrite() ? undefined : catchUp.whyNotReadable();
+      const endMs = Math.max(sinceMs, replication.progressMs) + this.peer.limits.mapReadyMs;
+      context.turn.lookAt(endMs);
+      return problem === undefined || nowMs >= endMs;
+    };
+    context.turn.until(isOver, Infinity, (isMet) => {
+      if (!isMet) done(failure(ended));
+      else if (problem === undefined) done(success(undefined));
+      else done(refusal('TIMEOUT', `the maps are not ready: ${problem}`));
+    });
   }
 
   /**
@@ -113,7 +121,6 @@ export class Maps implements ReplicationHost {
     const askedMs = new WeakMap<object, number>();
     const count = () => {
       this.seal();
-      this.replication.updateLinks();
       const counts = unconfirmed();
       if (counts.size > 0) this.replication.askToConfirm([...counts.keys()], askedMs);
       return [...counts.values()].reduce((sum, one) => sum + one, 0);
@@ -141,8 +148,27 @@ export class Maps implements ReplicationHost {
     if (problem !== undefined) return done(problem);
     // A lasting write also ends the ephemeral entry of this peer.
     if (isHeld && !isEphemeral) this.add(map, key, undefined, true);
-    this.writing.push({ done, isLasting: !isEphemeral });
-    this.peer.runtime.requestBatchEnd();
+    this.replication.flushSoon();
+    if (this.writing.push({ done, isLasting: !isEphemeral }) === 1)
+      this.context.turn.until(
+        () => this.isSent,
+        Infinity,
+        (isSent) => this.endWrites(isSent),
+      );
+  }
+
+  private get isSent(): boolean {
+    const { replication } = this;
+    if (this.unsent !== undefined) return false;
+    return replication.isSent || (replication.links.size === 0 && this.catchUp.hasAllLinks);
+  }
+
+  private endWrites(isSent: boolean): void {
+    this.journal?.sync();
+    for (const { done, isLasting } of this.writing.splice(0)) {
+      if (!isSent) done(failure({ ...ended, unconfirmed: true }));
+      else done(isLasting && this.journal?.isFailing ? notSaved : success(undefined));
+    }
   }
 
   private add(map: string, key: string, value: unknown, isEphemeral: boolean) {
@@ -198,42 +224,10 @@ export class Maps implements ReplicationHost {
       this.journal?.append(deltaText(delta));
   }
 
-  /** This runs at the end of each turn. */
   flush(): void {
-    const { replication, writing, waiting, journal } = this;
     this.seal();
-    replication.flush();
-    journal?.sync();
-    if (writing.length + waiting.size === 0) return;
-    if (replication.isSent || (replication.links.size === 0 && this.catchUp.hasAllChannels)) {
-      for (const { done, isLasting } of writing.splice(0))
-        done(isLasting && journal?.isFailing ? notSaved : success(undefined));
-    }
-    if (waiting.size > 0) this.answerWaiting();
-    if (writing.length + waiting.size > 0)
-      replication.lookAt(this.peer.runtime.monotonicMs() + pollMs);
-  }
-
-  private answerWaiting(): void {
-    const { catchUp, replication } = this;
-    const { runtime, limits } = this.peer;
-    const problem = catchUp.whyNotReadable();
-    const mayWrite =
-      catchUp.hasAllChannels && [...replication.links.values()].every(({ level }) => level >= 0);
-    for (const call of this.waiting) {
-      const isReady = problem === undefined || (call.isWrite && mayWrite);
-      const stalledMs = runtime.monotonicMs() - Math.max(call.sinceMs, replication.progressMs);
-      if (!isReady && stalledMs < limits.mapReadyMs) continue;
-      this.waiting.delete(call);
-      call.done(
-        isReady ? success(undefined) : refusal('TIMEOUT', `the maps are not ready: ${problem}`),
-      );
-    }
-  }
-
-  stop(): void {
-    for (const { done } of this.writing.splice(0)) done(failure({ ...ended, unconfirmed: true }));
-    for (const call of this.waiting) if (this.waiting.delete(call)) call.done(failure(ended));
+    this.replication.flush();
+    this.journal?.sync();
   }
 
   // Neighbors and members
@@ -241,6 +235,7 @@ export class Maps implements ReplicationHost {
   merge(delta: deltas.Delta): void {
     this.replica.merge(delta);
     this.save(delta);
+    this.replication.flushSoon();
   }
 
   accepts({ author, holder }: deltas.WriterName): boolean {

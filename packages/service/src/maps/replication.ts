@@ -1,6 +1,6 @@
 /**
  * Keeps the shared maps equal at all peers. They are a state-based CRDT whose changes travel as
- * deltas. They use the channels of the streams, but not their logs, which would replay the history.
+ * deltas. They use the links of the streams, but not their logs, which would replay the history.
  * Each process has a writer for lasting entries and one for ephemeral entries. A writer numbers its
  * writes from 1, and stamps each with a time above the stamps that it has seen for the key.
  *
@@ -19,7 +19,7 @@
  * 2. A peer forwards a push that is new. It keeps one source for each writer, if possible the
  *    author, and answers other pushes with `unfollow`. That leaves an eager tree, as in Plumtree.
  *    A fetch makes the answering neighbor the source. In a mesh, only such neighbors forward.
- * 3. A peer sends a `note` with its checksum on a new channel, and lazily after changes, then with
+ * 3. A peer sends a `note` with its checksum on a new link, and lazily after changes, then with
  *    the changed numbers. If it has left out frames for a slow neighbor, it sends `missed`.
  * 4. A peer that stays behind a note, finds a hole or reads `missed` sends its version vector in a
  *    `fetch`. The `answer` has the later writes that are still current. The peer reads one answer
@@ -40,8 +40,10 @@
 import { Backoff } from '@hearsay/common/backoff';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { Channel } from '../link/channel.js';
-import type { Streams } from '../streams/streams.js';
+import type { ServiceContext } from '../context.js';
+import type { Link } from '../link/link.js';
+import type { Links } from '../link/links.js';
+import type { Step } from '../turn.js';
 import {
   type Delta,
   DeltaReader,
@@ -56,6 +58,7 @@ import { BrokenAnswers } from './broken-answers.js';
 import type { Confirmations } from './confirmations.js';
 import { Fetch } from './fetch.js';
 import { byTurn, MapLink, mapFrameOf } from './map-link.js';
+import { readyLevel } from './readiness.js';
 import type { Replica, Writer } from './replica.js';
 
 export interface ReplicationHost {
@@ -64,18 +67,16 @@ export interface ReplicationHost {
   /** The ephemeral entries of a member that does not live are ignored. */
   accepts(writer: WriterName): boolean;
   merge(delta: Delta): void;
+  /** This runs at the end of each turn that has changed the maps, and calls `flush` here. */
+  flush(): void;
   readonly catchUp: { readonly level: number; changed(): void; flush(): void };
 }
 
-/** A peer at this level has caught up. */
-export const readyLevel = 3;
 /** With more changed writers than this, a note has only the checksum. */
 const notedWritersMax = 512;
-/** No event tells that the members have settled, or that a full connection has room again. */
-export const pollMs = 100;
 
 export class Replication {
-  readonly links = new Map<Channel, MapLink>();
+  readonly links = new Map<Link, MapLink>();
   private readonly context: HostContext;
   private readonly replica: Replica;
   /** The level in the last note to all neighbors. */
@@ -88,29 +89,42 @@ export class Replication {
   progressMs = Number.NEGATIVE_INFINITY;
   private readonly patience: Backoff;
   /** The neighbor that pushes the writes of each writer. */
-  private readonly sources = new WeakMap<Writer, Channel>();
+  private readonly sources = new WeakMap<Writer, Link>();
   /** The writers that any neighbor has fetched. */
   private readonly followed = new WeakSet<Writer>();
   private readonly unnoted = new Set<Writer>();
   private noteMs = Number.POSITIVE_INFINITY;
   private changedMs = Number.NEGATIVE_INFINITY;
   private auditedMs: number;
-  private readonly sending = new Set<MapLink>();
-  private channelRevision = -1;
+  private readonly step: Step;
   /** The time of the next look at all links. */
   private lookMs = Number.POSITIVE_INFINITY;
   private readonly timer: Timer;
 
   constructor(
-    private readonly streams: Streams,
+    private readonly service: ServiceContext,
     private readonly host: ReplicationHost,
   ) {
-    this.context = streams.context;
+    this.context = service.peer;
+    this.step = service.turn.step('maps', () => host.flush());
     this.replica = host.replica;
     this.broken = new BrokenAnswers(host.replica);
     this.patience = new Backoff(this.context.limits.stallMs, this.context.limits.repairWindowMs);
     this.auditedMs = this.nowMs;
-    this.timer = this.context.timers.create(() => this.context.runtime.requestBatchEnd());
+    this.timer = this.context.timers.create(() => this.flushSoon());
+  }
+
+  /** Greets the neighbors, now and whenever a link opens. */
+  start(links: Links): void {
+    for (const link of links.open.values()) this.linkOpened(link);
+    links.listeners.push({
+      opened: (link) => this.linkOpened(link),
+      closed: (link) => this.linkClosed(link),
+    });
+  }
+
+  flushSoon(): void {
+    this.service.turn.request(this.step);
   }
 
   /** Whether all writes of this peer have been sent to at least one neighbor. */
@@ -120,11 +134,10 @@ export class Replication {
 
   /** Sends writes that this peer has made. */
   push(part: Part): void {
-    this.updateLinks();
     this.hasWritten = true;
     this.changed([part]);
     const frame = mapFrameOf({ kind: 'push' }, linesOf([part]));
-    for (const link of this.links.values()) link.send(frame);
+    for (const mapLink of this.links.values()) mapLink.send(frame);
   }
 
   /** This must follow each change of the replica. */
@@ -138,22 +151,22 @@ export class Replication {
 
   /**
    * A neighbor answers `missed` with a note if it has the named writes, and else with a fetch.
-   * @param askedMs when the caller has last asked each link.
+   * @param askedMs when the caller has last asked each mapLink.
    */
   askToConfirm(writers: readonly Writer[], askedMs: WeakMap<object, number>): void {
     const { nowMs } = this;
     const { noteIntervalMs } = this.context.limits;
     const named = writers.length > notedWritersMax ? [] : writers;
-    for (const link of this.links.values()) {
-      if (nowMs < (askedMs.get(link) ?? -Infinity) + noteIntervalMs) continue;
-      askedMs.set(link, nowMs);
-      link.send(mapFrameOf({ kind: 'missed' }, linesOf(positionsOf(named))));
+    for (const mapLink of this.links.values()) {
+      if (nowMs < (askedMs.get(mapLink) ?? -Infinity) + noteIntervalMs) continue;
+      askedMs.set(mapLink, nowMs);
+      mapLink.send(mapFrameOf({ kind: 'missed' }, linesOf(positionsOf(named))));
     }
-    this.lookAt(nowMs + noteIntervalMs);
+    this.service.turn.lookAt(nowMs + noteIntervalMs);
   }
 
   fetchFromAll(): void {
-    for (const link of this.links.values()) link.nextFetch = { kind: 'urgent' };
+    for (const mapLink of this.links.values()) mapLink.nextFetch = { kind: 'urgent' };
     this.lookAt(this.nowMs);
   }
 
@@ -162,32 +175,26 @@ export class Replication {
     if (atMs >= this.lookMs) return;
     this.lookMs = atMs;
     if (atMs > this.nowMs) this.timer.set(atMs);
-    else this.context.runtime.requestBatchEnd();
+    else this.flushSoon();
   }
 
-  /** Sends what is due. This must run at the end of each turn. */
+  /** Sends what is due. */
   flush(): void {
-    this.updateLinks();
     const { replica, nowMs } = this;
     if (nowMs >= this.lookMs) this.look(nowMs);
     this.host.catchUp.flush();
     if (nowMs >= this.noteMs || this.level !== this.notedLevel) {
       const note = this.takeNote();
-      for (const link of this.links.values()) link.send(note);
+      for (const mapLink of this.links.values()) mapLink.send(note);
     }
-    for (const link of this.sending) {
-      link.flush();
-      if (link.isIdle || !this.links.has(link.channel)) this.sending.delete(link);
-      else this.lookAt(nowMs + pollMs);
-      // An answer that is never read would keep replaced values in memory.
-      if (replica.removedBytes - (link.answerMark ?? Infinity) > this.context.limits.mapBytesMax)
-        link.channel.close();
-    }
+    // An answer that is never read would keep replaced values in memory.
+    for (const { answerMark = Infinity, link } of this.links.values())
+      if (replica.removedBytes - answerMark > this.context.limits.mapBytesMax) link.close();
   }
 
   private look(nowMs: number): void {
     const links = [...this.links.values()].sort(byTurn);
-    const times = links.map((link) => this.compare(link, nowMs));
+    const times = links.map((mapLink) => this.compare(mapLink, nowMs));
     this.host.catchUp.changed();
     if (this.noteMs > nowMs) times.push(this.noteMs);
     if (!this.fetch && nowMs - this.brokenMs > this.context.limits.lostSourceMs)
@@ -196,29 +203,20 @@ export class Replication {
     this.lookAt(Math.min(...times));
   }
 
-  updateLinks(): void {
-    const { links, streams } = this;
-    if (this.channelRevision === streams.senders.revision) return;
-    this.channelRevision = streams.senders.revision;
+  private linkOpened(link: Link): void {
+    const mapLink = new MapLink(link, this.context.limits);
+    this.links.set(link, mapLink);
+    mapLink.send(this.noteOf([]));
+    if (this.hasWritten) mapLink.sending = 'skipped';
     this.lookAt(this.nowMs);
-    for (const channel of links.keys()) {
-      if (streams.senders.get(channel.neighbor)?.channel === channel) continue;
-      links.delete(channel);
-      for (const writer of this.replica.writers.values())
-        if (this.sources.get(writer) === channel) this.sources.delete(writer);
-    }
-    if (this.fetch !== undefined && !links.has(this.fetch.link.channel)) this.breakOff(this.fetch);
-    for (const { channel } of streams.senders.values()) {
-      if (links.has(channel)) continue;
-      const link = new MapLink(channel, this.context.limits, () => {
-        if (!this.sending.has(link)) this.context.runtime.requestBatchEnd();
-        this.sending.add(link);
-      });
-      links.set(channel, link);
-      this.host.confirmations.connected(channel.neighbor);
-      link.send(this.noteOf([]));
-      if (this.hasWritten) link.sending = 'skipped';
-    }
+  }
+
+  private linkClosed(link: Link): void {
+    this.links.delete(link);
+    for (const writer of this.replica.writers.values())
+      if (this.sources.get(writer) === link) this.sources.delete(writer);
+    if (this.fetch?.from.link === link) this.breakOff(this.fetch);
+    this.lookAt(this.nowMs);
   }
 
   private takeNote(): Frame {
@@ -237,52 +235,52 @@ export class Replication {
   // Fetching
 
   /** Fetches from a neighbor if that is due. @returns when to compare again. */
-  private compare(link: MapLink, nowMs: number): number {
+  private compare(mapLink: MapLink, nowMs: number): number {
     const { fetch, patience } = this;
-    const dueMs = this.dueMsOf(link);
+    const dueMs = this.dueMsOf(mapLink);
     // Another neighbor may finish its answer first, unless it has stalled.
     const atMs = fetch ? Math.max(dueMs, fetch.lastProgressMs(nowMs) + patience.pauseMs) : dueMs;
     if (nowMs < atMs) return atMs;
     if (fetch !== undefined) {
-      fetch.link.nextFetch = { kind: 'urgent' };
+      fetch.from.nextFetch = { kind: 'urgent' };
       patience.grow();
       this.breakOff(fetch);
     }
     const positions = this.broken.positions();
-    const isAudit = link.nextFetch.kind === 'none';
-    const kind = isAudit || this.broken.needsAudit(link.channel) ? 'audit' : 'fetch';
+    const isAudit = mapLink.nextFetch.kind === 'none';
+    const kind = isAudit || this.broken.needsAudit(mapLink.link) ? 'audit' : 'fetch';
     if (isAudit) {
-      link.audited = [this.replica.sum, link.said?.sum];
+      mapLink.audited = [this.replica.sum, mapLink.said?.sum];
       this.auditedMs = nowMs;
     }
-    this.fetch = new Fetch(link, this.context.limits, nowMs);
-    link.nextFetch = { kind: 'none' };
-    link.answer = 'awaited';
-    link.askedMs = nowMs;
-    link.sendLong({ kind, ...(!this.broken.isEmpty && { resumes: true }) }, positions);
+    this.fetch = new Fetch(mapLink, this.context.limits, nowMs);
+    mapLink.nextFetch = { kind: 'none' };
+    mapLink.answer = 'awaited';
+    mapLink.askedMs = nowMs;
+    mapLink.sendLong({ kind, ...(!this.broken.isEmpty && { resumes: true }) }, positions);
     return Infinity;
   }
 
-  private breakOff({ link, reader }: Fetch): void {
-    this.broken.keep(link.channel, reader.parts);
+  private breakOff({ from: mapLink, reader }: Fetch): void {
+    this.broken.keep(mapLink.link, reader.parts);
     this.brokenMs = this.nowMs;
     this.fetch = undefined;
   }
 
   /** Cancels a fetch that has become needless. @returns the time for a fetch or an audit. */
-  private dueMsOf(link: MapLink): number {
-    const { said, nextFetch, audited } = link;
+  private dueMsOf(mapLink: MapLink): number {
+    const { said, nextFetch, audited } = mapLink;
     const { sum } = this.replica;
-    if (said === undefined || link.answer === 'awaited') return Infinity;
+    if (said === undefined || mapLink.answer === 'awaited') return Infinity;
     const isEqual = said.sum === sum;
     if (isEqual) {
-      link.level = said.level;
-      this.host.confirmations.confirmAll(link.channel.neighbor);
+      mapLink.level = said.level;
+      this.host.confirmations.confirmAll(mapLink.link);
     }
     if (nextFetch.kind === 'urgent') return -Infinity;
     if (nextFetch.kind === 'planned') {
       if (!isEqual && nextFetch.unless?.some(this.isAhead) !== false) return nextFetch.atMs;
-      link.nextFetch = { kind: 'none' };
+      mapLink.nextFetch = { kind: 'none' };
     }
     if (isEqual || (audited[0] === sum && audited[1] === said.sum)) return Infinity;
     // Checksums differ all the time while writes are on their way, so audits prefer a pause.
@@ -294,108 +292,113 @@ export class Replication {
   // Receiving
 
   /** @returns false if the frame is invalid. */
-  receive(channel: Channel, frame: MapFrame, body: Buffer): boolean {
-    this.updateLinks();
-    const link = this.links.get(channel) as MapLink;
-    const isValid = this.handle(link, frame, body);
+  receive(link: Link, frame: MapFrame, body: Buffer): boolean {
+    const mapLink = this.links.get(link) as MapLink;
+    const isValid = this.handle(mapLink, frame, body);
     // Most frames are pushes, which call for a fetch only if they leave a gap.
-    if (frame.kind === 'push' && link.nextFetch.kind !== 'urgent') return isValid;
-    // A handover may wait for what this frame has confirmed.
-    this.context.runtime.requestBatchEnd();
-    const concernsAll = frame.kind === 'answer' || this.level < readyLevel || link.level < 0;
-    this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(link));
+    if (frame.kind === 'push' && mapLink.nextFetch.kind !== 'urgent') return isValid;
+    const concernsAll = frame.kind === 'answer' || this.level < readyLevel || mapLink.level < 0;
+    this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(mapLink));
     return isValid;
   }
 
-  private handle(link: MapLink, frame: MapFrame, body: Buffer): boolean {
+  private handle(mapLink: MapLink, frame: MapFrame, body: Buffer): boolean {
     const { kind } = frame;
-    if (kind === 'answer') return this.receiveAnswer(link, frame, body);
+    if (kind === 'answer') return this.receiveAnswer(mapLink, frame, body);
     const reader = new DeltaReader();
     for (const line of linesIn(body)) if (!reader.add(line)) return false;
     const { parts } = reader;
     if (kind === 'push')
-      return parts.length === 1 && this.receivePush(link, parts[0] as Part, body);
-    if (kind === 'fetch' || kind === 'audit') return this.receiveRequest(link, frame, parts);
-    if (kind === 'note') this.receiveNote(link, frame, parts);
-    else if (kind === 'missed') this.receiveMissed(link, parts);
-    else for (const writer of this.writersOf(parts)) link.follows.set(writer, false);
+      return parts.length === 1 && this.receivePush(mapLink, parts[0] as Part, body);
+    if (kind === 'fetch' || kind === 'audit') return this.receiveRequest(mapLink, frame, parts);
+    if (kind === 'note') this.receiveNote(mapLink, frame, parts);
+    else if (kind === 'missed') this.receiveMissed(mapLink, parts);
+    else for (const writer of this.writersOf(parts)) mapLink.follows.set(writer, false);
     return true;
   }
 
-  private receiveMissed(link: MapLink, parts: Part[]): void {
-    if (parts.length === 0 || parts.some(this.isAhead)) link.nextFetch = { kind: 'urgent' };
-    else link.send(this.noteOf(this.writersOf(parts)));
+  private receiveMissed(mapLink: MapLink, parts: Part[]): void {
+    if (parts.length === 0 || parts.some(this.isAhead)) mapLink.nextFetch = { kind: 'urgent' };
+    else mapLink.send(this.noteOf(this.writersOf(parts)));
   }
 
   /** The neighbor has shown that it has these writes. */
-  private confirm({ channel }: MapLink, parts: readonly Part[]): void {
+  private confirm({ link }: MapLink, parts: readonly Part[]): void {
     for (const { writer: name, last } of parts) {
       const writer = this.replica.writers.get(name.id);
-      if (writer !== undefined) this.host.confirmations.confirm(channel.neighbor, writer, last);
+      if (writer !== undefined) this.host.confirmations.confirm(link, writer, last);
     }
   }
 
-  private receiveNote(link: MapLink, { sum = 0, level = 0 }: MapFrame, parts: Part[]): void {
+  private receiveNote(mapLink: MapLink, { sum = 0, level = 0 }: MapFrame, parts: Part[]): void {
     const { nowMs } = this;
-    link.said = { sum, level, atMs: nowMs };
-    this.confirm(link, parts);
-    if (link.nextFetch.kind === 'urgent') return;
+    mapLink.said = { sum, level, atMs: nowMs };
+    this.confirm(mapLink, parts);
+    if (mapLink.nextFetch.kind === 'urgent') return;
     const ahead = parts.filter(this.isAhead);
     const isOnItsWay = this.writersOf(ahead).filter(this.hasSource).length === ahead.length;
-    const mayWait = parts.length > 0 && link.nextFetch.kind === 'none' && this.level === readyLevel;
+    const mayWait =
+      parts.length > 0 && mapLink.nextFetch.kind === 'none' && this.level === readyLevel;
     const waitMs = isOnItsWay ? this.context.limits.sourcePatienceMs : 0;
-    link.nextFetch = mayWait
+    mapLink.nextFetch = mayWait
       ? { kind: 'planned', atMs: nowMs + waitMs, unless: ahead }
       : { kind: 'planned', atMs: nowMs };
   }
 
-  private receivePush(link: MapLink, part: Part, body: Buffer): boolean {
-    const isNews = this.merge(link, { parts: [part] }).length > 0;
+  private receivePush(mapLink: MapLink, part: Part, body: Buffer): boolean {
+    const isNews = this.merge(mapLink, { parts: [part] }).length > 0;
     const writer = this.replica.writers.get(part.writer.id);
     if (writer === undefined || part.last > writer.last) return true;
-    const { channel } = link;
-    if (channel.neighbor.id === writer.author || (isNews && !this.hasSource(writer)))
-      this.sources.set(writer, channel);
-    if (this.sources.get(writer) !== channel)
-      link.send(mapFrameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
+    const { link } = mapLink;
+    if (link.neighbor.id === writer.author || (isNews && !this.hasSource(writer)))
+      this.sources.set(writer, link);
+    if (this.sources.get(writer) !== link)
+      mapLink.send(mapFrameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
     // In a mesh the author reaches all members itself, except those that ask for help.
     const byDefault = this.context.settings.overlay !== 'mesh';
     if (!isNews || !(byDefault || this.followed.has(writer))) return true;
     let frame: Frame | undefined;
     for (const other of this.links.values()) {
-      if (other === link || !(other.follows.get(writer) ?? byDefault)) continue;
+      if (other === mapLink || !(other.follows.get(writer) ?? byDefault)) continue;
       frame ??= mapFrameOf({ kind: 'push' }, body);
       other.send(frame);
     }
     return true;
   }
 
-  private receiveRequest(link: MapLink, { kind, more, resumes }: MapFrame, parts: Part[]): boolean {
+  private receiveRequest(
+    mapLink: MapLink,
+    { kind, more, resumes }: MapFrame,
+    parts: Part[],
+  ): boolean {
     const { replica, level } = this;
-    if (link.answerMark !== undefined) return false;
+    if (mapLink.answerMark !== undefined) return false;
     for (const part of parts)
-      for (const writer of this.writersOf([part])) link.seen.set(writer, part.last);
-    if (!resumes) this.confirm(link, parts);
+      for (const writer of this.writersOf([part])) mapLink.seen.set(writer, part.last);
+    if (!resumes) this.confirm(mapLink, parts);
     if (more) return true;
-    const delta = replica.deltaAfter(link.seen, kind === 'audit');
+    const delta = replica.deltaAfter(mapLink.seen, kind === 'audit');
     // The neighbor has lacked these writers, so it gets their next writes from this peer too.
     const lacked = delta.parts.filter(({ after, last }) => after < last);
     for (const writer of this.writersOf(lacked)) {
-      link.follows.set(writer, true);
+      mapLink.follows.set(writer, true);
       this.followed.add(writer);
     }
-    link.seen = new WeakMap();
-    link.sending = 'complete';
-    link.answerMark = replica.removedBytes;
-    link.sendLong({ kind: 'answer', sum: replica.sum, level, horizon: delta.horizon }, delta.parts);
+    mapLink.seen = new WeakMap();
+    mapLink.sending = 'complete';
+    mapLink.answerMark = replica.removedBytes;
+    mapLink.sendLong(
+      { kind: 'answer', sum: replica.sum, level, horizon: delta.horizon },
+      delta.parts,
+    );
     return true;
   }
 
-  private receiveAnswer(link: MapLink, frame: MapFrame, body: Buffer): boolean {
+  private receiveAnswer(mapLink: MapLink, frame: MapFrame, body: Buffer): boolean {
     const { more, horizon, sum = 0, level = 0 } = frame;
     const { fetch } = this;
-    if (!more) link.answer = 'complete';
-    if (fetch?.link !== link) return true;
+    if (!more) mapLink.answer = 'complete';
+    if (fetch?.from !== mapLink) return true;
     const isValid = fetch.read(body, this.nowMs);
     if (more) this.progressMs = this.nowMs;
     if (isValid && more) return true;
@@ -403,18 +406,18 @@ export class Replication {
     if (!isValid) return false;
     this.patience.reset();
     // The answer includes all that the neighbor has sent before it.
-    link.said = { sum, level, atMs: this.nowMs };
-    if (link.nextFetch.kind !== 'urgent') link.nextFetch = { kind: 'none' };
-    const parts = this.broken.complete(link.channel, fetch.reader.parts);
-    if (!parts.some(this.leavesHole)) link.level = level;
-    const news = this.merge(link, { parts, horizon }, 0);
+    mapLink.said = { sum, level, atMs: this.nowMs };
+    if (mapLink.nextFetch.kind !== 'urgent') mapLink.nextFetch = { kind: 'none' };
+    const parts = this.broken.complete(mapLink.link, fetch.reader.parts);
+    if (!parts.some(this.leavesHole)) mapLink.level = level;
+    const news = this.merge(mapLink, { parts, horizon }, 0);
     this.broken.prune();
-    for (const writer of this.writersOf(news)) this.sources.set(writer, link.channel);
+    for (const writer of this.writersOf(news)) this.sources.set(writer, mapLink.link);
     return true;
   }
 
   /** @returns the parts that were new. */
-  private merge(link: MapLink, delta: Delta, noteDelayMs?: number): Part[] {
+  private merge(mapLink: MapLink, delta: Delta, noteDelayMs?: number): Part[] {
     const { replica, host } = this;
     const { sum } = replica;
     const news: Part[] = [];
@@ -423,14 +426,14 @@ export class Replication {
       if (!host.accepts(part.writer)) continue;
       const last = replica.lastOf(part.writer);
       if (this.leavesHole(part)) {
-        link.nextFetch = { kind: 'urgent' };
+        mapLink.nextFetch = { kind: 'urgent' };
         return [];
       }
       if (part.last > last) news.push(part);
       if (part.last > last || part.outdated.length > 0) parts.push(part);
     }
     if (parts.length > 0) host.merge({ parts, horizon: delta.horizon });
-    this.confirm(link, delta.parts);
+    this.confirm(mapLink, delta.parts);
     if (replica.sum !== sum) this.changed(news, noteDelayMs);
     return news;
   }

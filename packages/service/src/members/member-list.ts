@@ -169,7 +169,7 @@ export class MemberList {
     const { runtime, selfId } = this.context.peer;
     // A member learns from this echo that its neighbor knows it.
     const echo = () => claim.address === neighbor.id && this.exchange.send(neighbor, claim);
-    if (claim.record === this.own.claim.record) this.context.unconfirmed.delete(neighbor);
+    if (claim.record === this.own.claim.record) this.context.life.unconfirmed.delete(neighbor);
     if (!this.isNews(claim)) {
       if (claim.address === neighbor.id) this.exchange.correct(neighbor, claim);
       return void echo();

@@ -1,13 +1,12 @@
 /**
  * The members as users see them: the member list, and peers that are not on it, such as classic
- * programs. This class also decides when the first list is complete.
+ * programs.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
-import type { Timer } from '@hearsay/common/node/timers';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
 import { type MemberStatus, probeAnswers } from '../wire/agent-message.js';
@@ -17,20 +16,11 @@ import { MemberList } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 import { UnreachedMembers } from './unreached-members.js';
 
-/** With `--profile lan`, a peer looks this often whether its first list has arrived. */
-const arrivalPollMs = 10;
-
 export class Members {
   readonly list: MemberList;
   readonly clocks: Clocks;
   readonly unreached: UnreachedMembers;
-  /** Whether the wait for the first list is over. */
-  isSettled = false;
   private readonly probes: MemberProbes;
-  private readonly settleTimer: Timer;
-  private readonly arrivalTimer: Timer;
-  private settleEndMs = 0;
-  private readonly waiting: (() => void)[] = [];
   /** Former neighbors are remembered while the lists of the seeds may still name them. */
   private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
 
@@ -39,30 +29,27 @@ export class Members {
     profile: Profile,
     onActivated: () => void,
   ) {
-    const { runtime, limits, timers, settings } = context.peer;
-    this.gone = new BoundedMap(limits.removedPeersMax);
+    this.gone = new BoundedMap(context.peer.limits.removedPeersMax);
     const start = () => {
       onActivated();
       this.probes.start();
-      this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
-      this.postponeSettling();
-      if (settings.announcesAtStart) this.arrivalTimer.after(arrivalPollMs);
+      context.life.awaitList({
+        hasAllNamed: () => this.knownAddresses().every((one) => this.list.entries.has(one)),
+        hasAllReceived: () => context.partners.size > 0 && this.list.pendingCount === 0,
+      });
     };
     this.list = new MemberList(context, profile, start, (entry) => this.probes.probeNow(entry));
     this.clocks = new Clocks(context, this.list);
     this.unreached = new UnreachedMembers(context, this.list);
     this.list.listeners.add((change) => {
-      if (change === 'join') this.postponeSettling();
+      if (change === 'join') context.life.memberJoined();
     });
     this.probes = new MemberProbes(context, this.list, this.unreached);
-    this.settleTimer = timers.create((nowMs) => {
-      if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();
-      else this.postponeSettling();
-    });
-    this.arrivalTimer = timers.create(() => {
-      if (this.hasListArrived()) this.settle();
-      else this.arrivalTimer.after(arrivalPollMs);
-    });
+  }
+
+  /** Whether the wait for the first list is over. */
+  get isSettled(): boolean {
+    return this.context.life.phase !== 'joining';
   }
 
   all(): MemberInfo[] {
@@ -133,9 +120,7 @@ export class Members {
   /** Activates the list, and calls back when it is complete. Only the first calls must wait. */
   whenSettled(callback: () => void): void {
     this.list.activate();
-    if (this.isSettled) callback();
-    else this.waiting.push(callback);
-    if (this.arrivalTimer.isSet) this.arrivalTimer.after(0);
+    this.context.life.whenSettled(callback);
   }
 
   neighborGone(address: NodeId, status: 'dead' | 'left'): void {
@@ -161,7 +146,6 @@ export class Members {
 
   /** Calls back all callers that still wait. */
   stop(): void {
-    this.settle();
     this.probes.endMeasuring();
   }
 
@@ -169,31 +153,5 @@ export class Members {
   private knownAddresses(): NodeId[] {
     const { neighbors } = this.context;
     return [...new Set([...neighbors.ids(), ...neighbors.listed()])];
-  }
-
-  private isComplete(): boolean {
-    if (this.context.neighbors.isJoining()) return false;
-    return this.knownAddresses().every((address) => this.list.entries.has(address));
-  }
-
-  /** A neighbor sends its list before it confirms this peer's record, so no pause is needed. */
-  private hasListArrived(): boolean {
-    const { context, list } = this;
-    return (
-      context.partners.size > 0 && context.hasJoined && !list.pendingCount && this.isComplete()
-    );
-  }
-
-  private postponeSettling(): void {
-    if (this.isSettled) return;
-    const { runtime, limits } = this.context.peer;
-    this.settleTimer.set(Math.min(runtime.monotonicMs() + limits.memberSettleMs, this.settleEndMs));
-  }
-
-  private settle(): void {
-    this.isSettled = true;
-    this.settleTimer.clear();
-    this.arrivalTimer.clear();
-    for (const callback of this.waiting.splice(0)) callback();
   }
 }

@@ -169,10 +169,12 @@ export class Answers {
   /** Tries the four routes in their order. @returns false if the message finds no room. */
   private route(peer: NodeId, message: DirectMessage): boolean {
     const neighbor = this.context.neighbors.get(peer);
+    // A member that has said goodbye waits for no answer.
+    if (neighbor === undefined && this.members.entries.get(peer)?.status === 'left') return true;
     const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
     if (partner && mayDetour(message)) {
       if (this.links.waitingBytes >= this.context.peer.limits.directQueueBytesMax) return false;
-      if (this.links.send(this.detours.channelTo(partner), message)) return true;
+      if (this.links.send(this.detours.links.open.get(partner), message)) return true;
     }
     const text = this.linesOf(withBase64(message)).join('\n');
     if (partner?.send(text)) return true;

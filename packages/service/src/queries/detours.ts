@@ -11,8 +11,10 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Neighbor } from '@hearsay/common/node/service';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
+import type { Links } from '../link/links.js';
 import type { MemberList } from '../members/member-list.js';
+import type { Step } from '../turn.js';
 import {
   type DirectMessage,
   decodeAgentMessage,
@@ -34,20 +36,22 @@ export class Detours {
   /** When a message to or from a member has last needed a detour. */
   private readonly failedMs: BoundedMap<NodeId, number>;
   private readonly rates: RateLimiter;
+  private readonly step: Step;
 
   constructor(
     private readonly context: ServiceContext,
     readonly members: MemberList,
-    readonly channelTo: (neighbor: Neighbor) => Channel | undefined,
+    readonly links: Links,
     private readonly onMessage: OnMessage,
   ) {
     const { neighborMessagesPerSecondMax: rate, countedNeighborsMax } = context.peer.limits;
+    this.step = context.turn.step('detours', () => this.flush());
     this.failedMs = new BoundedMap(countedNeighborsMax);
     this.rates = new RateLimiter(2 * rate, rate, countedNeighborsMax);
   }
 
   /** Whether a message has needed a detour since the neighbor last confirmed anything. */
-  hasFailed({ neighbor, readMs }: Channel): boolean {
+  hasFailed({ neighbor, readMs }: Link): boolean {
     return (this.failedMs.get(neighbor.id) ?? -Infinity) > readMs;
   }
 
@@ -61,7 +65,7 @@ export class Detours {
 
   /** @returns false if there is no other way. */
   send(to: NodeId, messages: readonly DirectMessage[]): boolean {
-    const { runtime, limits } = this.context.peer;
+    const { limits } = this.context.peer;
     if (!this.canReach(to)) return false;
     for (const message of messages) {
       const lines = `${this.unsent.get(to) ?? ''}${encodeAgentMessage(withBase64(message))}\n`;
@@ -69,11 +73,11 @@ export class Detours {
       // A character takes up to three bytes.
       if (3 * lines.length >= limits.framePartBytesMax) this.flush();
     }
-    runtime.requestBatchEnd();
+    this.context.turn.request(this.step);
     return true;
   }
 
-  flush(): void {
+  private flush(): void {
     for (const [to, lines] of this.unsent) {
       const head = { type: 'detour', from: this.context.peer.selfId, to, hops: 1 } as const;
       const signature = this.context.signer?.sign(titleOf(head) + lines) ?? '';
@@ -93,8 +97,7 @@ export class Detours {
     const { type, from, to, hops } = head;
     if (!this.rates.take(relay, runtime.monotonicMs())) return 'too many detours';
     if (to === selfId) return this.deliver(head, body.toString(), relay);
-    const receiver = this.context.neighbors.get(to);
-    const last = receiver && this.channelTo(receiver);
+    const last = this.links.to(to);
     const next = last ? [last] : hops < hopsMax ? this.relaysBut(from, relay) : [];
     this.pass({ type, from, to, hops: hops + 1 }, body, next);
     return undefined;
@@ -119,7 +122,7 @@ export class Detours {
     return problem;
   }
 
-  private pass(head: Detour, body: Buffer, candidates: readonly Channel[]): void {
+  private pass(head: Detour, body: Buffer, candidates: readonly Link[]): void {
     const { random, log, limits } = this.context.peer;
     const frame = frameOf(head, body);
     // The next peer would blame this one for a frame that is too long.
@@ -130,11 +133,11 @@ export class Detours {
     log.write({ event: 'answer-failed', id, reason: 'no way for a detour', peer: head.to });
   }
 
-  private relaysBut(...excluded: NodeId[]): Channel[] {
+  private relaysBut(...excluded: NodeId[]): Link[] {
     return [...this.context.partners]
       .filter(({ id, isAnswering }) => isAnswering && !excluded.includes(id))
-      .flatMap((neighbor) => this.channelTo(neighbor) ?? [])
-      .filter((channel) => channel.can.relayDetours);
+      .flatMap((neighbor) => this.links.open.get(neighbor) ?? [])
+      .filter((link) => link.can.relayDetours);
   }
 }
 

@@ -11,8 +11,9 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import type { ServiceContext } from '../context.js';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import type { Pacer } from '../link/pacer.js';
+import { type Producer, ranks } from '../link/producer.js';
 import type { DirectMessage } from '../wire/agent-message.js';
 import { type Direct, DirectWriter, decodeDirectFrame } from '../wire/direct-frame.js';
 import { decodeStreamMessage, type Frame } from '../wire/stream-message.js';
@@ -26,37 +27,44 @@ const newFlight = (): Flight => ({ frames: [], bytes: 0, pieces: 0, askedMs: 0 }
 export class DirectLinks {
   /** The bytes of all frames that wait for a window. */
   waitingBytes = 0;
-  private readonly links = new WeakMap<Channel, DirectLink>();
-  /** These have messages of this turn, or frames that wait. */
-  readonly active = new Set<DirectLink>();
+  /** This peer ends, so only the connections' buffers can deliver what waits. */
+  isReleased = false;
+  private readonly byLink = new Map<Link, DirectLink>();
 
   /** @param resend takes the messages of a connection that has closed. */
   constructor(
     readonly context: ServiceContext,
     readonly detours: Detours,
     readonly resend: (to: NodeId, message: DirectMessage) => void,
-  ) {}
+  ) {
+    detours.links.listeners.push({
+      closed: (link) => {
+        this.byLink.get(link)?.closed();
+        this.byLink.delete(link);
+      },
+    });
+  }
 
   /** @returns false if the neighbor cannot get frames now, or needs lines. */
-  send(channel: Channel | undefined, message: DirectMessage): boolean {
-    if (channel?.pacer === undefined || channel.isClosed) return false;
-    let link = this.links.get(channel);
-    if (link === undefined) {
-      if (!channel.can.takeDirect) return false;
-      link = new DirectLink(this, channel, channel.pacer);
-      this.links.set(channel, link);
+  send(link: Link | undefined, message: DirectMessage): boolean {
+    if (link?.pacer === undefined || !link.can.takeDirect || link.isClosed) return false;
+    let direct = this.byLink.get(link);
+    if (direct === undefined) {
+      direct = new DirectLink(this, link, link.pacer);
+      this.byLink.set(link, direct);
     }
-    link.add(message);
+    direct.add(message);
     return true;
   }
 
-  /** @param isLast this peer ends, so only the connections' buffers can deliver what waits. */
-  flush(isLast = false): void {
-    if (this.active.size > 0) for (const link of this.active) link.flush(isLast);
+  release(): void {
+    this.isReleased = true;
+    for (const [link, direct] of this.byLink) link.wake(direct);
   }
 }
 
-class DirectLink {
+class DirectLink implements Producer {
+  readonly rank = ranks.direct;
   private writer: DirectWriter | undefined;
   /** The longest time for which a message of the writer is of use. */
   private lifeMs = 0;
@@ -75,46 +83,51 @@ class DirectLink {
 
   constructor(
     private readonly all: DirectLinks,
-    private readonly channel: Channel,
+    private readonly link: Link,
     private readonly pacer: Pacer,
   ) {
     const { timers } = all.context.peer;
-    this.holdTimer = timers.create(() => all.context.peer.runtime.requestBatchEnd());
+    this.holdTimer = timers.create(() => link.wake(this));
     this.askTimer = timers.create(() => {
       this.ask();
-      this.sendWaiting();
+      this.goOn();
     });
     this.lateTimer = timers.create((nowMs) => this.divertLate(nowMs));
   }
 
   add(message: DirectMessage): void {
-    const { runtime, limits } = this.all.context.peer;
+    const { limits } = this.all.context.peer;
     if (this.writer?.accepts(message) === false) this.seal();
     if (this.writer === undefined) {
       this.writer = new DirectWriter();
       this.lifeMs = 0;
       this.hasAnswers = false;
-      this.all.active.add(this);
-      runtime.requestBatchEnd();
+      this.askSoon();
     }
     this.writer.add(message);
+    this.link.wake(this);
     this.hasAnswers ||= message.type === 'Answer';
     this.lifeMs = Math.max(this.lifeMs, message.body.ms ?? limits.queryMsMax);
-    if (this.writer.bytesMax >= limits.framePartBytesMax) {
-      this.seal();
-      this.sendWaiting();
-    }
+    if (this.writer.bytesMax >= limits.framePartBytesMax) this.seal();
   }
 
-  flush(isLast: boolean): void {
-    if (isLast || !this.holds()) this.seal();
-    this.sendWaiting(isLast);
+  next(): Frame | undefined {
+    if (4 * this.unasked.bytes >= this.all.context.peer.limits.directWindowBytes) this.ask();
+    if (this.all.isReleased || !this.holds()) this.seal();
+    const frame = this.take();
+    if (frame !== undefined) this.unasked.frames.push(frame);
+    else if (this.writer !== undefined || this.waiting.length > 0) this.link.wakeWhenHeard(this);
+    return frame;
+  }
+
+  closed(): void {
+    this.holdTimer.clear();
+    this.askTimer.after(0);
   }
 
   /** Requests that closely follow others wait for the neighbor's reply, and then share a write. */
   private holds(): boolean {
-    if (!this.writer || this.hasAnswers || this.channel.heardBytes !== this.heardBytes)
-      return false;
+    if (!this.writer || this.hasAnswers || this.link.heardBytes !== this.heardBytes) return false;
     const { runtime, limits } = this.all.context.peer;
     const untilMs = this.requestedMs + limits.requestHoldMs;
     if (runtime.monotonicMs() >= untilMs) return false;
@@ -123,50 +136,58 @@ class DirectLink {
   }
 
   private seal(): void {
-    const { all, writer, channel } = this;
+    const { all, writer, link } = this;
     if (writer === undefined) return;
     this.writer = undefined;
     const frame = { name: 'direct', bytes: writer.finish() } as const;
     const nowMs = all.context.peer.runtime.monotonicMs();
     if (writer.head.runs !== undefined)
-      [this.requestedMs, this.heardBytes] = [nowMs, channel.heardBytes];
-    if (all.detours.hasFailed(channel) && this.divert([frame])) {
+      [this.requestedMs, this.heardBytes] = [nowMs, link.heardBytes];
+    if (all.detours.hasFailed(link) && this.divert([frame])) {
       // The link may have healed, which the next confirmation would show.
-      channel.sendFrame(frame);
+      link.forward(frame);
       return this.askSoon();
     }
     this.waiting.push({ frame, endMs: nowMs + this.lifeMs });
     all.waitingBytes += frame.bytes.length;
   }
 
-  private sendWaiting(isLast = false): void {
+  /** The next frame, if the window has room. A detour counts too, to spare the relays. */
+  private take(): Frame | undefined {
     const { all, waiting } = this;
-    const { runtime, limits } = all.context.peer;
+    if (waiting.length === 0) return undefined;
     this.releaseConfirmed();
-    for (let next = waiting.at(0); next !== undefined; next = waiting.at(0)) {
-      const { frame, endMs } = next;
-      // Requests that have timed out would only delay the others.
-      if (runtime.monotonicMs() <= endMs) {
-        const hasRoom = isLast || this.bytesInFlight < limits.directWindowBytes;
-        if (!hasRoom || !this.write(frame)) return this.askSoon();
-      }
-      waiting.shift();
-      all.waitingBytes -= frame.bytes.length;
-    }
-    if (this.writer === undefined) all.active.delete(this);
+    this.dropExpired();
+    this.askSoon();
+    const isFull = this.bytesInFlight >= all.context.peer.limits.directWindowBytes;
+    const frame = isFull && !all.isReleased ? undefined : waiting.shift()?.frame;
+    const bytes = frame?.bytes.length ?? 0;
+    all.waitingBytes -= bytes;
+    this.unasked.bytes += bytes;
+    this.bytesInFlight += bytes;
+    return frame;
   }
 
-  /** A frame that goes another way counts against the window too, or it would flood the relays. */
-  private write(frame: Frame): boolean {
-    const { all, channel } = this;
-    if (channel.isClosed) this.resend(frame);
-    else if (channel.sendFrame(frame)) this.unasked.frames.push(frame);
-    else if (!this.divert([frame])) return false;
-    this.unasked.bytes += frame.bytes.length;
-    this.bytesInFlight += frame.bytes.length;
-    if (4 * this.unasked.bytes >= all.context.peer.limits.directWindowBytes) this.ask();
-    else this.askSoon();
-    return true;
+  /** Requests that have timed out would only delay the others. */
+  private dropExpired(): void {
+    const { all, waiting } = this;
+    const nowMs = all.context.peer.runtime.monotonicMs();
+    while ((waiting.at(0)?.endMs ?? Infinity) < nowMs)
+      all.waitingBytes -= waiting.shift()?.frame.bytes.length ?? 0;
+  }
+
+  /** The link asks for no frames while its connection is full or closed, so they go another way. */
+  private goOn(): void {
+    const { link, all } = this;
+    if (link.hasRoom) return void ((this.writer || this.waiting.length > 0) && link.wake(this));
+    this.seal();
+    this.dropExpired();
+    if (this.waiting.length > 0) this.askSoon();
+    if (!link.isClosed && !all.detours.canReach(link.neighbor.id)) return;
+    for (let frame = this.take(); frame !== undefined; frame = this.take()) {
+      if (link.isClosed) this.resend(frame);
+      else this.divert([frame]);
+    }
   }
 
   private askSoon(): void {
@@ -174,9 +195,9 @@ class DirectLink {
   }
 
   private ask(): void {
-    const { unasked, all, channel } = this;
+    const { unasked, all, link } = this;
     const { runtime, limits } = all.context.peer;
-    if (unasked.bytes === 0 && !all.detours.hasFailed(channel)) return;
+    if (unasked.bytes === 0 && !all.detours.hasFailed(link)) return;
     this.unasked = newFlight();
     // If the connection is too full for this piece, any later one confirms the frames.
     unasked.pieces = this.pacer.sentPieces + 1;
@@ -193,17 +214,17 @@ class DirectLink {
   }
 
   private divertLate(nowMs: number): void {
-    const { all, channel, pacer, flights } = this;
+    const { all, link, pacer, flights } = this;
     const { detourMs, stallMs } = all.context.peer.limits;
     const roundTripsMs = Math.min(2 * pacer.roundTripMs, stallMs / 2);
     this.releaseConfirmed();
     for (let first = flights.at(0); first !== undefined; first = flights.at(0)) {
       if (first.pieces > pacer.sentPieces) pacer.sendPiece();
       // Copies would only add to the load of a link that is slow.
-      const patienceMs = channel.readMs > first.askedMs ? stallMs / 2 : 0;
-      const lateMs = Math.max(first.askedMs + detourMs + roundTripsMs, channel.readMs + patienceMs);
+      const patienceMs = link.readMs > first.askedMs ? stallMs / 2 : 0;
+      const lateMs = Math.max(first.askedMs + detourMs + roundTripsMs, link.readMs + patienceMs);
       const isLate = nowMs >= lateMs;
-      if (isLate) all.detours.markFailed(channel.neighbor.id);
+      if (isLate) all.detours.markFailed(link.neighbor.id);
       // Without another way, the window stays closed until the neighbor reads again.
       if (!isLate || !(this.divert(first.frames) || this.handOver(first, nowMs))) {
         this.lateTimer.set(isLate ? nowMs + detourMs : lateMs);
@@ -211,13 +232,13 @@ class DirectLink {
       }
       this.bytesInFlight -= flights.shift()?.bytes ?? 0;
     }
-    this.sendWaiting();
+    this.goOn();
   }
 
   /** @returns false if there is no other way. */
   private divert(frames: readonly Frame[]): boolean {
     const { detours } = this.all;
-    const { id } = this.channel.neighbor;
+    const { id } = this.link.neighbor;
     if (!detours.canReach(id)) return false;
     for (const frame of frames) detours.send(id, this.messagesIn(frame));
     return true;
@@ -226,7 +247,7 @@ class DirectLink {
   /** @returns false while the flight has to wait for its own connection, or for the next one. */
   private handOver({ frames, askedMs }: Flight, nowMs: number): boolean {
     const { context, detours } = this.all;
-    const { isClosed, neighbor } = this.channel;
+    const { isClosed, neighbor } = this.link;
     if (!isClosed) return false;
     const isExpired = nowMs > askedMs + context.peer.limits.queryMsMax;
     if (!context.isAnswering(neighbor.id)) return isExpired || !detours.members.liveAt(neighbor.id);
@@ -235,8 +256,7 @@ class DirectLink {
   }
 
   private resend(frame: Frame): void {
-    for (const message of this.messagesIn(frame))
-      this.all.resend(this.channel.neighbor.id, message);
+    for (const message of this.messagesIn(frame)) this.all.resend(this.link.neighbor.id, message);
   }
 
   /** The link keeps frames instead of messages, which would keep the garbage collector busy. */

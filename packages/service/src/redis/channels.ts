@@ -5,6 +5,7 @@
  */
 
 import type { Gap, Message } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 import type { Agent } from '../agent.js';
@@ -21,6 +22,7 @@ const heads = {
 };
 /** The subscribers of a message with more bytes than these share one copy of them. */
 const copiedBytesMax = 32_768;
+const authorsMax = 128;
 const lineEnd = Buffer.from('\r\n');
 
 export const isShardTopic = (topic: string): boolean => topic.startsWith(shardPrefix);
@@ -47,11 +49,13 @@ export class Channels implements Sink<Kind> {
   readonly channel = new Map<string, Subscription<Kind>>();
   readonly pattern = new Map<string, Subscription<Kind>>();
   readonly shard = new Map<string, Subscription<Kind>>();
+  /** The members whose messages the client has been given. */
+  readonly authors = new BoundedMap<string, true>(authorsMax);
 
   constructor(
     private readonly agent: Agent,
     private readonly client: {
-      deliver(text: ByteString, rest: Uint8Array | undefined): void;
+      deliver(text: ByteString, rest: Uint8Array | undefined, serial: number): void;
       lost(gap: Gap): void;
     },
   ) {}
@@ -85,18 +89,19 @@ export class Channels implements Sink<Kind> {
 
   receive(run: Run, subscriptions: readonly Subscription<Kind>[]): void {
     const { topic = '', messages, origin, owed } = run;
-    const starts: ByteString[] = [];
-    for (const { selector, detail: kind, isLeaving } of subscriptions) {
+    const starts: { text: ByteString; serial: number }[] = [];
+    if (origin === 'member') this.authors.set(messages[0]?.author ?? '', true);
+    for (const { selector, detail: kind, isLeaving, serial } of subscriptions) {
       // A client that is leaving gets only what other members may have published before.
       if ((isLeaving && origin !== 'member') || (kind === 'pattern' && isShardTopic(topic)))
         continue;
       const pattern = typeof selector === 'string' ? '' : bulk(bytesOfName(selector.pattern));
-      starts.push(heads[kind] + pattern + bulk(channelOf(kind, topic)));
+      starts.push({ text: heads[kind] + pattern + bulk(channelOf(kind, topic)), serial });
     }
     const contents = sharedContents.get(run) ?? messages.map(contentOf);
     if (owed.length > subscriptions.length) sharedContents.set(run, contents);
     for (const { content, rest } of contents)
-      for (const start of starts) this.client.deliver(start + content, rest);
+      for (const { text, serial } of starts) this.client.deliver(text + content, rest, serial);
   }
 
   gap(gap: Gap): void {

@@ -85,6 +85,8 @@ export class Client {
   private postponed: Words | undefined;
   /** No message is owed to a client before a subscription was confirmed. */
   private isConfirmedSubscriber = false;
+  /** The confirmations of the subscriptions up to this serial have their final places. */
+  private confirmedSerial = 0;
   private isWaiting = false;
   private isExecuting = false;
   /** After `ended`, the requests so far are still executed. After `quit`, none is. */
@@ -181,25 +183,31 @@ export class Client {
   /** Sends a reply even if the client has turned replies off. */
   confirm(text: ByteString): void {
     if (this.isClosed) return;
+    if (this.slot === undefined) this.outbox.anchor();
     this.outbox.add(text, this.slot);
     if (this.outbox.bytes > this.port.limits.lagBytes) this.port.checkBuffers(this);
   }
 
   /** Messages that arrive before the present request is finished will follow its reply. */
-  keepPlace(): Slot {
+  keepPlace(): void {
     this.slot ??= this.outbox.reserve();
-    return this.slot;
+    this.outbox.anchor();
   }
 
   /**
-   * The present reply, and all that follows it, waits until the other members count a changed
+   * The present reply, and the replies that follow it, wait until the other members count a changed
    * subscription, as a later `PUBLISH` there expects.
    */
   replyWhenKnown(): void {
-    const slot = this.keepPlace();
+    const { agent } = this.port;
+    const { serial } = agent.table;
+    const slot = this.slot ?? this.outbox.reserve();
+    this.slot = slot;
     slot.holds += 1;
-    this.port.agent.afterRoundTrip(() => {
+    agent.afterRoundTrip(() => {
       slot.holds -= 1;
+      this.outbox.anchor(slot);
+      this.confirmedSerial = Math.max(this.confirmedSerial, serial);
       this.isConfirmedSubscriber = this.isSubscriber;
       this.port.schedule(this);
     });
@@ -220,7 +228,13 @@ export class Client {
   /** The request is executed again after a round trip, which also serves all requests so far. */
   postpone(request: Words): void {
     [this.postponed, this.isWaiting, this.mayLackMessages] = [request, true, false];
-    this.port.agent.afterRoundTrip(() => this.resume());
+    this.port.agent.afterRoundTrip(() => this.resume(), this.subscribed.authors);
+  }
+
+  /** The request is executed again when the peer knows the other members' subscribers. */
+  awaitMembers(request: Words): void {
+    [this.postponed, this.isWaiting] = [request, true];
+    this.port.agent.whenSettled(() => this.resume());
   }
 
   /** Executes these requests next. Their replies belong to that of the present one. */
@@ -228,9 +242,13 @@ export class Client {
     for (const request of requests) this.committed.push(request);
   }
 
-  /** @param rest the long content of the message, which other clients may share. */
-  deliver(text: ByteString, rest: Uint8Array | undefined): void {
+  /**
+   * @param rest the long content of the message, which other clients may share.
+   * @param serial that of the subscription, whose confirmation must come first.
+   */
+  deliver(text: ByteString, rest: Uint8Array | undefined, serial: number): void {
     if (this.isClosed || this.input === 'quit') return;
+    if (serial > this.confirmedSerial) this.outbox.anchor();
     this.outbox.add(pushMark(this.protocol) + text);
     if (rest !== undefined) this.outbox.addShared(rest);
     this.port.schedule(this);

@@ -11,6 +11,8 @@ export interface Command {
   readonly isForStrangers?: true;
   /** A subscriber may send it even with RESP 2, which cannot tell replies from messages. */
   readonly isForSubscribers?: true;
+  /** At a new peer, it waits for the first member list. */
+  readonly needsMembers?: true;
   /** A subscriber first gets the messages that other members had accepted when it sent this. */
   readonly followsMessages?: true;
   /** This runs before that wait, if there is one. */

@@ -86,6 +86,7 @@ export function execute(client: Client, words: Words): void {
     for (const word of words) transaction.bytes += word.length + wordOverheadBytes;
     return client.reply('+QUEUED\r\n');
   }
+  if (command.needsMembers && !client.port.agent.isSettled) return client.awaitMembers(words);
   if (command.followsMessages && client.mayLackMessages) {
     command.prepare?.(client, words);
     return client.postpone(words);

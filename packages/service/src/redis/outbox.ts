@@ -1,6 +1,7 @@
 /**
  * The replies and messages that one Redis client has yet to read, in order. A reply that is not
- * complete or not due keeps its place in a `Slot`, behind which all later bytes wait.
+ * complete or not due keeps its place in a `Slot`, behind which all later bytes wait. The slot of a
+ * confirmation *floats* at first, so that the messages of older subscriptions can pass it.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
@@ -10,6 +11,7 @@ export interface Slot {
   text: ByteString;
   /** The number of reasons for which the text must wait. */
   holds: number;
+  isAnchored: boolean;
 }
 
 /** A text costs the garbage collector less than a buffer, but a backlog must be off the heap. */
@@ -38,6 +40,8 @@ export class Outbox {
   isFull = false;
   private readonly items = new Fifo<Uint8Array | Slot>();
   private tail: ByteString = '';
+  /** These slots follow the tail. */
+  private readonly floating = new Fifo<Slot>();
 
   /** @param write returns false if the socket is full. */
   constructor(
@@ -45,6 +49,7 @@ export class Outbox {
     private readonly memory: ClientMemory,
   ) {}
 
+  /** Without a slot, the text goes ahead of the floating ones. */
   add(text: ByteString, slot?: Slot): void {
     this.bytes += text.length;
     if (slot === undefined) this.tail += text;
@@ -62,17 +67,30 @@ export class Outbox {
     this.enqueue(buffer);
   }
 
+  /** The new slot floats until `anchor` is called. */
   reserve(): Slot {
-    this.seal();
-    const slot = { text: '', holds: 1 };
-    this.items.push(slot);
+    const slot = { text: '', holds: 1, isAnchored: false };
+    this.floating.push(slot);
     return slot;
+  }
+
+  /** Nothing passes the slots so far any more, or with a slot, those up to that one. */
+  anchor(last?: Slot): void {
+    const { floating } = this;
+    if (floating.length === 0 || last?.isAnchored) return;
+    this.seal();
+    for (let slot = floating.shift(); slot !== undefined; slot = floating.shift()) {
+      slot.isAnchored = true;
+      this.items.push(slot);
+      if (slot === last) return;
+    }
   }
 
   flush(): void {
     if (this.items.length === 0 && !this.isFull && this.tail !== '') {
       const { tail } = this;
-      [this.tail, this.bytes] = ['', 0];
+      this.tail = '';
+      this.bytes -= tail.length;
       this.isFull = !this.write([tail]);
     }
     this.seal();
@@ -85,6 +103,7 @@ export class Outbox {
 
   /** Empties the outbox for a connection that ends. */
   takeAll(): Part[] {
+    this.anchor();
     this.seal();
     return this.take(Number.POSITIVE_INFINITY, true);
   }

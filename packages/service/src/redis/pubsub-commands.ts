@@ -56,14 +56,15 @@ const unsubscribe = (kind: Kind): Command => ({
   },
   run: (client, words) => {
     const [own, names] = [client.subscribed[kind], namesToLeave(client, kind, words)];
-    const sizeBefore = own.size;
+    // The round trip for the last messages has told the others already.
+    const isUntold = names.some((name) => own.get(name)?.isLeaving === false);
     let confirmations =
       names.length > 0 ? '' : confirmation(client, kind, 'unsubscribe', undefined);
     for (const name of names) {
       client.subscribed.remove(kind, name);
       confirmations += confirmation(client, kind, 'unsubscribe', name);
     }
-    if (own.size < sizeBefore) client.replyWhenKnown();
+    if (isUntold) client.replyWhenKnown();
     return void client.confirm(confirmations);
   },
 });
@@ -133,6 +134,7 @@ const countSubscribers = (kind: Kind): Command => ({
 /** Programs such as socket.io wait for as many answers as they count, so a low count does harm. */
 const ifComplete = ({ words, run }: Command): Command => ({
   words,
+  needsMembers: true,
   run: (client, request) => {
     const { uncounted } = client.port.agent.subscribers;
     if (uncounted === undefined) return run(client, request);

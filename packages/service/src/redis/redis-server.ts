@@ -47,7 +47,6 @@ export class RedisServer implements Port {
   readonly execute = execute;
   private lastId = 0;
   private disconnectCount = 0;
-  private isSettled = false;
   private scheduled: Client[] = [];
   private readonly lags = new Map<Client, Lag>();
   private isWatchingLags = false;
@@ -66,12 +65,9 @@ export class RedisServer implements Port {
       this.isPassword = (given) => hash('sha256', Buffer.from(given, 'latin1')) === expected;
   }
 
-  /** Call this when the peer has started. Clients wait until it knows the other subscribers. */
+  /** Call this when the peer has started, so that it learns of the other subscribers. */
   start(): void {
-    this.agent.whenSettled(() => {
-      this.isSettled = true;
-      for (const client of this.clients) client.resume();
-    });
+    this.agent.watchMembers();
   }
 
   get stats() {
@@ -82,7 +78,6 @@ export class RedisServer implements Port {
     this.lastId += 1;
     const client = new Client(this.lastId, socket, this);
     client.isStranger = this.isPassword !== undefined;
-    if (!this.isSettled) client.wait();
     this.clients.add(client);
     if (this.clients.size > this.limits.clientsMax) this.makeRoom(client);
     return client;

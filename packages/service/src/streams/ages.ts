@@ -7,7 +7,7 @@
  */
 
 import type { HostContext } from '@hearsay/common/node/service';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import type { Batch } from '../wire/batch.js';
 import type { AgeList, StreamKey } from '../wire/stream-message.js';
 import { clockOffsetOf, clockToleranceMs } from './start-time.js';
@@ -59,7 +59,7 @@ export class Ages {
   }
 
   /** An older neighbor gives no answer, so the wait is short. */
-  ask(channel: Channel, dated: Dated, done: () => void): void {
+  ask(link: Link, dated: Dated, done: () => void): void {
     const end = () => {
       timer.clear();
       this.question = undefined;
@@ -69,13 +69,13 @@ export class Ages {
     const timer = this.context.timers.create(end);
     timer.after(this.context.limits.syncMs);
     this.question = { from: dated.batch.first, end };
-    this.sendQuestion(channel);
+    this.sendQuestion(link);
   }
 
   /** Delayed frames are often the last of their connection, so each new source is asked too. */
-  sendQuestion(channel: Channel): void {
+  sendQuestion(link: Link): void {
     if (this.question === undefined) return;
-    channel.send({ type: 'notes', notes: [], wantsAges: [this.key, this.question.from] });
+    link.send({ type: 'notes', notes: [], wantsAges: [this.key, this.question.from] });
   }
 
   answered(ages: AgeList): void {

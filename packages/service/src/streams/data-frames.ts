@@ -2,8 +2,13 @@
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext } from '@hearsay/common/node/service';
+import {
+  binaryHeadBytes,
+  encodeBinaryFrame,
+  writeBinaryHead,
+} from '@hearsay/common/protocol/framing';
 import { Excerpts } from '../wire/batch.js';
-import { type Frame, frameOfParts } from '../wire/stream-message.js';
+import { type Data, type Frame, joinedOf } from '../wire/stream-message.js';
 import { bytesOf, viewsOf } from './retention.js';
 import type { Stored, StreamLog } from './stream-log.js';
 import { type Outline, outlineOf } from './topic-outline.js';
@@ -12,9 +17,19 @@ import { type Outline, outlineOf } from './topic-outline.js';
 const sharedFramesMax = 16;
 /** The neighbors can be this many batches apart. */
 const sharedOutlinesMax = 128;
+/** Copying fewer bytes than these is cheaper than writing them apart from their head. */
+const copiedBytesMax = 8_192;
+
+export interface DataFrame extends Frame {
+  readonly stored: Stored;
+  readonly offset: number;
+  readonly end: number;
+  /** The frame refers to the batch's ring from this position on, unless it is a copy. */
+  readonly position: number | undefined;
+}
 
 export class DataFrames {
-  private frames: { stored: Stored; offset: number; end: number; frame: Frame }[] = [];
+  private frames: DataFrame[] = [];
   private readonly outlines = new BoundedMap<string, Outline>(sharedOutlinesMax);
   private readonly excerpts = new Map<Stored, Excerpts>();
 
@@ -26,17 +41,45 @@ export class DataFrames {
     if (this.excerpts.size > 0) this.excerpts.clear();
   }
 
-  /** If the frame has a `body`, that is the retention's own memory. */
-  partOf(stored: Stored, offset: number, end: number): Frame {
-    for (const known of this.frames)
-      if (known.stored === stored && known.offset === offset && known.end === end)
-        return known.frame;
-    const { log, last, refused, publishedMs, size } = stored;
+  partOf(stored: Stored, offset: number, end: number): DataFrame {
+    const { frames } = this;
+    for (let at = 0; at < frames.length; at += 1) {
+      const known = frames[at] as DataFrame;
+      if (known.stored === stored && known.offset === offset && known.end === end) return known;
+    }
+    const { log, last, refused, publishedMs, size, ring, rescued, onSent } = stored;
     const ageMs = Math.floor(this.context.runtime.monotonicMs() - publishedMs);
     const more = end < size || undefined;
-    const data = { type: 'data', stream: log.key, last, ageMs, refused, more, offset } as const;
-    const frame = frameOfParts(data, viewsOf(stored, offset, end), end - offset);
-    if (this.frames.length < sharedFramesMax) this.frames.push({ stored, offset, end, frame });
+    const data: Data = { type: 'data', stream: log.key, last, ageMs, refused, more, offset };
+    const line = `${JSON.stringify(data)}\n`;
+    const headBytes = binaryHeadBytes + line.length;
+    let position: number | undefined = stored.position + offset;
+    let views: Buffer[];
+    if (offset === 0 && position - headBytes >= ring.pageStart && headBytes <= stored.headroom) {
+      // Sockets may still read this head later, so the room is used only once.
+      stored.headroom = 0;
+      position -= headBytes;
+      writeBinaryHead(ring.page, position - ring.pageStart, line, line.length + end);
+      views = ring.views(position, stored.position + end);
+    } else if (end - offset <= copiedBytesMax) {
+      position = undefined;
+      views = [encodeBinaryFrame(line, joinedOf(viewsOf(stored, offset, end)))];
+    } else {
+      views = [Buffer.allocUnsafe(headBytes), ...viewsOf(stored, offset, end)];
+      writeBinaryHead(views[0] as Buffer, 0, line, line.length + end - offset);
+      if (rescued !== undefined) position = undefined;
+    }
+    const frame = {
+      name: data.type,
+      bytes: views[0] as Buffer,
+      body: views.length > 1 ? views.slice(1) : undefined,
+      onAcknowledged: onSent?.bind(undefined, offset / size, end / size),
+      stored,
+      offset,
+      end,
+      position,
+    };
+    if (frames.length < sharedFramesMax) frames.push(frame);
     return frame;
   }
 

@@ -1,27 +1,29 @@
 /** What the streams must know about who subscribes to which topic. `Subscriptions` provides it. */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import type { Outline } from './topic-outline.js';
 
 export interface Interests {
   /** The version of this peer's topics at which it has last added one. */
   readonly own: { readonly addedVersion: number };
+  /** This revision grows with each change of the other members' topics. */
+  readonly index: { readonly revision: number };
   /** This peer's subscriptions. `SubscriptionTable` explains both members. */
   readonly table: {
     readonly serial: number;
     within(outline: Outline, afterVersion: number): readonly unknown[];
   };
   /** The version of a neighbor's topics, unless they are unknown. */
-  versionOf(channel: Channel): number | undefined;
+  versionOf(link: Link): number | undefined;
   hasTopics(member: NodeId): boolean;
   /** The streams know a topic only by its key. */
   subscribes(member: NodeId, key: string): boolean;
-  /** Sends the changes of this peer's topics. */
+  /** Sends the changes of this peer's topics, ahead of all later frames. */
   flush(): void;
 }
 
 /** @param topic is `''` for the messages without a topic, which every member gets. */
-export function wants(interests: Interests, { neighbor }: Channel, topic: string): boolean {
+export function wants(interests: Interests, { neighbor }: Link, topic: string): boolean {
   return topic === '' || interests.subscribes(neighbor.id, topic);
 }

@@ -3,255 +3,219 @@
  * follow each other closely, a batch stays open while the next turns bring more, so that they share
  * one write.
  *
- * The peer stops taking messages while its subscribers are too far behind, but no single one can
- * stop it for long:
- * - it waits while all subscribers have more than the send buffer to read;
- * - it also waits for a neighbor that is about to lose messages, but only half of the time;
- * - it does not wait for a neighbor that has stopped reading.
+ * A message waits if its turn has brought much already, or if one of its own subscribers is too far
+ * behind (`Backlog`).
  */
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import { type Batch, BatchWriter, type NewEntry } from '../wire/batch.js';
-import type { Sender } from './sender.js';
+import type { ServiceContext } from '../context.js';
+import type { Step } from '../turn.js';
+import type { Batch, NewEntry } from '../wire/batch.js';
+import { Backlog } from './backlog.js';
+import { OpenBatch } from './open-batch.js';
+import type { Ring } from './ring.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
-import { type NewBatch, type Stored, topicsOf } from './stream-log.js';
+import { type Stored, topicsOf } from './stream-log.js';
 import { add } from './totals.js';
 
 /** This is told how many more bytes of a message a neighbor has acknowledged. */
 export type SentListener = (bytes: number) => void;
 
-interface Lag {
-  position: number;
-  wasComplete: boolean;
-  /** When the neighbor last moved, or had nothing to read. */
-  movedMs: number;
-  /** The time that the others have waited for it, less the time that they have not. */
-  debtMs: number;
-  /** A neighbor that has used up the others' patience is left behind until it has caught up. */
-  state: 'keeping-up' | 'waited-for' | 'left-behind';
-}
-
-const noLag: Lag = {
-  position: 1,
-  wasComplete: true,
-  movedMs: 0,
-  debtMs: 0,
-  state: 'keeping-up',
-};
-
 const recheckMs = 50;
 /** An open batch leaves when so many turns in a row have brought no message. */
 const idleTurnsMax = 3;
+/** If waiting brings no message, ever more batches leave without it, up to so many in a row. */
+const unheldBatchesMax = 256;
+/** After a longer pause, no further message is expected soon. The last writes count towards it. */
+const closeMs = 10;
 
 export class OwnStream {
-  /** Whether the publisher must wait. `onRoom` follows. */
+  /** Whether some messages must wait. `onRoom` follows when that may have changed. */
   isFull = false;
   onRoom: (() => void) | undefined;
   /** The time of day on the latest batch. */
   sentAt = 0;
-  private readonly writer = new BatchWriter();
+  /** The number of the next message. */
+  next = 1;
+  private readonly context: HostContext;
+  private readonly batch: OpenBatch;
+  private readonly backlog: Backlog;
   private topics: Stored['topics'] = '';
+  private listeners: { bytes: number; onSent: SentListener }[] = [];
   private openedMs = 0;
-  /** The end of the turn after the last batch, whose writes may take longer than `batchMs`. */
-  private writtenMs = Number.NEGATIVE_INFINITY;
+  private sealedMs = Number.NEGATIVE_INFINITY;
   private idleTurns = 0;
+  /** So many batches have left at once since the last one has waited, and so many should. */
+  private unheld = { count: 0, countMax: 0 };
   private turnBytes = 0;
   /** The bytes that were added since the stream has become full. */
   private excessBytes = 0;
   private readonly bufferBytes: number;
   /** A small retention needs small batches, because it evicts them whole. */
   private readonly batchBytes: number;
-  private listeners: { bytes: number; onSent: SentListener }[] = [];
-  private readonly lags = new WeakMap<Sender, Lag>();
-  private checkedMs = 0;
-  private checkedNext = 1;
-  /** Since when some neighbor has had more than the send buffer to read at each check. */
-  private behindSinceMs = Number.POSITIVE_INFINITY;
+  private readonly batchStep: Step;
+  readonly roomStep: Step;
   private readonly timer: Timer;
 
-  /** @param sign is undefined unless the network signs its messages. */
+  /** @param onStored gets each batch that has entered the log. */
   constructor(
-    private readonly context: HostContext,
-    private readonly senders: Senders,
+    private readonly service: ServiceContext,
+    senders: Senders,
     readonly stream: Stream,
-    private readonly sign: ((text: string) => string) | undefined,
-    private readonly addToLog: (batch: NewBatch, parts: readonly Uint8Array[]) => Stored,
+    ring: Ring,
+    private readonly onStored: (stored: Stored) => void,
   ) {
-    const { limits, settings } = context;
+    const { peer, turn, signer } = service;
+    const { limits, settings } = peer;
+    this.context = peer;
     this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
     const fittingBytes = Math.max(this.bufferBytes / 8, limits.framePartBytesMax);
     this.batchBytes = Math.min(limits.batchBytesMax, fittingBytes);
-    this.timer = context.timers.create(() => this.check());
+    this.batch = new OpenBatch(ring, stream.author, signer && ((text) => service.signed(text)));
+    this.backlog = new Backlog(peer, senders, stream, this.bufferBytes);
+    this.batchStep = turn.step('batch', this.endTurn.bind(this));
+    this.roomStep = turn.step('room', this.checkRoom.bind(this));
+    this.timer = peer.timers.create(() => turn.request(this.roomStep));
   }
 
-  /** Whether `add` may be called although the stream is full, to save a waiting message a copy. */
+  // Waiting
+
+  /** Other topics bring a slow neighbor's messages closer to eviction, so they have a bound. */
+  mustWait(topic = ''): boolean {
+    if (!this.isFull) return false;
+    const isMuch = this.excessBytes > this.context.settings.retentionBytes / 4;
+    if (isMuch || this.turnBytes >= this.bufferBytes / 8) return true;
+    return this.backlog.awaited.some(({ selection }) => selection?.mayWant(topic) !== false);
+  }
+
+  /** Whether `add` may be called although the message must wait, to save it a copy. */
   takesExcess(bytes: number): boolean {
-    return this.excessBytes + bytes <= this.bufferBytes;
+    return this.turnBytes < Infinity && this.excessBytes + bytes <= this.bufferBytes;
   }
 
   /** Makes the publisher wait for the end of this turn, even with a long message. */
   fillTurn(): void {
     this.isFull = true;
-    this.excessBytes = Number.POSITIVE_INFINITY;
+    this.turnBytes = Number.POSITIVE_INFINITY;
+    this.service.turn.request(this.roomStep);
   }
 
-  /** The number of the next message. */
-  get next(): number {
-    return this.stream.log.next + this.writer.count;
+  get unsentBytes(): number {
+    return this.backlog.unsentBytes + this.batch.bytes;
   }
+
+  private checkRoom(): void {
+    const wasFull = this.isFull;
+    this.turnBytes = 0;
+    this.backlog.check();
+    this.isFull = this.backlog.awaited.length > 0;
+    if (!this.isFull) this.excessBytes = 0;
+    else if (!this.timer.isSet) this.timer.after(recheckMs);
+    if (wasFull) this.onRoom?.();
+  }
+
+  // Writing
 
   /** Copies a message into the open batch. @param bytes the size of the content. */
   add(entry: NewEntry, bytes: number, onSent?: SentListener): void {
     const { runtime, limits } = this.context;
-    const { writer } = this;
+    const { batch } = this;
     const { topic = '' } = entry;
+    // A long message never shares its batch.
+    const roomBytes = bytes < limits.framePartBytesMax ? this.batchBytes - bytes : -1;
     if (this.isFull) this.excessBytes += bytes;
-    if (writer.count > 0 && !this.hasRoomFor(bytes)) this.sealFull(0);
-    if (writer.count === 0) {
+    if (batch.count > 0 && batch.bytes > roomBytes) this.sealFull();
+    if (batch.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
       this.openedMs = runtime.monotonicMs();
       this.topics = topic;
-      runtime.requestBatchEnd();
+      this.service.turn.request(this.batchStep);
     } else if (topic !== this.topics) {
-      if (typeof this.topics === 'string') this.topics = new Map([[this.topics, writer.count]]);
+      if (typeof this.topics === 'string') this.topics = new Map([[this.topics, batch.count]]);
       add(this.topics, topic, 1);
     }
-    writer.add(entry, bytes, bytes >= limits.framePartBytesMax);
+    batch.add(entry, bytes);
+    this.next += 1;
+    if (this.idleTurns > 0) this.unheld.countMax = 0;
     this.idleTurns = 0;
     if (onSent !== undefined) this.listeners.push({ bytes, onSent });
     // The next message probably has the same size, and should not begin a batch as the turn ends.
-    if (!this.hasRoomFor(bytes) || writer.count >= limits.batchMessagesMax) this.sealFull(bytes);
-  }
-
-  /** A long message never shares its batch. */
-  private hasRoomFor(bytes: number): boolean {
-    const { framePartBytesMax } = this.context.limits;
-    return bytes < framePartBytesMax && this.writer.bytes + bytes <= this.batchBytes;
+    if (batch.bytes > roomBytes || batch.count >= limits.batchMessagesMax) this.sealFull();
   }
 
   /** After a few batches the turn must end, so that a loop cannot starve the sockets. */
-  private sealFull(lastBytes: number): void {
-    const { framePartBytesMax } = this.context.limits;
-    this.turnBytes += Math.max(lastBytes, this.writer.bytes, framePartBytesMax);
+  private sealFull(): void {
+    this.turnBytes += Math.max(this.batch.bytes, this.context.limits.framePartBytesMax);
     this.isFull ||= this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
 
   /** Adds a message that has been sent as a numbered line. `seal` must precede its writing. */
   addLine(batch: Batch, body?: Buffer, onSent?: SentListener): void {
-    const parts = [Buffer.from(`${batch.header}\n`), ...(body ? [body] : [])];
-    const stored = this.store(batch.first, batch.header, topicsOf(batch, 0), parts);
-    if (onSent !== undefined) watch(stored, [{ bytes: body?.length ?? 0, onSent }]);
+    const { ring } = this.batch;
+    const position = ring.end;
+    for (const part of [Buffer.from(`${batch.header}\n`), ...(body ? [body] : [])])
+      ring.write(ring.claim(part.length), part, part.length);
+    this.next += 1;
+    this.topics = topicsOf(batch, 0);
+    if (onSent !== undefined) this.listeners.push({ bytes: body?.length ?? 0, onSent });
+    this.store(batch.header, position, 0);
   }
 
-  /** Ends the current batch, unless the next turn may bring more messages for it. */
-  endTurn(): void {
+  /** Ends the open batch, unless the next turn may bring more messages for it. */
+  private endTurn(): void {
+    const { unheld } = this;
+    if (this.batch.count === 0) return;
+    if (unheld.count >= unheld.countMax && this.holdsBatch())
+      return this.service.turn.request(this.batchStep);
+    unheld.count += 1;
+    this.seal();
+  }
+
+  private holdsBatch(): boolean {
     const { runtime, limits, settings } = this.context;
-    if (this.writer.count === 0) {
-      if (this.writtenMs === Number.POSITIVE_INFINITY) this.writtenMs = runtime.monotonicMs();
-      return;
+    const { unheld, openedMs } = this;
+    if (settings.yieldsAfterEachMessage || this.service.isClosing) return false;
+    if (openedMs - this.sealedMs > closeMs) return false;
+    const isFresh = runtime.monotonicMs() - openedMs < limits.batchMs;
+    if (isFresh && this.idleTurns < idleTurnsMax) {
+      this.idleTurns += 1;
+      return true;
     }
-    const isLoaded = this.openedMs - this.writtenMs < limits.batchMs;
-    const mayWait = isLoaded && !settings.yieldsAfterEachMessage && this.idleTurns < idleTurnsMax;
-    if (mayWait && runtime.monotonicMs() - this.openedMs < limits.batchMs) this.idleTurns += 1;
-    else this.seal();
-    runtime.requestBatchEnd();
+    if (this.idleTurns > 0) {
+      unheld.countMax = Math.min(unheldBatchesMax, 2 * unheld.countMax + 1);
+      unheld.count = 0;
+    }
+    return false;
   }
 
-  /** Ends the current batch. */
+  /** Ends the open batch. */
   seal(): void {
-    const { writer, listeners, sentAt, next } = this;
-    if (writer.count === 0) return;
+    const { batch, sentAt } = this;
+    if (batch.count === 0) return;
     const { author, run, log } = this.stream;
-    const head = { author, run, first: log.next, sentAt };
-    const { header, parts } = writer.finish(head, this.sign);
-    const stored = this.store(next - 1, header, this.topics, parts);
-    if (listeners.length > 0) watch(stored, listeners.splice(0));
+    const header = batch.finish({ author, run, first: log.next, sentAt });
+    this.idleTurns = 0;
+    this.store(header, batch.position, batch.headroom);
   }
 
-  private store(last: number, header: string, topics: Stored['topics'], parts: Uint8Array[]) {
+  private store(header: string, position: number, headroom: number): void {
+    const { ring } = this.batch;
     const publishedMs = this.context.runtime.monotonicMs();
-    this.writtenMs = Number.POSITIVE_INFINITY;
-    const batch = { last, header, topics, publishedMs, refused: undefined };
-    return this.addToLog(batch, parts);
-  }
-
-  /** The bytes that have yet to be sent to the neighbors that still read. */
-  get unsentBytes(): number {
-    const nowMs = this.context.runtime.monotonicMs();
-    const senders = [...this.senders.values()];
-    return senders.reduce(
-      (sum, one) => sum + (this.unreadBytesOf(one, nowMs) ?? 0),
-      this.writer.bytes,
-    );
-  }
-
-  /** Decides whether the peer may go on. This follows each turn and each acknowledgement. */
-  check(): void {
-    const { runtime, limits, settings } = this.context;
-    this.turnBytes = 0;
-    if (!this.isFull && this.checkedNext === this.stream.log.next) return;
-    this.checkedNext = this.stream.log.next;
-    const nowMs = runtime.monotonicMs();
-    const { bufferBytes } = this;
-    const farBehind: Lag[] = [];
-    let isAnyReading = false;
-    let isAnyReady = false;
-    let isAnyBehind = false;
-    const isWaitLong = nowMs - this.behindSinceMs > limits.holdMs;
-    for (const sender of this.senders.values()) {
-      const bytes = this.unreadBytesOf(sender, nowMs);
-      const lag = this.lags.get(sender) as Lag;
-      const wasWaitedFor = lag.state === 'waited-for';
-      lag.debtMs = Math.max(0, lag.debtMs + (wasWaitedFor ? 1 : -1) * (nowMs - this.checkedMs));
-      if (wasWaitedFor) lag.state = 'keeping-up';
-      if (bytes === undefined) continue;
-      if (bytes <= bufferBytes) lag.state = 'keeping-up';
-      else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
-      if (lag.state === 'keeping-up' && bytes > settings.retentionBytes / 4) farBehind.push(lag);
-      // A neighbor that has wanted no message so far loses nothing while the publisher waits. After
-      // a long wait it counts as a reader, since a waiting message may be on one of its topics.
-      const interest = sender.selection?.interest ?? 'shown';
-      const isIdle = interest === 'none' || (interest === 'possible' && !isWaitLong);
-      if (bytes <= bufferBytes && isIdle) continue;
-      isAnyBehind ||= bytes > bufferBytes;
-      isAnyReady ||= bytes <= bufferBytes;
-      isAnyReading = true;
-    }
-    this.checkedMs = nowMs;
-    this.behindSinceMs = isAnyBehind ? Math.min(this.behindSinceMs, nowMs) : Infinity;
-    // If all neighbors are slow, none of them is to blame.
-    if (isAnyReady) for (const lag of farBehind) lag.state = 'waited-for';
-    const wasFull = this.isFull;
-    this.isFull = isAnyReady ? farBehind.length > 0 : isAnyReading;
-    if (this.isFull) this.timer.after(recheckMs);
-    else if (wasFull) {
-      this.excessBytes = 0;
-      this.onRoom?.();
-    }
-  }
-
-  /** Undefined for a neighbor that has stopped reading. */
-  private unreadBytesOf(sender: Sender, nowMs: number): number | undefined {
-    const { limits } = this.context;
-    const { log } = this.stream;
-    if (!this.lags.has(sender)) this.lags.set(sender, { ...noLag });
-    const lag = this.lags.get(sender) as Lag;
-    const wanted = sender.unsentIn(this.stream);
-    const position = wanted || lag.position;
-    if (position !== lag.position || lag.wasComplete) lag.movedMs = nowMs;
-    lag.position = position;
-    lag.wasComplete = position >= log.next;
-    if (lag.wasComplete) return 0;
-    const activeMs = Math.max(lag.movedMs, wanted ? sender.channel.acknowledgedMs : 0);
-    if (nowMs - activeMs > limits.stallMs) return undefined;
-    return log.isEmpty ? log.offset : log.bytesFrom(position);
+    const { topics, listeners } = this;
+    const batch = { last: this.next - 1, header, topics, publishedMs, refused: undefined };
+    const stored = this.stream.log.append(batch, ring, position, publishedMs);
+    stored.headroom = headroom;
+    if (listeners.length > 0) stored.onSent = reporterFor(listeners.splice(0));
+    this.sealedMs = publishedMs;
+    this.onStored(stored);
+    this.service.turn.request(this.roomStep);
   }
 }
 
-function watch(stored: Stored, listeners: readonly { bytes: number; onSent: SentListener }[]) {
-  stored.onSent = (before, after) => {
+function reporterFor(listeners: readonly { bytes: number; onSent: SentListener }[]) {
+  return (before: number, after: number) => {
     for (const { bytes, onSent } of listeners)
       onSent(Math.floor(bytes * after) - Math.floor(bytes * before));
   };

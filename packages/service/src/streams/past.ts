@@ -34,7 +34,7 @@ export const unknownPast: Past = { totals: undefined, lastMs: -Infinity, proof: 
 export const emptyPast = (): Past => ({ ...unknownPast, totals: new Map() });
 
 /** The messages from `first` up to the next span. `totals` counts only these. */
-export interface Span extends Past {
+export interface Span {
   readonly first: number;
   /** None of them was published before this time. */
   readonly firstMs: number;
@@ -62,12 +62,15 @@ export function spanFor(spans: Span[], first: number, atMs: number, spansMax: nu
 /** If there are too many spans, this joins the two that are shortest for their age. */
 export function addSpan(spans: Span[], span: Span, spansMax: number): void {
   const lastMs = Math.max(span.lastMs, spans.at(-1)?.lastMs ?? -Infinity);
-  if (spans.push({ ...span, lastMs }) <= spansMax) return;
-  let [best, lowest] = [0, Infinity];
+  const { first, firstMs, totals, proof } = span;
+  if (spans.push({ first, firstMs, lastMs, totals, proof }) <= spansMax) return;
+  let best = 0;
+  let lowest = Infinity;
   for (let at = 0; at + 1 < spans.length; at += 1) {
     const endMs = (spans[at + 1] as Span).lastMs;
     const cost = (endMs - (spans[at] as Span).firstMs) / (lastMs - endMs + youngestMs);
-    if (cost < lowest) [best, lowest] = [at, cost];
+    if (cost < lowest) best = at;
+    if (cost < lowest) lowest = cost;
   }
   spans.splice(best, 2, joined(spans[best] as Span, spans[best + 1] as Span));
 }
@@ -78,5 +81,11 @@ const youngestMs = 60_000;
 export function joined(early: Span, late: Span): Span {
   const totals = late.totals && early.totals;
   if (totals) for (const [topic, number] of late.totals ?? []) add(totals, topic, number);
-  return { ...late, first: early.first, firstMs: early.firstMs, totals };
+  return {
+    first: early.first,
+    firstMs: early.firstMs,
+    lastMs: late.lastMs,
+    totals,
+    proof: late.proof,
+  };
 }

@@ -5,8 +5,8 @@ import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { readSigned } from '@hearsay/common/signatures';
 import type { ServiceContext } from '../context.js';
-import type { Channel } from '../link/channel.js';
-import { type Batch, decodeBatch, decodeHeader, idOf, lastOf } from '../wire/batch.js';
+import type { Link } from '../link/link.js';
+import { type Batch, decodeBatch, decodeHeader, type Entry, idOf } from '../wire/batch.js';
 import {
   type Base,
   type Data,
@@ -22,9 +22,10 @@ import { clockToleranceMs } from './start-time.js';
 import { type Arrived, refusedOnTheWay, type Stream } from './stream.js';
 import type { Streams } from './streams.js';
 import { anyTopic, countedTopicsOf, type Outline } from './topic-outline.js';
-import type { Transfer } from './transfers.js';
 
 type Claim = Pick<Base, 'next' | 'proof'>;
+
+const wantsReceipt = (entry: Entry | undefined) => entry?.wantsReceipt;
 
 export class Receiver {
   private readonly context: HostContext;
@@ -41,121 +42,120 @@ export class Receiver {
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
-  receiveData(channel: Channel, message: Data, part: Buffer): string | undefined {
+  receiveData(link: Link, message: Data, part: Buffer): string | undefined {
     const { limits } = this.context;
     const { transfers } = this.streams;
-    const transfer = transfers.add(channel, message, part);
+    if (message.more !== true && message.offset === 0) {
+      if (transfers.hasBeenUsed) transfers.end(link, message);
+      return this.receiveBatch(link, message, part, false);
+    }
+    const transfer = transfers.add(link, message, part);
     if (transfer.bytes > limits.contentBytesMax + limits.frameBytesMax) {
-      transfers.end(channel, transfer);
+      transfers.end(link, transfer);
       return 'too long';
     }
-    if (message.more !== true) return this.receiveBatch(channel, message, transfer);
-    return void this.streams.table.find(message.stream)?.source.brings(channel, message.last);
+    if (message.more !== true)
+      return this.receiveBatch(link, message, joinedOf(transfer.parts), transfer.isResumed);
+    return void this.streams.table.find(message.stream)?.source.brings(link, message.last);
   }
 
-  private receiveBatch(
-    channel: Channel,
-    data: Data,
-    { parts, isResumed }: Transfer,
-  ): string | undefined {
-    const { stream: live, source } = this.streams.table.find(data.stream) ?? {};
-    const older = data.last < (live?.log.first ?? 0) ? source?.olderFrom(channel) : undefined;
-    const stream = older ?? live;
+  private receiveBatch(link: Link, data: Data, bytes: Buffer, isResumed: boolean) {
+    const known = this.streams.table.find(data.stream);
+    const source = known?.source;
+    const isOlder = source?.isBackfilling === true && data.last < (known?.stream.log.first ?? 0);
+    const older = isOlder ? source.olderFrom(link) : undefined;
+    const stream = older ?? known?.stream;
     // The batch was on its way when this peer changed its source.
     if (data.last < (stream?.position.next ?? 0)) return undefined;
     if (!stream || !source || stream.position.kind === 'unknown')
-      return void this.refuseUnasked(channel, data.stream, data.last);
-    const { neighbor } = channel;
-    const bytes = joinedOf(parts);
+      return void this.refuseUnasked(link, data.stream, data.last);
+    const { neighbor } = link;
     const isTrusted = this.isClosed && neighbor.id === stream.author && !isResumed;
     const batch = decodeBatch(bytes, this.isSigned, isTrusted ? 'author' : 'relay');
-    if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
-      return isResumed ? void source.dropped(channel, data.last) : 'malformed batch';
+    if (batch?.author !== stream.author || batch.run !== stream.run)
+      return isResumed ? void source.dropped(link, data.last) : 'malformed batch';
     const { entries } = batch;
-    const isNext = batch.first <= stream.position.next && lastOf(batch) >= stream.position.next;
-    if (isNext && data.refused && !older && !source.acceptLoss(channel, 'refused'))
-      return undefined;
-    if (!isNext || !this.isGenuine(stream, batch, neighbor)) {
-      source.dropped(channel, data.last);
+    const isNext = batch.first <= stream.position.next && batch.last >= stream.position.next;
+    if (isNext && data.refused && !older && !source.acceptLoss(link, 'refused')) return undefined;
+    if (!isNext || (this.isSigned && !this.isGenuine(stream, batch, neighbor))) {
+      source.dropped(link, data.last);
       return undefined;
     }
-    source.brought(channel, bytes.length);
+    source.brought(link, bytes.length);
     const refused = data.refused?.filter((index) => index < entries.length);
-    const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
-    this.add(channel, data.ageMs, { stream, batch, bytes, refusals, isCopy: stream === older });
+    const refusals = refused && new Map(refused.map((index) => [index, refusedOnTheWay]));
+    this.add(link, data.ageMs, { stream, batch, bytes, refusals, isCopy: stream === older });
     return undefined;
   }
 
   /** An author begins to send unasked. It must stop if this peer was not ready. */
-  private refuseUnasked(channel: Channel, key: StreamKey, last: number): void {
+  private refuseUnasked(link: Link, key: StreamKey, last: number): void {
     const source = this.streams.table.find(key)?.source;
-    if (source?.current?.channel === channel) source.dropped(channel, last);
-    else channel.send({ type: 'notes', notes: [[key, 0, 0, true]] });
+    if (source?.current?.link === link) source.dropped(link, last);
+    else link.send({ type: 'notes', notes: [[key, 0, 0, true]] });
   }
 
   private add(
-    channel: Channel,
+    link: Link,
     ageMs: number,
     fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'passed' | 'isCopy'>,
   ): void {
     const { stream, batch, bytes, refusals, passed, isCopy } = fields;
     const { inflow } = this.streams;
-    const { neighbor } = channel;
-    inflow.charge(channel, batch.entries.length);
+    const { neighbor } = link;
+    inflow.charge(link, batch.entries.length);
     // The author reports its progress from the acknowledgements, so this one precedes the receipt.
-    if (batch.entries.some((one) => one?.wantsReceipt)) inflow.acknowledge(channel);
-    const publishedMs = this.context.runtime.monotonicMs() - ageMs;
-    const from = neighbor.id;
+    if (batch.entries.some(wantsReceipt)) inflow.acknowledge(link);
+    const arrivedMs = link.connection.lastActiveMs;
     stream.add({
       stream,
       batch,
       bytes,
       passed,
-      publishedMs,
-      from,
+      arrivedMs,
+      publishedMs: arrivedMs - ageMs,
+      from: neighbor.id,
+      signer: this.isSigned ? this.service.readSigned(batch.header)?.signer : undefined,
       neighbor,
       refusals,
       isCopy,
-      channel,
+      link,
+      isFlooded: false,
       isJudged: false,
       serial: 0,
     });
   }
 
   /** @param bytes an excerpt, or nothing. */
-  receivePass(channel: Channel, pass: Pass, bytes: Buffer): string | undefined {
-    const { neighbor } = channel;
+  receivePass(link: Link, pass: Pass, bytes: Buffer): string | undefined {
+    const { neighbor } = link;
     const { from, next, ageMs } = pass;
     const { stream, source } = this.streams.table.find(pass.stream) ?? {};
     if (!stream || stream.position.kind === 'unknown')
-      return void this.refuseUnasked(channel, pass.stream, next - 1);
-    if (source?.current?.channel !== channel || source.olderFrom(channel)) return undefined;
+      return void this.refuseUnasked(link, pass.stream, next - 1);
+    if (source?.current?.link !== link || source.olderFrom(link)) return undefined;
     if (neighbor.id !== stream.author || from > next) return 'pass without authority';
     if (next < stream.position.next) return undefined;
-    if (from > stream.position.next) return void source.dropped(channel, next - 1);
+    if (from > stream.position.next) return void source.dropped(link, next - 1);
     const isExcerpt = bytes.length > 0;
     const batch = isExcerpt ? decodeBatch(bytes, this.isSigned, 'excerpt') : undefined;
-    if (
-      isExcerpt &&
-      (batch?.form !== 'Batch' || batch.first !== from || lastOf(batch) + 1 !== next)
-    )
+    if (isExcerpt && (batch?.form !== 'Batch' || batch.first !== from || batch.last + 1 !== next))
       return 'malformed batch';
     const proof = batch?.header ?? pass.proof;
     if (from < next && !this.isOwnWord(stream, { next, proof }, neighbor))
       return 'position without proof';
-    source.brings(channel, next - 1);
+    source.brings(link, next - 1);
     const topics = pass.topics ?? countedTopicsOf(pass) ?? anyTopic;
     if (from < next && !this.mayPass(stream, source.current, pass, topics)) return undefined;
-    source.brought(channel, bytes.length);
+    source.brought(link, bytes.length);
     const nowMs = this.context.runtime.monotonicMs();
     const { totals, counts, since, version } = pass;
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
     const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics, version };
     stream.authorRun ??= this.streams.members.runAt(stream.author);
     if (batch === undefined || next === stream.position.next) stream.pass(passed);
-    else this.add(channel, ageMs, { stream, batch, bytes, refusals: new Map(), passed });
-    if (counts !== undefined && stream.log.open)
-      channel.send({ type: 'retell', stream: stream.key });
+    else this.add(link, ageMs, { stream, batch, bytes, refusals: undefined, passed });
+    if (counts !== undefined && stream.log.open) link.send({ type: 'retell', stream: stream.key });
     return undefined;
   }
 
@@ -177,7 +177,7 @@ export class Receiver {
     // Later subscriptions do not concern these messages, so the next attempt always gets further.
     stream.askedAgain = { last: author.last, version: own.addedVersion, serial: table.serial };
     subscriptions.flush();
-    author.channel.send({ type: 'retell', stream: stream.key, from: stream.position.next, whole });
+    author.link.send({ type: 'retell', stream: stream.key, from: stream.position.next, whole });
     return false;
   }
 
@@ -190,22 +190,20 @@ export class Receiver {
     return false;
   }
 
-  receiveBase(channel: Channel, base: Base): string | undefined {
+  receiveBase(link: Link, base: Base): string | undefined {
     const { stream: live, source } = this.streams.table.find(base.stream) ?? {};
-    const older = source?.olderFrom(channel);
+    const older = source?.olderFrom(link);
     const stream = older ?? live;
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
-    if (!stream || source?.current?.channel !== channel) return undefined;
+    if (!stream || source?.current?.link !== link) return undefined;
     const { kind } = stream.position;
     const isFirst = kind === 'unknown' || (kind === 'tentative' && base.start === true);
     if (isFirst && base.vague) stream.markGapInexact();
     if (next <= stream.position.next) return undefined;
-    const provenAt = this.provenTime(stream, base, channel.neighbor);
+    const provenAt = this.provenTime(stream, base, link.neighbor);
     if (provenAt === undefined) return 'position without proof';
-    const isDoubtful =
-      isFirst && this.isAfterStart(provenAt) && channel.neighbor.id !== stream.author;
-    if (!older && (isDoubtful || !isFirst) && !source.acceptLoss(channel, 'missing'))
-      return undefined;
+    const isDoubtful = isFirst && this.isAfterStart(provenAt) && link.neighbor.id !== stream.author;
+    if (!older && (isDoubtful || !isFirst) && !source.acceptLoss(link, 'missing')) return undefined;
     const nowMs = this.context.runtime.monotonicMs();
     if (streamAgeMs !== undefined) stream.beganMs ??= nowMs - streamAgeMs;
     const marks = base.marks?.map(([border, lastAgeMs, nextAgeMs, totals]) => ({
@@ -228,19 +226,19 @@ export class Receiver {
     if (isDoubtful) stream.markGapInexact();
     if (isFirst && !isDoubtful) stream.begin(next, past, base.vague !== true);
     else stream.skipTo(next, past);
-    if (channel.neighbor.id === stream.author) stream.settle();
+    if (link.neighbor.id === stream.author) stream.settle();
     return undefined;
   }
 
-  receiveEnd(channel: Channel, end: End): void {
-    const { neighbor } = channel;
+  receiveEnd(link: Link, end: End): void {
+    const { neighbor } = link;
     const { stream, source } = this.streams.table.find(end.stream) ?? {};
     if (stream?.author !== neighbor.id || this.provenTime(stream, end, neighbor) === undefined)
       return;
     const { next, totals, proof } = end;
     const lastMs = this.context.runtime.monotonicMs();
-    // The author may still send the rest, for as long as its channel is open.
-    source?.brings(channel, next - 1);
+    // The author may still send the rest, for as long as its link is open.
+    source?.brings(link, next - 1);
     const past = {
       totals: totals && new Map(totals),
       lastMs,

@@ -1,50 +1,70 @@
 /**
- * Holds the batches of all streams, and bounds them together by their bytes and by their age.
+ * Holds the batches of all streams, and bounds them together by their bytes and by their age. Each
+ * shelf releases its batches in the order of their arrival.
  *
- * An author in a mesh retains its messages itself. So its subscribers hold only the latest ones, in
- * case that it crashes, on a small shelf of their own. A batch moves from there to the large shelf
- * if this peer is a keeper or has lost the author.
+ * - `own` has this peer's messages, which are written straight into its memory.
+ * - `spare` is small. An author in a mesh retains its messages itself, so its subscribers hold only
+ *   the latest ones, in case that it crashes.
+ * - `kept` has the other batches of other authors. A batch moves there from `spare` if this peer is
+ *   a keeper or has lost the author.
+ * - `fetched` has older messages that this peer has fetched for others. They count from their
+ *   publication, so that they push out no newer messages.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { ServiceContext } from '../context.js';
+import type { Step } from '../turn.js';
 import { Ring } from './ring.js';
-import type { NewBatch, Stored, StreamLog } from './stream-log.js';
+import type { Stored } from './stream-log.js';
 
 /** The objects that describe a batch take about this much memory, and each of its topics more. */
 const batchOverheadBytes = 500;
 const topicOverheadBytes = 150;
 /** The timer evicts the batches of this many milliseconds together. */
 const stepMs = 1_000;
+/** A full shelf makes room for many batches at once: for a share of it, or for so many bytes. */
+const slack = { share: 1 / 32, bytesMax: 131_072 };
 
-interface Shelf {
+export interface Shelf {
   /** Oldest first. */
   readonly batches: Fifo<Stored>;
   readonly ring: Ring;
   bytes: number;
 }
 
-const emptyShelf = (): Shelf => ({ batches: new Fifo(), ring: new Ring(), bytes: 0 });
-
 export class Retention {
   /** The memory of the messages that wait to be published, which the retention leaves to them. */
-  waitingBytes = (): number => 0;
-  private readonly large = emptyShelf();
-  private readonly small = emptyShelf();
+  waitingBytes = 0;
+  private readonly pages: Buffer[] = [];
+  readonly own = this.newShelf();
+  readonly spare = this.newShelf();
+  readonly kept = this.newShelf();
+  readonly fetched = this.newShelf();
+  private readonly large = [this.own, this.kept, this.fetched];
+  private bytes = 0;
   /** The size of the largest batch since the shelves were last empty. */
   private largestBytes = 0;
+  private readonly context: HostContext;
+  private readonly step: Step;
   private readonly timer: Timer;
 
   /** @param isSpare whether a batch's author has it, and has not asked this peer to keep it. */
   constructor(
-    private readonly context: HostContext,
-    private readonly isSpare: (stored: Pick<Stored, 'log' | 'storedMs'>) => boolean,
+    private readonly service: ServiceContext,
+    private readonly isSpare: (stored: Stored) => boolean,
   ) {
-    this.timer = context.timers.create(() => {
+    this.context = service.peer;
+    this.step = service.turn.step('retention', () => this.evict());
+    this.timer = this.context.timers.create(() => {
       this.evict();
-      for (const { ring } of [this.large, this.small]) ring.shrink();
+      this.pages.length = 0;
     });
+  }
+
+  private newShelf(): Shelf {
+    return { batches: new Fifo(), ring: new Ring(this.pages), bytes: 0 };
   }
 
   /** The newest batch comes first. */
@@ -54,45 +74,29 @@ export class Retention {
         { length: Math.min(countMax, batches.length) },
         (_, n) => batches.at(batches.length - 1 - n) as Stored,
       );
-    return [...newestOf(this.large), ...newestOf(this.small)].sort(
-      (a, b) => b.storedMs - a.storedMs,
-    );
+    return [...this.large, this.spare].flatMap(newestOf).sort((a, b) => b.storedMs - a.storedMs);
   }
 
-  /** Adds a batch to its log. @param parts are copied, and together are the batch's bytes. */
-  store(log: StreamLog, batch: NewBatch, parts: readonly Uint8Array[]): Stored {
-    const storedMs = this.context.runtime.monotonicMs();
-    const shelf = this.isSpare({ log, storedMs }) ? this.small : this.large;
-    const size = parts.reduce((sum, { length }) => sum + length, 0);
-    const stored = log.append(batch, shelf.ring, size, storedMs);
-    this.largestBytes = Math.max(this.largestBytes, size);
-    this.put(shelf, stored, parts);
-    return stored;
-  }
-
-  private put(shelf: Shelf, stored: Stored, parts: readonly Uint8Array[]): void {
-    stored.ring = shelf.ring;
-    stored.position = shelf.ring.end;
-    for (const part of parts) shelf.ring.add(part);
+  /** Takes a batch whose bytes are the last in the shelf's ring. */
+  add(shelf: Shelf, stored: Stored): void {
+    const { size, header, topics } = stored;
+    const topicCount = typeof topics === 'string' ? 0 : topics.size;
+    stored.cost = size + header.length + batchOverheadBytes + topicCount * topicOverheadBytes;
     shelf.batches.push(stored);
-    shelf.bytes += costOf(stored);
+    shelf.bytes += stored.cost;
+    this.bytes += stored.cost;
+    this.largestBytes = Math.max(this.largestBytes, size);
+    const { bytesMax } = this;
+    const isSpareFull =
+      this.spare.bytes > Math.min(this.context.limits.spareBytesMax, bytesMax / 2);
+    if (isSpareFull || this.bytes > bytesMax || !this.timer.isSet)
+      this.service.turn.request(this.step);
   }
 
-  /** Whether `evict` is due. */
-  get isOver(): boolean {
-    const { large, small } = this;
-    if (large.bytes + small.bytes === 0) return false;
-    const isFull = small.bytes > this.smallBytesMax || large.bytes + small.bytes > this.bytesMax;
-    return (
-      isFull ||
-      !this.timer.isSet ||
-      isDropped(large.batches.at(0)) ||
-      isDropped(small.batches.at(0))
-    );
-  }
-
-  private get smallBytesMax(): number {
-    return Math.min(this.context.limits.spareBytesMax, this.bytesMax / 2);
+  /** A log has gone on without its batches. */
+  dropped(): void {
+    if (this.bytes > 0 && [...this.large, this.spare].some((one) => isDropped(one.batches.at(0))))
+      this.service.turn.request(this.step);
   }
 
   /** Some of the memory is left for the messages that are on their way, and for their garbage. */
@@ -100,51 +104,80 @@ export class Retention {
     const { retentionBytes } = this.context.settings;
     const { sendBufferBytes, roomyRetentionBytes } = this.context.limits;
     const framesBytes = Math.min(retentionBytes / 8, sendBufferBytes);
-    const otherBytes = this.waitingBytes() + 3 * this.largestBytes;
+    const otherBytes = this.waitingBytes + 3 * this.largestBytes;
     const roomBytes = Math.max(0, retentionBytes - roomyRetentionBytes);
     return retentionBytes - framesBytes - Math.min(roomBytes, otherBytes + 8 * sendBufferBytes);
   }
 
   /** The newest batch stays for its time even if it is larger than the whole retention. */
-  evict(): void {
-    if (!this.isOver) return;
-    const { large, small, bytesMax, smallBytesMax } = this;
-    const smallEndMs = this.trim(small, smallBytesMax);
+  private evict(): void {
+    const { large, spare, bytesMax } = this;
+    const spareBytesMax = Math.min(this.context.limits.spareBytesMax, bytesMax / 2);
     const endMs = Math.min(
-      smallEndMs,
-      this.trim(large, bytesMax - Math.min(small.bytes, smallBytesMax)),
+      this.trim([spare], spareBytesMax),
+      this.trim(large, bytesMax - Math.min(spare.bytes, spareBytesMax)),
     );
     if (endMs === Number.POSITIVE_INFINITY) this.largestBytes = 0;
     else if (!this.timer.isSet) this.timer.set(endMs + stepMs);
   }
 
-  /** @returns when the oldest of the remaining batches expires. */
-  private trim(shelf: Shelf, bytesMax: number): number {
+  /** @returns when the first of the remaining batches expires. */
+  private trim(shelves: readonly Shelf[], bytesMax: number): number {
     const { runtime, settings } = this.context;
-    const { batches, ring } = shelf;
-    const nowMs = runtime.monotonicMs();
-    for (let oldest = batches.at(0); oldest !== undefined; oldest = batches.at(0)) {
-      const { position, size, storedMs, log } = oldest;
-      const endMs = storedMs + settings.retentionMs;
-      const isValid = endMs > nowMs && !isDropped(oldest);
-      if (isValid && (shelf.bytes <= bytesMax || batches.length === 1)) return endMs;
-      batches.shift();
-      shelf.bytes -= costOf(oldest);
-      if (oldest.unacknowledged > 0) ring.abandon(position, position + size);
-      const isEarly = isValid && shelf === this.small;
-      if (isEarly && !this.isSpare(oldest)) this.put(this.large, oldest, viewsOf(oldest));
-      else {
-        // A transfer that has begun is finished.
-        if (oldest.readers > 0) oldest.rescued = bytesOf(oldest);
-        log.evict(oldest, isEarly ? 'passed' : 'evicted');
+    const expiredMs = runtime.monotonicMs() - settings.retentionMs;
+    let bytes = shelves.reduce((sum, one) => sum + one.bytes, 0);
+    let count = shelves.reduce((sum, one) => sum + one.batches.length, 0);
+    const roomBytes = bytes > bytesMax ? Math.min(slack.share * bytesMax, slack.bytesMax) : 0;
+    for (;;) {
+      let oldest: Shelf | undefined;
+      let oldestMs = Infinity;
+      let firstStoredMs = Infinity;
+      let isVoid = false;
+      for (const shelf of shelves) {
+        const stored = shelf.batches.at(0);
+        if (stored === undefined || isVoid) continue;
+        const sinceMs = shelf === this.fetched ? stored.publishedMs : stored.storedMs;
+        isVoid = stored.storedMs <= expiredMs || isDropped(stored);
+        firstStoredMs = Math.min(firstStoredMs, stored.storedMs);
+        if (sinceMs >= oldestMs && !isVoid) continue;
+        oldest = shelf;
+        oldestMs = sinceMs;
       }
-      ring.release(position + size);
+      const fits = bytes <= bytesMax - roomBytes || count === 1;
+      if (oldest === undefined || (fits && !isVoid)) return firstStoredMs + settings.retentionMs;
+      bytes -= this.removeOldest(oldest, oldest === this.spare && !isVoid);
+      count -= 1;
     }
-    return Number.POSITIVE_INFINITY;
+  }
+
+  /** @param isEarly whether the author still retains the batch. @returns its cost. */
+  private removeOldest(shelf: Shelf, isEarly: boolean): number {
+    const oldest = shelf.batches.shift() as Stored;
+    const { position, size, cost } = oldest;
+    shelf.bytes -= cost;
+    if (isEarly && !this.isSpare(oldest)) this.moveToKept(oldest);
+    else {
+      this.bytes -= cost;
+      // A transfer that has begun is finished.
+      if (oldest.readers > 0) oldest.rescued = bytesOf(oldest);
+      oldest.log.evict(oldest, isEarly ? 'passed' : 'evicted');
+    }
+    shelf.ring.release(position + size);
+    return cost;
+  }
+
+  private moveToKept(stored: Stored): void {
+    const { ring, batches } = this.kept;
+    const views = viewsOf(stored);
+    stored.ring = ring;
+    stored.position = ring.end;
+    for (const view of views) ring.write(ring.claim(view.length), view, view.length);
+    batches.push(stored);
+    this.kept.bytes += stored.cost;
   }
 }
 
-/** Views of the bytes of a batch. They stay valid beyond the turn while it is `unacknowledged`. */
+/** Views of the bytes of a batch. They stay valid beyond the turn while their ring is pinned. */
 export function viewsOf({ ring, position, size, rescued }: Stored, from = 0, to = size): Buffer[] {
   return rescued ? [rescued.subarray(from, to)] : ring.views(position + from, position + to);
 }
@@ -156,9 +189,4 @@ export function bytesOf(stored: Stored): Buffer {
 /** Whether the log has gone on without the batch. */
 function isDropped(stored: Stored | undefined): boolean {
   return stored !== undefined && stored.last < stored.log.first;
-}
-
-function costOf({ size, header, topics }: Stored): number {
-  const topicCount = typeof topics === 'string' ? 0 : topics.size;
-  return size + header.length + batchOverheadBytes + topicCount * topicOverheadBytes;
 }

@@ -30,7 +30,7 @@ export class Retirement {
 
   private check(): void {
     const { neighbors, isClosing } = this.context;
-    const senders = [...this.senders.values()];
+    const senders = this.senders.all;
     // Another process may have taken the author's address.
     const hasEnded = ({ stream: { author, activeMs } }: KnownStream) =>
       activeMs < (this.senders.to(author)?.start?.earliestMs ?? Infinity);

@@ -2,7 +2,7 @@
  * Decides which neighbor hears of a change when, so that a turn costs nothing for the neighbors
  * that it does not concern:
  * - A neighbor that wants the stream or seeks a source is served at the end of the turn.
- * - An author in a mesh soon gets a note, by which it learns who is behind (`Keepers`).
+ * - An author in a mesh soon gets a note, by which it learns who is behind (`LateMembers`).
  * - The other neighbors get a note at the next tick. A peer that has the stream from such an author
  *   tells them only once, since they have it from the author too.
  */
@@ -15,8 +15,6 @@ import type { Stream } from './stream.js';
 import type { StreamTable } from './stream-table.js';
 
 export class Schedule {
-  /** The senders that have something to send, or wait for room. */
-  readonly due = new Set<Sender>();
   private readonly eager = new Map<Stream, readonly Sender[]>();
   /** The streams that have changed since the last tick, and since their authors were told. */
   private readonly grown = new Set<Stream>();
@@ -25,21 +23,13 @@ export class Schedule {
   private readonly tickTimer: Timer;
   private readonly authorsTimer: Timer;
 
-  /** @param flushAll flushes all parts of the streams, including this one. */
   constructor(
     private readonly context: HostContext,
     private readonly senders: Senders,
     private readonly table: StreamTable,
-    flushAll: (isTick: boolean) => void,
   ) {
-    this.tickTimer = context.timers.create(() => {
-      for (const sender of senders.values()) sender.announceMore();
-      flushAll(true);
-    });
-    this.authorsTimer = context.timers.create(() => {
-      this.tellAuthors();
-      flushAll(false);
-    });
+    this.tickTimer = context.timers.create(() => this.tick());
+    this.authorsTimer = context.timers.create(() => this.tellAuthors());
   }
 
   /** The result of `Sender.isEager` may have changed. */
@@ -50,30 +40,20 @@ export class Schedule {
   eagerFor(stream: Stream): readonly Sender[] {
     const known = this.eager.get(stream);
     if (known !== undefined) return known;
-    const eager = [...this.senders.values()].filter((one) => one.isEager(stream));
+    const eager = this.senders.all.filter((one) => one.isEager(stream));
     this.eager.set(stream, eager);
     return eager;
   }
 
-  changed(stream: Stream): void {
-    const { context, table } = this;
+  /** @param hasAuthor whether this peer has the stream from an author that selects. */
+  changed(stream: Stream, hasAuthor: boolean): void {
     const eager = this.eagerFor(stream);
-    for (const sender of eager) sender.changed(stream);
-    if (eager.length > 0) context.runtime.requestBatchEnd();
+    for (let at = 0; at < eager.length; at += 1) (eager[at] as Sender).changed(stream);
     this.grown.add(stream);
-    this.tickSoon();
-    if (this.unacknowledged.has(stream) || !table.find(stream.key)?.source.selectingAuthor) return;
+    if (!this.tickTimer.isSet) this.tickSoon();
+    if (!hasAuthor) return;
     this.unacknowledged.add(stream);
-    if (!this.authorsTimer.isSet) this.authorsTimer.after(context.limits.keepCheckMs);
-  }
-
-  flush(isTick: boolean): void {
-    if (isTick) this.tick();
-    for (const sender of this.due) {
-      sender.flush(isTick);
-      if (!sender.isBlocked) this.due.delete(sender);
-      if (sender.hasWorkForTick) this.tickSoon();
-    }
+    if (!this.authorsTimer.isSet) this.authorsTimer.after(this.context.limits.keepCheckMs);
   }
 
   /**
@@ -84,7 +64,7 @@ export class Schedule {
   tellPosition(own: Stream, next: number, first: Sender): void {
     if (next <= this.toldNext) return;
     this.toldNext = next;
-    for (const sender of this.senders.values()) {
+    for (const sender of this.senders.all) {
       const isBehind = sender !== first && (sender.positionIn(own) ?? next) < next;
       if (isBehind && sender.selection?.interest !== 'none') sender.hurry(own);
     }
@@ -94,18 +74,18 @@ export class Schedule {
     if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
   }
 
-  private tick(): void {
+  tick(): void {
     const { senders, table } = this;
     this.tellAuthors();
     for (const stream of this.grown) {
       const source = table.find(stream.key)?.source;
       const isQuiet = source?.isAnnounced === true && source.selectingAuthor !== undefined;
-      for (const sender of senders.values()) sender.grown(stream, isQuiet);
+      for (const sender of senders.all) sender.grown(stream, isQuiet);
       if (source !== undefined) source.isAnnounced = true;
     }
     this.grown.clear();
     this.forgetEager();
-    for (const sender of senders.values()) this.due.add(sender);
+    for (const sender of senders.all) sender.tick();
   }
 
   private tellAuthors(): void {

@@ -9,8 +9,8 @@
  */
 
 import type { HostContext } from '@hearsay/common/node/service';
-import type { Channel } from '../link/channel.js';
-import { frameOf, type Pass } from '../wire/stream-message.js';
+import type { Link } from '../link/link.js';
+import { type Frame, frameOf, type Pass } from '../wire/stream-message.js';
 import { type Interests, wants } from './interests.js';
 import type { Stream } from './stream.js';
 import { countsOf, type Stored } from './stream-log.js';
@@ -46,30 +46,34 @@ export class Selection {
   private outlines: 'exact' | 'cut' | 'misleading' = 'exact';
   private detailedUntilMs = Number.NEGATIVE_INFINITY;
   private hasWantedAny = false;
-  private untold: Untold | undefined;
+  /** Only this class changes what the neighbor has not been told. */
+  untold: Untold | undefined;
   /** The messages that the neighbor has yet to count. Without these it needs the totals. */
   private counts: { readonly since: number; readonly topics: Totals } | undefined;
   private hasTotals = false;
   /** The last frame had no counts. */
   private isOpen = false;
   private isUrgent = false;
+  /** The counts are due too. */
+  private isTick = false;
+  /** The last topic that the neighbor has wanted, and the revision of all members' topics then. */
+  private wantedTopic: string | undefined;
+  private wantedRevision = 0;
+  /** Whether a `pass` frame is due sooner or later. */
+  hasWork = false;
 
   constructor(
     private readonly context: HostContext,
     private readonly subscriptions: Interests,
-    private readonly channel: Channel,
+    private readonly link: Link,
     readonly stream: Stream,
     private readonly shortOutlineOf: (from: number, next: number) => Outline,
   ) {}
 
-  /** The first message of which the neighbor has heard nothing, if some were left out. */
-  get untoldFrom(): number | undefined {
-    return this.untold?.from;
-  }
-
   /** The neighbor's position has changed in another way than by this object. */
   reset(): void {
     this.untold = undefined;
+    this.hasWork = this.isOpen;
     this.forgetTotals();
   }
 
@@ -92,14 +96,28 @@ export class Selection {
     this.isUrgent = true;
   }
 
-  readonly isWanted = (topic: string): boolean => wants(this.subscriptions, this.channel, topic);
+  tick(): void {
+    this.isTick = this.hasWork;
+  }
+
+  /** Whether the neighbor would be sent a message on this topic. */
+  mayWant(topic: string): boolean {
+    const isWhole = this.isKeeper || this.nowMs < this.wholeUntilMs;
+    return isWhole || this.version === undefined || this.isWanted(topic);
+  }
+
+  readonly isWanted = (topic: string): boolean => wants(this.subscriptions, this.link, topic);
 
   shareOf({ topics, header }: Stored): 'all' | 'some' | 'none' {
+    const { revision } = this.subscriptions.index;
+    if (topics === this.wantedTopic && revision === this.wantedRevision) return 'all';
     // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
     if (this.version === undefined || !header.startsWith('Batch')) return 'all';
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
     const firstWanted = all.findIndex(this.isWanted);
     this.hasWantedAny ||= firstWanted >= 0;
+    this.wantedTopic = all[firstWanted];
+    this.wantedRevision = revision;
     if (this.isKeeper || (firstWanted === 0 && all.slice(1).every(this.isWanted))) return 'all';
     if (this.wholeUntilMs > Number.NEGATIVE_INFINITY) {
       if (this.nowMs < this.wholeUntilMs) return 'all';
@@ -113,7 +131,7 @@ export class Selection {
   /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
   get interest(): 'shown' | 'possible' | 'none' {
     if (this.hasWantedAny || this.version === undefined) return 'shown';
-    return this.subscriptions.hasTopics(this.channel.neighbor.id) ? 'possible' : 'none';
+    return this.subscriptions.hasTopics(this.link.neighbor.id) ? 'possible' : 'none';
   }
 
   sentWhole(stored: Stored): void {
@@ -131,16 +149,13 @@ export class Selection {
       uncountedTopics: 0,
     };
     this.untold.last = stored;
+    this.hasWork = true;
     this.count(stored);
   }
 
-  get hasWork(): boolean {
-    return this.untold !== undefined || this.isOpen;
-  }
-
   /** Messages that the neighbor may ask for again must not wait until they are evicted. */
-  isDue(isTick: boolean): boolean {
-    const { untold } = this;
+  get isDue(): boolean {
+    const { untold, isTick } = this;
     if (untold === undefined) return isTick && this.isOpen;
     const isLong = untold.last.offset - untold.offset > this.context.settings.retentionBytes / 16;
     // After a crash of this peer, the others must still know the topics that the neighbor lacks.
@@ -149,14 +164,15 @@ export class Selection {
   }
 
   /**
-   * Sends what the neighbor has yet to hear about the messages before `next`.
+   * Tells what the neighbor has yet to hear about the messages before `next`.
    * @param excerpt has the wanted messages of the one batch that is left out.
    */
-  tell(next: number, isTick: boolean, excerpt?: Buffer): boolean {
-    const { untold, counts, hasTotals, nowMs } = this;
+  tell(next: number, excerpt?: Buffer): Frame {
+    const { untold, counts, hasTotals, isTick, nowMs } = this;
     const { key, log } = this.stream;
     const topicCount = (hasTotals ? counts?.topics.size : log.totals?.size) ?? 0;
-    const isCounted = isTick || topicCount <= this.context.limits.passedTopicsMax;
+    // Beside an excerpt, a frame has no room for many counts.
+    const isCounted = (isTick && !excerpt) || topicCount <= this.context.limits.passedTopicsMax;
     const pass: { -readonly [Name in keyof Pass]: Pass[Name] } = {
       type: 'pass',
       stream: key,
@@ -170,13 +186,14 @@ export class Selection {
       ...(isCounted && hasTotals && { since: counts?.since, counts: [...(counts?.topics ?? [])] }),
     };
     if (countedTopicsOf(pass) === undefined) pass.topics = this.outlineFor(pass, excerpt?.length);
-    if (!this.channel.sendCounted(frameOf(pass, excerpt))) return false;
     this.untold = undefined;
     this.isUrgent = false;
+    this.isTick &&= !isCounted;
     this.isOpen = !isCounted;
+    this.hasWork = this.isOpen;
     this.hasTotals ||= isCounted;
     if (isCounted) this.counts = undefined;
-    return true;
+    return frameOf(pass, excerpt);
   }
 
   private outlineFor(pass: Pass, excerptBytes = 0): Outline {
@@ -205,7 +222,7 @@ export class Selection {
   }
 
   private get version(): number | undefined {
-    return this.channel.can.select ? this.subscriptions.versionOf(this.channel) : undefined;
+    return this.link.can.select ? this.subscriptions.versionOf(this.link) : undefined;
   }
 
   private get nowMs(): number {

@@ -1,24 +1,37 @@
 /**
- * What this peer sends to one neighbor: the streams that it wants, in turn and as far as the window
- * allows, and for all other streams a note of how far this peer is. In a mesh, a `Selection` leaves
- * out the messages of this peer that the neighbor has not subscribed to.
+ * The batches that this peer sends to one neighbor: those of the streams that it wants, in turn. In
+ * a mesh, a `Selection` leaves out the messages of this peer that it has not subscribed to.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import { TokenBucket } from '@hearsay/common/token-bucket';
 import { invariant } from '../invariant.js';
-import type { Channel } from '../link/channel.js';
-import { type Base, frameOf, type Note, type Retell, type Want } from '../wire/stream-message.js';
+import type { Holdings } from '../link/holdings.js';
+import type { Link } from '../link/link.js';
+import { type Producer, ranks } from '../link/producer.js';
+import {
+  type Base,
+  type Frame,
+  frameOf,
+  type Note,
+  type Retell,
+  type Want,
+} from '../wire/stream-message.js';
 import { baseAt, firstBase, skippedBefore } from './bases.js';
 import type { DataFrames } from './data-frames.js';
 import { type Interests, wants } from './interests.js';
+import type { Pin } from './ring.js';
 import { Selection } from './selection.js';
 import type { Start } from './start-time.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
+import { type NotesHost, StreamNotes } from './stream-notes.js';
 import { isPrefix, type Outline } from './topic-outline.js';
 
 /** A neighbor's request for a stream. */
 interface Cursor {
+  readonly stream: Stream;
+  /** Whether it may have something to send, and waits for its turn. */
+  isReady: boolean;
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
   want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume' | 'awakeMs' | 'since'>;
@@ -26,61 +39,70 @@ interface Cursor {
   mayBeEarly: boolean;
 }
 
-/** The messages that a neighbor has acknowledged, by a note or by sending them. */
-export interface Held {
-  readonly first: number;
-  readonly last: number;
-  /** It lacks the earlier messages because their author has left them out. */
-  readonly hasPassed: boolean;
+/** How far a neighbor is behind in this peer's own stream. Only `Backlog` uses this. */
+interface Lag {
+  position: number;
+  wasComplete: boolean;
+  /** When the neighbor last moved, or had nothing to read. */
+  movedMs: number;
+  /** The time that the others have waited for it, less the time that they have not. */
+  debtMs: number;
+  /** A neighbor that has used up the others' patience is left behind until it has caught up. */
+  state: 'keeping-up' | 'waited-for' | 'left-behind';
 }
 
 /** The part of `Streams` that a sender uses. The two files may not import each other. */
-export interface SenderHost {
-  readonly context: HostContext;
+export interface SenderHost extends NotesHost {
   readonly subscriptions: Interests;
   readonly frames: DataFrames;
-  readonly schedule: {
-    readonly due: Set<Sender>;
-    forgetEager(): void;
+  readonly schedule: NotesHost['schedule'] & {
     tellPosition(own: Stream, next: number, first: Sender): void;
   };
-  noteOf(stream: Stream, channel: Channel): Note;
   /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
-  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean;
+  backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean;
   /** Whether an author in a mesh may still run, and may have the messages just before `next`. */
   authorMayHave(stream: Stream, next: number): boolean;
 }
 
-const notesPerFrameMax = 512;
-
-export class Sender {
+export class Sender implements Producer {
+  readonly rank = ranks.messages;
   /** This is undefined until the neighbor has sent its `hello`. */
   start: Start | undefined;
-  readonly held = new WeakMap<Stream, Held>();
+  readonly held: Holdings['streams'];
+  readonly notes: StreamNotes;
+  /** This bounds the neighbor's requests for streams. */
+  readonly requestRate: TokenBucket;
+  readonly lag: Lag = {
+    position: 1,
+    wasComplete: true,
+    movedMs: 0,
+    debtMs: 0,
+    state: 'keeping-up',
+  };
   wantsHistory = false;
-  /** The streams that the neighbor has yet to hear of. The last ones are named first. */
-  unannounced: Stream[] = [];
   /** This is undefined until this peer publishes in a mesh. */
   selection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
-  /** All streams with a cursor that may have something to send. The first one has its turn. */
-  private readonly ready = new Set<Stream>();
-  /** The notes on these streams can wait, since the neighbor has a source or was told of one. */
-  private readonly supplied = new WeakMap<Stream, 'has-source' | 'told'>();
-  /** The first note on a stream never waits, since the neighbor seeks only where it has one. */
-  private readonly lastNotes = new WeakMap<Stream, Note>();
-  private readonly notes = new Set<Stream>();
+  /** The first cursor has its turn. */
+  private readonly ready: Cursor[] = [];
   /** The batch of which a part has been sent. No other data may come before its rest. */
   private current: { stream: Stream; stored: Stored; offset: number } | undefined;
+  /** The memory of the retention to which the latest frames refer. */
+  private pin: Pin | undefined;
 
   constructor(
     private readonly host: SenderHost,
-    readonly channel: Channel,
-  ) {}
+    readonly link: Link,
+  ) {
+    const { streamRequestsMax, streamRequestsPerSecondMax } = host.context.limits;
+    this.held = link.holdings.streams;
+    this.notes = new StreamNotes(host, link);
+    this.requestRate = new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax);
+  }
 
   /** The next message that the neighbor will hear of, if it wants the stream. */
   positionIn(stream: Stream): number | undefined {
-    return this.selectionOf(stream)?.untoldFrom ?? this.unsentIn(stream);
+    return this.selectionOf(stream)?.untold?.from ?? this.unsentIn(stream);
   }
 
   /** The same, but behind the messages that are left out. */
@@ -91,21 +113,29 @@ export class Sender {
   }
 
   select(own: Stream): void {
-    const { host, channel } = this;
+    const { host, link } = this;
     const outlineOf = (from: number, next: number) => {
       const outline = host.frames.outlineOf(own.log, from, next);
       if (outline.some(isPrefix)) host.schedule.tellPosition(own, next, this);
       return outline;
     };
-    this.selection = new Selection(host.context, host.subscriptions, channel, own, outlineOf);
+    this.selection = new Selection(host.context, host.subscriptions, link, own, outlineOf);
   }
 
   /** A repeated request never moves back, since the batches in between are on their way. */
   wanted(stream: Stream, want: Cursor['want']): void {
-    const before = this.cursors.get(stream)?.next ?? 0;
-    const next = Math.max(want.from, before);
-    if (next > before) this.selectionOf(stream)?.reset();
-    this.cursors.set(stream, { next, want, mayBeEarly: next > 0 && want.awakeMs !== undefined });
+    const cursor = this.cursors.get(stream) ?? {
+      stream,
+      isReady: false,
+      next: 0,
+      want,
+      mayBeEarly: false,
+    };
+    if (want.from > cursor.next) this.selectionOf(stream)?.reset();
+    cursor.next = Math.max(want.from, cursor.next);
+    cursor.want = want;
+    cursor.mayBeEarly = cursor.next > 0 && want.awakeMs !== undefined;
+    this.cursors.set(stream, cursor);
     this.host.schedule.forgetEager();
     this.hurry(stream);
   }
@@ -119,14 +149,14 @@ export class Sender {
   /** The neighbor may now want some of the messages that were just left out. */
   topicsChanged(): void {
     this.selection?.topicsChanged();
-    if (this.selection?.untoldFrom !== undefined) this.hurry(this.selection.stream);
+    if (this.selection?.untold?.from !== undefined) this.hurry(this.selection.stream);
   }
 
   sendWhole(untilMs: number): void {
     const { selection } = this;
     if (selection === undefined) return;
     selection.wholeUntilMs = Math.max(selection.wholeUntilMs, untilMs);
-    this.hurry(selection.stream);
+    if (selection.untold !== undefined) this.hurry(selection.stream);
   }
 
   /** Answers the frame `retell`. */
@@ -144,28 +174,15 @@ export class Sender {
     this.hurry(stream);
   }
 
-  holds(stream: Stream, first: number, last: number, hasPassed = false): void {
-    if (last === 0) return;
-    stream.acknowledged = Math.max(stream.acknowledged, last);
-    const known = this.held.get(stream) ?? { first, last };
-    this.held.set(stream, {
-      first: hasPassed ? first : Math.min(known.first, first),
-      last: Math.max(known.last, last),
-      hasPassed,
-    });
-  }
-
   noted(stream: Stream, [, first, last, isSeeking, hasPassed]: Note): void {
-    this.holds(stream, first, last, hasPassed === true);
+    stream.heldBy(this.link, first, last, hasPassed === true);
+    this.notes.noted(stream, isSeeking);
     const cursor = this.cursors.get(stream);
     if (isSeeking) {
-      this.supplied.delete(stream);
       this.forget(stream);
-      if (stream.log.next - 1 > last) this.noteSoon(stream);
+      if (stream.log.next - 1 > last) this.notes.sendSoon(stream);
       return;
     }
-    if (!this.supplied.has(stream)) this.host.schedule.forgetEager();
-    this.supplied.set(stream, 'has-source');
     if (cursor === undefined || cursor.next === 0 || cursor.next > last) return;
     cursor.next = last + 1;
     this.selectionOf(stream)?.reset();
@@ -175,41 +192,41 @@ export class Sender {
 
   /** Whether the neighbor must hear of each change of the stream at once. */
   isEager(stream: Stream): boolean {
-    return this.cursors.has(stream) || !this.supplied.has(stream) || !this.lastNotes.has(stream);
+    return this.cursors.has(stream) || this.notes.isEager(stream);
   }
 
   changed(stream: Stream): void {
-    (this.cursors.has(stream) ? this.ready : this.notes).add(stream);
-    this.host.schedule.due.add(this);
+    const cursor = this.cursors.get(stream);
+    if (cursor === undefined) return this.notes.sendSoon(stream);
+    if (!cursor.isReady) this.ready.push(cursor);
+    cursor.isReady = true;
+    this.link.wake(this);
   }
 
-  /**
-   * Tells the neighbor of the changes that could wait.
-   * @param isQuiet whether the author sees to it that each member with a source gets the stream.
-   */
+  /** Tells the neighbor of the changes that could wait, unless it gets the stream from here. */
   grown(stream: Stream, isQuiet: boolean): void {
-    if (this.cursors.has(stream)) return;
-    const isServed = this.supplied.get(stream) === 'has-source' && this.channel.can.select;
-    if (isQuiet && isServed) return;
-    const note = this.host.noteOf(stream, this.channel);
-    if (`${note}` !== `${this.lastNotes.get(stream)}`) this.noteSoon(stream);
+    if (!this.cursors.has(stream)) this.notes.grown(stream, isQuiet);
   }
 
-  noteSoon(stream: Stream): void {
-    this.notes.add(stream);
-    this.host.schedule.due.add(this);
+  /** The positions that could wait are due. */
+  tick(): void {
+    this.notes.announceMore();
+    this.selection?.tick();
+    if (this.selection?.hasWork) this.link.wake(this);
   }
 
   forget(stream: Stream): void {
+    const cursor = this.cursors.get(stream);
     this.cursors.delete(stream);
-    this.ready.delete(stream);
+    if (cursor?.isReady) this.ready.splice(this.ready.indexOf(cursor), 1);
     this.selectionOf(stream)?.reset();
     this.host.schedule.forgetEager();
     if (this.current?.stream === stream && this.isRecent) this.endTransfer();
   }
 
   retire(stream: Stream): void {
-    for (const table of [this.held, this.supplied, this.lastNotes]) table.delete(stream);
+    this.held.delete(stream);
+    this.notes.retire(stream);
   }
 
   endTransfer(): void {
@@ -224,167 +241,148 @@ export class Sender {
   /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
   end(stream: Stream): void {
     const { key, log } = stream;
-    if (this.positionIn(stream) === log.next && this.channel.pacer?.isIdle !== false) return;
+    if (this.positionIn(stream) === log.next && this.link.pacer?.isIdle !== false) return;
     const { runtime } = this.host.context;
     const base = baseAt(runtime, stream, log.next);
     const { totals, proof } = base;
     const skipped = skippedBefore(runtime, stream, base, (this.held.get(stream)?.last ?? 0) + 1);
-    this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof, skipped });
-  }
-
-  /** Whether something waits for room on the channel. */
-  get isBlocked(): boolean {
-    return this.ready.size + this.notes.size > 0 || this.current !== undefined;
-  }
-
-  get hasWorkForTick(): boolean {
-    return this.isBlocked || this.unannounced.length > 0 || this.selection?.hasWork === true;
-  }
-
-  /** Names more streams, at a pace that leaves the neighbor room for its requests. */
-  announceMore(): void {
-    const { streamRequestsPerSecondMax, noteIntervalMs } = this.host.context.limits;
-    const count = Math.ceil((streamRequestsPerSecondMax * noteIntervalMs) / 1_000 / 3);
-    if (!this.channel.neighbor.isAnswering) return;
-    for (const stream of this.unannounced.splice(-count)) this.noteSoon(stream);
-  }
-
-  /** @param isTick whether the positions that could wait are due. */
-  flush(isTick = false): void {
-    if (this.notes.size > 0) this.sendNotes();
-    if (this.start === undefined) return;
-    this.sendBatches();
-    const { selection, channel } = this;
-    const next = selection?.isDue(isTick) && this.cursors.get(selection.stream)?.next;
-    if (!selection || !next || next < selection.stream.log.first) return;
-    if (this.current !== undefined || !channel.hasRoom || !selection.tell(next, isTick))
-      this.hurry(selection.stream);
+    this.link.send({ type: 'end', stream: key, next: log.next, totals, proof, skipped });
   }
 
   checkInvariants(): void {
-    const { cursors, ready, current } = this;
-    for (const stream of ready) invariant(cursors.has(stream), 'a ready stream has a cursor');
-    for (const [stream, { next }] of cursors)
-      invariant(!stream.log.find(next) || ready.has(stream), 'a stream with unsent data is ready');
+    const { cursors, ready, current, notes } = this;
+    for (const cursor of ready)
+      invariant(cursors.get(cursor.stream) === cursor, 'a ready stream has a cursor');
+    for (const { stream, next, isReady } of cursors.values())
+      invariant(!stream.log.find(next) || isReady, 'a stream with unsent data is ready');
     invariant(!current || current.stored.readers > 0, 'a batch is retained while it is sent');
-    invariant(!this.isBlocked || this.host.schedule.due.has(this), 'a sender with work is due');
-    this.channel.checkInvariants();
+    const hasData = this.start !== undefined && (ready.length > 0 || current !== undefined);
+    this.link.checkInvariants([...(hasData ? [this] : []), ...(notes.due.size > 0 ? [notes] : [])]);
   }
 
-  private sendBatches(): void {
-    while (this.isBlocked && this.channel.hasRoom) {
-      if (this.current !== undefined) {
-        if (!this.sendPart(this.current)) return;
-        continue;
-      }
-      const { value: stream } = this.ready.values().next();
-      if (stream === undefined) return;
-      const cursor = this.cursors.get(stream) as Cursor;
-      const outcome = this.step(stream, cursor);
-      const isDone = outcome === 'idle' || (cursor.next >= stream.log.next && outcome === 'more');
-      if (isDone || this.ready.size > 1) this.ready.delete(stream);
-      if (!isDone) this.ready.add(stream);
-      if (outcome === 'blocked') return;
+  // Frames
+
+  next(bytesMax: number): Frame | undefined {
+    const { ready, current, selection } = this;
+    if (current !== undefined)
+      return this.partOf(current.stream, current.stored, current.offset, bytesMax);
+    while (ready.length > 0 && this.start !== undefined) {
+      const cursor = ready.shift() as Cursor;
+      const { stream, next, want } = cursor;
+      const stored = stream.log.find(next);
+      cursor.isReady = false;
+      const frame =
+        stored !== undefined && !cursor.mayBeEarly && (want.acceptsLoss || !stored.refused)
+          ? this.takeBatch(cursor, stored, bytesMax)
+          : this.reposition(cursor, stored);
+      if (frame === 'idle') continue;
+      if (cursor.next < stream.log.next) this.changed(stream);
+      if (frame !== undefined) return frame;
     }
+    return selection?.hasWork === true ? this.duePass(selection) : undefined;
   }
 
-  private sendNotes(): void {
-    const all = [...this.notes];
-    for (let at = 0; at < all.length; at += notesPerFrameMax) {
-      const some = all.slice(at, at + notesPerFrameMax);
-      const notes = some.map((stream) => this.host.noteOf(stream, this.channel));
-      if (!this.channel.send({ type: 'notes', notes })) return;
-      for (const [index, stream] of some.entries()) {
-        const wasEager = this.isEager(stream);
-        this.notes.delete(stream);
-        this.lastNotes.set(stream, notes[index] as Note);
-        // The neighbor now knows that there is more, and will ask for it if it has no source.
-        if (stream.log.next > 1 && !this.supplied.has(stream)) this.supplied.set(stream, 'told');
-        if (wasEager !== this.isEager(stream)) this.host.schedule.forgetEager();
-      }
+  /** @returns undefined if the batch is left out. */
+  private takeBatch(cursor: Cursor, stored: Stored, bytesMax: number): Frame | undefined {
+    const { stream, want } = cursor;
+    const selection =
+      want.since === undefined && this.selection?.stream === stream ? this.selection : undefined;
+    // Only a numbered line can bring a neighbor into the middle of a batch.
+    const share = (cursor.next === stored.first && selection?.shareOf(stored)) || 'all';
+    if (share !== 'none' && selection?.untold !== undefined) return selection.tell(cursor.next);
+    cursor.next = stored.last + 1;
+    if (share === 'all' || selection === undefined) {
+      const { resume } = want;
+      const isResumed = resume?.[0] === stored.last && resume[1] < stored.size;
+      if (selection?.hasWork === true) selection.sentWhole(stored);
+      return this.partOf(stream, stored, isResumed ? resume[1] : 0, bytesMax);
     }
+    selection.leaveOut(stored);
+    if (share === 'none') return undefined;
+    return selection.tell(cursor.next, this.host.frames.excerptOf(stored, selection.isWanted));
   }
 
-  private step(stream: Stream, cursor: Cursor): 'idle' | 'more' | 'blocked' {
+  private partOf(stream: Stream, stored: Stored, offset: number, bytesMax: number): Frame {
+    const end = Math.min(stored.size, offset + bytesMax);
+    const frame = this.host.frames.partOf(stored, offset, end);
+    const { pin } = this;
+    const { position } = frame;
+    const to = stored.position + end;
+    if (
+      position !== undefined &&
+      (pin?.ring !== stored.ring || position < pin.from || to > pin.to)
+    ) {
+      if (pin !== undefined) this.link.whenAcknowledged(pin.release);
+      this.pin = stored.ring.pin(position, to);
+    }
+    if (this.current !== undefined) this.endTransfer();
+    if (end === stored.size) return frame;
+    this.current = { stream, stored, offset: end };
+    stored.readers += 1;
+    return frame;
+  }
+
+  private duePass(selection: Selection): Frame | undefined {
+    const { stream } = selection;
+    const next = this.start && selection.isDue && this.cursors.get(stream)?.next;
+    if (next && next >= stream.log.first) return selection.tell(next);
+    return void this.host.schedule.tickSoon();
+  }
+
+  /** The cursor has no batch that it could simply send. Without a frame, it goes on at once. */
+  private reposition(cursor: Cursor, stored: Stored | undefined): Frame | 'idle' | undefined {
+    const { stream } = cursor;
     const { log } = stream;
     const { historyMs, acceptsLoss, since } = cursor.want;
     const isStart = cursor.next === 0;
     if (log.next === 0 || cursor.next >= log.next) return 'idle';
-    const stored = log.find(cursor.next);
-    if (stored !== undefined && !cursor.mayBeEarly && (acceptsLoss || !stored.refused))
-      return this.sendBatch(stream, cursor, stored);
     const sinceMs = (this.start as Start).earliestMs - historyMs;
     if (cursor.mayBeEarly) return this.correctStart(stream, cursor, sinceMs);
     const copied = since === undefined ? undefined : log.find(since);
     const isMissing = isStart ? copied === undefined && log.evictedMs >= sinceMs : !stored;
     if ((isMissing || stored !== undefined) && !acceptsLoss) {
-      if (!this.channel.send({ type: 'lacks', stream: stream.key })) return 'blocked';
+      this.link.send({ type: 'lacks', stream: stream.key });
       this.forget(stream);
-      this.noteSoon(stream);
+      this.notes.sendSoon(stream);
       return 'idle';
     }
     if (isMissing) {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
-      if (this.host.backfill(stream, (other) => other !== this.channel, from)) return 'idle';
+      if (this.host.backfill(stream, (other) => other !== this.link, from)) return 'idle';
       const isAwaited = since === undefined && this.host.authorMayHave(stream, log.first);
       if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) return 'idle';
     }
+    const { runtime } = this.host.context;
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
-        : baseAt(this.host.context.runtime, stream, copied?.first ?? log.first);
-    const { runtime } = this.host.context;
+        : baseAt(runtime, stream, copied?.first ?? log.first);
     const neededFrom = cursor.next || since;
     const skipped = neededFrom ? skippedBefore(runtime, stream, base, neededFrom) : undefined;
-    if (!this.sendBase(stream, { ...base, skipped })) return 'blocked';
     if (isStart && this.selectionOf(stream))
       this.host.schedule.tellPosition(stream, base.next, this);
     cursor.next = base.next;
     this.selectionOf(stream)?.reset();
-    return 'more';
+    return this.baseFrame(stream, { ...base, skipped });
   }
 
   private mayWantAny(topics: Outline): boolean {
-    const { channel, host } = this;
-    if (topics.some(isPrefix) || host.subscriptions.versionOf(channel) === undefined) return true;
-    return topics.some((topic) => wants(host.subscriptions, channel, topic));
+    const { link, host } = this;
+    if (topics.some(isPrefix) || host.subscriptions.versionOf(link) === undefined) return true;
+    return topics.some((topic) => wants(host.subscriptions, link, topic));
   }
 
-  private sendBatch(stream: Stream, cursor: Cursor, stored: Stored): 'more' | 'blocked' {
-    const selection = cursor.want.since === undefined ? this.selectionOf(stream) : undefined;
-    // Only a numbered line can bring a neighbor into the middle of a batch.
-    const share = (cursor.next === stored.first && selection?.shareOf(stored)) || 'all';
-    if (share !== 'none' && selection?.untoldFrom !== undefined)
-      return selection.tell(cursor.next, false) ? 'more' : 'blocked';
-    if (share === 'all') {
-      const [last, bytes = 0] = cursor.want.resume ?? [];
-      const offset = last === stored.last && bytes < stored.size ? bytes : 0;
-      this.current = { stream, stored, offset };
-      stored.readers += 1;
-      selection?.sentWhole(stored);
-    } else selection?.leaveOut(stored);
-    cursor.next = stored.last + 1;
-    if (share !== 'some' || selection === undefined) return 'more';
-    if (selection.tell(cursor.next, false, this.host.frames.excerptOf(stored, selection.isWanted)))
-      return 'more';
-    selection.reset();
-    cursor.next = stored.first;
-    return 'blocked';
-  }
-
-  private correctStart(stream: Stream, cursor: Cursor, sinceMs: number): 'more' | 'blocked' {
+  private correctStart(stream: Stream, cursor: Cursor, sinceMs: number): Frame | undefined {
     const base = this.startOf(stream, sinceMs);
     const isNews = base.next > cursor.next || base.vague;
-    if (isNews && !this.sendBase(stream, { ...base, start: true })) return 'blocked';
     if (base.next > cursor.next) this.selectionOf(stream)?.reset();
     cursor.next = Math.max(cursor.next, base.next);
     cursor.mayBeEarly = false;
-    return 'more';
+    return isNews ? this.baseFrame(stream, { ...base, start: true }) : undefined;
   }
 
-  private sendBase(stream: Stream, base: Base): boolean {
-    const passed = this.host.authorMayHave(stream, base.next) || undefined;
-    return this.channel.sendCounted(frameOf({ ...base, passed }));
+  private baseFrame(stream: Stream, base: Base): Frame {
+    return frameOf({ ...base, passed: this.host.authorMayHave(stream, base.next) || undefined });
   }
 
   private startOf(stream: Stream, sinceMs: number): Base {
@@ -394,23 +392,6 @@ export class Sender {
 
   /** A node of 0.1.2 ignores `vague` and `offset`. */
   private get isRecent(): boolean {
-    return this.channel.can.takeSamples;
-  }
-
-  private sendPart(current: NonNullable<Sender['current']>): boolean {
-    const { stored, offset } = current;
-    const { size, onSent } = stored;
-    const end = Math.min(size, offset + this.channel.partBytesMax);
-    const frame = this.host.frames.partOf(stored, offset, end);
-    const pins = frame.body === undefined ? 0 : 1;
-    const notify = () => {
-      stored.unacknowledged -= pins;
-      onSent?.(offset / size, end / size);
-    };
-    if (!this.channel.sendCounted(frame, pins > 0 || onSent ? notify : undefined)) return false;
-    stored.unacknowledged += pins;
-    current.offset = end;
-    if (end === size) this.endTransfer();
-    return true;
+    return this.link.can.takeSamples;
   }
 }

@@ -4,14 +4,14 @@ import { Backoff } from '@hearsay/common/backoff';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { invariant } from '../invariant.js';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import type { AbsentMembers } from './absent-members.js';
 import type { Stream, StreamHost } from './stream.js';
 import type { Transfers } from './transfers.js';
 
 /** What a neighbor has said about the stream, and how well it has served. */
 export interface Supplier {
-  readonly channel: Channel;
+  readonly link: Link;
   first: number;
   last: number;
   /** The times that it was asked in vain since it last brought a batch. */
@@ -38,7 +38,7 @@ type SourceState =
       readonly older: Stream;
       readonly since: number;
       /** The source that has made way for this neighbor. */
-      readonly former: Channel | undefined;
+      readonly former: Link | undefined;
     }
   /** This peer has discarded data of that neighbor, so the transfer must begin anew. */
   | { readonly kind: 'interrupted'; readonly from: Supplier };
@@ -56,11 +56,16 @@ const lossPenalty = 1.5;
 const authorTriesMax = 5;
 
 export class Source {
-  readonly suppliers = new Map<Channel, Supplier>();
+  readonly suppliers = new Map<Link, Supplier>();
   /** Whether the neighbors were told that this peer has its present source. */
   isAnnounced = false;
   /** Its neighbor is one of the suppliers. During a backfill, the timer is always set. */
   private state: SourceState = { kind: 'seeking' };
+  /** These three follow from the state. They are fields, because each batch needs them. */
+  current: Supplier | undefined;
+  isBackfilling = false;
+  /** The link to the author, if that is the source and may leave messages out. */
+  selectingAuthor: Link | undefined;
   /** The bytes of new batches that have arrived. */
   private bytes = 0;
   /** The state when the source was given some time to catch up. */
@@ -95,27 +100,21 @@ export class Source {
     return last;
   }
 
-  get current(): Supplier | undefined {
-    return this.state.kind === 'seeking' ? undefined : this.state.from;
+  private enter(state: SourceState): void {
+    this.state = state;
+    this.current = state.kind === 'seeking' ? undefined : state.from;
+    this.isBackfilling = state.kind === 'backfilling';
+    const link = this.current?.link;
+    const isAuthor = link?.neighbor.id === this.stream.author && link.can.select;
+    this.selectingAuthor = isAuthor && this.context.settings.overlay === 'mesh' ? link : undefined;
   }
 
-  get isBackfilling(): boolean {
-    return this.state.kind === 'backfilling';
-  }
-
-  /** The channel to the author, if that is the source and may leave messages out. */
-  get selectingAuthor(): Channel | undefined {
-    const channel = this.current?.channel;
-    const isAuthor = channel?.neighbor.id === this.stream.author && channel.can.select;
-    return isAuthor && this.context.settings.overlay === 'mesh' ? channel : undefined;
-  }
-
-  noted(channel: Channel, first: number, last: number): void {
+  noted(link: Link, first: number, last: number): void {
     const { runtime, limits } = this.context;
-    const supplier = this.suppliers.get(channel) ?? { ...untried, channel, first, last };
-    this.suppliers.set(channel, Object.assign(supplier, { first, last }));
+    const supplier = this.suppliers.get(link) ?? { ...untried, link, first, last };
+    this.suppliers.set(link, Object.assign(supplier, { first, last }));
     const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourcePatienceMsMax;
-    const isAuthor = channel.neighbor.id === this.stream.author && isForgiven;
+    const isAuthor = link.neighbor.id === this.stream.author && isForgiven;
     const isAhead = this.isAhead(supplier);
     if (isAuthor && last > 0 && !isAhead) this.stream.settle();
     // A source that is sending writes no notes, so this one has stopped, or was not asked yet.
@@ -129,17 +128,17 @@ export class Source {
   }
 
   /** The neighbor has stopped at a message that it does not have, or has refused. */
-  lacked(channel: Channel): void {
-    const supplier = this.suppliers.get(channel);
+  lacked(link: Link): void {
+    const supplier = this.suppliers.get(link);
     if (supplier === undefined || supplier !== this.current) return;
     supplier.lacks = this.stream.position.next;
     supplier.lackedMs = this.nowMs;
     this.replace();
   }
 
-  removed(channel: Channel): void {
-    const supplier = this.suppliers.get(channel);
-    this.suppliers.delete(channel);
+  removed(link: Link): void {
+    const supplier = this.suppliers.get(link);
+    this.suppliers.delete(link);
     if (supplier !== undefined && supplier === this.current) this.replace();
   }
 
@@ -148,22 +147,22 @@ export class Source {
     this.watch();
   }
 
-  brought(channel: Channel, bytes: number): void {
+  brought(link: Link, bytes: number): void {
     this.bytes += bytes;
-    if (this.current?.channel !== channel) return;
+    if (this.current?.link !== link) return;
     this.current.failures = 0;
-    if (this.state.kind === 'interrupted') this.state = { kind: 'following', from: this.current };
+    if (this.state.kind === 'interrupted') this.enter({ kind: 'following', from: this.current });
   }
 
   /** The neighbor has shown that it has the messages up to this one. */
-  brings(channel: Channel, last: number): void {
-    if (this.current?.channel === channel) this.current.last = Math.max(this.current.last, last);
+  brings(link: Link, last: number): void {
+    if (this.current?.link === link) this.current.last = Math.max(this.current.last, last);
   }
 
-  dropped(channel: Channel, last: number): void {
-    if (this.current?.channel !== channel || this.state.kind === 'backfilling') return;
-    this.state = { kind: 'interrupted', from: this.current };
-    this.brings(channel, last);
+  dropped(link: Link, last: number): void {
+    if (this.current?.link !== link || this.state.kind === 'backfilling') return;
+    this.enter({ kind: 'interrupted', from: this.current });
+    this.brings(link, last);
     this.watch();
   }
 
@@ -171,9 +170,9 @@ export class Source {
    * Decides whether the neighbor may leave out the next messages, and otherwise asks another one.
    * Each loss is decided anew, unless the other neighbors have just refused messages as well.
    */
-  acceptLoss(channel: Channel, cause: 'refused' | 'missing'): boolean {
+  acceptLoss(link: Link, cause: 'refused' | 'missing'): boolean {
     const { state, stream, current } = this;
-    if (current?.channel !== channel) return false;
+    if (current?.link !== link) return false;
     const sinceMs = this.nowMs - this.context.limits.sourcePatienceMsMax;
     const mayHave = (one: Supplier) =>
       one !== current &&
@@ -185,8 +184,8 @@ export class Source {
       (cause === 'refused' || this.mayGiveUp())
     )
       return true;
-    this.seek(channel);
-    this.lacked(channel);
+    this.seek(link);
+    this.lacked(link);
     return false;
   }
 
@@ -207,7 +206,7 @@ export class Source {
 
   checkInvariants(): void {
     const { current, suppliers } = this;
-    invariant(!current || suppliers.get(current.channel) === current, 'a source is a supplier');
+    invariant(!current || suppliers.get(current.link) === current, 'a source is a supplier');
     invariant(!this.isBackfilling || this.timer.isSet, 'a backfill has a timeout');
   }
 
@@ -217,20 +216,20 @@ export class Source {
    * Fetches the messages before the log, and gives each neighbor one try at that.
    * @returns false if no neighbor is left that may have them.
    */
-  backfill(mayAsk: (channel: Channel) => boolean, since: number, createOlder: () => Stream) {
+  backfill(mayAsk: (link: Link) => boolean, since: number, createOlder: () => Stream) {
     if (this.state.kind === 'backfilling') return true;
     const { key, log } = this.stream;
     // A source that has joined late too can ask its own source.
     const [best] = [...this.suppliers.values()]
-      .filter((one) => mayAsk(one.channel) && one.backfilledBefore !== log.first)
+      .filter((one) => mayAsk(one.link) && one.backfilledBefore !== log.first)
       .filter((one) => (one.first < log.first && one.last >= log.first - 1) || one === this.current)
       .sort((a, b) => a.first - b.first);
     if (best === undefined) return false;
     best.backfilledBefore = log.first;
-    if (this.current !== undefined) this.seek(this.current.channel);
-    const former = this.current === best ? undefined : this.current?.channel;
-    this.state = { kind: 'backfilling', from: best, older: createOlder(), since, former };
-    best.channel.send({
+    if (this.current !== undefined) this.seek(this.current.link);
+    const former = this.current === best ? undefined : this.current?.link;
+    this.enter({ kind: 'backfilling', from: best, older: createOlder(), since, former });
+    best.link.send({
       type: 'want',
       stream: key,
       from: 0,
@@ -244,9 +243,9 @@ export class Source {
   }
 
   /** The stream for the older messages, if this neighbor is sending them. */
-  olderFrom(channel: Channel): Stream | undefined {
+  olderFrom(link: Link): Stream | undefined {
     const { state } = this;
-    return state.kind === 'backfilling' && state.from.channel === channel ? state.older : undefined;
+    return state.kind === 'backfilling' && state.from.link === link ? state.older : undefined;
   }
 
   /** The log stays as it is until the older messages reach up to it. */
@@ -254,7 +253,7 @@ export class Source {
     const { state, stream } = this;
     if (state.kind !== 'backfilling' || state.older.log.next < stream.log.first) return;
     const { log } = state.older;
-    const isFromAuthor = state.from.channel.neighbor.id === stream.author;
+    const isFromAuthor = state.from.link.neighbor.id === stream.author;
     if (log.next === stream.log.first) stream.log.prepend(log);
     if (isFromAuthor && stream.log.first > state.since) stream.log.before = 'evicted';
     this.replace(state.from);
@@ -263,13 +262,13 @@ export class Source {
   /** The stream is forgotten, so its source must begin anew if it is asked again. */
   release(): void {
     this.stop();
-    if (this.current !== undefined) this.seek(this.current.channel);
+    if (this.current !== undefined) this.seek(this.current.link);
   }
 
   /** All neighbors have the whole stream, and will say so if it goes on after all. */
   retire(): void {
     this.release();
-    this.state = { kind: 'seeking' };
+    this.enter({ kind: 'seeking' });
     this.suppliers.clear();
   }
 
@@ -281,9 +280,9 @@ export class Source {
   // Choosing
 
   /** Tells a neighbor to stop sending, and to say at once when it has more. */
-  private seek(channel: Channel): void {
+  private seek(link: Link): void {
     this.isAnnounced = false;
-    channel.send({ type: 'notes', notes: [this.stream.noteOf(true)] });
+    link.send({ type: 'notes', notes: [this.stream.noteOf(true)] });
   }
 
   /** A failed backfill returns to the former source, which can still ask its own source. */
@@ -296,13 +295,13 @@ export class Source {
   private replace(fallback = this.formerSource): void {
     if (this.state.kind === 'backfilling') {
       this.stop();
-      this.seek(this.state.from.channel);
+      this.seek(this.state.from.link);
       this.host.changed(this.stream);
     }
-    this.state = { kind: 'seeking' };
+    this.enter({ kind: 'seeking' });
     const [best = fallback] = this.ranked().filter((one) => !this.lacksNext(one));
     if (best !== undefined) this.take(best);
-    else for (const channel of this.suppliers.keys()) this.seek(channel);
+    else for (const link of this.suppliers.keys()) this.seek(link);
     this.watch();
   }
 
@@ -314,21 +313,21 @@ export class Source {
     const from = position.next;
     // A running transfer never moves back, so an interrupted one is stopped first.
     if (supplier !== current || state.kind === 'interrupted') {
-      if (current !== undefined) this.seek(current.channel);
+      if (current !== undefined) this.seek(current.link);
       this.timer.clear();
       this.isAnnounced = false;
-      this.state = { kind: 'following', from: supplier };
+      this.enter({ kind: 'following', from: supplier });
     }
-    if (this.lacksNext(supplier)) this.state = { kind: 'skipping', from: supplier, at: from };
-    this.stream.ages.sendQuestion(supplier.channel);
-    supplier.channel.send({
+    if (this.lacksNext(supplier)) this.enter({ kind: 'skipping', from: supplier, at: from });
+    this.stream.ages.sendQuestion(supplier.link);
+    supplier.link.send({
       type: 'want',
       stream: key,
       from,
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
       acceptsLoss: this.state.kind === 'skipping',
       awakeMs: position.kind === 'settled' ? undefined : Math.ceil(this.nowMs - this.host.startMs),
-      resume: this.transfers.resumeOf(key, from, supplier.channel),
+      resume: this.transfers.resumeOf(key, from, supplier.link),
     });
     this.watch();
   }
@@ -343,7 +342,7 @@ export class Source {
       return this.patience.reset();
     }
     const ms = isBackfilling ? this.context.limits.stallMs : this.patience.pauseMs;
-    const heardBytes = this.current?.channel.heardBytes ?? 0;
+    const heardBytes = this.current?.link.heardBytes ?? 0;
     this.watched = { last, bytes: this.arrivedBytes, heardBytes, ms };
     this.timer.after(ms);
   }
@@ -352,12 +351,12 @@ export class Source {
     const { current, watched } = this;
     const bytesMin = (this.context.limits.contentBytesPerSecondMin * watched.ms) / 1_000;
     const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
-    const isHeldBack = current?.channel.isHeldBack === true;
+    const isHeldBack = current?.link.isHeldBack === true;
     if (this.state.kind === 'backfilling') {
       const { from } = this.state;
       if (!isWorking && !isHeldBack && !this.toleratesSlow(from)) {
         // The author has what it has left out, so it is asked again if the link recovers.
-        if (from.channel === this.selectingAuthor) delete from.backfilledBefore;
+        if (from.link === this.selectingAuthor) delete from.backfilledBefore;
         this.replace();
       }
     } else if (this.stream.position.next > watched.last || isWorking) this.patience.reset();
@@ -386,21 +385,21 @@ export class Source {
     const [best] = this.ranked();
     if (best === undefined || !this.lacksNext(best)) return best;
     const isUntriedAuthor = (one: Supplier) =>
-      one.channel.neighbor.id === this.stream.author &&
+      one.link.neighbor.id === this.stream.author &&
       one.failures < authorTriesMax &&
       !this.lacksNext(one);
     return [...this.suppliers.values()].find(isUntriedAuthor) ?? best;
   }
 
   private mayBeSending(source: Supplier): boolean {
-    const hasMore = this.isAhead(source) || source.channel.neighbor.id === this.stream.author;
+    const hasMore = this.isAhead(source) || source.link.neighbor.id === this.stream.author;
     return hasMore && this.state.kind !== 'interrupted';
   }
 
   /** Whether bytes still arrive from the source, and its time as a slow one is not yet over. */
-  private toleratesSlow({ channel }: Supplier): boolean {
+  private toleratesSlow({ link }: Supplier): boolean {
     const { watched, nowMs } = this;
-    if (channel.heardBytes - watched.heardBytes < (slowBytesPerSecondMin * watched.ms) / 1_000)
+    if (link.heardBytes - watched.heardBytes < (slowBytesPerSecondMin * watched.ms) / 1_000)
       return false;
     this.slow ??= { sinceMs: nowMs, forMs: slowSourceMs };
     if (nowMs < this.slow.sinceMs + this.slow.forMs) return true;
@@ -411,7 +410,7 @@ export class Source {
   /** This includes the parts of a large batch that the source is still sending. */
   private get arrivedBytes(): number {
     const { current, stream, transfers } = this;
-    const part = current && transfers.resumeOf(stream.key, stream.position.next, current.channel);
+    const part = current && transfers.resumeOf(stream.key, stream.position.next, current.link);
     return this.bytes + (part?.[1] ?? 0);
   }
 

@@ -53,7 +53,7 @@ export class StartTime {
     return (this.witnessed?.metMs ?? this.runtime.monotonicMs()) > this.ms + meetingMs;
   }
 
-  channelClosed(): void {
+  linkClosed(): void {
     if (this.witnessed !== undefined) this.witnessed.fromMs = -Infinity;
   }
 

@@ -46,8 +46,10 @@ export interface Stored extends NewBatch {
   /** The neighbors that have been sent only a part of it. For them, its bytes outlast eviction. */
   readers: number;
   rescued: Buffer | undefined;
-  /** The frames whose sockets may still read its bytes in the ring. */
-  unacknowledged: number;
+  /** So many bytes before it in the ring are free for the head of a frame. */
+  headroom: number;
+  /** The memory with which the retention charges it. */
+  cost: number;
   /** This is told the share of the batch that a neighbor has just acknowledged. */
   onSent: ((before: number, after: number) => void) | undefined;
 }
@@ -144,7 +146,7 @@ export class StreamLog {
     this.open = isCounted
       ? undefined
       : (this.open ?? { first: this.next, arrived: new Map(), version });
-    this.count(isCounted ? (counts ?? []) : arrived);
+    this.countAll(isCounted ? (counts ?? []) : arrived);
     this.next = next;
   }
 
@@ -183,8 +185,9 @@ export class StreamLog {
     if (before === 'evicted') this.before = before;
   }
 
-  /** @param batch must have the message `next`. */
-  append(batch: NewBatch, ring: Ring, size: number, storedMs: number): Stored {
+  /** @param batch must have the message `next`. Its bytes reach to the end of the ring. */
+  append(batch: NewBatch, ring: Ring, position: number, storedMs: number): Stored {
+    const size = ring.end - position;
     const { last, header, topics, publishedMs, refused } = batch;
     const stored: Stored = {
       log: this,
@@ -195,29 +198,35 @@ export class StreamLog {
       publishedMs,
       refused,
       ring,
-      position: ring.end,
+      position,
       size,
       storedMs,
       offset: this.offset,
       readers: 0,
       rescued: undefined,
-      unacknowledged: 0,
+      headroom: 0,
+      cost: 0,
       onSent: undefined,
     };
     this.batches.push(stored);
     this.next = last + 1;
     this.offset += size;
-    this.count(countsOf(stored));
+    if (typeof topics === 'string') this.count(topics, last - stored.first + 1);
+    else this.countAll(topics);
     return stored;
   }
 
-  private count(counts: Counts): void {
+  private countAll(counts: Counts): void {
+    for (const [topic, number] of counts) this.count(topic, number);
+  }
+
+  private count(topic: string, number: number): void {
     const totals = this.open?.arrived ?? this.totals;
-    if (totals === undefined) return;
-    for (const [topic, number] of counts)
-      if (totals.has(topic) || totals.size < this.limits.countedTopicsMax || topic === '')
-        add(totals, topic, number);
-      else if (this.open) this.totals = undefined;
+    if (totals === undefined || number === 0) return;
+    const before = totals.get(topic);
+    if (before !== undefined || totals.size < this.limits.countedTopicsMax || topic === '')
+      totals.set(topic, (before ?? 0) + number);
+    else if (this.open) this.totals = undefined;
   }
 
   /** Does nothing if the batch was dropped by `restart` or `pass`. */
@@ -251,9 +260,10 @@ export class StreamLog {
 
   /** The batch with this message, if it is retained. */
   find(number: number): Stored | undefined {
-    if (number < this.first || number >= this.next) return undefined;
-    const newest = this.batches.at(this.batches.length - 1) as Stored;
-    return number >= newest.first ? newest : this.batches.at(this.indexOf(number));
+    const newest = this.batches.at(this.batches.length - 1);
+    if (newest === undefined || number >= this.next) return undefined;
+    if (number >= newest.first) return newest;
+    return number < this.first ? undefined : this.batches.at(this.indexOf(number));
   }
 
   /** The bytes of the retained batches from this message on. */
@@ -355,7 +365,9 @@ export class StreamLog {
 /** The topics of the messages from an index on, apart from those that are left out. */
 export function topicsOf({ entries }: Batch, start: number): Stored['topics'] {
   const only = entries[start]?.topic;
-  if (entries.every((one) => one !== undefined && one.topic === only)) return only ?? '';
+  let alike = 0;
+  while (entries[alike] !== undefined && entries[alike]?.topic === only) alike += 1;
+  if (alike === entries.length) return only ?? '';
   const totals: Totals = new Map();
   for (const one of entries.slice(start)) if (one !== undefined) add(totals, one.topic ?? '', 1);
   return totals;

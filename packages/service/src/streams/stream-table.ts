@@ -126,10 +126,10 @@ export class StreamTable {
     return known;
   }
 
-  changed(stream: Stream): void {
-    const known = stream === this.newest ? undefined : this.known.get(stream.key);
+  changed(known: KnownStream): void {
+    const { stream } = known;
+    if (stream === this.newest) return;
     this.newest = stream;
-    if (known === undefined) return;
     this.known.setNewest(stream.key, known);
     this.unretired.add(known);
   }
@@ -154,8 +154,8 @@ export class StreamTable {
     const all = oldestFirst(this.values().filter(isNamed));
     const retired = this.values().filter((one) => !isNamed(one));
     for (const stream of all.splice(-this.host.context.limits.announcedStreamsMax))
-      sender.noteSoon(stream);
-    sender.unannounced = all.filter(isOwed);
+      sender.notes.sendSoon(stream);
+    sender.notes.announceLater(all.filter(isOwed));
     // A neighbor that is too young for the other streams may meet a peer that is not.
     const omitted = all.filter((stream) => !isOwed(stream)).slice(-samplesMax);
     omitted.push(...oldestFirst(retired).slice(-retiredSamplesMax));
@@ -177,8 +177,8 @@ export class StreamTable {
     for (const sender of staying) this.tell(sender, samples);
   }
 
-  private tell({ channel, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
-    if (start === undefined || !channel.can.takeSamples) return;
+  private tell({ link, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
+    if (start === undefined || !link.can.takeSamples) return;
     const streams = all
       .filter(([, { last, activeMs }]) => last > 0 && activeMs > -Infinity)
       .sort(([, a], [, b]) => a.activeMs - b.activeMs)
@@ -191,7 +191,7 @@ export class StreamTable {
           activeMs >= start.earliestMs,
         ],
       );
-    if (streams.length > 0) channel.send({ type: 'forgot', streams });
+    if (streams.length > 0) link.send({ type: 'forgot', streams });
   }
 
   // Forgetting
@@ -214,7 +214,7 @@ export class StreamTable {
     stream.stop();
     const entry = { last: next - 1, activeMs, position: stream.save() };
     if (next > 0) this.forgotten.setNewest(key, entry);
-    for (const sender of this.senders.values()) {
+    for (const sender of this.senders.all) {
       sender.forget(stream);
       if ((sender.held.get(stream)?.last ?? 0) < entry.last) this.tell(sender, [[key, entry]]);
     }
@@ -261,7 +261,7 @@ export class StreamTable {
     const newestMs = Math.max(...lost.map(([, { activeMs }]) => activeMs));
     if (newestMs <= this.passedOnMs + clockToleranceMs) return;
     this.passedOnMs = newestMs;
-    for (const sender of this.senders.values()) this.tell(sender, lost);
+    for (const sender of this.senders.all) this.tell(sender, lost);
   }
 
   private get nowMs(): number {

@@ -7,12 +7,12 @@ import type { NodeId } from '@hearsay/common/address';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import { invariant } from '../invariant.js';
-import type { Channel } from '../link/channel.js';
-import { type Batch, idsOfStream, lastOf } from '../wire/batch.js';
+import type { Link } from '../link/link.js';
+import { type Batch, idsOfStream } from '../wire/batch.js';
 import { type Note, type StreamKey, streamKeyOf } from '../wire/stream-message.js';
 import { Ages } from './ages.js';
 import { emptyPast, type Past } from './past.js';
-import type { Retention } from './retention.js';
+import type { Retention, Shelf } from './retention.js';
 import { clockOffsetOf } from './start-time.js';
 import {
   countsOf,
@@ -32,14 +32,18 @@ export interface Arrived {
   readonly bytes: Buffer;
   /** This is given if the batch is an excerpt, which is delivered but not stored. */
   readonly passed?: Passed | undefined;
+  readonly arrivedMs: number;
   readonly publishedMs: number;
   /** The sender as it appears in the log, and its neighbor, if it is one. */
   readonly from: string;
+  /** The fingerprint of the key that has signed the batch. */
+  readonly signer: string | undefined;
   readonly neighbor: Neighbor | undefined;
-  /** This is undefined for a flooded line. */
-  readonly channel?: Channel;
+  /** The link to that neighbor, and whether the batch has come over it, or else as a line. */
+  readonly link: Link | undefined;
+  readonly isFlooded: boolean;
   /** The reason for each message that is refused, by its index. The reader's `judge` adds to it. */
-  readonly refusals: Map<number, string>;
+  refusals: Map<number, string> | undefined;
   /** The batch is only fetched for others, and may have been judged before. */
   readonly isCopy?: boolean | undefined;
   isJudged: boolean;
@@ -51,14 +55,13 @@ export const refusedOnTheWay = 'refused on the way';
 
 /** The part of the peer that gets the messages. */
 export interface StreamReader {
-  /** Decides which messages are refused. It may call `done` later. */
-  judge(arrived: Arrived, done: () => void): void;
+  /** Decides which messages are refused. @returns false if `done` will follow. */
+  judge(arrived: Arrived, done: (arrived: Arrived) => void): boolean;
   /**
    * @param start the index of the first message that the reader has not had.
    * @returns the next `start`, if the reader has paused. It then calls `resume` in a later turn.
    */
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined;
-  readonly isPaused?: boolean;
   readonly gaps?: GapReader;
   /** Whether `judge` must see topics to which the reader has not subscribed. */
   judgesOtherTopics?(): boolean;
@@ -77,10 +80,11 @@ export interface StreamHost {
   readonly reader: StreamReader;
   readonly retention: Retention;
   readonly startMs: number;
-  /** The bytes of the batches that wait for a verdict. */
-  unjudgedBytes: number;
+  readonly inflow: { unjudgedBytes: number; retry(): void };
+  /** The shelf of the retention for the stream's next batch. */
+  shelfFor(stream: Stream, nowMs: number): Shelf;
   /** The log has another end, and with `stored` a new batch. */
-  changed(stream: Stream, stored?: Stored, from?: Neighbor): void;
+  changed(stream: Stream, stored?: Stored): void;
 }
 
 /**
@@ -153,7 +157,8 @@ export class Stream {
   keptUntilMs = Number.NEGATIVE_INFINITY;
   /** This holds the flooded lines that have come too early, if any ever did. */
   earlyLines: { release(): void; clear(): void } | undefined;
-  private readonly at: Position = { kind: 'unknown', next: 0, isGapExact: true, orderedFrom: 0 };
+  /** Only this class changes the position. */
+  readonly position: Position = { kind: 'unknown', next: 0, isGapExact: true, orderedFrom: 0 };
   /** These lead from the log's end to the position. They wait only for a verdict or `unread`. */
   private waiting = new Fifo<Arrived | Jump | Passed>();
   /** The log's last batch, while the reader has paused in it. */
@@ -174,10 +179,6 @@ export class Stream {
     this.ages = new Ages(host.context, this.key);
   }
 
-  get position(): Readonly<Position> {
-    return this.at;
-  }
-
   /** The first message that the reader has not passed. */
   get nextToRead(): number {
     return this.unread ? this.unread.arrived.batch.first + this.unread.start : this.log.next;
@@ -189,33 +190,44 @@ export class Stream {
     return log.before === 'passed' ? [...note, true] : note;
   }
 
+  /** A neighbor has shown that it has these messages. */
+  heldBy({ holdings }: Link, first: number, last: number, hasPassed = false): void {
+    if (last === 0) return;
+    this.acknowledged = Math.max(this.acknowledged, last);
+    const known = holdings.streams.get(this);
+    if (known === undefined) return void holdings.streams.set(this, { first, last, hasPassed });
+    known.first = hasPassed ? first : Math.min(known.first, first);
+    known.last = Math.max(known.last, last);
+    known.hasPassed = hasPassed;
+  }
+
   /** Sets the first message for the reader, or corrects it while the position is tentative. */
-  begin(next = 1, past = emptyPast(), isGapExact = this.at.isGapExact): void {
-    this.at.isGapExact = isGapExact;
+  begin(next = 1, past = emptyPast(), isGapExact = this.position.isGapExact): void {
+    this.position.isGapExact = isGapExact;
     // A neighbor has no totals if it has guessed, or if the author has yet to count its passes.
     const isGuess = past.totals === undefined && past.isPassed !== true;
-    this.at.orderedFrom = isGuess ? next : 0;
+    this.position.orderedFrom = isGuess ? next : 0;
     this.jump({ next, past, isStart: true });
   }
 
   /** From now on, no source may correct the beginning. */
   settle(): void {
-    if (this.at.kind === 'tentative') this.at.kind = 'settled';
+    if (this.position.kind === 'tentative') this.position.kind = 'settled';
   }
 
   markGapInexact(): void {
-    this.at.isGapExact = false;
+    this.position.isGapExact = false;
   }
 
   /** Gives up the messages before `next`. Without a beginning, any of them may have been owed. */
   skipTo(next: number, past: Past): void {
-    if (this.at.kind === 'unknown') this.begin(1, emptyPast(), false);
+    if (this.position.kind === 'unknown') this.begin(1, emptyPast(), false);
     this.jump({ next, past, isStart: false });
   }
 
   private jump(jump: Jump): void {
-    if (jump.next <= this.at.next) return;
-    if (this.at.kind === 'unknown') this.at.kind = 'tentative';
+    if (jump.next <= this.position.next) return;
+    if (this.position.kind === 'unknown') this.position.kind = 'tentative';
     this.activeMs = Math.max(this.activeMs, jump.past.lastMs);
     this.enqueue(jump, jump.next);
     this.advance();
@@ -230,26 +242,31 @@ export class Stream {
 
   /** @param arrived must have the message at the position. */
   add(arrived: Arrived): void {
-    this.enqueue(arrived, lastOf(arrived.batch) + 1);
+    this.enqueue(arrived, arrived.batch.last + 1);
     this.judge(arrived);
-    if (!arrived.isJudged) this.advance();
+    this.advance();
   }
 
   /** Adds consecutive lines that were given to `judge` when they arrived. */
   addEarly(lines: readonly Arrived[]): void {
-    for (const line of lines) this.enqueue(line, lastOf(line.batch) + 1);
+    for (const line of lines) this.enqueue(line, line.batch.last + 1);
     this.advance();
   }
 
   judge(arrived: Arrived): void {
-    const { host } = this;
-    host.unjudgedBytes += arrived.bytes.length;
-    host.reader.judge(arrived, () => {
-      arrived.isJudged = true;
-      host.unjudgedBytes -= arrived.bytes.length;
-      this.advance();
-    });
+    const { inflow, reader } = this.host;
+    inflow.unjudgedBytes += arrived.bytes.length;
+    if (!reader.judge(arrived, this.judgedLater)) return;
+    arrived.isJudged = true;
+    inflow.unjudgedBytes -= arrived.bytes.length;
   }
+
+  private readonly judgedLater = (arrived: Arrived): void => {
+    arrived.isJudged = true;
+    this.host.inflow.unjudgedBytes -= arrived.bytes.length;
+    this.host.inflow.retry();
+    this.advance();
+  };
 
   /** Drops what waits, so that the reader gets nothing after the end of the log. */
   stop(): void {
@@ -261,18 +278,23 @@ export class Stream {
     const { log, sentAt, activeMs } = this;
     // A batch seems younger by the time that it has spent on the way.
     const doubt = { sentAt, untilMs: activeMs + this.host.context.limits.repairWindowMs };
-    return { next: log.next, past: log.pastOf(log.next), doubt, isGapExact: this.at.isGapExact };
+    return {
+      next: log.next,
+      past: log.pastOf(log.next),
+      doubt,
+      isGapExact: this.position.isGapExact,
+    };
   }
 
   restore({ next, past, doubt, isGapExact }: SavedPosition): void {
     this.jump({ next, past, isStart: true });
     this.sentAt = doubt.sentAt;
-    this.at.isGapExact = isGapExact;
+    this.position.isGapExact = isGapExact;
     if (this.sentAt > -Infinity) this.settle();
   }
 
   checkInvariants(): void {
-    const { kind, next } = this.at;
+    const { kind, next } = this.position;
     const step = this.waiting.at(0);
     invariant((kind === 'unknown') === (next === 0), 'only an unknown position is 0');
     invariant(step ? this.log.next <= next : this.log.next === next, 'a log follows the position');
@@ -283,7 +305,7 @@ export class Stream {
 
   private enqueue(step: Arrived | Jump | Passed, next: number): void {
     this.waiting.push(step);
-    this.at.next = next;
+    this.position.next = next;
   }
 
   /** Moves what is ready into the log. The reader may call back into the stream meanwhile. */
@@ -304,27 +326,35 @@ export class Stream {
 
   private commit(arrived: Arrived): void {
     const { log, host, doubt } = this;
-    const { batch, bytes, publishedMs, refusals, passed } = arrived;
+    const { batch, bytes, arrivedMs, publishedMs, refusals, passed, link } = arrived;
     const start = log.next - batch.first;
-    const refused = refusals.size > 0 ? [...refusals.keys()] : undefined;
+    const refused = refusals?.size ? [...refusals.keys()] : undefined;
     const topics = topicsOf(batch, start);
-    const added = { last: lastOf(batch), header: batch.header, topics, publishedMs, refused };
-    const stored = passed ? undefined : host.retention.store(log, added, [bytes]);
+    const added = { last: batch.last, header: batch.header, topics, publishedMs, refused };
+    let stored: Stored | undefined;
     if (passed) log.pass(passed, countsOf({ topics, first: log.next, last: added.last }));
-    this.settle();
+    else {
+      const shelf = host.shelfFor(this, arrivedMs);
+      const position = shelf.ring.claim(bytes.length);
+      shelf.ring.write(position, bytes, bytes.length);
+      stored = log.append(added, shelf.ring, position, arrivedMs);
+      host.retention.add(shelf, stored);
+    }
+    if (this.position.kind === 'tentative') this.settle();
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = Math.max(this.activeMs, publishedMs);
     this.sentAt = Math.max(this.sentAt, batch.sentAt);
     const mayBeRepeated = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
-    this.at.isGapExact = !mayBeRepeated;
+    this.position.isGapExact = !mayBeRepeated;
     if (mayBeRepeated) this.withhold(arrived, start);
     else this.deliver(arrived, start);
-    host.changed(this, stored, arrived.neighbor);
+    if (stored && link && !arrived.isCopy) this.heldBy(link, stored.first, stored.last);
+    host.changed(this, stored);
   }
 
   /** Reports a gap in place of the messages from an index on, which may have come before. */
   withhold({ batch, publishedMs }: Arrived, start: number): void {
-    const range = { first: batch.first + start, last: lastOf(batch) };
+    const range = { first: batch.first + start, last: batch.last };
     const counts = new Map(countsOf({ topics: topicsOf(batch, start), ...range }));
     const lost = { count: sumOf(counts), counts, topics: [...counts.keys()] };
     const times = { firstMs: publishedMs, lastMs: publishedMs, proof: batch.header };
@@ -344,7 +374,7 @@ export class Stream {
   }
 
   private commitJump({ next, past, isStart }: Jump): void {
-    const { log, host, at, doubt } = this;
+    const { log, host, position: at, doubt } = this;
     if (isStart) at.isGapExact &&= doubt.untilMs <= (this.beganMs ?? -Infinity);
     else {
       this.settle();

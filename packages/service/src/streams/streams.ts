@@ -13,10 +13,10 @@
  * - A peer asks one neighbor at a time for a stream: its source, which pushes the batches eagerly.
  *   The other neighbors are lazy, and only announce their range in `notes`.
  * - A sender stops when a window of its bytes is unacknowledged. The receiver acknowledges after a
- *   quarter of the window, unless it is busy. `OwnStream` decides how long an author waits for it.
+ *   quarter of the window, unless it is busy. `Backlog` decides how long an author waits for it.
  *
  * Algorithm:
- * 1. On a new channel, both ends send `hello` with their start (`StartTime`), and then `notes` on
+ * 1. On a new link, both ends send `hello` with their start (`StartTime`), and then `notes` on
  *    all streams that were active since the other's start (`StreamTable`).
  * 2. A peer without a source sends `want` to the first neighbor that is ahead. It prefers the
  *    author, which also sends its first batches to its neighbors unasked (`Source`).
@@ -26,7 +26,7 @@
  * 4. The peer verifies each batch and its signature (`Receiver`). It lets the validators judge it,
  *    appends it to the log with their refusals marked, and delivers it (`Stream`). It then serves
  *    the neighbors whose source it is.
- * 5. If the channel closes, or the source sends too little for `sourcePatienceMs` while a neighbor
+ * 5. If the link closes, or the source sends too little for `sourcePatienceMs` while a neighbor
  *    is ahead, the peer asks the neighbor that is ahead and has failed least. It stops the former
  *    source with a note that says that it seeks one.
  * 6. A source that lacks the next message, or has refused it, answers `lacks`. When no better
@@ -41,7 +41,7 @@
  *    the messages before it, and after `holeMs` the hole becomes a gap (`EarlyLines`).
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
  *    (`Selection`). The neighbor has them sent again if a new subscription may match (`Receiver`).
- *    While a member is behind or away, a few neighbors get all messages (`Keepers`). A peer that
+ *    While a member is behind or away, a few neighbors get all messages (`Copies`). A peer that
  *    has passed messages, or has begun after them, lets no neighbor give them up while their author
  *    may return.
  *
@@ -53,13 +53,12 @@
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { HostContext } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
-import { BlockWatch } from '../link/block-watch.js';
-import { Channel } from '../link/channel.js';
-import { Inflow } from '../link/inflow.js';
+import type { Inflow } from '../link/inflow.js';
+import type { Link } from '../link/link.js';
+import type { Links } from '../link/links.js';
 import type { Members } from '../members/members.js';
 import {
   type Hello,
@@ -70,17 +69,17 @@ import {
   type Retell,
   type StreamKey,
   streamKeyOf,
-  streamsExtension,
   type Want,
 } from '../wire/stream-message.js';
 import { AbsentMembers } from './absent-members.js';
 import { agesIn } from './ages.js';
+import { Copies } from './copies.js';
 import { DataFrames } from './data-frames.js';
 import type { Interests } from './interests.js';
-import { Keepers } from './keepers.js';
+import { LateMembers } from './late-members.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
-import { Retention } from './retention.js';
+import { Retention, type Shelf } from './retention.js';
 import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
 import { Sender } from './sender.js';
@@ -95,14 +94,14 @@ export interface StreamsOptions {
   readonly reader: StreamReader;
   readonly members: Members;
   readonly subscriptions: Interests;
-  /** Other parts use the same channels, so this gets every frame first. */
-  receive(sender: Sender, payload: Buffer): void;
+  readonly links: Links;
+  readonly inflow: Inflow;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
 const runsMax = 999_983;
 
-/** Keeps the streams and the channels over which they travel. */
+/** Keeps the streams, and a sender for each link. */
 export class Streams {
   readonly context: HostContext;
   readonly senders: Senders;
@@ -117,24 +116,20 @@ export class Streams {
   readonly members: Members;
   readonly reader: StreamReader;
   readonly startMs: number;
-  unjudgedBytes = 0;
-  isActive = false;
+  readonly links: Links;
   /** This is undefined until the peer publishes. */
   own: OwnStream | undefined;
-  /** When this peer offered the extension to each neighbor. */
-  readonly offeredMs = new WeakMap<Neighbor, number>();
-  private readonly requestRates = new WeakMap<Channel, TokenBucket>();
+  private readonly copies = new WeakMap<Stream, Copies>();
   private readonly retirement: Retirement;
-  private readonly blocks: BlockWatch;
   private readonly startTime: StartTime;
   /** Neighbors have named these runs of the earlier processes at this address. */
   private readonly formerRuns = new BoundedMap<number, true>(2 * LIMITS.streamsMax);
   /** This is undefined unless the peer publishes in a mesh. */
-  private keepers: Keepers | undefined;
+  private lateMembers: LateMembers | undefined;
 
   constructor(
-    protected readonly service: ServiceContext,
-    private readonly options: StreamsOptions,
+    private readonly service: ServiceContext,
+    options: StreamsOptions,
   ) {
     const { peer: context, signer } = service;
     const { runtime, settings } = context;
@@ -145,26 +140,26 @@ export class Streams {
     this.startTime = new StartTime(runtime);
     this.startMs = this.startTime.ms;
     this.subscriptions = options.subscriptions;
-    this.retention = new Retention(context, (stored) => this.isSpare(stored));
+    this.links = options.links;
+    this.inflow = options.inflow;
+    this.retention = new Retention(service, ({ log, storedMs }) => {
+      const stream = this.table.find(log.key)?.stream;
+      return stream?.log === log && this.shelfFor(stream, storedMs) === this.retention.spare;
+    });
     this.frames = new DataFrames(context);
-    this.absent = new AbsentMembers(context, this.members, this.senders);
-    this.blocks = new BlockWatch(context);
-    this.inflow = new Inflow(context, this);
+    this.absent = new AbsentMembers(context, this.members, this.links);
     this.transfers = new Transfers(signer === undefined || closedBy(settings) !== undefined);
     this.table = new StreamTable(this, this.senders, this.transfers, this.absent);
-    this.schedule = new Schedule(context, this.senders, this.table, (isTick) => this.flush(isTick));
+    this.schedule = new Schedule(context, this.senders, this.table);
     this.retirement = new Retirement(service, this.senders, this.table);
-  }
-
-  /** Offers the extension to all neighbors. @param others further names for the same line. */
-  activate(others: readonly string[] = []): void {
-    const isNew = !this.isActive;
-    if (!isNew && others.length === 0) return;
-    this.isActive = true;
-    for (const neighbor of this.service.neighbors.list()) {
-      if (neighbor.connection === undefined) continue;
-      neighbor.offer(isNew ? [...others, this.resetChannel(neighbor) as string] : others);
-    }
+    this.links.listeners.push({
+      opened: (link) => this.linkOpened(link),
+      closed: (link) => this.linkClosed(link),
+    });
+    this.links.onRun = () => {
+      this.frames.clear();
+      if (this.own?.isFull === true) service.turn.request(this.own.roomStep);
+    };
   }
 
   /** Begins the stream of this peer, if it has none yet. */
@@ -178,44 +173,50 @@ export class Streams {
     const stream = new Stream(this, selfId, run);
     stream.log.restart(1, emptyPast());
     stream.beganMs = runtime.monotonicMs();
-    const sign = service.signer && ((text: string) => service.signed(text));
-    this.own = new OwnStream(context, senders, stream, sign, (batch, parts) => {
-      const stored = this.retention.store(stream.log, batch, parts);
-      this.changed(stream, stored);
-      this.keepers?.watch();
-      return stored;
+    const { retention, schedule } = this;
+    this.own = new OwnStream(service, senders, stream, retention.own.ring, (stored) => {
+      retention.add(retention.own, stored);
+      schedule.changed(stream, false);
+      this.lateMembers?.watch();
     });
-    if (settings.overlay === 'mesh') this.keepers = new Keepers(context, senders, absent, stream);
+    if (settings.overlay === 'mesh')
+      this.lateMembers = new LateMembers(context, senders, absent, stream, this.copiesOf(stream));
     // The neighbors would ask for it anyway, and a program may end right after its first message.
-    for (const sender of this.senders.values()) {
+    for (const sender of this.senders.all) {
       this.introduce(stream, sender);
       sender.wanted(stream, { from: 0, historyMs: 0, acceptsLoss: false });
     }
-    this.activate();
+    this.links.activate();
     return this.own;
   }
 
+  copiesOf(stream: Stream): Copies {
+    const copies = this.copies.get(stream) ?? new Copies(this.context, this.senders, stream);
+    this.copies.set(stream, copies);
+    return copies;
+  }
+
   private introduce(own: Stream, sender: Sender): void {
-    if (this.keepers !== undefined) sender.select(own);
-    sender.noteSoon(own);
+    if (this.lateMembers !== undefined) sender.select(own);
+    sender.notes.sendSoon(own);
   }
 
-  changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
-    if (stored && from) this.senders.get(from)?.holds(stream, stored.first, stored.last);
-    this.table.changed(stream);
-    this.schedule.changed(stream);
-    if (this.retention.isOver) this.context.runtime.requestBatchEnd();
+  changed(stream: Stream, stored?: Stored): void {
+    const known = this.table.find(stream.key);
+    if (known !== undefined) this.table.changed(known);
+    this.schedule.changed(stream, known?.source.selectingAuthor !== undefined);
+    if (stored === undefined) this.retention.dropped();
   }
 
-  noteOf(stream: Stream, channel: Channel): Note {
+  noteOf(stream: Stream, link: Link): Note {
     const source = this.table.find(stream.key)?.source;
     // A source skips the messages that a note names, which would end a backfill.
-    if (source?.olderFrom(channel)) return [stream.key, stream.log.first, 0, false];
+    if (source?.olderFrom(link)) return [stream.key, stream.log.first, 0, false];
     return stream.noteOf(source?.current === undefined && stream !== this.own?.stream);
   }
 
   /** A peer gets the older messages that it has not read. Those that it evicted would go again. */
-  backfill(stream: Stream, mayAsk: (channel: Channel) => boolean, since: number): boolean {
+  backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean {
     const source = this.table.find(stream.key)?.source;
     if (source === undefined || stream.log.before === 'evicted') return false;
     const { context, retention, startMs, reader } = this;
@@ -223,21 +224,23 @@ export class Streams {
       context,
       retention,
       startMs,
-      unjudgedBytes: 0,
+      inflow: { unjudgedBytes: 0, retry: () => {} },
+      shelfFor: () => retention.fetched,
       reader: { judge: reader.judge.bind(reader), deliver: () => undefined },
       changed: () => source.olderChanged(),
     };
     return source.backfill(mayAsk, since, () => new Stream(host, stream.author, stream.run));
   }
 
-  private isSpare({ log, storedMs }: Pick<Stored, 'log' | 'storedMs'>): boolean {
-    const { stream, source } = this.table.find(log.key) ?? {};
+  /** A batch is spare while its author has it, and has not asked this peer to keep it. */
+  shelfFor(stream: Stream, storedMs: number): Shelf {
+    const { spare, kept } = this.retention;
+    const source = this.table.find(stream.key)?.source;
     const author = source?.selectingAuthor?.neighbor;
-    if (stream?.log !== log || author === undefined || source?.isBackfilling) return false;
+    if (author === undefined || source?.isBackfilling) return kept;
     stream.authorRun ??= this.members.runAt(author.id);
-    return (
-      storedMs > stream.keptUntilMs && !this.service.closing.has(author) && !this.isRelayed(stream)
-    );
+    const isKept = storedMs <= stream.keptUntilMs || this.service.closing.has(author);
+    return isKept || this.isRelayed(stream) ? kept : spare;
   }
 
   private isRelayed(stream: Stream): boolean {
@@ -259,63 +262,32 @@ export class Streams {
     return stream === this.own?.stream || this.members.mayStillRun(author, authorRun);
   }
 
-  /** Sends what is due. This runs at the end of each turn in which a stream has changed. */
-  flush(isTick = false): void {
-    if (!this.isActive) return;
-    if (isTick || this.service.isClosing) this.own?.seal();
-    else this.own?.endTurn();
-    if (this.inflow.acknowledgeAll()) this.schedule.tickSoon();
-    this.schedule.flush(isTick);
-    this.frames.clear();
-    this.retention.evict();
-    this.own?.check();
+  /** Sends all that could wait, and tells the authors what this peer has received. */
+  hurry(): void {
+    this.own?.seal();
+    this.schedule.tick();
   }
 
   leave(): void {
-    this.flush(true);
     this.tellEnd();
     this.table.leave(this.senders.staying);
   }
 
   /** A neighbor that is still behind must learn what it misses when this peer is gone. */
   tellEnd(): void {
-    for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
+    for (const sender of this.senders.all) if (this.own) sender.end(this.own.stream);
   }
 
   // Neighbors
 
-  /** Drops the former channel. @returns the name of the extension, if this peer offers it. */
-  resetChannel(neighbor: Neighbor): string | undefined {
-    // A new connection may lead to a restarted process.
-    this.neighborRemoved(neighbor);
-    const { connection } = neighbor;
-    if (!this.isActive || connection === undefined) return undefined;
-    this.offeredMs.set(neighbor, this.context.runtime.monotonicMs());
-    this.context.connections.acceptBinary(connection, (payload) => {
-      const sender = this.senders.get(neighbor);
-      if (sender !== undefined) this.options.receive(sender, payload);
-    });
-    return streamsExtension;
-  }
-
-  handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
-    const { connection } = neighbor;
-    if (!names.includes(streamsExtension) || this.senders.has(neighbor)) return;
-    this.activate();
-    const offeredMs = this.offeredMs.get(neighbor);
-    if (connection === undefined || offeredMs === undefined) return;
-    const { limits } = this.context;
-    const channel = new Channel(this.context, neighbor, connection, offeredMs, this.blocks);
-    const sender = new Sender(this, channel);
-    const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
-    this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
-    this.senders.set(neighbor, sender);
-    this.service.closing.delete(neighbor);
-    this.senders.revision += 1;
+  private linkOpened(link: Link): void {
+    const { neighbor } = link;
+    const sender = new Sender(this, link);
+    this.senders.add(sender);
     const runs = this.table.runsAt(neighbor.id);
     const { wantsHistory, overlay } = this.context.settings;
     const awaited = overlay === 'mesh' ? this.absent.awaited : [];
-    channel.greet({
+    link.greet({
       ...this.startTime.greeting,
       noHistory: !wantsHistory || undefined,
       ...(runs.length > 0 && { runs }),
@@ -323,42 +295,35 @@ export class Streams {
     });
     this.schedule.forgetEager();
     if (this.own !== undefined) this.introduce(this.own.stream, sender);
-    sender.flush();
   }
 
   /** Only the first `hello` of a neighbor counts. */
   greeted(sender: Sender, hello: Hello): void {
     if (sender.start !== undefined) return;
-    sender.channel.greeted(hello);
+    sender.link.greeted(hello);
     this.absent.named(hello.awaited);
     sender.wantsHistory = hello.noHistory !== true;
-    sender.start = this.startTime.read(hello, sender.channel.offeredMs);
+    sender.start = this.startTime.read(hello, sender.link.offeredMs);
     if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);
     this.table.announce(sender);
-    this.schedule.due.add(sender);
+    sender.link.wake(sender);
   }
 
-  neighborRemoved(neighbor: Neighbor): void {
-    const sender = this.senders.get(neighbor);
-    this.offeredMs.delete(neighbor);
-    if (sender === undefined) return;
-    this.senders.delete(neighbor);
-    this.startTime.channelClosed();
-    this.senders.revision += 1;
-    for (const { source } of this.table.values()) source.removed(sender.channel);
-    sender.endTransfer();
-    this.keepers?.watch();
+  private linkClosed(link: Link): void {
+    this.senders.get(link.neighbor)?.endTransfer();
+    this.senders.delete(link.neighbor);
+    this.startTime.linkClosed();
+    for (const { source } of this.table.values()) source.removed(link);
+    this.lateMembers?.watch();
     this.retirement.checkSoon();
-    this.schedule.due.delete(sender);
     this.schedule.forgetEager();
-    if (!this.service.closing.has(neighbor)) this.absent.add(sender);
   }
 
   // Requests
 
   /** This method and the next return why the frame was dropped, if it was. */
   receiveWant(sender: Sender, want: Want): string | undefined {
-    if (!this.takeRequest(sender.channel)) return 'too many requests for streams';
+    if (!this.takeRequest(sender)) return 'too many requests for streams';
     if (want.awakeMs !== undefined) sender.start?.correctByUptime(want.awakeMs);
     const stream = this.find(want.stream);
     if (stream !== undefined) sender.wanted(stream, want);
@@ -373,22 +338,22 @@ export class Streams {
     const stream = this.table.find(key)?.stream;
     if (stream === undefined) return;
     stream.keptUntilMs = this.context.runtime.monotonicMs() + this.context.limits.wholeBatchesMs;
-    if (from < stream.log.first) this.backfill(stream, (one) => one === sender.channel, from);
+    if (from < stream.log.first) this.backfill(stream, (one) => one === sender.link, from);
     for (const member of behind.slice(0, this.context.limits.absentHoldersMax))
       this.senders.to(member)?.grown(stream, false);
   }
 
   receiveNotes(sender: Sender, { notes, wantsAges, ages }: Notes): string | undefined {
     if (ages !== undefined) this.table.find(ages[0])?.stream.ages.answered(ages[1]);
-    if (wantsAges !== undefined) this.tellAges(sender.channel, wantsAges[0], wantsAges[1]);
+    if (wantsAges !== undefined) this.tellAges(sender, wantsAges[0], wantsAges[1]);
     return notes.every((note) => this.noted(sender, note)) ? undefined : 'too many new streams';
   }
 
-  private tellAges(channel: Channel, key: StreamKey, from: number): void {
+  private tellAges(sender: Sender, key: StreamKey, from: number): void {
     const log = this.find(key)?.log;
-    if (log === undefined || !this.takeRequest(channel)) return;
+    if (log === undefined || !this.takeRequest(sender)) return;
     const ages = agesIn(log, from, this.context.runtime.monotonicMs());
-    channel.send({ type: 'notes', notes: [], ages: [key, ages] });
+    sender.link.send({ type: 'notes', notes: [], ages: [key, ages] });
   }
 
   private find(key: StreamKey): Stream | undefined {
@@ -405,15 +370,15 @@ export class Streams {
     let known = this.table.find(key);
     if (known === undefined) {
       const name = parseStreamKey(key);
-      if (name === undefined || !this.takeRequest(sender.channel)) return false;
+      if (name === undefined || !this.takeRequest(sender)) return false;
       known = this.table.open(name.author, name.run);
     }
     sender.noted(known.stream, note);
-    known.source.noted(sender.channel, first, last);
+    known.source.noted(sender.link, first, last);
     return true;
   }
 
-  private takeRequest(channel: Channel): boolean {
-    return this.requestRates.get(channel)?.take(this.context.runtime.monotonicMs()) === true;
+  private takeRequest({ requestRate }: Sender): boolean {
+    return requestRate.take(this.context.runtime.monotonicMs());
   }
 }

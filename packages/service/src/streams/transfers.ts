@@ -5,7 +5,7 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
 import type { Data, StreamKey, Want } from '../wire/stream-message.js';
 
 export interface Transfer {
@@ -22,7 +22,9 @@ export interface Transfer {
 const resumableMax = 8;
 
 export class Transfers {
-  private readonly running = new WeakMap<Channel, Transfer>();
+  /** This is false until a batch comes in several frames. */
+  hasBeenUsed = false;
+  private readonly running = new WeakMap<Link, Transfer>();
   /** The unfinished transfer of each stream that has come furthest. */
   private readonly furthest = new BoundedMap<StreamKey, Transfer>(resumableMax);
 
@@ -30,48 +32,49 @@ export class Transfers {
   constructor(private readonly mayMix: boolean) {}
 
   /** Adds a frame. A transfer whose beginning is gone ends as a malformed batch. */
-  add(channel: Channel, data: Data, part: Buffer): Transfer {
+  add(link: Link, data: Data, part: Buffer): Transfer {
     const { stream, last, offset, more } = data;
-    const known = this.running.get(channel);
+    const known = this.running.get(link);
     const goesOn = known?.stream === stream && known.last === last;
     const transfer =
-      goesOn && (offset ?? known.bytes) === known.bytes ? known : this.begin(channel, data);
+      goesOn && (offset ?? known.bytes) === known.bytes ? known : this.begin(link, data);
     transfer.parts.push(part);
     transfer.bytes += part.length;
     const rival = this.furthest.get(stream);
-    if (more !== true) this.end(channel, transfer);
+    if (more !== true) this.end(link, transfer);
     else {
-      this.running.set(channel, transfer);
+      this.hasBeenUsed = true;
+      this.running.set(link, transfer);
       if (rival?.last !== last || rival.bytes <= transfer.bytes)
         this.furthest.setNewest(stream, transfer);
     }
     return transfer;
   }
 
-  end(channel: Channel, { stream, last }: Transfer): void {
-    this.running.delete(channel);
+  end(link: Link, { stream, last }: Pick<Transfer, 'stream' | 'last'>): void {
+    this.running.delete(link);
     if ((this.furthest.get(stream)?.last ?? Infinity) <= last) this.furthest.delete(stream);
   }
 
   /** The part of a batch from the message `next` on that this neighbor need not send. */
-  resumeOf(stream: StreamKey, next: number, channel: Channel): Want['resume'] {
-    const known = this.usable(stream, channel);
+  resumeOf(stream: StreamKey, next: number, link: Link): Want['resume'] {
+    const known = this.usable(stream, link);
     return known && known.last >= next ? [known.last, known.bytes] : undefined;
   }
 
-  private usable(stream: StreamKey, { neighbor }: Channel): Transfer | undefined {
+  private usable(stream: StreamKey, { neighbor }: Link): Transfer | undefined {
     const known = this.furthest.get(stream);
     return this.mayMix || known?.from === neighbor.id ? known : undefined;
   }
 
-  private begin(channel: Channel, { stream, last, offset = 0 }: Data): Transfer {
+  private begin(link: Link, { stream, last, offset = 0 }: Data): Transfer {
     const isResumed = offset > 0;
-    const known = isResumed ? this.usable(stream, channel) : undefined;
+    const known = isResumed ? this.usable(stream, link) : undefined;
     const isKept = known?.last === last && known.bytes >= offset;
     // A batch cannot begin with an empty line.
     const parts = !isResumed
       ? []
       : [isKept ? Buffer.concat(known.parts, offset) : Buffer.from('\n')];
-    return { stream, last, from: channel.neighbor.id, parts, bytes: offset, isResumed };
+    return { stream, last, from: link.neighbor.id, parts, bytes: offset, isResumed };
   }
 }

@@ -12,7 +12,7 @@ import type { Answers } from '../queries/answers.js';
 import { clockToleranceMs } from '../streams/start-time.js';
 import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
 import { add, type Totals } from '../streams/totals.js';
-import { type Entry, idOf } from '../wire/batch.js';
+import { idOf } from '../wire/batch.js';
 import { topicIn } from '../wire/topic-key.js';
 import { Gaps } from './gaps.js';
 import { copyOf, messageOf } from './message-object.js';
@@ -22,6 +22,9 @@ import type { SubscriptionTable } from './subscription-table.js';
 import type { Subscriptions } from './subscriptions.js';
 import { TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
+
+/** Consecutive messages with the same outcome share one receipt. */
+type Receipt = { readonly start: number; count: number; readonly error: string | undefined };
 
 export class Delivery implements StreamReader {
   readonly validation: Validation;
@@ -52,21 +55,24 @@ export class Delivery implements StreamReader {
     return false;
   }
 
-  judge(arrived: Arrived, done: () => void): void {
-    const { stream, batch, channel, isCopy } = arrived;
+  judge(arrived: Arrived, done: (arrived: Arrived) => void): boolean {
+    const { stream, batch, link, isFlooded, isCopy } = arrived;
     const { askedAgain, ages } = stream;
     arrived.serial = batch.first <= askedAgain.last ? askedAgain.serial : this.table.serial;
-    const mayBegin = channel !== undefined && !isCopy && stream.begun < arrived.serial;
-    if (!mayBegin || !ages.observe(arrived) || !this.mayBeginTooEarly(arrived))
-      return this.validate(arrived, done);
+    const mayBegin = link !== undefined && !isFlooded && !isCopy && stream.begun < arrived.serial;
+    const asks = mayBegin && ages.observe(arrived) && this.mayBeginTooEarly(arrived);
+    const hasLimits = this.subscriptions.index.hasTerms && this.hasLimitedTopic(arrived);
+    const validates = hasLimits || !this.validation.isIdle;
+    if (!asks && !validates) return true;
     // Validators must see the batches in their order, so they do not wait for the answer.
-    let openCount = 2;
+    let openCount = Number(asks) + Number(validates);
     const finish = () => {
       openCount -= 1;
-      if (openCount === 0) done();
+      if (openCount === 0) done(arrived);
     };
-    ages.ask(channel, arrived, finish);
-    this.validate(arrived, finish);
+    if (asks) ages.ask(link, arrived, finish);
+    if (validates) this.validate(arrived, finish);
+    return false;
   }
 
   /** Whether the batch matches a new subscription that its author's clock dates long after it. */
@@ -77,16 +83,23 @@ export class Delivery implements StreamReader {
     return this.table.within([...topics]).some(isMuchLater);
   }
 
+  /** A copy may hold messages that have counted against their topic's rate already. */
+  private isLimited({ isCopy }: Arrived, topic: string | undefined): topic is string {
+    return topic !== undefined && isCopy !== true && this.limiter.isLimited(topic);
+  }
+
+  private hasLimitedTopic(arrived: Arrived): boolean {
+    return arrived.batch.entries.some(
+      (entry, index, all) =>
+        entry?.topic !== all[index - 1]?.topic && this.isLimited(arrived, entry?.topic),
+    );
+  }
+
   private validate(arrived: Arrived, done: () => void): void {
     const { validation, limiter } = this;
-    const { batch, refusals, neighbor } = arrived;
-    // A copy may hold messages that have counted against their topic's rate already.
-    const isLimited = (topic: string | undefined): topic is string =>
-      topic !== undefined && arrived.isCopy !== true && limiter.isLimited(topic);
-    const beginsLimitedTopic = (entry: Entry | undefined, index: number) =>
-      entry?.topic !== batch.entries[index - 1]?.topic && isLimited(entry?.topic);
-    const hasLimits = this.subscriptions.index.hasTerms && batch.entries.some(beginsLimitedTopic);
-    if (validation.isIdle && !hasLimits) return done();
+    const { batch, neighbor } = arrived;
+    const refusals = arrived.refusals ?? new Map<number, string>();
+    arrived.refusals = refusals;
     const { runtime, settings } = this.context.peer;
     // Catching up is no burst, so a message counts at the time when it was published. Only the
     // author's clock tells that time for a flooded line.
@@ -94,7 +107,6 @@ export class Delivery implements StreamReader {
     const lineAgeMs = batch.form === 'Batch' ? 0 : runtime.wallMs() - batch.sentAt;
     const ageMs = Math.max(nowMs - arrived.publishedMs, lineAgeMs);
     const atMs = nowMs - Math.min(ageMs, settings.retentionMs);
-    const envelopeAt = this.envelopesOf(arrived);
     let openCount = batch.entries.length;
     for (const [index, entry] of batch.entries.entries()) {
       const decided = (refusal: string | undefined) => {
@@ -108,9 +120,9 @@ export class Delivery implements StreamReader {
         continue;
       }
       const { topic, content } = entry;
-      const message = messageOf(envelopeAt(index), topic, copyOf(content));
+      const message = messageOf(envelopeOf(arrived, index), topic, copyOf(content));
       const bytes = Buffer.byteLength(message.data ?? message.text);
-      const excess = isLimited(topic)
+      const excess = this.isLimited(arrived, topic)
         ? limiter.take('stream', topic, bytes, batch.author, atMs)
         : undefined;
       // A peer with a validator of its own does not depend on the verdict of another.
@@ -122,72 +134,78 @@ export class Delivery implements StreamReader {
     }
   }
 
-  get isPaused(): boolean {
-    return this.subscriptions.budget.waiting.size > 0;
-  }
-
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined {
-    const { budget, table } = this.subscriptions;
-    const { stream, batch, refusals, serial } = arrived;
-    const { author, entries, form } = batch;
+    const { context, table } = this;
+    const { budget } = this.subscriptions;
+    const { stream, batch, refusals } = arrived;
+    const { entries, form } = batch;
     // An earlier process at this address has published it, and this peer only passes it on.
-    if (author === this.context.peer.selfId) return;
+    if (batch.author === context.peer.selfId) return;
     if (form === 'Gossip') this.onGossip(arrived);
-    const envelopeAt = this.envelopesOf(arrived);
-    const { peerStore, runtime } = this.context.peer;
-    if (peerStore !== undefined) {
-      const { id } = envelopeAt(0);
-      // No message comes twice. That moves the beginning, or after a first message makes a gap.
-      if (this.formerIds.has(id))
-        return stream.hasDelivered ? void stream.withhold(arrived, start) : undefined;
-      if (form !== 'Gossip') peerStore.saveMessage({ hash: id, stampMs: batch.sentAt });
-    }
-    /** Consecutive messages with the same outcome share one receipt. */
-    const receipts: { start: number; count: number; error: string | undefined }[] = [];
-    const refused: Totals = new Map();
-    const published = momentOf(runtime, serial, stream.ages.publishedMsOf(arrived), batch.sentAt);
+    if (context.peer.peerStore !== undefined && this.isRepeated(arrived, start)) return;
+    const published = stream.begun < table.serial ? this.momentOf(arrived) : undefined;
+    const refused: Totals | undefined = refusals && new Map();
+    let receipts: Receipt[] | undefined;
     let run: Run | undefined;
-    const endRun = () => {
-      if (run !== undefined && run.messages.length > 0) table.deliver(run);
-      run = undefined;
-    };
+    let key: string | undefined;
     table.endTurn();
     let index = start;
     for (; index < entries.length; index += 1) {
       const entry = entries[index];
       if (entry === undefined) continue;
-      const { topic, content, wantsReceipt } = entry;
-      const name = topic === undefined ? undefined : topicIn(topic, content);
-      const error = refusals.size === 0 ? undefined : refusals.get(index);
+      const { topic, content } = entry;
+      const error = refusals?.get(index);
+      // Only the content tells the name that belongs to a key which is not the name itself.
+      const isSame = topic === key && topic === run?.topic;
+      const name = isSame || topic === undefined ? topic : topicIn(topic, content);
       if (run === undefined || run.topic !== name || error !== undefined) {
         // A flooded line never waits, because no window would bound the lines behind it.
         if (budget.mustYield() && form === 'Batch') break;
-        endRun();
+        if (run?.messages.length) table.deliver(run);
         run = table.match(name, 'member', stream.begun, published);
         stream.begun = run.begun;
       }
+      key = topic;
       if (name !== undefined && run.owed.length === 0) continue;
       if (error === undefined) {
-        this.gaps.refused(stream, refused);
-        const message = messageOf(envelopeAt(index), topic, content);
+        if (refused !== undefined) this.gaps.refused(stream, refused);
+        const message = messageOf(envelopeOf(arrived, index), topic, content, name);
         // Gossip has a record of its own.
         if (form !== 'Gossip') this.record(message);
         run.messages.push(message);
         stream.hasDelivered = true;
-      } else if (!isVerdict(error)) add(refused, name ?? '', 1);
+      } else if (refused && !isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
-      if (!wantsReceipt || this.context.isClosing) continue;
-      const last = receipts.at(-1);
-      if (last && last.start + last.count === index && last.error === error) last.count += 1;
-      else receipts.push({ start: index, count: 1, error });
+      if (entry.wantsReceipt && !context.isClosing) receipts = withReceipt(receipts, index, error);
     }
-    endRun();
-    this.gaps.refused(stream, refused);
-    for (const { start: index, count, error } of receipts)
-      this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
+    if (run?.messages.length) table.deliver(run);
+    if (refused !== undefined) this.gaps.refused(stream, refused);
+    if (receipts !== undefined) this.sendReceipts(arrived, receipts);
     if (index === entries.length) return undefined;
     budget.waiting.add(resume);
     return index;
+  }
+
+  private momentOf(arrived: Arrived): Moment {
+    const { stream, serial, batch } = arrived;
+    const publishedMs = stream.ages.publishedMsOf(arrived);
+    return momentOf(this.context.peer.runtime, serial, publishedMs, batch.sentAt);
+  }
+
+  /** No message comes twice. That moves the beginning, or after a first message makes a gap. */
+  private isRepeated(arrived: Arrived, start: number): boolean {
+    const { stream, batch } = arrived;
+    const { id } = envelopeOf(arrived, 0);
+    const isRepeated = this.formerIds.has(id);
+    if (isRepeated && stream.hasDelivered) stream.withhold(arrived, start);
+    if (!isRepeated && batch.form !== 'Gossip')
+      this.context.peer.peerStore?.saveMessage({ hash: id, stampMs: batch.sentAt });
+    return isRepeated;
+  }
+
+  private sendReceipts(arrived: Arrived, receipts: readonly Receipt[]): void {
+    for (const { start, count, error } of receipts)
+      this.answers.send(envelopeOf(arrived, start), { text: '', ...(error && { error }) }, count);
   }
 
   /** Delivers a message that has no place in a stream to all present subscriptions. */
@@ -213,16 +231,16 @@ export class Delivery implements StreamReader {
     const [bytes, id] = [Buffer.byteLength(data ?? message.text), messageIdOf(message.id)];
     this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
   }
+}
 
-  private envelopesOf({ stream, batch, from }: Arrived): (index: number) => Envelope {
-    const { author, sentAt, header } = batch;
-    const signer = this.context.signer && this.context.readSigned(header)?.signer;
-    return (index) => ({
-      author,
-      receivedFrom: from,
-      sentAt,
-      id: idOf(batch, index, stream.idAt),
-      signer,
-    });
-  }
+function envelopeOf({ stream, batch, from, signer }: Arrived, index: number): Envelope {
+  const id = idOf(batch, index, stream.idAt);
+  return { author: batch.author, receivedFrom: from, sentAt: batch.sentAt, id, signer };
+}
+
+function withReceipt(receipts: Receipt[] = [], index: number, error: string | undefined) {
+  const last = receipts.at(-1);
+  if (last && last.start + last.count === index && last.error === error) last.count += 1;
+  else receipts.push({ start: index, count: 1, error });
+  return receipts;
 }

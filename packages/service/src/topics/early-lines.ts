@@ -8,7 +8,6 @@ import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { unknownPast } from '../streams/past.js';
 import type { Arrived, Stream } from '../streams/stream.js';
-import { lastOf } from '../wire/batch.js';
 
 export class EarlyLines {
   /** These are sorted by number. `dueMs` is the time at which a hole before a line is given up. */
@@ -63,8 +62,8 @@ export class EarlyLines {
     while (lines[0] !== undefined && lines[0].first <= next) {
       const { arrived } = lines[0];
       lines.shift();
-      if (lastOf(arrived.batch) >= next) reached.push(arrived);
-      next = Math.max(next, lastOf(arrived.batch) + 1);
+      if (arrived.batch.last >= next) reached.push(arrived);
+      next = Math.max(next, arrived.batch.last + 1);
     }
     if (lines.length === 0) timer.clear();
     if (reached.length > 0) stream.addEarly(reached);

@@ -27,15 +27,16 @@ export class MatchingBudget {
     return true;
   }
 
-  /** This runs at the end of each turn. */
-  renew(): void {
+  /** This runs at the end of each turn. @returns whether the last waiting reader has gone on. */
+  renew(): boolean {
     this.ours.steps = 0;
     this.theirs.steps = 0;
-    if (this.waiting.size === 0) return;
+    if (this.waiting.size === 0) return false;
     for (const resume of this.waiting) {
-      if (this.mustYield()) return;
+      if (this.mustYield()) return false;
       this.waiting.delete(resume);
       resume();
     }
+    return true;
   }
 }

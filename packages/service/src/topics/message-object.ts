@@ -37,8 +37,8 @@ export function messageOf(
   { author, receivedFrom, sentAt, id, signer }: Envelope,
   key: string | undefined,
   sent: string | Buffer,
+  topic = key === undefined ? undefined : topicIn(key, sent),
 ): Message {
-  const topic = key === undefined ? undefined : topicIn(key, sent);
   const content = key === undefined || key === topic ? sent : unpacked(key, sent);
   if (typeof content === 'string') {
     return topic === undefined

@@ -68,11 +68,11 @@ export class NumberedLines {
   }
 
   addOwn(
-    line: Omit<Batch, 'entries'>,
+    line: Omit<Batch, 'entries' | 'last'>,
     { topic, content }: Pick<Entry, 'topic' | 'content'>,
     onSent?: SentListener,
   ): void {
-    const batch = { ...line, entries: [{ topic, content, wantsReceipt: false }] };
+    const batch = { ...line, last: line.first, entries: [{ topic, content, wantsReceipt: false }] };
     const body = typeof content === 'string' ? undefined : content;
     this.streams.openOwn().addLine(batch, body, onSent);
   }
@@ -90,8 +90,8 @@ export class NumberedLines {
     const { author, run, first } = head;
     const isYounger = (this.members.runAt(author) ?? 0) >= this.startedAt;
     const { stream, source } = this.streams.table.open(author, run);
-    this.streams.activate();
-    const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.senders.has(neighbor));
+    this.streams.links.activate();
+    const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.links.open.has(neighbor));
     if (stream.position.kind === 'unknown') {
       // Old nodes do not keep the order, and repair brings the history only after some seconds.
       const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
@@ -112,22 +112,25 @@ export class NumberedLines {
     if (batch === undefined) return false;
     // A flooded line has no age, and a wrong clock must not make it seem older than a subscriber.
     const publishedMs = runtime.monotonicMs();
-    const hasStreams = neighbor !== undefined && this.streams.senders.has(neighbor);
+    const link = neighbor && this.streams.links.open.get(neighbor);
     const { stream, source } = this.streams.table.open(batch.author, batch.run);
-    const refusals = new Map<number, string>();
     const arrived = {
       stream,
       batch,
       bytes,
+      arrivedMs: publishedMs,
       publishedMs,
       from,
+      signer: this.context.signer && this.context.readSigned(line)?.signer,
       neighbor,
-      refusals,
+      link,
+      isFlooded: true,
+      refusals: undefined,
       isJudged: false,
       serial: 0,
     };
     if (batch.first === stream.position.next) stream.add(arrived);
-    else this.earlyLinesOf(stream).add(arrived, source.current !== undefined || hasStreams);
+    else this.earlyLinesOf(stream).add(arrived, source.current !== undefined || link !== undefined);
     return true;
   }
 
@@ -141,7 +144,7 @@ export class NumberedLines {
     const { flood, peer } = this.context;
     if (flood.has(batch.header)) return;
     const isFresh = peer.runtime.monotonicMs() - publishedMs < freshMs;
-    const sharedWith = isFresh ? [] : [...this.streams.senders.keys()];
+    const sharedWith = isFresh ? [] : [...this.streams.links.open.keys()];
     flood.receiveGossip(batch.header, { from, neighbor, sharedWith });
   }
 }

@@ -34,8 +34,9 @@ export class OtherTopics {
     private readonly index: TopicIndex,
     own: OwnTopics,
     private readonly onOldMembers: () => void,
+    flushSoon: () => void,
   ) {
-    this.exchange = new TopicExchange(context.peer, own, members.own.run, this);
+    this.exchange = new TopicExchange(context.peer, own, members.own.run, this, flushSoon);
     members.listeners.add((change, { address, previousAddress }) => {
       if (change === 'dead') this.follow(address);
       if (previousAddress !== undefined) this.follow(previousAddress);

@@ -1,7 +1,8 @@
 /**
- * The messages of this peer that wait, in order: for its first neighbor and its first member list,
- * for its rate limit, or for room in the send buffer. The library, the control socket and typed
- * lines all draw on one allowance.
+ * The messages of this peer that wait: for its first neighbor and its first member list, for its
+ * rate limit, or for room in the send buffer. The program's messages keep their order. Each Redis
+ * client has a place of its own, so it never waits for the subscribers of another's message. All
+ * draw on one allowance, and take turns.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
@@ -16,25 +17,25 @@ import type { AgentError, Checked } from '../types.js';
 import type { Allowance } from './publish-rate.js';
 import type { Publisher } from './publisher.js';
 
-/** For this long after the start, messages wait for a neighbor, so that new peers can meet. */
-const meetingMs = 2_000;
-const meetingPollMs = 2;
 /** A waiting message takes about this much memory besides its content. */
 const overheadBytes = 384;
 /** No program publishes this many messages a second, so the clock need not be read for each. */
 const unreachablePerSecond = 10_000_000;
 
+/** A message waits for its own subscribers, or for something that concerns all messages. */
+type Hold = 'subscribers' | 'all' | undefined;
+
 export class PublishQueue {
-  /** The memory that the waiting messages take. */
-  bytes = 0;
   /** Gives the rate limit that holds at the moment, if there is one. */
   allowance: () => Allowance | undefined = () => undefined;
-  private readonly waiting = new Fifo<Checked>();
-  /** These end the calls whose messages are in the stream already, when that has room again. */
-  private readonly heldResults: (() => void)[] = [];
+  private readonly ofProgram = new Fifo<Checked>();
+  /** The messages of each caller that has any. A client publishes one message at a time. */
+  private readonly callers = new Set<Fifo<Checked>>();
+  private holdsAll = false;
+  /** The calls whose messages are in the stream already end when that has room for their topics. */
+  private heldResults: { readonly topic: string | undefined; release(): void }[] = [];
   private readonly timer: Timer;
-  private meetingEndMs: number;
-  private addedCount = 0;
+  private sentCount = 0;
   private isSending = false;
   private closing: AgentError | undefined;
 
@@ -44,8 +45,7 @@ export class PublishQueue {
     private readonly streams: Streams,
     private readonly publisher: Publisher,
   ) {
-    this.timer = context.peer.timers.create(() => this.sendWaiting());
-    this.meetingEndMs = this.nowMs + meetingMs;
+    this.timer = context.peer.timers.create(this.sendWaiting);
   }
 
   /** Counts a message against the allowance, unless it comes too early. */
@@ -56,55 +56,72 @@ export class PublishQueue {
   }
 
   add(message: Checked): void {
-    const { settings } = this.context.peer;
-    const bytes = this.bytes + message.bytes + overheadBytes;
-    if (bytes > Math.max(settings.retentionBytes, LIMITS.heldContentBytesMax)) {
-      const cause = `${this.waiting.length} messages wait to be sent`;
+    const { retention } = this.streams;
+    const { waitsForTurn, isOfClient } = message.options;
+    const bytes = retention.waitingBytes + message.bytes + overheadBytes;
+    if (bytes > Math.max(this.context.peer.settings.retentionBytes, LIMITS.heldContentBytesMax)) {
+      const count = [...this.callers].reduce((sum, { length }) => sum + length, 0);
       const remedy = 'await publish() before the next call';
-      return message.done(refusal('TOO_MANY_MESSAGES', `${cause}: ${remedy}`));
+      return message.done(
+        refusal('TOO_MANY_MESSAGES', `${count} messages wait to be sent: ${remedy}`),
+      );
     }
-    if (!message.options.waitsForTurn && !this.takeTurn()) {
+    if (!waitsForTurn && !this.takeTurn()) {
       const cause = `this peer may publish ${this.allowance()?.perSecond} messages a second`;
       const remedy = 'wait, or publish several lines as one message';
       const text = `${cause}, or its neighbors would refuse them: ${remedy}`;
       return message.done(refusal('TOO_MANY_MESSAGES', text));
     }
-    this.addedCount += 1;
-    const isFirst = this.waiting.length === 0 && !this.isSending;
-    if (isFirst && this.mayGo(message)) return this.sendAtOnce(message);
-    if (isFirst && this.mayGoAhead(message)) return this.sendAhead(message);
+    const isFirst =
+      !this.isSending && !this.holdsAll && (isOfClient || this.ofProgram.length === 0);
+    const hold = isFirst ? this.holdOf(message) : 'all';
+    if (hold === undefined) this.sendAtOnce(message);
+    else if (hold === 'subscribers' && this.mayGoAhead(message)) this.sendAhead(message);
+    else this.enqueue(message, isFirst);
+  }
+
+  private enqueue(message: Checked, isFirst: boolean): void {
+    const { retention } = this.streams;
+    const waiting = message.options.isOfClient ? new Fifo<Checked>() : this.ofProgram;
+    retention.waitingBytes += message.bytes + overheadBytes;
     // A text cannot change, so it is copied only to keep a long queue off the heap.
-    const isKept = typeof message.content === 'string' && bytes <= LIMITS.sendBufferBytes;
-    this.bytes = bytes;
-    if (isKept || !message.isLarge) this.waiting.push(message);
-    else this.waiting.push({ ...message, content: Buffer.from(message.content), isCopy: true });
+    const isKept =
+      typeof message.content === 'string' && retention.waitingBytes <= LIMITS.sendBufferBytes;
+    if (isKept || !message.isLarge) waiting.push(message);
+    else waiting.push({ ...message, content: Buffer.from(message.content), isCopy: true });
+    this.callers.add(waiting);
     if (isFirst && this.closing !== undefined) this.sendWaiting();
   }
 
   /** A long message that waits only for room would have to be copied. Its caller waits instead. */
   private mayGoAhead({ isLarge, wantsReceipt, bytes, options }: Checked): boolean {
-    const { own } = this.streams;
-    if (!isLarge || wantsReceipt || own?.isFull !== true || !own.takesExcess(bytes)) return false;
-    return this.members.isSettled && (!options.waitsForTurn || this.takeTurn());
+    if (!isLarge || wantsReceipt || this.streams.own?.takesExcess(bytes) !== true) return false;
+    return !options.waitsForTurn || this.takeTurn();
   }
 
   private sendAhead(message: Checked): void {
+    const { topic } = message;
     const done: Checked['done'] = (result) =>
-      void this.heldResults.push(() => message.done(result));
+      void this.heldResults.push({ topic, release: () => message.done(result) });
     this.sendAtOnce({ ...message, done });
   }
 
   private sendAtOnce(message: Checked): void {
+    const { waitingBytes } = this.streams.retention;
     this.isSending = true;
     this.publisher.send(message);
     this.isSending = false;
-    if (this.waiting.length > 0) this.sendWaiting();
+    if (this.streams.retention.waitingBytes > waitingBytes) this.sendWaiting();
   }
 
   /** @returns a function that says how many of the messages that wait now are still waiting. */
   countDown(): () => number {
-    const { addedCount } = this;
-    return () => Math.max(0, this.waiting.length - (this.addedCount - addedCount));
+    const { ofProgram } = this;
+    const lastCount = this.sentCount + ofProgram.length;
+    const ofClients = [...this.callers].filter((one) => one !== ofProgram);
+    return () =>
+      Math.min(ofProgram.length, Math.max(0, lastCount - this.sentCount)) +
+      ofClients.filter(({ length }) => length > 0).length;
   }
 
   /** From now on, a message is refused unless it waits only for room in the send buffer. */
@@ -115,50 +132,57 @@ export class PublishQueue {
 
   /** Ends the calls whose messages still wait. */
   refuseAll(error: AgentError): void {
-    this.bytes = 0;
-    this.releaseResults();
-    while (this.waiting.length > 0) this.waiting.shift()?.done(failure(error));
+    this.streams.retention.waitingBytes = 0;
+    this.holdsAll = false;
+    for (const { release } of this.heldResults.splice(0)) release();
+    for (const waiting of this.callers) {
+      this.callers.delete(waiting);
+      while (waiting.length > 0) waiting.shift()?.done(failure(error));
+    }
   }
 
   private readonly sendWaiting = (): void => {
     if (this.isSending) return;
+    const { callers, streams } = this;
     this.isSending = true;
-    if (this.streams.own?.isFull !== true) this.releaseResults();
-    for (let next = this.waiting.at(0); next && this.mayGo(next); next = this.waiting.at(0)) {
-      this.waiting.shift();
-      this.bytes -= next.bytes + overheadBytes;
-      this.publisher.send(next);
+    this.holdsAll = false;
+    for (const held of this.heldResults.splice(0)) {
+      if (streams.own?.mustWait(held.topic)) this.heldResults.push(held);
+      else held.release();
+    }
+    // A caller that is added again moves to the end, and is visited again.
+    for (const waiting of callers) {
+      const message = waiting.at(0) as Checked;
+      const hold = this.holdOf(message);
+      if (hold === 'all') break;
+      if (hold !== undefined) continue;
+      waiting.shift();
+      callers.delete(waiting);
+      if (waiting.length > 0) callers.add(waiting);
+      if (waiting === this.ofProgram) this.sentCount += 1;
+      streams.retention.waitingBytes -= message.bytes + overheadBytes;
+      this.publisher.send(message);
     }
     this.isSending = false;
   };
 
-  private releaseResults(): void {
-    for (const release of this.heldResults.splice(0)) release();
-  }
-
   /** If the message must wait, this arranges to go on when it is due. */
-  private mayGo(message: Checked): boolean {
-    const { members, streams } = this;
+  private holdOf(message: Checked): Hold {
+    const { life, turn } = this.context;
+    const { own } = this.streams;
     const { waitsForTurn } = message.options;
-    if (waitsForTurn && this.isMeeting()) this.timer.after(meetingPollMs);
-    else if (!members.isSettled && !this.publisher.isGossip(message))
-      members.whenSettled(this.sendWaiting);
-    else if (streams.own?.isFull === true) {
-      streams.own.onRoom = this.sendWaiting;
-      return false;
-    } else if (!waitsForTurn || this.takeTurn()) return true;
+    if (waitsForTurn && life.meetingEndMs > 0 && life.isMeeting())
+      turn.until(() => !life.isMeeting(), life.meetingEndMs, this.sendWaiting);
+    else if (life.phase === 'joining' && !this.publisher.isGossip(message))
+      this.members.whenSettled(this.sendWaiting);
+    else if (own?.isFull === true && own.mustWait(message.topic)) {
+      own.onRoom = this.sendWaiting;
+      return 'subscribers';
+    } else if (!waitsForTurn || this.takeTurn()) return undefined;
     else this.timer.set(this.allowance()?.bucket.readyAtMs(this.nowMs) ?? 0);
+    this.holdsAll = true;
     if (this.closing !== undefined) this.refuseAll(this.closing);
-    return false;
-  }
-
-  private isMeeting(): boolean {
-    if (this.meetingEndMs === 0) return false;
-    const { neighbors, hasJoined } = this.context;
-    const hasMet = hasJoined && [...neighbors.ids()].length > 0;
-    if (this.nowMs < this.meetingEndMs && !hasMet) return true;
-    this.meetingEndMs = 0;
-    return false;
+    return 'all';
   }
 
   private get nowMs(): number {

@@ -14,11 +14,10 @@ import { failure, success } from '@hearsay/common/result';
 import { bytesOf, ended, namesAuthor, publishRefusal, refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { SentListener } from '../streams/own-stream.js';
-import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
 import type { Checked, Done, PublishOptions, Sent } from '../types.js';
 import { fitsLine } from '../wire/compat/topic-lines.js';
-import { keyOf, packed, unpacked } from '../wire/topic-key.js';
+import { isPlainName, keyOf, packed, unpacked } from '../wire/topic-key.js';
 import type { Delivery } from './delivery.js';
 import { messageOf } from './message-object.js';
 import type { NumberedLines } from './numbered-lines.js';
@@ -39,6 +38,8 @@ const usualOptions = { waitsForTurn: true };
 
 export class Publisher {
   private headerBytes: number | undefined;
+  /** At the usual message rate, each topic has a limit. */
+  private readonly limitsAllTopics: boolean;
 
   constructor(
     private readonly context: ServiceContext,
@@ -48,7 +49,9 @@ export class Publisher {
     private readonly streams: Streams,
     private readonly lines: NumberedLines,
     private readonly bridge: FallbackRoute,
-  ) {}
+  ) {
+    this.limitsAllTopics = hasUsualRate(context.peer.limits);
+  }
 
   // Checking
 
@@ -74,8 +77,9 @@ export class Publisher {
     const invalid = publishRefusal(given, options, limits, givenBytes);
     if (invalid !== undefined) return void done(invalid);
     const { topic: name, receipts = settings.awaitsLargeReceipts && 'large' } = options;
-    const topic = name === undefined ? undefined : keyOf(name);
-    const content = name === undefined ? given : packed(topic as string, name, given);
+    const topic = name === undefined || isPlainName(name) ? name : keyOf(name);
+    const content =
+      name === undefined || topic === name ? given : packed(topic as string, name, given);
     const bytes = content === given ? givenBytes : bytesOf(content);
     const isLarge = !this.fitsOneLine(topic, content, bytes);
     const wantsReceipt = receipts === 'large' ? isLarge : receipts;
@@ -98,9 +102,11 @@ export class Publisher {
   }
 
   private fitsOneLine(topic: string | undefined, content: string | Uint8Array, bytes: number) {
-    if (typeof content !== 'string' || bytes > this.textBytesMax) return false;
+    if (typeof content !== 'string') return false;
+    const { textBytesMax } = this;
+    if (bytes > textBytesMax) return false;
     if (topic === undefined) return suitsGossipLine(content, this.headerBytes);
-    return fitsLine(topic, content, this.textBytesMax);
+    return fitsLine(topic, content, textBytesMax);
   }
 
   /** A user may not know that a text is a large message, so the error says why it is one. */
@@ -131,32 +137,46 @@ export class Publisher {
 
   /** The content of the message is not used after this call. */
   send(message: Checked): void {
-    const { done } = message;
-    const isGossip = fitsGossip(message) && (this.lines.prefersGossip || this.bridge.isNeeded);
-    const isBridged = !isGossip && this.bridge.isNeeded;
-    const full = isBridged ? this.bridge.whyFull(message) : undefined;
-    const problem = full === undefined ? this.refusalOf(message, isBridged) : tooMany(full);
+    const { context, subscriptions, streams } = this;
+    const { done, name } = message;
+    const hasOldNodes = this.bridge.isNeeded;
+    const isGossip =
+      name === undefined && fitsGossip(message) && (hasOldNodes || this.lines.prefersGossip);
+    const isBridged = hasOldNodes && !isGossip;
+    const mayBeRefused =
+      isBridged || message.bytes === 0 || this.limitsAllTopics || subscriptions.index.hasTerms;
+    const problem = mayBeRefused ? this.refusalOf(message, isBridged) : undefined;
     if (problem !== undefined) return done(problem);
     const receipts = message.wantsReceipt ? this.receipts.expect(message, isBridged) : undefined;
     let sent: Sent | string;
     if (isGossip) sent = this.lines.send(message.content as string);
     else if (isBridged) sent = this.bridge.send(message, receipts?.onSent);
-    else sent = this.addToBatch(message, receipts?.onSent);
+    else {
+      const own = streams.own ?? streams.openOwn();
+      const id = own.stream.idAt(own.next);
+      own.add(message, message.bytes, receipts?.onSent);
+      sent = { id, sentAt: own.sentAt, sentTo: streams.links.open.size };
+    }
     if (typeof sent === 'string') return done(tooMany(sent));
     // Gossip has its own counter and its own record.
-    if (!isGossip) this.record(message, sent);
-    this.deliverToSelf(message, sent);
-    if (this.subscriptions.budget.mustYield()) this.streams.own?.fillTurn();
+    if (!isGossip) context.counts.published += 1;
+    if (!isGossip && context.logsMessages) this.record(message, sent);
+    if (name === undefined || subscriptions.table.live.matching(name).length > 0)
+      this.deliverToSelf(message, sent);
+    if (subscriptions.budget.mustYield()) streams.own?.fillTurn();
     if (receipts !== undefined) return receipts.collect(sent);
     sent.release?.(false);
     const { sentTo } = sent;
-    if (isPlain(message)) done(success({ sentTo }));
+    if (name === undefined && !message.isLarge) done(success({ sentTo }));
     else done(success({ sentTo, recipients: this.receipts.recipientsOf(message).length }));
   }
 
   /** A message that is not refused counts against the limits of its topic. */
-  private refusalOf({ topic, name, bytes, givenBytes }: Checked, isBridged: boolean) {
+  private refusalOf(message: Checked, isBridged: boolean) {
     const { context, delivery, subscriptions } = this;
+    const { topic, name, bytes, givenBytes } = message;
+    const full = isBridged ? this.bridge.whyFull(message) : undefined;
+    if (full !== undefined) return tooMany(full);
     if (topic === undefined || name === undefined) return undefined;
     const old = bytes === 0 && (isBridged ? 'a member' : subscriptions.oldSubscriberOf(topic));
     if (old) {
@@ -167,22 +187,12 @@ export class Publisher {
       const cause = 'with the long name of its topic, the message is too long for older members';
       return refusal('TEXT_TOO_LONG', `${cause}: shorten one of them`);
     }
-    const isLimited = hasUsualRate(context.peer.limits) || delivery.limiter.isLimited(topic);
+    const isLimited = this.limitsAllTopics || delivery.limiter.isLimited(topic);
     return isLimited ? delivery.limiter.takeOwn(topic, name, givenBytes) : undefined;
   }
 
-  private addToBatch(message: Checked, onSent: SentListener | undefined): Sent {
-    const { streams } = this;
-    const own = streams.openOwn();
-    const { next } = own;
-    own.add(message, message.bytes, onSent);
-    return new Batched(own.stream, next, own.sentAt, streams.senders.size);
-  }
-
   private record(message: Checked, sent: Sent): void {
-    const { counts, logsMessages, peer } = this.context;
-    counts.published += 1;
-    if (!logsMessages) return;
+    const { peer } = this.context;
     const { topic: key = '', name: topic, content, isLarge, givenBytes: bytes } = message;
     const text = isLarge ? undefined : (unpacked(key, content as string) as string);
     const id = messageIdOf(sent.id);
@@ -192,7 +202,6 @@ export class Publisher {
   private deliverToSelf({ topic, name, content, isLarge, options }: Checked, sent: Sent): void {
     const { context } = this;
     const { table } = this.subscriptions;
-    if (name !== undefined && table.live.matching(name).length === 0) return;
     const run = table.match(name, options.isOfClient ? 'client' : 'program');
     if (!table.hasSink(run)) return;
     const author = context.peer.selfId;
@@ -204,20 +213,6 @@ export class Publisher {
   }
 }
 
-/** A message in a batch. Its ID is rarely read, so it is made only then. */
-class Batched implements Sent {
-  constructor(
-    private readonly stream: Pick<Stream, 'idAt'>,
-    private readonly number: number,
-    readonly sentAt: number,
-    readonly sentTo: number,
-  ) {}
-
-  get id(): string {
-    return this.stream.idAt(this.number);
-  }
-}
-
-const isPlain = ({ topic, isLarge }: Checked) => topic === undefined && !isLarge;
-const fitsGossip = (message: Checked) => isPlain(message) && !message.wantsReceipt;
+const fitsGossip = ({ topic, isLarge, wantsReceipt }: Checked) =>
+  topic === undefined && !isLarge && !wantsReceipt;
 const tooMany = (problem: string) => refusal('TOO_MANY_MESSAGES', problem);

@@ -1,114 +1,144 @@
 /**
- * A round trip to all neighbors, after which they count this peer's subscribers, and this peer has
+ * A round trip to the neighbors, after which they count this peer's subscribers, and this peer has
  * the messages that they had published. A single Redis server gives both for free, and its clients
  * rely on them. Delivery does not, since the streams bring each message in any case.
  *
- * So the wait is short, and a neighbor that has missed it is not waited for until it answers again.
+ * So a caller waits long only for a neighbor that concerns it: one whose messages it gets, or one
+ * that is sending. A silent bystander gets a moment, and next to none if it has missed one lately.
  * All calls of one turn share a `sync` frame, to which each neighbor answers with `synced`.
  */
 
+import type { NodeId } from '@hearsay/common/address';
 import { Fifo } from '@hearsay/common/fifo';
-import type { HostContext } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
-import type { Sender } from '../streams/sender.js';
+import type { ServiceContext } from '../context.js';
+import type { Link } from '../link/link.js';
+import { type Producer, ranks } from '../link/producer.js';
 import type { Streams } from '../streams/streams.js';
-import type { Sync, Synced } from '../wire/stream-message.js';
+import { type Frame, frameOf, type Sync, type Synced } from '../wire/stream-message.js';
 import type { Subscriptions } from './subscriptions.js';
 
+/** A bystander may be silent for so long beyond its round trip, or for less after it has missed. */
+const silenceMs = { usual: 100, afterMiss: 5 };
+/** A miss is remembered for this long, since a member that is busy now and then stays so. */
+const missMs = 10_000;
+
 /** The round trips with one neighbor, by their numbers. */
-interface Trips {
+interface Trips extends Producer {
+  readonly link: Link;
+  asked: number;
   /** All up to this one are complete, or began before the neighbor was connected. */
   completed: number;
   /** These answers name messages that have yet to arrive. */
   readonly answers: Fifo<Synced>;
-  /** The neighbor is not waited for until this trip is complete. */
+  /** The neighbor has used up `syncMs`, and is not waited for until this trip is complete. */
   lateUntil: number;
+  missedMs: number;
+  /** This peer's answer, which waits for a version of the neighbor's topics. */
+  owed: { readonly version: number; readonly answer: Synced } | undefined;
 }
 
 export class RoundTrips {
-  private sentNumber = 0;
-  private isDue = false;
-  private readonly waiting = new Fifo<{ number: number; untilMs: number; done: () => void }>();
-  private readonly trips = new WeakMap<Sender, Trips>();
-  /** The answers that wait for a version of the neighbor's topics. */
-  private readonly owed = new Map<Sender, { version: number; answer: Synced }>();
-  private readonly timer: Timer;
+  private number = 0;
+  /** Whether a frame has carried the present number, so that a further call needs the next one. */
+  private isNumberUsed = true;
+  private readonly trips = new WeakMap<Link, Trips>();
 
   constructor(
-    private readonly context: HostContext,
+    private readonly context: ServiceContext,
     private readonly streams: Streams,
     private readonly subscriptions: Subscriptions,
-  ) {
-    this.timer = context.timers.create(() => this.flush());
+  ) {}
+
+  /** @param authors the caller gets messages from these members. */
+  start(done: () => void, authors?: ReadonlyMap<NodeId, unknown>): void {
+    const { turn, peer } = this.context;
+    const links = [...this.streams.links.open.values()].filter(({ can }) => can.sync);
+    if (links.length === 0) return done();
+    let open = links.map((link) => this.tripsOf(link));
+    if (this.isNumberUsed) this.number += 1;
+    this.isNumberUsed = false;
+    for (const trips of open) trips.link.wake(trips);
+    const [{ number }, startMs] = [this, peer.runtime.monotonicMs()];
+    const isOver = (nowMs: number) => {
+      open = open.filter((trips) => this.waitsFor(trips, number, { startMs, nowMs, authors }));
+      return open.length === 0;
+    };
+    turn.until(isOver, Infinity, done);
   }
 
-  get isWaiting(): boolean {
-    return this.waiting.length > 0;
-  }
-
-  start(done: () => void): void {
-    const { runtime, limits } = this.context;
-    if (this.streams.senders.size === 0) return done();
-    const untilMs = runtime.monotonicMs() + limits.syncMs;
-    this.waiting.push({ number: this.sentNumber + 1, untilMs, done });
-    this.isDue = true;
-    runtime.requestBatchEnd();
-  }
-
-  receiveSync(sender: Sender, { number, version }: Sync): void {
-    const { own } = this.streams;
+  receiveSync(link: Link, { number, version }: Sync): void {
+    const { own, senders } = this.streams;
+    const trips = this.tripsOf(link);
     own?.seal();
-    if (own !== undefined) sender.hurry(own.stream);
+    if (own !== undefined) senders.get(link.neighbor)?.hurry(own.stream);
     const answer = { type: 'synced', number, stream: own?.stream.key, next: own?.next } as const;
-    this.owed.set(sender, { version, answer });
+    trips.owed = { version, answer };
+    link.wake(trips);
   }
 
-  receiveSynced(sender: Sender, answer: Synced): void {
-    const { answers, completed = Infinity } = this.trips.get(sender) ?? {};
-    const last = answers?.at(answers.length - 1)?.number ?? completed;
-    if (answer.number <= last || answer.number > this.sentNumber) return;
-    if (answers !== undefined && answers.length < this.context.limits.syncsMax)
-      answers.push(answer);
+  receiveSynced(link: Link, answer: Synced): void {
+    const { answers, completed, asked } = this.tripsOf(link);
+    const last = answers.at(answers.length - 1)?.number ?? completed;
+    const hasRoom = answers.length < this.context.peer.limits.syncsMax;
+    if (answer.number > last && answer.number <= asked && hasRoom) answers.push(answer);
   }
 
-  /** This follows the frames of the topics and the streams, at the end of each turn. */
-  flush(): void {
-    for (const [sender, { version, answer }] of this.owed) {
-      const { channel } = sender;
-      const isKnown = (this.subscriptions.versionOf(channel) ?? 0) >= version;
-      if (channel.isClosed || (isKnown && channel.send(answer))) this.owed.delete(sender);
-    }
-    if (this.isDue) this.ask();
-    for (let next = this.waiting.at(0); next !== undefined; next = this.waiting.at(0)) {
-      if (!this.isOver(next.number, next.untilMs)) return this.timer.set(next.untilMs);
-      this.waiting.shift()?.done();
-      this.timer.clear();
-    }
+  private tripsOf(link: Link): Trips {
+    const known = this.trips.get(link);
+    if (known !== undefined) return known;
+    const sent = this.isNumberUsed ? this.number : this.number - 1;
+    const trips: Trips = {
+      rank: ranks.roundTrips,
+      next: () => this.nextFrame(trips),
+      link,
+      asked: sent,
+      completed: sent,
+      answers: new Fifo(),
+      lateUntil: 0,
+      missedMs: -Infinity,
+      owed: undefined,
+    };
+    this.trips.set(link, trips);
+    return trips;
   }
 
-  private ask(): void {
-    const { version } = this.subscriptions.own;
-    for (const sender of this.streams.senders.values()) {
-      if (!sender.channel.can.sync) continue;
-      if (!this.trips.has(sender))
-        this.trips.set(sender, { completed: this.sentNumber, answers: new Fifo(), lateUntil: 0 });
-      sender.channel.send({ type: 'sync', number: this.sentNumber + 1, version });
+  private nextFrame(trips: Trips): Frame | undefined {
+    const { link, owed } = trips;
+    const { subscriptions, number } = this;
+    if (trips.asked < number && link.can.sync) {
+      trips.asked = number;
+      this.isNumberUsed = true;
+      return frameOf({ type: 'sync', number, version: subscriptions.own.version });
     }
-    this.sentNumber += 1;
-    this.isDue = false;
+    if (owed === undefined) return undefined;
+    if ((subscriptions.versionOf(link) ?? 0) < owed.version) return void link.wakeWhenHeard(trips);
+    trips.owed = undefined;
+    return frameOf(owed.answer);
   }
 
-  private isOver(number: number, untilMs: number): boolean {
-    for (const sender of this.streams.senders.values()) {
-      const trips = this.trips.get(sender);
-      if (trips === undefined) continue;
-      while (this.hasArrived(trips.answers.at(0)))
-        trips.completed = (trips.answers.shift() as Synced).number;
-      if (trips.completed >= number || trips.completed < trips.lateUntil) continue;
-      if (this.context.runtime.monotonicMs() < untilMs) return false;
-      trips.lateUntil = this.sentNumber;
-    }
-    return true;
+  private waitsFor(
+    trips: Trips,
+    number: number,
+    call: { startMs: number; nowMs: number; authors: ReadonlyMap<NodeId, unknown> | undefined },
+  ): boolean {
+    const { link, answers } = trips;
+    const { startMs, nowMs, authors } = call;
+    while (this.hasArrived(answers.at(0))) trips.completed = (answers.shift() as Synced).number;
+    if (trips.completed >= number || trips.completed < trips.lateUntil || link.isClosed)
+      return false;
+    const lateMs = startMs + this.context.peer.limits.syncMs;
+    const isAnswered = (answers.at(answers.length - 1)?.number ?? 0) >= number;
+    const isConcerned = authors !== undefined && (isAnswered || authors.has(link.neighbor.id));
+    const quietMs = nowMs < trips.missedMs + missMs ? silenceMs.afterMiss : silenceMs.usual;
+    const heardMs = Math.max(startMs, link.connection.lastActiveMs);
+    const silentMs = heardMs + 2 * (link.pacer?.usualRoundTripMs ?? 0) + quietMs;
+    // Without a wish for the messages, the answer alone says that the neighbor has counted.
+    if (isAnswered && !isConcerned) return false;
+    const endMs = isConcerned ? lateMs : Math.min(lateMs, silentMs);
+    if (nowMs < endMs) this.context.turn.lookAt(endMs);
+    else if (nowMs < lateMs) trips.missedMs = nowMs;
+    else trips.lateUntil = this.number;
+    return nowMs < endMs;
   }
 
   private hasArrived(answer: Synced | undefined): boolean {

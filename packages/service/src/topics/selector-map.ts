@@ -33,6 +33,7 @@ export class SelectorMap<V extends { readonly selector: TopicSelector; readonly 
   /** The values under the topic itself come first, and the others follow by their age. */
   matching(topic: string): readonly V[] {
     const named = this.topics.get(topic) ?? none;
+    if (this.patterns.size === 0) return named;
     const others = this.patterns.matching(topic);
     if (others.length <= 1) return others[0] ? named.concat(others[0]) : named;
     return named.concat(others.flat().sort((a, b) => a.serial - b.serial));

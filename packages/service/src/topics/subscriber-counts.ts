@@ -15,6 +15,7 @@ export class SubscriberCounts {
     private readonly index: TopicIndex,
     private readonly members: MemberList,
     private readonly lists: ReadonlyMap<NodeId, MemberTopics>,
+    private readonly seemsKilled: (member: NodeId) => boolean,
   ) {}
 
   /** A live member whose subscribers are not counted, since its topics did not fit into memory. */
@@ -55,13 +56,18 @@ export class SubscriberCounts {
     return keys.flatMap((key) => (this.othersOf(key) > 0 ? (this.index.nameOf(key) ?? []) : []));
   }
 
+  /** Programs wait for as many answers as they count, so a death need not be certain. */
+  private counts(member: NodeId): boolean {
+    return this.members.liveAt(member) !== undefined && !this.seemsKilled(member);
+  }
+
   private othersOf(key: string): number {
     let sum = 0;
-    for (const member of this.index.subscribersOf(key)) if (this.members.liveAt(member)) sum += 1;
+    for (const member of this.index.subscribersOf(key)) if (this.counts(member)) sum += 1;
     const terms = this.index.termsOf(key);
     if (terms === undefined) return sum;
     for (const { member, count } of terms)
-      if (count !== undefined && this.members.liveAt(member)) sum += count - 1;
+      if (count !== undefined && this.counts(member)) sum += count - 1;
     return sum;
   }
 }

@@ -46,17 +46,17 @@ export class SubscriptionTable {
   readonly program: Sink = sinkOfFollowers();
   /** The serial of the newest subscription. */
   serial = 0;
-  private revision = 0;
+  revision = 0;
   private readonly predecessors = new Predecessors();
   /** The latest selectors on the topic list. They spare a large table a search through all. */
   private readonly additions = new Fifo<Pick<Subscription, 'selector' | 'version'>>();
   private readonly historyUntilMs: number;
 
-  /** @param onListChanged follows each change of a key in the topic list `own`. */
+  /** @param onChanged follows each change of a key's subscriptions. `endTurn` must follow that. */
   constructor(
     private readonly context: HostContext,
     private readonly own: OwnTopics,
-    private readonly onListChanged: (key: string) => void,
+    private readonly onChanged: (key: string) => void,
   ) {
     const untilMs = context.runtime.monotonicMs() + historySubscriptionMs;
     this.historyUntilMs = context.settings.wantsHistory ? untilMs : -Infinity;
@@ -101,7 +101,6 @@ export class SubscriptionTable {
   end(subscription: Subscription): void {
     if (!this.live.delete(subscription)) return;
     this.predecessors.ended.push(subscription);
-    this.context.runtime.requestBatchEnd();
     this.changed(subscription, this.addsSubscriber(subscription) ? -1 : 0);
   }
 
@@ -118,9 +117,9 @@ export class SubscriptionTable {
     const { rate, size } = sink === this.program && growth < 0 ? {} : (limits ?? own.termsOf(key));
     const spelling = spellingOf(key, typeof selector === 'string' ? selector : selector.pattern);
     const terms = { rate, size, count: own.countOf(key) + growth, spelling };
-    if (!(all.length === 0 ? own.delete(key) : own.set(key, terms))) return;
-    if (sink === this.program) own.programVersion = own.version;
-    this.onListChanged(key);
+    const isNews = all.length === 0 ? own.delete(key) : own.set(key, terms);
+    if (isNews && sink === this.program) own.programVersion = own.version;
+    this.onChanged(key);
   }
 
   /** Whether a subscription counts as one more subscriber beside those in the table. */
@@ -257,7 +256,9 @@ export class SubscriptionTable {
   deliver(run: Run): void {
     const { owed } = run;
     for (const follower of this.followers) if (this.isFor(follower, run)) follower.receive(run);
-    if (owed.length <= 1) return owed[0]?.sink.receive(run, owed);
+    const only = owed[0];
+    if (owed.length <= 1)
+      return only?.sink === this.program ? undefined : only?.sink.receive(run, owed);
     const bySink = new Map<Sink, Subscription[]>();
     for (const one of owed) bySink.get(one.sink)?.push(one) ?? bySink.set(one.sink, [one]);
     for (const [sink, subscriptions] of bySink) sink.receive(run, subscriptions);

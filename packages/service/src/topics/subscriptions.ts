@@ -8,11 +8,11 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { Neighbor, NeighborChange } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { ServiceContext } from '../context.js';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
+import type { Links } from '../link/links.js';
 import type { MemberList } from '../members/member-list.js';
 import { decodePage, type TopicsFrame } from '../wire/topics-frame.js';
 import { MatchingBudget } from './matching-budget.js';
@@ -39,24 +39,36 @@ export class Subscriptions {
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
+    links: Links,
   ) {
     const { peer } = context;
     const { run } = members.own;
     this.signsPages = closedBy(peer.settings) === undefined;
     const own = new OwnTopics(peer, run, (text) => (this.signsPages ? context.signed(text) : text));
     this.own = own;
-    const others = new OtherTopics(context, members, this.index, own, () => this.updateRecord());
+    const step = context.turn.step('subscriptions', () => this.flush());
+    const flushSoon = () => context.turn.request(step);
+    const onOldMembers = () => this.updateRecord();
+    const others = new OtherTopics(context, members, this.index, own, onOldMembers, flushSoon);
     this.others = others;
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
-    const table = new SubscriptionTable(peer, own, (key) => this.ownChanged(key));
+    // The options' subscriptions are made before the peer's start.
+    let hasOptions = false;
+    const table = new SubscriptionTable(peer, own, (key) => {
+      this.index.setTerms(peer.selfId, key, { ...own.termsOf(key), count: undefined });
+      if (hasOptions) flushSoon();
+    });
     this.table = table;
     this.budget = new MatchingBudget(peer, table.live.patterns, this.index.patterns);
     for (const topic in topics)
       table.subscribe(topic, table.program, undefined, topics[topic], always);
     for (const pattern of peer.settings.patterns)
       table.subscribe({ pattern }, table.program, undefined, {}, always);
-    this.counts = new SubscriberCounts(table, own, this.index, members, others.lists);
+    hasOptions = true;
+    this.counts = new SubscriberCounts(table, own, this.index, members, others.lists, (member) =>
+      links.hasHungUp(member, members.entries.get(member)?.status === 'suspect'),
+    );
     members.own.currentTopics = () => {
       this.sendChanges();
       return { own, areForOldNodes: others.hasOldMembers };
@@ -66,14 +78,7 @@ export class Subscriptions {
 
   // This peer
 
-  private ownChanged(key: string): void {
-    const { selfId, runtime } = this.context.peer;
-    this.index.setTerms(selfId, key, { ...this.own.termsOf(key), count: undefined });
-    // The options' subscriptions are made before the peer's start.
-    if (this.table.serial > 0) runtime.requestBatchEnd();
-  }
-
-  /** Sends the pending changes to the neighbors. This runs at the end of each turn. */
+  /** Sends the pending changes to the neighbors. */
   flush(): void {
     this.table.endTurn();
     if (this.sendChanges() && this.others.hasOldMembers) this.updateRecord();
@@ -97,10 +102,10 @@ export class Subscriptions {
 
   // Other members
 
-  /** The version of the list of the process at a channel's other end, if that list is complete. */
-  versionOf(channel: Channel): number | undefined {
-    const list = this.others.lists.get(channel.neighbor.id);
-    const run = this.others.exchange.linkOf(channel)?.run;
+  /** The version of the list of the process at a link's other end, if that list is complete. */
+  versionOf(link: Link): number | undefined {
+    const list = this.others.lists.get(link.neighbor.id);
+    const run = this.others.exchange.runOf(link.neighbor);
     return run !== undefined && list?.run === run ? list.version : undefined;
   }
 
@@ -119,32 +124,26 @@ export class Subscriptions {
 
   // Neighbors
 
-  greeted(channel: Channel): void {
-    this.others.exchange.add(channel);
+  greeted(link: Link): void {
     this.flush();
-  }
-
-  neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
-    if (change === 'answered') return;
-    if (change === 'disconnected' || change === 'removed') this.others.exchange.remove(neighbor);
-    this.checkNeedsSoon();
+    this.others.exchange.add(link);
   }
 
   /** @returns why the frame was dropped, if it was. */
-  receive(channel: Channel, frame: TopicsFrame, body: Buffer): string | undefined {
-    this.others.exchange.receive(channel, frame);
+  receive(link: Link, frame: TopicsFrame, body: Buffer): string | undefined {
+    this.others.exchange.receive(link, frame);
     if (body.length === 0) return undefined;
     const text = body.toString();
     const page = decodePage(text);
     if (page === undefined) return 'malformed topic list';
-    const forgery =
-      this.signsPages && this.context.forgeryReason(text, page.member, channel.neighbor);
+    const forgery = this.signsPages && this.context.forgeryReason(text, page.member, link.neighbor);
     if (forgery) return forgery;
-    this.others.exchange.receivePage(channel, page, text, frame.isOldest === true);
+    this.others.exchange.receivePage(link, page, text, frame.isOldest === true);
     return undefined;
   }
 
-  private checkNeedsSoon(): void {
+  /** This follows each change of the members or the neighbors. */
+  checkNeedsSoon(): void {
     const { settings, limits } = this.context.peer;
     if (settings.overlay === 'mesh' && this.members.isActive && !this.needsTimer.isSet)
       this.needsTimer.after(limits.refuteMs);

@@ -13,7 +13,9 @@ import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { HostContext, Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { Channel } from '../link/channel.js';
+import type { Link } from '../link/link.js';
+import { type Producer, ranks } from '../link/producer.js';
+import { type Frame, frameOf } from '../wire/stream-message.js';
 import type { ListNote, ListWant, Page, TopicsFrame } from '../wire/topics-frame.js';
 import type { MemberTopics } from './member-topics.js';
 import type { OwnTopics } from './own-topics.js';
@@ -27,7 +29,8 @@ export interface KnownLists {
 }
 
 /** The state of the exchange with one neighbor. */
-class Link {
+class Exchange implements Producer {
+  readonly rank = ranks.topics;
   /** The neighbor's process. */
   run: number | undefined;
   needs: ReadonlySet<NodeId> | 'all' = new Set();
@@ -36,14 +39,20 @@ class Link {
   heardMs = 0;
   /** The next page of this peer's log, and the bytes that may still be pushed. */
   own = { next: 0, creditBytes: 0 };
-  /** What has yet to be sent. */
+  /** What has yet to be sent. The pages of other members share one window. */
+  wanted: { lists: [member: NodeId, run: number, next: number][]; creditBytes: number } = {
+    lists: [],
+    creditBytes: 0,
+  };
+  isOwnNoteDue = false;
   readonly dueNotes = new Set<NodeId>();
   dueFields: Pick<TopicsFrame, 'run' | 'needs' | 'isAnswer'> | undefined;
 
   constructor(
-    readonly channel: Channel,
+    readonly link: Link,
     /** The neighbor's notes that this peer has not caught up with. */
     readonly offers: Map<NodeId, ListNote>,
+    readonly next: () => Frame | undefined,
   ) {}
 }
 
@@ -51,15 +60,14 @@ class Link {
 const listsPerFrameMax = 1_000;
 
 export class TopicExchange {
-  private readonly links = new Map<Neighbor, Link>();
+  private readonly exchanges = new Map<Neighbor, Exchange>();
   /** These sets spare a change the walk over all neighbors. */
-  private readonly needing = new Set<Link>();
-  private readonly offering = new Set<Link>();
-  private readonly due = new Set<Link>();
+  private readonly needing = new Set<Exchange>();
+  private readonly offering = new Set<Exchange>();
   /** The neighbor that was last asked for each list. */
-  private readonly sources = new WeakMap<MemberTopics, Link>();
+  private readonly sources = new WeakMap<MemberTopics, Exchange>();
   /** The neighbor that has sent the last page of each list. */
-  private readonly senders = new WeakMap<MemberTopics, Link>();
+  private readonly senders = new WeakMap<MemberTopics, Exchange>();
   private needs: readonly NodeId[] | 'all';
   private mayAsk = false;
   private readonly retryTimer: Timer;
@@ -69,42 +77,37 @@ export class TopicExchange {
     private readonly own: OwnTopics,
     private readonly run: number,
     private readonly known: KnownLists,
+    private readonly flushSoon: () => void,
   ) {
     this.needs = context.settings.overlay === 'mesh' ? [] : 'all';
     this.retryTimer = context.timers.create(() => this.askSoon());
   }
 
-  /** The process at the other end of a neighbor's channel, if it exchanges logs. */
+  /** The process at the other end of a neighbor's link, if it exchanges logs. */
   runOf(neighbor: Neighbor): number | undefined {
-    return this.links.get(neighbor)?.run;
+    return this.exchanges.get(neighbor)?.run;
   }
 
-  /** A channel has no link once a newer channel to its neighbor has replaced it. */
-  linkOf(channel: Channel): Link | undefined {
-    const link = this.links.get(channel.neighbor);
-    return link?.channel === channel ? link : undefined;
-  }
-
-  add(channel: Channel): void {
-    if (!channel.can.exchangeTopics || this.linkOf(channel)) return;
-    this.remove(channel.neighbor);
+  add(link: Link): void {
+    if (!link.can.exchangeTopics || this.exchanges.has(link.neighbor)) return;
     const { own, run } = this;
     // Notes on members that never appear must not crowd out later ones.
-    const link = new Link(channel, new BoundedMap(this.context.limits.memberPeersMax));
-    this.links.set(channel.neighbor, link);
+    const offers = new BoundedMap<NodeId, ListNote>(this.context.limits.memberPeersMax);
+    const exchange: Exchange = new Exchange(link, offers, () => this.nextFrame(exchange));
+    this.exchanges.set(link.neighbor, exchange);
     // The neighbor may have most of a long log from an earlier connection.
     const { topicWindowBytes } = this.context.limits;
-    if (own.log.bytes < topicWindowBytes) link.own.creditBytes = topicWindowBytes;
-    link.dueFields = { run, needs: this.needs.length > 0 ? this.needs : undefined };
-    this.due.add(link);
+    if (own.log.bytes < topicWindowBytes) exchange.own.creditBytes = topicWindowBytes;
+    exchange.dueFields = { run, needs: this.needs.length > 0 ? this.needs : undefined };
+    this.sendNow(exchange);
   }
 
-  remove(neighbor: Neighbor): void {
-    const link = this.links.get(neighbor);
-    if (link === undefined) return;
-    this.links.delete(neighbor);
-    for (const set of [this.needing, this.offering, this.due]) set.delete(link);
-    link.asked = undefined;
+  remove({ neighbor }: Link): void {
+    const exchange = this.exchanges.get(neighbor);
+    if (exchange === undefined) return;
+    this.exchanges.delete(neighbor);
+    for (const set of [this.needing, this.offering]) set.delete(exchange);
+    exchange.asked = undefined;
     this.askSoon();
   }
 
@@ -113,84 +116,85 @@ export class TopicExchange {
     const needs = members.length > listsPerFrameMax ? 'all' : members;
     if (String(needs) === String(this.needs)) return;
     this.needs = needs;
-    for (const link of this.links.values()) this.sendSoon(link, { needs });
+    for (const exchange of this.exchanges.values()) this.sendSoon(exchange, { needs });
   }
 
+  /** The new pages go ahead of a member record that names their version. */
   ownChanged(): void {
-    for (const link of this.links.values()) this.due.add(link);
+    for (const exchange of this.exchanges.values()) this.sendNow(exchange);
   }
 
   /** This peer has a new version of a list. */
   private announce(member: NodeId, from: Neighbor): void {
-    for (const link of this.needing) {
-      const { neighbor } = link.channel;
+    for (const exchange of this.needing) {
+      const { neighbor } = exchange.link;
       if (neighbor === from || neighbor.id === member) continue;
-      if (link.needs !== 'all' && !link.needs.has(member)) continue;
-      link.dueNotes.add(member);
-      this.sendSoon(link);
+      if (exchange.needs !== 'all' && !exchange.needs.has(member)) continue;
+      exchange.dueNotes.add(member);
+      this.sendSoon(exchange);
     }
   }
 
   /** A neighbor that passes a record on has its list too. @returns whether it can be asked. */
   expect(neighbor: Neighbor, note: ListNote): boolean {
-    const link = this.links.get(neighbor);
+    const exchange = this.exchanges.get(neighbor);
     // A member offers its own list unasked, up to the frame that names its run.
-    const isOffered = note[0] === neighbor.id && link?.run === undefined;
-    if (link && !isOffered && !link.offers.has(note[0])) this.offered(link, note);
-    return link !== undefined;
+    const isOffered = note[0] === neighbor.id && exchange?.run === undefined;
+    if (exchange && !isOffered && !exchange.offers.has(note[0])) this.offered(exchange, note);
+    return exchange !== undefined;
   }
 
   /** This peer has dropped a list, which the neighbor that has sent it can send again. */
   keepOffer(list: MemberTopics, note: ListNote): void {
-    const link = this.senders.get(list);
-    if (link !== undefined && this.linkOf(link.channel)) this.offered(link, note);
+    const exchange = this.senders.get(list);
+    if (exchange !== undefined && !exchange.link.isClosed) this.offered(exchange, note);
   }
 
   /** A list may have become readable. */
   askSoon(): void {
-    if (this.offering.size + this.due.size === 0) return;
+    if (this.offering.size === 0) return;
     this.mayAsk = true;
-    this.context.runtime.requestBatchEnd();
+    this.flushSoon();
   }
 
   // Receiving
 
-  receive(channel: Channel, frame: TopicsFrame): void {
-    const link = this.linkOf(channel);
-    if (link === undefined) return;
-    link.run ??= frame.run;
+  receive(link: Link, frame: TopicsFrame): void {
+    const exchange = this.exchanges.get(link.neighbor);
+    if (exchange === undefined) return;
+    exchange.run ??= frame.run;
     if (frame.isAnswer === true) {
-      for (const member of link.asked ?? []) link.offers.delete(member);
-      link.asked = undefined;
+      for (const member of exchange.asked ?? []) exchange.offers.delete(member);
+      exchange.asked = undefined;
       this.askSoon();
     }
-    for (const note of frame.notes ?? []) this.offered(link, note);
-    if (frame.needs !== undefined) this.receiveNeeds(link, frame.needs);
-    if (frame.wants !== undefined) this.answer(link, frame.wants.slice(0, listsPerFrameMax));
+    for (const note of frame.notes ?? []) this.offered(exchange, note);
+    if (frame.needs !== undefined) this.receiveNeeds(exchange, frame.needs);
+    if (frame.wants !== undefined) this.answer(exchange, frame.wants.slice(0, listsPerFrameMax));
   }
 
-  receivePage(channel: Channel, page: Page, text: string, isOldest: boolean): void {
+  receivePage(link: Link, page: Page, text: string, isOldest: boolean): void {
     const { member, run, version, size } = page;
-    const [link, list] = [this.linkOf(channel), this.known.lists.get(member)];
-    if (link === undefined) return;
-    link.heardMs = this.context.runtime.monotonicMs();
+    const [exchange, list] = [this.exchanges.get(link.neighbor), this.known.lists.get(member)];
+    if (exchange === undefined) return;
+    exchange.heardMs = this.context.runtime.monotonicMs();
     const isWanted =
       list?.run === run &&
-      (member === channel.neighbor.id || this.sources.get(list) === link) &&
+      (member === link.neighbor.id || this.sources.get(list) === exchange) &&
       this.known.hasRoomFor(list, size);
-    if (isWanted) this.senders.set(list, link);
+    if (isWanted) this.senders.set(list, exchange);
     if (!isWanted || !this.known.read(list, page, text, isOldest))
-      this.offered(link, [member, run, version, size]);
-    else if (list.version !== undefined) this.announce(member, channel.neighbor);
+      this.offered(exchange, [member, run, version, size]);
+    else if (list.version !== undefined) this.announce(member, link.neighbor);
   }
 
-  private offered(link: Link, note: ListNote): void {
+  private offered(exchange: Exchange, note: ListNote): void {
     const [member, run, version] = note;
     const list = this.known.lists.get(member);
-    link.offers.delete(member);
+    exchange.offers.delete(member);
     if (member === this.context.selfId || (list?.run === run && !list.isBehind(version))) return;
-    link.offers.set(member, note);
-    this.offering.add(link);
+    exchange.offers.set(member, note);
+    this.offering.add(exchange);
     this.askSoon();
   }
 
@@ -200,113 +204,120 @@ export class TopicExchange {
       if (offers.get(member)?.[1] === run) offers.delete(member);
   }
 
-  private receiveNeeds(link: Link, needs: readonly NodeId[] | 'all'): void {
-    const before = link.needs;
-    link.needs = needs === 'all' ? needs : new Set(needs.slice(0, listsPerFrameMax));
-    if (needs.length === 0) this.needing.delete(link);
-    else this.needing.add(link);
+  private receiveNeeds(exchange: Exchange, needs: readonly NodeId[] | 'all'): void {
+    const before = exchange.needs;
+    exchange.needs = needs === 'all' ? needs : new Set(needs.slice(0, listsPerFrameMax));
+    if (needs.length === 0) this.needing.delete(exchange);
+    else this.needing.add(exchange);
     if (before === 'all') return;
-    for (const member of link.needs === 'all' ? this.known.lists.keys() : link.needs) {
-      const isNew = member !== link.channel.neighbor.id && !before.has(member);
-      if (isNew && this.known.lists.get(member)?.log) link.dueNotes.add(member);
+    for (const member of exchange.needs === 'all' ? this.known.lists.keys() : exchange.needs) {
+      const isNew = member !== exchange.link.neighbor.id && !before.has(member);
+      if (isNew && this.known.lists.get(member)?.log) exchange.dueNotes.add(member);
     }
-    this.sendSoon(link);
+    this.sendSoon(exchange);
   }
 
-  private answer(link: Link, wants: readonly ListWant[]): void {
+  private answer(exchange: Exchange, wants: readonly ListWant[]): void {
     const { selfId, limits } = this.context;
-    let creditBytes = limits.topicWindowBytes;
-    for (const [member, run, next] of wants) {
-      const list = this.known.lists.get(member);
-      if (member === selfId && run === this.run)
-        link.own = { next, creditBytes: limits.topicWindowBytes };
-      if (list?.run !== run || list.log === undefined) continue;
-      const cursor = { next, creditBytes };
-      this.sendPages(link, list.log, cursor);
-      creditBytes = cursor.creditBytes;
-      if (cursor.next < list.log.next) link.dueNotes.add(member);
-    }
-    this.sendSoon(link, { isAnswer: true });
+    const creditBytes = limits.topicWindowBytes;
+    for (const [member, run, next] of wants)
+      if (member === selfId && run === this.run) exchange.own = { next, creditBytes };
+    exchange.wanted = {
+      lists: wants.map(([member, run, next]) => [member, run, next]),
+      creditBytes,
+    };
+    this.sendSoon(exchange, { isAnswer: true });
   }
 
   // Sending
 
+  /** Asks for the lists that have become readable. */
   flush(): void {
-    if (this.due.size === 0 && !this.mayAsk) return;
-    for (const link of this.due) if (this.sendDue(link)) this.due.delete(link);
-    if (this.mayAsk) for (const link of this.offering) this.ask(link);
+    if (this.mayAsk) for (const exchange of this.offering) this.ask(exchange);
     this.mayAsk = false;
-    if (this.due.size > 0) this.retryLater();
   }
 
-  private sendSoon(link: Link, fields?: Link['dueFields']): void {
-    if (fields !== undefined) link.dueFields = { ...link.dueFields, ...fields };
-    this.due.add(link);
-    this.context.runtime.requestBatchEnd();
+  private sendSoon(exchange: Exchange, fields?: Exchange['dueFields']): void {
+    if (fields !== undefined) exchange.dueFields = { ...exchange.dueFields, ...fields };
+    exchange.isOwnNoteDue = true;
+    exchange.link.wake(exchange);
+  }
+
+  private sendNow(exchange: Exchange): void {
+    exchange.isOwnNoteDue = true;
+    exchange.link.sendNow(exchange);
   }
 
   private retryLater(): void {
     if (!this.retryTimer.isSet) this.retryTimer.after(this.context.limits.stallMs / 2);
   }
 
-  /** @returns false if the connection's queue has no room. */
-  private sendDue(link: Link): boolean {
-    const { own, run, known } = this;
-    const { channel, dueNotes } = link;
-    this.sendPages(link, own.log, link.own);
-    const isBehind = own.version > 0 && link.own.next < own.log.next;
-    let ownNote = isBehind && ([this.context.selfId, run, own.version, own.size] as const);
-    while (ownNote || link.dueFields !== undefined || dueNotes.size > 0) {
-      const members = [...dueNotes].slice(0, listsPerFrameMax);
-      const notes: ListNote[] = ownNote ? [ownNote] : [];
-      for (const member of members) {
-        const { run, version, size = 0, log } = known.lists.get(member) ?? {};
-        if (log && run !== undefined && version !== undefined)
-          notes.push([member, run, version, size]);
-      }
-      const frame = {
-        type: 'topics',
-        ...link.dueFields,
-        ...(notes.length > 0 && { notes }),
-      } as const;
-      if ((notes.length > 0 || link.dueFields) && !channel.send(frame)) return channel.isClosed;
-      for (const member of members) dueNotes.delete(member);
-      [ownNote, link.dueFields] = [false, undefined];
+  /** The pages come first, so that the frame which ends an answer follows them. */
+  private nextFrame(exchange: Exchange): Frame | undefined {
+    const { wanted, dueNotes } = exchange;
+    for (let want = wanted.lists[0]; want !== undefined; want = wanted.lists[0]) {
+      const [member, run, next] = want;
+      const list = this.known.lists.get(member);
+      const log = list?.run === run ? list.log : undefined;
+      const cursor = { next, creditBytes: wanted.creditBytes };
+      const page = log && nextPage(log, cursor);
+      [want[2], wanted.creditBytes] = [cursor.next, cursor.creditBytes];
+      if (page !== undefined) return page;
+      if (log !== undefined && next < log.next) dueNotes.add(member);
+      wanted.lists.shift();
     }
-    return true;
+    return nextPage(this.own.log, exchange.own) ?? this.nextNotes(exchange);
   }
 
-  private sendPages({ channel }: Link, log: TopicLog, cursor: Link['own']): void {
-    while (cursor.creditBytes > 0) {
-      const number = Math.max(cursor.next, log.first);
-      if (number >= log.next) return;
-      const page = Buffer.from(log.textAt(number));
-      const isOldest = number > cursor.next || undefined;
-      const isSent = channel.send({ type: 'topics', isOldest }, page);
-      cursor.creditBytes = isSent ? cursor.creditBytes - page.length : 0;
-      if (isSent) cursor.next = number + 1;
+  private nextNotes(exchange: Exchange): Frame | undefined {
+    const { own, known } = this;
+    const { dueNotes, dueFields, isOwnNoteDue } = exchange;
+    const isBehind = isOwnNoteDue && own.version > 0 && exchange.own.next < own.log.next;
+    const notes: ListNote[] = isBehind
+      ? [[this.context.selfId, this.run, own.version, own.size]]
+      : [];
+    for (const member of dueNotes) {
+      const { run, version, size = 0, log } = known.lists.get(member) ?? {};
+      if (log && run !== undefined && version !== undefined)
+        notes.push([member, run, version, size]);
+      dueNotes.delete(member);
+      if (notes.length > listsPerFrameMax) break;
     }
+    exchange.isOwnNoteDue = false;
+    exchange.dueFields = undefined;
+    if (notes.length === 0 && dueFields === undefined) return undefined;
+    return frameOf({ type: 'topics', ...dueFields, ...(notes.length > 0 && { notes }) });
   }
 
-  private ask(link: Link): void {
+  private ask(exchange: Exchange): void {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
-    if (link.asked !== undefined) return;
+    if (exchange.asked !== undefined) return;
     const wanted = new Map<MemberTopics, ListWant>();
-    for (const [member, run, version, size] of link.offers.values()) {
+    for (const [member, run, version, size] of exchange.offers.values()) {
       const list = this.known.lists.get(member);
       if (list?.run !== run || wanted.size === listsPerFrameMax) continue;
       const source = this.sources.get(list);
-      if (!list.isBehind(version)) link.offers.delete(member);
+      if (!list.isBehind(version)) exchange.offers.delete(member);
       else if (source?.asked && nowMs < source.heardMs + limits.stallMs) this.retryLater();
       else if (this.known.hasRoomFor(list, size))
         wanted.set(list, [member, run, list.log?.next ?? 0]);
     }
-    if (link.offers.size === 0) this.offering.delete(link);
+    if (exchange.offers.size === 0) this.offering.delete(exchange);
     if (wanted.size === 0) return;
     const wants = [...wanted.values()];
-    if (!link.channel.send({ type: 'topics', wants })) return this.retryLater();
-    [link.asked, link.heardMs] = [wants.map(([member]) => member), nowMs];
-    for (const list of wanted.keys()) this.sources.set(list, link);
+    exchange.link.send({ type: 'topics', wants });
+    [exchange.asked, exchange.heardMs] = [wants.map(([member]) => member), nowMs];
+    for (const list of wanted.keys()) this.sources.set(list, exchange);
   }
+}
+
+function nextPage(log: TopicLog, cursor: Exchange['own']): Frame | undefined {
+  const number = Math.max(cursor.next, log.first);
+  if (cursor.creditBytes <= 0 || number >= log.next) return undefined;
+  const page = Buffer.from(log.textAt(number));
+  const isOldest = number > cursor.next || undefined;
+  cursor.creditBytes -= page.length;
+  cursor.next = number + 1;
+  return frameOf({ type: 'topics', isOldest }, page);
 }

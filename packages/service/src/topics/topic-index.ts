@@ -27,9 +27,12 @@ const overheadBytes = { topic: 72, array: 48, subscriber: 8, terms: 200, pattern
 export class TopicIndex {
   /** An estimate of the memory that the index takes. `MemberTopics` adds that of its log. */
   bytes = 0;
+  /** This number grows with each change of the subscribers. */
+  revision = 0;
   /** The key of each pattern. */
   readonly patterns = new PatternMap<string>();
   private readonly subscribers = new Map<string, readonly NodeId[]>();
+  hasTerms = false;
   private readonly terms = new Map<string, readonly StatedTerms[]>();
   /** The number of patterns of each member that has any. */
   private readonly patternCounts = new Map<NodeId, number>();
@@ -45,7 +48,7 @@ export class TopicIndex {
 
   /** The members that subscribe to a topic by its name or by a pattern, including dead ones. */
   audienceOf(key: string, name = key): readonly NodeId[] {
-    if (this.patterns.size === 0) return this.subscribersOf(key);
+    if (this.patterns.size === 0) return this.subscribers.get(key) ?? noSubscribers;
     return this.audiences.getOrCreate(key, () => {
       const keys = [key, ...this.patterns.matching(name)];
       return [...new Set(keys.flatMap((one) => this.subscribersOf(one)))];
@@ -58,10 +61,6 @@ export class TopicIndex {
     const name = nameOf(key);
     if (name === undefined || (!this.audiences.has(key) && budget.mustYield())) return true;
     return this.audienceOf(key, name).includes(member);
-  }
-
-  get hasTerms(): boolean {
-    return this.terms.size > 0;
   }
 
   /** This is undefined if no subscriber has stated any. */
@@ -103,10 +102,12 @@ export class TopicIndex {
     this.bytes += bytesOfTerms(after) - bytesOfTerms(before);
     if (after.length === 0) this.terms.delete(key);
     else this.terms.set(key, after);
+    this.hasTerms = this.terms.size > 0;
   }
 
   private replace(member: NodeId, key: string, after: readonly NodeId[]): void {
     const before = this.subscribersOf(key);
+    this.revision += 1;
     this.bytes += bytesOf(key, after.length) - bytesOf(key, before.length);
     if (after.length === 0) this.subscribers.delete(key);
     else this.subscribers.set(key, after);

@@ -13,7 +13,7 @@
  * the header, so its hash does not fit. Decoding never throws.
  */
 
-import { createHash, hash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { formatEndpoint, type NodeId, parseNodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
@@ -54,6 +54,8 @@ export interface BatchHead {
 export interface Batch extends BatchHead {
   readonly form: 'Batch' | 'Gossip' | 'Topic' | 'Large';
   readonly header: string;
+  /** The number of the last message. */
+  readonly last: number;
   /** A message that is left out of an excerpt is undefined. */
   readonly entries: readonly (Entry | undefined)[];
 }
@@ -66,86 +68,49 @@ const sameTopicFlag = 4;
 const omittedFlag = 8;
 /** A relay of 0.1.2 drops a batch with an empty content, so a space stands in for that. */
 const emptyFlag = 16;
-/** The flags, the length of the topic, and the length of the content. */
-const entryBytesMax = 6;
+/** The flags and the length of the content. A new topic adds its length and its name. */
+export const entryHeadBytes = 5;
 
 const headerPattern =
   /^Batch:(\d{1,12}\.\d{3}):(\S+?):(\d{1,6}):(\d{1,12}):(\d{1,5}):([0-9a-f]{64})?(?::Signed:|$)/;
 const runPattern = /^(\d+\.\d{3})(?!0{6})(\d{6})$/;
 const signaturePattern = /:Signed:[\w-]{43}:[\w-]{86}$/;
 
-/** Writes the body of one batch after another into the same memory, since fresh memory is slow. */
-export class BatchWriter {
-  count = 0;
-  /** The size of the body so far. */
-  bytes = 0;
-  private body = Buffer.alloc(0);
-  private lastTopic = '';
-  private tail: Uint8Array | undefined;
-
-  /**
-   * @param size the bytes of the content.
-   * @param isLast whether `finish` follows at once. The content is then not copied.
-   */
-  add({ topic = '', content, wantsReceipt, isLarge }: NewEntry, size: number, isLast = false) {
-    const isString = typeof content === 'string';
-    const bytes = size || 1;
-    const isSameTopic = topic === this.lastTopic;
-    const body = this.withRoom(entryBytesMax + topic.length + (isLast ? 0 : bytes));
-    let at = this.bytes;
-    body[at] =
-      (isString && !isLarge ? 0 : isBytesFlag) |
-      (wantsReceipt ? receiptFlag : 0) |
-      (isSameTopic ? sameTopicFlag : 0) |
-      (size === 0 ? emptyFlag : 0);
-    at += 1;
-    if (!isSameTopic) {
-      body[at] = topic.length;
-      at += 1 + body.write(topic, at + 1, 'latin1');
-      this.lastTopic = topic;
-    }
-    at = body.writeUInt32BE(bytes, at);
-    if (size === 0) body[at] = 0x20;
-    else if (isLast) this.tail = isString ? Buffer.from(content) : content;
-    else if (!isString) body.set(content, at);
-    // Only a text in ASCII has as many bytes as characters, and Latin-1 writes that faster.
-    else body.write(content, at, bytes === content.length ? 'latin1' : 'utf8');
-    this.bytes = at + (isLast ? 0 : bytes);
-    this.count += 1;
+/**
+ * Writes what precedes a content of this size. A single space must follow for an empty one.
+ * @param newTopic is undefined if the topic is that of the message before, or at first `''`.
+ */
+export function writeEntryHead(
+  target: Buffer,
+  start: number,
+  { content, wantsReceipt, isLarge }: NewEntry,
+  newTopic: string | undefined,
+  size: number,
+): void {
+  let at = start + 1;
+  target[start] =
+    (typeof content === 'string' && !isLarge ? 0 : isBytesFlag) |
+    (wantsReceipt ? receiptFlag : 0) |
+    (newTopic === undefined ? sameTopicFlag : 0) |
+    (size === 0 ? emptyFlag : 0);
+  if (newTopic !== undefined) {
+    target[at] = newTopic.length;
+    at += 1 + target.write(newTopic, at + 1, 'latin1');
   }
-
-  /** The parts are valid only until the next call. @param sign adds a signature to a text. */
-  finish({ author, run, first, sentAt }: BatchHead, sign?: (text: string) => string) {
-    const { tail, count } = this;
-    const body = this.body.subarray(0, this.bytes);
-    const sum = sign === undefined ? '' : hashOf(body, tail);
-    const text = ['Batch', formatTimestamp(sentAt), author, run, first, count, sum].join(':');
-    const header = sign?.(text) ?? text;
-    const parts: Uint8Array[] = [Buffer.from(`${header}\n`), body];
-    if (tail !== undefined) parts.push(tail);
-    this.count = 0;
-    this.bytes = 0;
-    this.lastTopic = '';
-    this.tail = undefined;
-    return { header, parts };
-  }
-
-  private withRoom(bytes: number): Buffer {
-    const needed = this.bytes + bytes;
-    if (needed > this.body.length) this.body = Buffer.concat([this.body], 2 * needed);
-    return this.body;
-  }
+  target.writeUInt32BE(size || 1, at);
 }
 
-function hashOf(body: Buffer, tail: Uint8Array | undefined): string {
-  if (tail === undefined) return hash('sha256', body, 'hex');
-  return createHash('sha256').update(body).update(tail).digest('hex');
+/** @param sum the hash of the body, if the header will be signed. */
+export function headerOf({ author, run, first, sentAt }: BatchHead, count: number, sum: string) {
+  // A template would leave a tree of its parts behind, for as long as the batch is retained.
+  return ['Batch', formatTimestamp(sentAt), author, run, first, count, sum].join(':');
 }
 
-function decodeBody(body: Buffer, count: number, isExcerpt: boolean): Batch['entries'] | undefined {
+/** @param body has the whole batch, whose body begins at `from`. */
+function decodeBody(body: Buffer, from: number, count: number, isExcerpt: boolean) {
   const entries: (Entry | undefined)[] = [];
   let topic: string | undefined;
-  let at = 0;
+  let at = from;
   while (entries.length < count && at < body.length) {
     const flags = body[at] as number;
     at += 1;
@@ -220,18 +185,18 @@ export interface Header extends BatchHead {
 
 /** Undefined for any other line, such as gossip that belongs to no stream. */
 export function decodeHeader(line: string, isSigned: boolean): Header | undefined {
-  const [, time, address = '', run, first, count, sha256] = headerPattern.exec(line) ?? [];
+  const match = headerPattern.exec(line);
   const header: Header | undefined =
-    time === undefined
+    match === null
       ? decodeNumberedLine(isSigned ? line.replace(signaturePattern, '') : line)
       : {
           form: 'Batch',
-          author: parseNodeId(address) ?? '',
-          run: Number(run),
-          first: Number(first),
-          sentAt: Math.round(timestampMs(time)),
-          count: Number(count),
-          sha256,
+          author: parseNodeId(match[2] as string) ?? '',
+          run: Number(match[3]),
+          first: Number(match[4]),
+          sentAt: Math.round(1_000 * Number(match[1])),
+          count: Number(match[5]),
+          sha256: match[6],
         };
   if (header === undefined || header.first < 1 || header.run < 1 || header.run > 999_999) return;
   return header.count >= 1 && header.count <= LIMITS.batchMessagesMax ? header : undefined;
@@ -263,21 +228,19 @@ export function decodeBatch(
 ): Batch | undefined {
   const end = bytes.indexOf(0x0a);
   if (end < 0 || end > LIMITS.messageBytesMax) return undefined;
-  const [header, body] = [bytes.toString('utf8', 0, end), bytes.subarray(end + 1)];
+  const header = bytes.toString(undefined, 0, end);
   const head = decodeHeader(header, isSigned);
   if (head === undefined) return undefined;
   const { form, author, run, first, sentAt, count, sha256, topic, text } = head;
   const isHashed = form === 'Large' || (form === 'Batch' && isSigned && origin === 'relay');
-  if (isHashed && hash('sha256', body, 'hex') !== sha256) return undefined;
-  if (text !== undefined && body.length > 0) return undefined;
-  // As in older versions, only the recipients of `Large` send a receipt.
-  const single = { topic, content: text ?? body, wantsReceipt: form === 'Large' };
-  const entries = form === 'Batch' ? decodeBody(body, count, origin === 'excerpt') : [single];
-  return entries && { form, author, run, first, sentAt, header, entries };
-}
-
-export function lastOf({ first, entries }: Batch): number {
-  return first + entries.length - 1;
+  if (isHashed && hash('sha256', bytes.subarray(end + 1), 'hex') !== sha256) return undefined;
+  if (text !== undefined && bytes.length > end + 1) return undefined;
+  const entries =
+    form === 'Batch'
+      ? decodeBody(bytes, end + 1, count, origin === 'excerpt')
+      : // As in older versions, only the recipients of `Large` send a receipt.
+        [{ topic, content: text ?? bytes.subarray(end + 1), wantsReceipt: form === 'Large' }];
+  return entries && { form, author, run, first, last: first + count - 1, sentAt, header, entries };
 }
 
 const twoDigits = Array.from({ length: 256 }, (_, n) => n.toString(16).padStart(2, '0'));

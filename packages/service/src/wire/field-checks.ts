@@ -33,8 +33,13 @@ export function positiveUpTo(max: number): Check<number> {
   return where(integer, (value) => value >= 1 && value <= max);
 }
 
+/** An object need not call these checks for the fields that it lacks. */
+const optionalChecks = new WeakSet<object>();
+
 export function optional<T>(check: Check<T>): Check<T | undefined> {
-  return (value) => value === undefined || check(value);
+  const result = (value: unknown) => value === undefined || check(value);
+  optionalChecks.add(result);
+  return result;
 }
 
 export function either<A, B>(first: Check<A>, second: Check<B>): Check<A | B> {
@@ -61,11 +66,15 @@ export function recordOf<T>(isName: Check<string>, check: Check<T>) {
 
 export function objectOf<T extends Record<string, Check<unknown>>>(table: T): Check<FieldsOf<T>> {
   const fields = Object.entries(table).flatMap(([name, check]) =>
-    check === mark ? [] : { name, check },
+    check === mark ? [] : { name, check, isOptional: optionalChecks.has(check) },
   );
   return (value): value is FieldsOf<T> => {
     if (!isObject(value)) return false;
-    for (const { name, check } of fields) if (!check(value[name])) return false;
+    for (let at = 0; at < fields.length; at += 1) {
+      const { name, check, isOptional } = fields[at] as (typeof fields)[number];
+      const field = value[name];
+      if (!(isOptional && field === undefined) && !check(field)) return false;
+    }
     return true;
   };
 }

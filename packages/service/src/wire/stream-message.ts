@@ -6,10 +6,8 @@
  */
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
-import { parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
-import type { FrameBytes } from '@hearsay/common/node/send-queue';
-import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
+import { encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { directFields } from './direct-frame.js';
 import * as is from './field-checks.js';
@@ -59,7 +57,7 @@ const mapKinds = [
   'unfollow',
 ] as const;
 
-const isName = is.where(is.text, (text) => text.length <= 64);
+const isName = (value: unknown): value is string => typeof value === 'string' && value.length <= 64;
 const isAddress = is.where(isName, is.address);
 const areTotals = is.listOf(is.tupleOf(is.either(is.oneOf(''), isTopicKey), is.count));
 /** An outline covers the topics of some messages. streams/topic-outline.ts explains it. */
@@ -142,7 +140,11 @@ const frames = {
   /** The author leaves, and its last message is the one before `next`. */
   end: { ...position, skipped },
   /** The sender is about to leave, and so are the members in `others`. */
-  closing: { others: is.optional(is.listOf(isName)) },
+  closing: {
+    others: is.optional(is.listOf(isName)),
+    /** A contact of the sender stays, so its next process will join without being dialed. */
+    rejoins: is.mark,
+  },
   /** A neighbor that is not about to leave answers `closing` with this frame. */
   staying: {},
   /** The receiver should fetch the messages that it lacks, since the sender may end. */
@@ -212,7 +214,7 @@ const frames = {
   /** The sender has read so many pieces. This paces its neighbor, and counts as a sign of life. */
   read: {
     pieces: is.count,
-    /** This grows by the time for which the sender's program keeps it from reading. */
+    /** Older versions need this field. They subtract its growth from the time of a round trip. */
     blockedMs: is.count,
     /** The sender takes no more messages for now. */
     isBusy: is.mark,
@@ -253,7 +255,6 @@ export type Sync = StreamMessage<'sync'>;
 export type Synced = StreamMessage<'synced'>;
 export type Ack = StreamMessage<'ack'>;
 export type Detour = StreamMessage<'detour'>;
-export type Piece = StreamMessage<'piece'>;
 export type Read = StreamMessage<'read'>;
 export type MapFrame = StreamMessage<'map'>;
 
@@ -264,12 +265,14 @@ export const knownFrames = Object.keys(frames).flatMap((type) =>
   type === 'map' ? mapKinds.map((kind) => `map/${kind}`) : type,
 );
 
-/** An encoded message keeps its name, so that each channel can check whether it may be sent. */
+/** An encoded message keeps its name, so that each link can check whether it may be sent. */
 export interface Frame {
   readonly name: FrameName;
   readonly bytes: Buffer;
   /** The frame goes on in these buffers. */
-  readonly body?: readonly Buffer[];
+  readonly body?: readonly Buffer[] | undefined;
+  /** A link calls this when its neighbor has acknowledged the frame, which must carry messages. */
+  readonly onAcknowledged?: (() => void) | undefined;
 }
 
 export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
@@ -277,24 +280,8 @@ export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
   return { name, bytes: encodeStreamMessage(message, part) };
 }
 
-/** Copying fewer bytes than these is cheaper than writing them apart. */
-const copiedBytesMax = 8_192;
-
-/** Long parts are not copied. @param bytes their length together. */
-export function frameOfParts(message: Data, parts: readonly Buffer[], bytes: number): Frame {
-  const isCopied = bytes <= copiedBytesMax;
-  const head = encodeStreamMessage(message, isCopied ? joinedOf(parts) : undefined);
-  if (isCopied) return { name: message.type, bytes: head };
-  head.writeUInt32BE(head.length - binaryHeadBytes + bytes, 1);
-  return { name: message.type, bytes: head, body: parts };
-}
-
 export function joinedOf(parts: readonly Buffer[]): Buffer {
   return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
-}
-
-export function partsOf({ bytes, body }: Frame): FrameBytes {
-  return body === undefined ? bytes : [bytes, ...body];
 }
 
 /** @returns the whole frame. */
@@ -309,8 +296,13 @@ const checks = new Map<unknown, (fields: unknown) => boolean>(
 /** Unknown fields are ignored. @param payload the content of a frame. */
 export function decodeStreamMessage(payload: Buffer) {
   const end = payload.indexOf(0x0a);
-  const fields = end < 0 ? undefined : parseObject(payload.toString('utf8', 0, end));
-  if (fields === undefined || !checks.get(fields.type)?.(fields)) return undefined;
+  let fields: { readonly type?: unknown } | null;
+  try {
+    fields = JSON.parse(payload.toString(undefined, 0, Math.max(0, end)));
+  } catch {
+    return undefined;
+  }
+  if (!checks.get(fields?.type)?.(fields)) return undefined;
   return { message: fields as StreamMessage, part: payload.subarray(end + 1) };
 }
 

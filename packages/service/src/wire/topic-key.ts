@@ -27,7 +27,7 @@ const heldCharactersMax = 128 - headLength;
 const recentKeys = new BoundedMap<string, string>(1_024);
 const recentNames = new BoundedMap<string, string>(1_024);
 
-let lastPlainName: string | undefined;
+let lastPlainName = 'a';
 
 /** This runs several times for each message, so one character rules most keys out. */
 const isCoded = (key: string) =>
@@ -41,13 +41,17 @@ function codedKeyOf(kind: 't' | 'p', name: string): string {
   return `${prefix}${kind.toUpperCase()}:${hash('sha256', text, 'base64url')}`;
 }
 
+/** Whether a value is a name that is its own key. */
+export function isPlainName(name: unknown): boolean {
+  if (name === lastPlainName) return true;
+  if (!isTopicKey(name) || isCoded(name)) return false;
+  lastPlainName = name;
+  return true;
+}
+
 export function keyOf(selector: TopicSelector): string {
   if (typeof selector !== 'string') return codedKeyOf('p', selector.pattern);
-  if (selector === lastPlainName) return selector;
-  if (isTopicKey(selector) && !isCoded(selector)) {
-    lastPlainName = selector;
-    return selector;
-  }
+  if (isPlainName(selector)) return selector;
   return recentKeys.getOrCreate(selector, () => codedKeyOf('t', selector));
 }
 
@@ -88,7 +92,7 @@ export function packed<C extends string | Uint8Array>(key: string, name: string,
 
 /** The name of a message's topic. If the content begins with another name, the key must do. */
 export function topicIn(key: string, content: Content): string {
-  const known = nameOf(key);
+  const known = key[headLength - 1] === ':' ? nameOf(key) : key;
   if (known !== undefined) return known;
   const end = Math.max(0, content.indexOf(' '));
   const name = decode(

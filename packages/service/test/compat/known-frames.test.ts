@@ -1,5 +1,6 @@
 /** Neighbors say which frames they understand, and are sent no others. */
 
+import { ranks } from '@hearsay/service/link/producer';
 import {
   encodeStreamMessage,
   frameOf,
@@ -36,10 +37,12 @@ test.each<[string, Partial<Hello> | undefined, number]>([
   const { client } = cluster.script(9, 1, 'agent,streams');
   if (hello) client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 1, ...hello }));
   const lines = cluster.wait(20).tapLines();
-  for (const { channel } of cluster.serviceAt(1).streams.senders.values()) {
+  for (const link of cluster.serviceAt(1).links.open.values()) {
     for (const message of [...later, { type: 'ack', bytes: 0 } as const]) {
-      channel.send(message);
-      channel.sendCounted(frameOf(message));
+      link.send(message);
+      const frames = [frameOf(message)];
+      link.wake({ rank: ranks.messages, next: () => frames.pop() });
+      cluster.wait(1);
     }
   }
   cluster.wait(20);

@@ -5,7 +5,7 @@
  */
 
 import { LIMITS } from '@hearsay/common/limits';
-import { Channel } from '@hearsay/service/link/channel';
+import { Link } from '@hearsay/service/link/link';
 import { firstFrames } from '@hearsay/service/wire/compat/first-frames';
 import { frameOf, knownFrames } from '@hearsay/service/wire/stream-message';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
@@ -13,12 +13,12 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { MapCluster } from '../helpers/map-cluster.js';
 import { fast, numbered } from '../helpers/stream-cluster.js';
 
-const { greeted } = Channel.prototype;
+const { greeted } = Link.prototype;
 afterEach(() => void vi.restoreAllMocks());
 
 /** The greetings of the peers at the ports in `lacking` arrive without the name. */
 function meshWithout(name: string, lacking: readonly number[], size: number) {
-  vi.spyOn(Channel.prototype, 'greeted').mockImplementation(function (this: Channel, hello) {
+  vi.spyOn(Link.prototype, 'greeted').mockImplementation(function (this: Link, hello) {
     const lacks = lacking.some((port) => idAt(port) === this.neighbor.id);
     greeted.call(this, { ...hello, frames: hello.frames?.filter((one) => !lacks || one !== name) });
   });

@@ -24,9 +24,9 @@ export class TopicCluster extends LanCluster {
   }
 
   versionAt(port: number, about: number): number | undefined {
-    const { subscriptions, streams } = this.serviceAt(port);
-    const sender = [...streams.senders].find(([{ id }]) => id === idAt(about))?.[1];
-    return sender && subscriptions.versionOf(sender.channel);
+    const { subscriptions, links } = this.serviceAt(port);
+    const link = links.to(idAt(about));
+    return link && subscriptions.versionOf(link);
   }
 
   /** From now on, counts the writes and the bytes of member records and topic lists. */

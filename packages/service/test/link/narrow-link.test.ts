@@ -48,8 +48,8 @@ describe('at 64 kbit/s', () => {
 
   test('both ends see progress although the link was fast when its buffers were filled', () => {
     const cluster = pair().burst(1, [large, large]).wait(200);
-    const [sender] = narrow(cluster).burst(1, [large]).serviceAt(1).streams.senders.values();
-    const seenMs = numbered(1, 20).map(() => cluster.wait(1_000) && sender?.channel.acknowledgedMs);
+    const [sender] = narrow(cluster).burst(1, [large]).serviceAt(1).streams.senders.all;
+    const seenMs = numbered(1, 20).map(() => cluster.wait(1_000) && sender?.link.acknowledgedMs);
     expect(new Set(seenMs).size).toBe(20);
     expect(cluster.wait(10_000).messagesAt(2)).toHaveLength(4);
     expect(strikesIn(cluster)).toEqual([]);

@@ -1,8 +1,8 @@
 /** Pacers that know nothing of each other, behind one router that queues their bytes in order. */
 import { LIMITS } from '@hearsay/common/limits';
+import type { Connection } from '@hearsay/common/node/connections';
 import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
-import type { BlockWatch } from '@hearsay/service/link/block-watch';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
 import { expect, test } from 'vitest';
@@ -28,12 +28,11 @@ class Router {
   connect(startMs = this.clock.nowMs): Pacer {
     const { clock } = this;
     const runtime = { monotonicMs: () => clock.nowMs };
-    const context = { runtime, limits: LIMITS, health: { recordCongestion() {} } } as HostContext;
     const refill = () => {
-      while (clock.nowMs >= startMs && pacer.isIdle) pacer.add(frame);
+      while (clock.nowMs >= startMs && pacer.isIdle) pacer.add(frame, frame.length);
     };
     let arrivalMs = 0;
-    const write = (bytes: FrameBytes) => {
+    const sendBytes = (_: Connection, bytes: FrameBytes) => {
       this.carriedBytes += lengthOf(bytes);
       const sendingMs = (8 * (lengthOf(bytes) + headerBytes)) / this.kbits;
       this.freeAtMs = clock.nowMs + this.queueMs + sendingMs;
@@ -47,8 +46,13 @@ class Router {
       });
       return true;
     };
-    const blocks = { blockedMs: () => 0 } as BlockWatch;
-    const pacer: Pacer = new Pacer(context, blocks, write, this.roundTripMs + this.queueMs);
+    const health = { recordCongestion() {} };
+    const context = { runtime, limits: LIMITS, health, connections: { sendBytes } } as unknown;
+    const pacer: Pacer = new Pacer(
+      context as HostContext,
+      {} as Connection,
+      this.roundTripMs + this.queueMs,
+    );
     if (startMs < Infinity) clock.at(startMs, refill);
     return pacer;
   }
@@ -145,7 +149,7 @@ test('light traffic never waits for a pause', () => {
   const pacer = router.connect(Infinity);
   router.roundTripMs = 600;
   for (let message = 0; message < 200; message += 1) {
-    pacer.add(Buffer.alloc(100));
+    pacer.add(Buffer.alloc(100), 100);
     expect(pacer.isIdle).toBe(true);
     router.run(100);
   }
@@ -155,7 +159,7 @@ test('a peer that ends during a pause hands all its data to the system', () => {
   const router = new Router(10_000);
   const pacer = router.connect(Infinity);
   router.roundTripMs = 600;
-  pacer.add(frame);
+  pacer.add(frame, frame.length);
   router.run(1_000);
   expect(router.carriedBytes).toBeLessThan(frame.length / 10);
   pacer.release();

@@ -32,8 +32,7 @@ test('a member whose connections fall silent right after they open is named', ()
 test('a member whose connections close again and again is named', () => {
   const cluster = new LanCluster().form(2);
   for (let round = 0; round < 60; round += 1)
-    for (const { channel } of cluster.wait(500).serviceAt(2).streams.senders.values())
-      channel.close();
+    for (const link of cluster.wait(500).serviceAt(2).links.open.values()) link.close();
   expect(warningsOf(cluster)).toMatchObject([
     { neighbor: idAt(2), reason: 'connections close at once' },
   ]);

@@ -1,7 +1,7 @@
 /** A long answer continues where it broke off, and has the effect of an unbroken one. */
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
-import type { Channel } from '@hearsay/service/link/channel';
+import type { Link } from '@hearsay/service/link/link';
 import { BrokenAnswers } from '@hearsay/service/maps/broken-answers';
 import { Replica } from '@hearsay/service/maps/replica';
 import * as deltas from '@hearsay/service/wire/map-delta';
@@ -44,7 +44,7 @@ test.each([[[1]], [[1, 2]]])(
   (sources) => {
     const { cluster, sentBytes, maps } = slowTransfer(sources);
     for (let breaks = 0; breaks < 5 && cluster.wait(4_000) && maps.replica.count === 0; breaks += 1)
-      for (const channel of [...maps.replication.links.keys()]) channel.close();
+      for (const link of [...maps.replication.links.keys()]) link.close();
     expect(cluster.entriesAt(3)).toEqual(cluster.entriesAt(1));
     expect(sentBytes()).toBeLessThan(1.4 * mapBytes);
   },
@@ -53,7 +53,7 @@ test.each([[[1]], [[1, 2]]])(
 test('the part of an answer that has arrived does not count as handed over', () => {
   const { cluster, maps } = slowTransfer([1]);
   cluster.wait(4_000);
-  for (const channel of [...maps.replication.links.keys()]) channel.close();
+  for (const link of [...maps.replication.links.keys()]) link.close();
   expect(cluster.wait(3_000).maps(1).handOver()()).toBe(100);
 });
 
@@ -84,16 +84,16 @@ test('pieces from changing neighbors add up to exactly the state of the last one
         );
         source.merge({ parts: [{ ...deltas.emptyPart(writer, last, last + 1), writes: [write] }] });
       }
-      const channel = { neighbor: { id: `${index}` }, startMs: 0, offeredMs: 1 } as Channel;
-      const { parts } = answerOf(source, broken, broken.needsAudit(channel));
+      const link = { neighbor: { id: `${index}` }, startMs: 0, offeredMs: 1 } as Link;
+      const { parts } = answerOf(source, broken, broken.needsAudit(link));
       if (step < 6) {
         const reader = new deltas.DeltaReader();
         for (const line of [...deltas.linesOf(parts)].slice(0, random.below(8)))
           reader.add(line.trim());
-        broken.keep(channel, reader.parts);
+        broken.keep(link, reader.parts);
         continue;
       }
-      const whole = broken.complete(channel, parts);
+      const whole = broken.complete(link, parts);
       isWhole = whole.every(({ after }) => after === 0);
       if (isWhole) own.merge({ parts: whole });
       if (isWhole) expect(own.sum, `seed ${seed}`).toBe(source.sum);

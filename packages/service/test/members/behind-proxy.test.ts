@@ -40,7 +40,7 @@ describe.each(['end', 'reset'] as const)('if the proxies %s their connections', 
     const cluster = new LanCluster();
     hangUpAt(cluster, 3);
     for (const port of [1, 2])
-      cluster.join(port, `m${port}`, [1, 2, 3]).serviceAt(port).streams.activate();
+      cluster.join(port, `m${port}`, [1, 2, 3]).serviceAt(port).links.activate();
     expect(whyNotReady(cluster, 1)).toBeUndefined();
     expect(recordsOf(cluster.wait(60_000).peerAt(1), 'maps-incomplete')).toEqual([]);
   });

@@ -34,7 +34,7 @@ test('a peer has joined only when a neighbor with streams has sent its record ba
   const cluster = new AgentCluster().line({ name: 'a' });
   const neighbor = cluster.script(9, 1, 'agent,streams');
   cluster.until(() => cluster.peerAt(1).node.neighbors.get(idAt(9))?.hasAnswered === true);
-  expect(cluster.agent(1).hasJoined).toBe(false);
+  expect(cluster.agent(1).life.isConnected).toBe(false);
   neighbor.sendLine(`Member:alive:${cluster.memberListAt(1).own.claim.record}`);
-  expect(cluster.wait(20).agent(1).hasJoined).toBe(true);
+  expect(cluster.wait(20).agent(1).life.isConnected).toBe(true);
 });

@@ -359,7 +359,9 @@ test('members that have just joined have round-trip times', () => {
 describe.each([{}, { overlay: 'ranked', neighborsMin: 2 }] as const)('with %o', (given) => {
   test('the first query of a new member leaves at once, and reaches all members', () => {
     const cluster = new LanCluster().form(8, given).join(9, 'new', [1], given);
-    cluster.until(() => cluster.agent(9).hasJoined && cluster.agent(9).neighbors().length > 0);
+    cluster.until(
+      () => cluster.agent(9).life.isConnected && cluster.agent(9).neighbors().length > 0,
+    );
     const beganMs = cluster.simulator.nowMs;
     const { answers, silent } = cluster.ask(9, 'ping', { timeoutMs: 50 });
     expect(answers.length + silent.length).toBe(9);

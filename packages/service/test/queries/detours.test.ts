@@ -74,7 +74,7 @@ test.each([
   const signature = testSigner(key).sign(`Detour:${idAt(1)}:${idAt(signedFor)}\n${line}`);
   const body = Buffer.from(line.replace('true', text) + signature);
   const frame = frameOf({ type: 'detour', from: idAt(1), to: idAt(2), hops: 1 }, body);
-  for (const { channel } of cluster.serviceAt(3).streams.senders.values()) channel.forward(frame);
+  for (const link of cluster.serviceAt(3).links.open.values()) link.forward(frame);
   expect(recordsOf(cluster.wait(100).peerAt(2), 'dropped').length > 0).toBe(runs === 0);
   expect(asked).toHaveLength(runs);
 });

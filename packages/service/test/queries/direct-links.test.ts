@@ -141,7 +141,7 @@ describe('a burst of long requests', () => {
   test('is answered completely if its connection breaks and there is no detour', () => {
     const { cluster, asked, send, finish } = mesh(2);
     const outcomes = send(texts, 20_000);
-    for (const { channel } of cluster.serviceAt(2).streams.senders.values()) channel.close();
+    for (const link of cluster.serviceAt(2).links.open.values()) link.close();
     expect(finish(outcomes, texts.length).filter((text, n) => text !== texts[n])).toEqual([]);
     expect(asked).toHaveLength(texts.length);
   });
@@ -203,7 +203,7 @@ test.each<[unknown, string?]>([
   const runs = [1, cluster.memberListAt(2).own.run];
   const items = [['request', id, 'sound', 1, 3_000], item];
   const frame = frameOf({ type: 'direct', runs, items } as never, Buffer.from(part));
-  for (const { channel } of cluster.serviceAt(1).streams.senders.values()) channel.forward(frame);
+  for (const link of cluster.serviceAt(1).links.open.values()) link.forward(frame);
   const dropped = recordsOf(cluster.wait(50).peerAt(2), 'dropped');
   expect([dropped.map(({ reason }) => reason), asked]).toEqual([['malformed direct frame'], []]);
 });

@@ -80,7 +80,7 @@ describe('across members', () => {
     expect(subscriber.take()).toEqual(['unsubscribe n 0']);
   });
 
-  test('syncMs: a silent member delays one subscription, which still gets its messages', () => {
+  test('a silent member hardly delays a subscription, which still gets its messages', () => {
     const cluster = new RedisCluster(['', '']).cut([1], [2, 3]);
     const subscriber = cluster.client(2);
     const timeOf = (line: string) => {
@@ -88,7 +88,7 @@ describe('across members', () => {
       subscriber.call(line);
       return cluster.simulator.nowMs - beforeMs;
     };
-    expect(timeOf('subscribe a')).toBeCloseTo(LIMITS.syncMs, -2);
+    expect(timeOf('subscribe a')).toBeLessThan(200);
     expect(timeOf('subscribe n')).toBeLessThan(100);
     expect(cluster.wait(10).client(1).call('publish n late')).toEqual(['0']);
     cluster.heal().wait(20_000);

@@ -1,5 +1,6 @@
 /** Patterns that no index helps slow a peer down, but each of its turns stays short. */
 import { LIMITS } from '@hearsay/common/limits';
+import type { Link } from '@hearsay/service/link/link';
 import { idAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test, vi } from 'vitest';
 import { Mesh } from '../helpers/mesh-cluster.js';
@@ -30,7 +31,7 @@ class CostlyMesh extends Mesh {
     vi.spyOn(budget, 'renew').mockImplementation(() => {
       const steps = Reflect.get(budget, 'ours').steps + Reflect.get(budget, 'theirs').steps;
       shares.push(steps / LIMITS.matchingStepsMax);
-      renew();
+      return renew();
     });
     return shares;
   }
@@ -63,12 +64,12 @@ test('when the budget is spent, only a member with patterns counts for any new t
 
 test('a reader that has paused in a batch acknowledges nothing until it has read the rest', () => {
   const mesh = new CostlyMesh(['']).subscribe().publishAll();
-  const { streams } = mesh.serviceAt(2);
+  const { streams, links } = mesh.serviceAt(2);
   mesh.until(() => mesh.messagesAt(2).length > 0);
-  for (const { channel } of streams.senders.values()) streams.inflow.acknowledge(channel);
-  expect(streams.inflow.acknowledgeAll()).toBe(true);
-  mesh.until(() => mesh.messagesAt(2).length === matching.length);
-  expect(streams.inflow.acknowledgeAll()).toBe(false);
+  const [link] = [...links.open.values()] as [Link];
+  streams.inflow.acknowledge(link);
+  mesh.until(() => link.received.openBytes('messages') === 0);
+  expect(mesh.messagesAt(2)).toHaveLength(matching.length);
 });
 
 test('later batches wait behind the one in which the reader has paused', () => {

@@ -42,7 +42,7 @@ describe('a list of topics', () => {
   }, () => {
     const names = namesOf(LIMITS.topicsMax, 'user:', 40);
     const cluster = new TopicCluster().line({}).start(2, [1], { topics: topicsOf(names) });
-    cluster.until(() => cluster.agent(2).hasJoined);
+    cluster.until(() => cluster.agent(2).life.isConnected);
     expect(cluster.knownAt(1, 2, names)).toHaveLength(names.length);
     expect(errorOf(cluster.agent(2).subscribe('more'))?.message).toMatch(
       /100000 topics, not 100001/,
@@ -172,8 +172,8 @@ test.each([
   const cluster = new TopicCluster({ transport: 'tls' }).line({ name: 'a' }, {}, {});
   const { run } = cluster.memberListAt(3).own;
   const page = { member: idAt(3), run, number: 9, version: 9, size: 1, first: 9, add, remove: [] };
-  for (const { channel } of cluster.serviceAt(2).streams.senders.values())
-    channel.send({ type: 'topics', isOldest: true }, Buffer.from(encodePage(page)));
+  for (const link of cluster.serviceAt(2).links.open.values())
+    link.send({ type: 'topics', isOldest: true }, Buffer.from(encodePage(page)));
   expect(droppedIn(cluster.wait(50), [1])).toMatchObject([{ reason }]);
   expect(cluster.knownAt(1, 3, add)).toEqual([]);
 });

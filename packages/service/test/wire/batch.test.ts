@@ -1,13 +1,9 @@
 /** Batches, the frames that carry them, and the numbered lines of older versions. */
 
 import { encodeBinaryFrame, FrameDecoder } from '@hearsay/common/protocol/framing';
-import {
-  BatchWriter,
-  decodeBatch,
-  type Entry,
-  Excerpts,
-  idsOfStream,
-} from '@hearsay/service/wire/batch';
+import { OpenBatch } from '@hearsay/service/streams/open-batch';
+import { Ring } from '@hearsay/service/streams/ring';
+import { decodeBatch, type Entry, Excerpts, idsOfStream } from '@hearsay/service/wire/batch';
 import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -27,10 +23,13 @@ const entry: fc.Arbitrary<Entry> = fc.record(
 const entries = fc.array(entry, { minLength: 1 });
 
 function bytesOf(some: readonly Entry[], isSigned = false): Buffer {
-  const writer = new BatchWriter();
-  for (const [at, one] of some.entries())
-    writer.add(one, Buffer.byteLength(one.content), at === some.length - 1 && at % 2 === 0);
-  return Buffer.concat(writer.finish(head, isSigned ? (text) => text : undefined).parts);
+  // The batch begins at any distance from the end of a page.
+  const ring = new Ring([]);
+  ring.claim(262_144 - 7 * some.length - (isSigned ? 400 : 198));
+  const batch = new OpenBatch(ring, head.author, isSigned ? (text) => text : undefined);
+  for (const one of some) batch.add(one, Buffer.byteLength(one.content));
+  batch.finish(head);
+  return Buffer.concat(ring.views(batch.position, ring.end));
 }
 
 test('an excerpt has the wanted messages at their places, and passes for no whole batch', () => {

@@ -13,14 +13,14 @@ export function watchInvariants(instance: SimulatedProcess<ServicePeer>): void {
   let turnsLeft = 0;
   instance.afterTurn = () => {
     turnsLeft -= 1;
-    if (turnsLeft > 0 || !streams.isActive) return;
+    if (turnsLeft > 0 || !streams.links.isActive) return;
     const known = streams.table.values();
-    turnsLeft = (known.length + streams.senders.size) / checksPerTurn;
+    turnsLeft = (known.length + streams.senders.all.length) / checksPerTurn;
     streams.own?.stream.log.checkInvariants();
     for (const { stream, source } of known) {
       stream.checkInvariants();
       source.checkInvariants();
     }
-    for (const sender of streams.senders.values()) sender.checkInvariants();
+    for (const sender of streams.senders.all) sender.checkInvariants();
   };
 }

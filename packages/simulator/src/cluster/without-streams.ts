@@ -3,14 +3,14 @@
  * number. The tests in test/released run the real program of that commit.
  */
 import { Bridge } from '@hearsay/service/compat/bridge';
+import { Links } from '@hearsay/service/link/links';
 import type { Carriers } from '@hearsay/service/service';
-import { Streams } from '@hearsay/service/streams/streams';
 import { NumberedLines, type Placement } from '@hearsay/service/topics/numbered-lines';
 
 export const withoutStreams: Carriers = {
-  Streams: class extends Streams {
+  Links: class extends Links {
     override activate(others: readonly string[] = []): void {
-      for (const neighbor of this.service.neighbors.list())
+      for (const neighbor of this.context.neighbors.list())
         if (neighbor.connection !== undefined && others.length > 0) neighbor.offer(others);
     }
   },

@@ -212,8 +212,8 @@ test('begins-at-call finds a restarted peer that gets messages from long before 
 
 test('no-needless-gap finds a peer that forgets messages before the retention ends', () => {
   expect(play(planWith(ample)).breaches).toEqual([]);
-  replace(StreamLog.prototype, 'append', (real, batch, fields: { storedMs: number }) =>
-    real(batch, { ...fields, storedMs: fields.storedMs - 298_000 }),
+  replace(StreamLog.prototype, 'append', (real, batch, ring, position, storedMs: number) =>
+    real(batch, ring, position, storedMs - 298_000),
   );
   expect(play(planWith(ample)).breaches[0]?.property).toBe('no-needless-gap');
 });

@@ -1,6 +1,6 @@
 /** Damages the state of streams and links, and expects that the simulator names the broken rule. */
 
-import { Channel } from '@hearsay/service/link/channel';
+import { Inflow } from '@hearsay/service/link/inflow';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { Sender } from '@hearsay/service/streams/sender';
 import { Source } from '@hearsay/service/streams/source';
@@ -22,9 +22,13 @@ const plan = parsePlan({
 
 const defects: Record<string, () => void> = {
   'only a verdict or a reader delays a stream': () =>
-    replace(Stream.prototype, 'judge', (_, arrived: object) =>
-      Object.assign(arrived, { isJudged: true }),
-    ),
+    vi.spyOn(Stream.prototype, 'add').mockImplementation(function (this: Stream, arrived) {
+      Reflect.get(this, 'enqueue').call(
+        this,
+        { ...arrived, isJudged: true },
+        arrived.batch.last + 1,
+      );
+    }),
   'a log follows the position': () => replace(Stream.prototype, 'commit', () => {}),
   'the batches reach the end of their log': () =>
     replace(StreamLog.prototype, 'append', (real, ...args) =>
@@ -34,8 +38,8 @@ const defects: Record<string, () => void> = {
     replace(Source.prototype, 'take', (real, supplier: object) => real({ ...supplier })),
   'a stream with unsent data is ready': () => replace(Sender.prototype, 'isEager', () => false),
   'only counted bytes are acknowledged': () =>
-    vi.spyOn(Channel.prototype, 'count').mockImplementation(function (this: Channel, lane, bytes) {
-      this.received.counted[lane] -= bytes;
+    vi.spyOn(Inflow.prototype, 'count').mockImplementation((link, lane, bytes) => {
+      link.received.counted[lane] -= bytes;
       return true;
     }),
   'the bytes in flight are the unconfirmed ones': () =>

@@ -132,7 +132,11 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
     () => {
       replace(ExtendedLiveness.prototype, 'excuseIfProgressing', () => {});
       vi.spyOn(Pacer.prototype, 'add').mockImplementation(function (this: Pacer, frame) {
-        Reflect.get(this, 'write')(frame);
+        Reflect.get(this, 'context').connections.sendBytes(
+          Reflect.get(this, 'connection'),
+          frame,
+          true,
+        );
       });
     },
   ],

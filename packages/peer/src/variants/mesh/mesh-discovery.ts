@@ -131,9 +131,9 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     this.events.namedByNeighbor(ids);
   }
 
-  peerLeft(id: NodeId): void {
+  peerLeft(id: NodeId, rejoins = false): void {
     if (!this.context.settings.forgetsFormerNeighbors || this.contacts.ids.includes(id)) return;
-    if (this.known.delete(id)) this.events.ended(id);
+    if (this.known.delete(id) && !rejoins) this.events.ended(id);
   }
 
   forgetAddress(id: NodeId): void {

@@ -49,11 +49,16 @@ export function topicBodyOf(topic: string | undefined, content: string | Buffer,
   return { ...body, run } as TopicBody;
 }
 
+/** A printable character of ASCII takes at most two bytes in JSON. */
+const beyondPrintable = /[^ -~]/;
+
 /** Whether a text on a topic fits into its line. @param textBytesMax what fits into gossip. */
 export function fitsLine(topic: string, text: string, textBytesMax: number): boolean {
   // In JSON a character takes up to six bytes. The field names and the run take less than 70.
   if (6 * text.length + topic.length + 70 <= textBytesMax) return true;
   if (text.length > textBytesMax) return false;
+  if (2 * text.length + topic.length + 70 <= textBytesMax && !beyondPrintable.test(text))
+    return true;
   const bytes = jsonBytesOf(text);
   if (bytes + topic.length + 70 <= textBytesMax) return true;
   return bytes + JSON.stringify({ ...namesOf(topic), text: '' }).length + 7 <= textBytesMax;

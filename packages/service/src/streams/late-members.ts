@@ -1,7 +1,5 @@
 /**
- * In a mesh, only the author has all of its messages. While another member is behind or away, the
- * author therefore gives a copy to a few neighbors. These *keepers* can bring the messages around a
- * cut link, and they still have them if the author crashes.
+ * Finds the members that are behind in this peer's stream or away, and demands `Copies` for them.
  *
  * If an author crashes before its keepers have their copies, a subscriber that was cut off for less
  * than a second, or slow for less than three, can get a gap. If that author has used over 32 topics
@@ -15,6 +13,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { AbsentMembers } from './absent-members.js';
+import type { Copies, Demand } from './copies.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
@@ -30,29 +29,11 @@ interface Debt {
 /** A member is behind if it has not acknowledged a message after so many checks. */
 const patientChecks = 2;
 
-/** Whether a neighbor lacks messages from this one on, because the author has left them out. */
-export function hasPassed({ held }: Sender, stream: Stream, from: number): boolean {
-  const known = held.get(stream);
-  return known?.hasPassed === true && known.first > from;
-}
-
-/** The neighbors that have the least to fetch. Each stream spreads its copies differently. */
-export function chooseKeepers(senders: readonly Sender[], stream: Stream, count: number) {
-  const rankOf = (one: Sender) =>
-    (one.channel.neighbor.isAnswering ? 0 : Number.MAX_SAFE_INTEGER / 2) +
-    (one.held.get(stream)?.first ?? stream.log.next);
-  const turn = stream.run % Math.max(1, senders.length);
-  return [...senders.slice(turn), ...senders.slice(0, turn)]
-    .filter(({ channel }) => channel.can.select)
-    .sort((a, b) => rankOf(a) - rankOf(b))
-    .slice(0, count);
-}
-
-export class Keepers {
+export class LateMembers {
   private debts = new Map<NodeId, Debt>();
   /** These have fallen behind as keepers, so their links may be too narrow for that. */
   private readonly slow = new WeakSet<Sender>();
-  private chosen: readonly Sender[] = [];
+  private readonly demand: Demand = { from: 1, upTo: Infinity, holders: 0 };
   /** The log's end at the last check. */
   private checked = { next: 1, offset: 0 };
   private readonly timer: Timer;
@@ -62,6 +43,7 @@ export class Keepers {
     private readonly senders: Senders,
     private readonly absent: AbsentMembers,
     private readonly stream: Stream,
+    private readonly copies: Copies,
   ) {
     this.timer = context.timers.create((nowMs) => this.check(nowMs));
   }
@@ -76,8 +58,7 @@ export class Keepers {
     const { log } = stream;
     const debts = this.debtsAt(nowMs);
     const late = new Map([...debts].filter(([, { isLate }]) => isLate));
-    this.choose(late);
-    const isKept = late.size === 0 || this.keep(late);
+    const isKept = this.demandCopies(late);
     const isUntold = this.senders.staying.some(
       (one) => (one.positionIn(stream) ?? log.next) < log.next,
     );
@@ -91,9 +72,9 @@ export class Keepers {
   private patienceMsFor(id: NodeId, nowMs: number): number {
     const { keepCheckMs, stallMs } = this.context.limits;
     const usualMs = patientChecks * keepCheckMs;
-    const channel = this.senders.to(id)?.channel;
-    if (channel === undefined) return usualMs;
-    return nowMs - channel.acknowledgedMs < usualMs || !channel.can.select ? stallMs : usualMs;
+    const link = this.senders.to(id)?.link;
+    if (link === undefined) return usualMs;
+    return nowMs - link.acknowledgedMs < usualMs || !link.can.select ? stallMs : usualMs;
   }
 
   private get isCalm(): boolean {
@@ -101,25 +82,33 @@ export class Keepers {
     return this.stream.log.offset - this.checked.offset < retentionBytes / 64;
   }
 
-  private choose(late: ReadonlyMap<NodeId, Debt>): void {
-    const { stream } = this;
+  /** @returns whether the keepers have all that the members may need. */
+  private demandCopies(late: ReadonlyMap<NodeId, Debt>): boolean {
+    const { stream, copies, demand, isCalm } = this;
+    const { log } = stream;
     const { limits, settings } = this.context;
-    const { keepersMax } = limits;
-    for (const one of this.chosen) {
-      const bytes = this.isCalm ? 0 : stream.log.bytesFrom(one.unsentIn(stream) ?? stream.log.next);
-      if (late.has(one.channel.neighbor.id) || bytes > settings.retentionBytes / 4)
-        this.slow.add(one);
+    if (late.size === 0 && demand.holders === 0) return true;
+    for (const one of copies.keepersOf(demand)) {
+      const bytes = isCalm ? 0 : log.bytesFrom(one.unsentIn(stream) ?? log.next);
+      if (late.has(one.link.neighbor.id) || bytes > settings.retentionBytes / 4) this.slow.add(one);
     }
-    const able =
-      late.size === 0
-        ? []
-        : this.senders.staying.filter((one) => !late.has(one.channel.neighbor.id));
+    const able = this.senders.staying.filter(
+      ({ link }) => link.can.select && !late.has(link.neighbor.id),
+    );
     const fast = able.filter((one) => !this.slow.has(one));
-    const former = this.chosen.filter((one) => fast.includes(one));
-    const others = chooseKeepers(fast.length > 0 || !this.isCalm ? fast : able, stream, keepersMax);
-    for (const { selection } of this.chosen) if (selection) selection.isKeeper = false;
-    this.chosen = [...new Set([...former, ...others])].slice(0, keepersMax);
-    for (const { selection } of this.chosen) if (selection) selection.isKeeper = true;
+    const from = Math.max(
+      log.first,
+      Math.min(log.next, ...[...late.values()].map((one) => one.from)),
+    );
+    // A keeper gets nothing new while it fetches, and eviction could overtake it under heavy load.
+    demand.from = isCalm || log.bytesFrom(from) < settings.retentionBytes / 8 ? from : log.next;
+    demand.holders = late.size === 0 ? 0 : limits.keepersMax;
+    const behind = [...late.keys()].slice(0, limits.absentHoldersMax);
+    const among = fast.length > 0 || !isCalm ? fast : able;
+    copies.require(demand, { among, isRepeated: true, behind });
+    return copies
+      .keepersOf(demand)
+      .every((one) => !copies.hasPassed(one, from) && copies.lastAt(one) === log.next - 1);
   }
 
   private debtsAt(nowMs: number): Map<NodeId, Debt> {
@@ -144,28 +133,10 @@ export class Keepers {
     for (const [id, had] of this.absent.awaitedIn(stream))
       add(id, had ?? guessFor(id), log.next - 1);
     for (const sender of this.senders.staying) {
-      const { id } = sender.channel.neighbor;
+      const { id } = sender.link.neighbor;
       const had = sender.held.get(stream)?.last ?? guessFor(id);
-      add(id, had, (sender.selection?.untoldFrom ?? log.next) - 1);
+      add(id, had, (sender.selection?.untold?.from ?? log.next) - 1);
     }
     return debts;
-  }
-
-  /** @returns whether the keepers have all that the members may need. */
-  private keep(late: ReadonlyMap<NodeId, Debt>): boolean {
-    const { stream } = this;
-    const { key, log } = stream;
-    const { limits, settings } = this.context;
-    const from = Math.max(log.first, Math.min(...[...late.values()].map((one) => one.from)));
-    // A keeper gets nothing new while it fetches, and eviction could overtake it under heavy load.
-    const mayFetch = this.isCalm || log.bytesFrom(from) < settings.retentionBytes / 8;
-    const behind = [...late.keys()].slice(0, limits.absentHoldersMax);
-    for (const keeper of this.chosen) {
-      keeper.hurry(stream);
-      keeper.channel.send({ type: 'keep', stream: key, from: mayFetch ? from : log.next, behind });
-    }
-    const isComplete = (one: Sender) =>
-      !hasPassed(one, stream, from) && one.held.get(stream)?.last === log.next - 1;
-    return this.chosen.every(isComplete);
   }
 }

@@ -21,15 +21,3 @@ test('occasional requests wake their members only a few times each', () => {
 test('occasional messages wake their members far less often than a busy program does', () => {
   expect(wakesPerSecond((one) => one.send('a'.repeat(900)))).toBeLessThan(20);
 });
-
-test('a subscriber whose program blocks it in short spells tells its author most of that time', () => {
-  const [spells, spellMs] = [50, 80];
-  const cluster = new Mesh(['a']).send('a0').wait(5_000);
-  const frames = cluster.tapFrames();
-  for (let spell = 0; spell < spells; spell += 1) {
-    cluster.send('a'.repeat(5_000)).wait(5).peerAt(2).suspend();
-    cluster.wait(spellMs).peerAt(2).resume();
-  }
-  const toldMs = Math.max(...frames.map((one) => (one.type === 'read' ? one.blockedMs : 0)));
-  expect(toldMs / (spells * spellMs)).toSatisfy((share: number) => share > 0.6 && share <= 1);
-});

@@ -1,0 +1,350 @@
+/**
+ * The frames on the connection to one neighbor. No part of the service pushes a stream of frames. A
+ * part *wakes* its `Producer`, and the link asks that for frames while the connection has room.
+ *
+ * A sender has at most a window of data on its way, and the receiver acknowledges that when it can
+ * take more. That gives backpressure and rate limits without loss. Within the window, the `Pacer`
+ * keeps the queues of a narrow link short.
+ *
+ * Data can still delay a liveness request or its reply. So the progress of a transfer counts as a
+ * sign of life at both ends: the reader sees the bytes, and tells the sender so in `read` frames.
+ * A neighbor that sends only short lines may be deaf, and must answer the requests.
+ *
+ * Each end names in its `hello` the frames that it understands, and `can` follows from those.
+ */
+
+import { Fifo } from '@hearsay/common/fifo';
+import type { Connection, FrameHandler } from '@hearsay/common/node/connections';
+import { lengthOf } from '@hearsay/common/node/send-queue';
+import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
+import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import { invariant } from '../invariant.js';
+import {
+  type Ack,
+  decodeStreamMessage,
+  type Frame,
+  frameOf,
+  type Hello,
+  knownFrames,
+  type Read,
+  type StreamMessage,
+} from '../wire/stream-message.js';
+import { bytesPerReply, sendUnaskedReply } from './compat/unasked-reply.js';
+import { type Features, featuresOf, sendableFrames } from './features.js';
+import { Holdings } from './holdings.js';
+import { Pacer } from './pacer.js';
+import { Pieces } from './pieces.js';
+import { controlRanks, dataRanks, Notices, type Producer, ranks } from './producer.js';
+import { Windows } from './windows.js';
+
+export interface LinkOwner {
+  /** Calls `run` at the end of this turn. */
+  runSoon(link: Link): void;
+  /** @returns why the frame was dropped, if the neighbor is to blame. */
+  handleFrame(link: Link, message: StreamMessage, body: Buffer, bytes: number): string | undefined;
+  refuseFrame(link: Link, problem: string, payload: Buffer): void;
+}
+
+type Watcher = { readonly ack: Ack; notify(): void };
+
+export class Link implements FrameHandler {
+  /** When the neighbor's process started, by this peer's clock and not counting any sleep. */
+  startMs: number | undefined;
+  /** When the neighbor last showed that it takes messages. */
+  acknowledgedMs = Number.NEGATIVE_INFINITY;
+  /** The neighbor's greeting sets this once. Until then, it counts as a node of 0.1.2. */
+  can: Features = featuresOf();
+  private sendable = sendableFrames();
+  /** When the neighbor last said that bytes reach it. */
+  readMs = Number.NEGATIVE_INFINITY;
+  /** An older neighbor confirms no pieces, so it has no pacer. */
+  pacer: Pacer | undefined;
+  readonly holdings = new Holdings();
+  readonly received = new Windows();
+  private readonly sent = new Windows();
+  /** These wait for frames that the neighbor has not acknowledged yet. */
+  private readonly watchers = new Fifo<Watcher>();
+  /** Whether the link will run at the end of this turn. Only its owner changes this. */
+  isDue = false;
+  private readonly producers: Producer[] = [];
+  /** The ranks of the producers that may have frames, and of those that wait to hear anything. */
+  private woken = 0;
+  private listening = 0;
+  private lastDataRank = 0;
+  private isRunning = false;
+  private readonly notices = new Notices();
+  private readonly pieces: Pieces;
+  private reported = { pieces: 0, atMs: Number.NEGATIVE_INFINITY };
+  private bytesSinceReply = 0;
+  private isKnownAsFast = false;
+  private readonly pollTimer: Timer;
+
+  /** @param offeredMs when this peer offered the extension. The neighbor answered after that. */
+  constructor(
+    private readonly context: HostContext,
+    private readonly owner: LinkOwner,
+    readonly neighbor: Neighbor,
+    readonly connection: Connection,
+    readonly offeredMs: number,
+  ) {
+    connection.frameHandler = this;
+    this.pieces = new Pieces(context);
+    this.pollTimer = context.timers.create(() => context.connections.poll(connection));
+  }
+
+  // Greeting
+
+  greet(fields: Omit<Hello, 'type' | 'frames'>): void {
+    const { bytes } = frameOf({ type: 'hello', ...fields, frames: knownFrames });
+    // No frame may precede this one.
+    if (!this.context.connections.sendBytes(this.connection, bytes, false)) this.closeSoon();
+  }
+
+  greeted({ frames, uptimeMs, awakeMs = uptimeMs }: Hello): void {
+    this.startMs = this.offeredMs - awakeMs;
+    const named = frames?.slice(0, 2 * knownFrames.length);
+    this.can = featuresOf(named);
+    this.sendable = sendableFrames(named);
+    if (!this.can.pace) return;
+    const { context, connection } = this;
+    this.pacer = new Pacer(context, connection, context.runtime.monotonicMs() - this.offeredMs);
+    this.separateWindows();
+  }
+
+  /** If either end paces its frames, messages and maps have a window each. */
+  private separateWindows(): void {
+    this.sent.isShared = false;
+    this.received.isShared = false;
+  }
+
+  // Sending
+
+  /** The producer has work. It is asked for frames until it has none. */
+  wake(producer: Producer, isForTurnEnd = true): void {
+    this.producers[31 - Math.clz32(producer.rank)] = producer;
+    // A producer that is woken already waits for room, or for the end of this turn.
+    const isNews = (this.woken & producer.rank) === 0;
+    this.woken |= producer.rank;
+    if (isNews && isForTurnEnd && !this.isDue) this.owner.runSoon(this);
+  }
+
+  /** A producer that has just had no frame is asked again when any bytes arrive. */
+  wakeWhenHeard({ rank }: Producer): void {
+    this.listening |= rank;
+  }
+
+  /** The frames of this producer and of those before it go ahead of the lines that follow. */
+  sendNow(producer: Producer): void {
+    this.wake(producer, false);
+    this.run(2 * producer.rank - 1);
+  }
+
+  /** Sends a single short frame ahead of the data. It is lost only with the connection. */
+  send(message: StreamMessage, part?: Uint8Array): void {
+    if (this.isClosed) return;
+    this.notices.add(frameOf(message, part));
+    this.sendNow(this.notices);
+    if (this.notices.bytes > this.context.limits.linkQueueBytesMax) this.closeSoon();
+  }
+
+  /** The neighbor reads nothing. The connection's handler must not run inside the present call. */
+  private closeSoon(): void {
+    this.context.timers.create(() => this.close()).after(0);
+  }
+
+  /** Sends a frame behind this peer's own lines. @returns false if it is dropped. */
+  forward({ name, bytes }: Frame): boolean {
+    const { connections } = this.context;
+    return this.sendable.has(name) && connections.sendBytes(this.connection, bytes, true);
+  }
+
+  /** Whether the connection takes a frame that is no data. */
+  get hasRoom(): boolean {
+    return this.context.connections.hasRoom(this.connection, false);
+  }
+
+  /** Asks the woken producers for frames, by their ranks. Messages and maps take turns. */
+  run(allowedRanks = controlRanks | dataRanks): void {
+    if (this.isRunning) return;
+    this.isRunning = true;
+    const { connection, pacer, sent } = this;
+    const { limits } = this.context;
+    while (this.woken !== 0 && !connection.isClosed) {
+      let ready = this.woken & allowedRanks;
+      if (connection.isFull) ready &= this.ranksWithRoom();
+      if (pacer?.waiting !== undefined) ready &= controlRanks;
+      if (sent.openBytes('messages') >= limits.streamWindowBytes) ready &= ~ranks.messages;
+      if (ready >= ranks.maps && sent.openBytes('maps') >= limits.streamWindowBytes)
+        ready &= ~ranks.maps;
+      if (ready === 0) break;
+      if (ready === dataRanks) ready &= ~this.lastDataRank;
+      const rank = ready & -ready;
+      this.woken &= ~rank;
+      const producer = this.producers[31 - Math.clz32(rank)] as Producer;
+      const isWide = pacer !== undefined && 2 * limits.fastPartBytesMax <= pacer.limitBytes;
+      // An older neighbor joins no pieces, so on a slow link it needs short frames.
+      const usualBytes = pacer || this.isKnownAsFast ? limits.framePartBytesMax : bytesPerReply;
+      const frame = producer.next(isWide ? limits.fastPartBytesMax : usualBytes);
+      if (frame === undefined) continue;
+      this.woken |= rank;
+      if (!this.sendable.has(frame.name)) this.recordUnknown(frame);
+      else if (rank >= ranks.messages) this.writeData(frame, rank);
+      else this.context.connections.sendBytes(connection, frame.bytes, false);
+    }
+    this.isRunning = false;
+  }
+
+  private ranksWithRoom(): number {
+    const hasDataRoom = this.context.connections.hasRoom(this.connection, true);
+    return (this.hasRoom ? controlRanks : 0) | (hasDataRoom ? dataRanks : 0);
+  }
+
+  private writeData({ bytes: head, body, onAcknowledged }: Frame, rank: number): void {
+    const bytes = body === undefined ? head : [head, ...body];
+    const length = body === undefined ? head.length : lengthOf(bytes);
+    this.lastDataRank = rank;
+    if (rank === ranks.maps) this.sent.counted.maps += length - binaryHeadBytes;
+    else this.sent.counted.messages += length - binaryHeadBytes;
+    if (onAcknowledged !== undefined) this.whenAcknowledged(onAcknowledged);
+    if (this.pacer !== undefined) return this.pacer.add(bytes, length);
+    this.context.connections.sendBytes(this.connection, bytes, true);
+    this.bytesSinceReply += length;
+    if (this.bytesSinceReply < bytesPerReply) return;
+    this.bytesSinceReply = 0;
+    sendUnaskedReply(this.context, this.neighbor);
+  }
+
+  private recordUnknown({ name, bytes }: Frame): void {
+    const { log, selfId } = this.context;
+    log.recordDropped(`${this.neighbor.id} does not know this frame`, name, selfId, bytes.length);
+  }
+
+  /** Calls back when the neighbor has acknowledged all messages that were sent so far. */
+  whenAcknowledged(notify: () => void): void {
+    if (this.sent.openBytes('messages') === 0) notify();
+    else this.watchers.push({ ack: this.sent.complete, notify });
+  }
+
+  /** The connection, the pacer or a window may have room again. */
+  drained(): void {
+    if (this.pacer?.hasWork === true) this.pacer.flush();
+    if (this.woken !== 0 && !this.isDue) this.owner.runSoon(this);
+  }
+
+  /** This peer ends, so only the system's buffers can still deliver what waits. */
+  release(): void {
+    this.pacer?.release();
+    this.drained();
+  }
+
+  /** Whether the neighbor has answered a probe since then. An older one only has to be alive. */
+  probe(sinceMs: number): boolean {
+    return this.pacer?.probe(sinceMs) ?? (this.startMs !== undefined && this.neighbor.isAnswering);
+  }
+
+  get isClosed(): boolean {
+    return this.connection.isClosed;
+  }
+
+  close(): void {
+    if (!this.isClosed) this.context.connections.closeAndNotify(this.connection, 'evicted');
+  }
+
+  /** @param busy the producers that have frames to send. */
+  checkInvariants(busy: readonly Producer[]): void {
+    this.sent.checkInvariants();
+    this.received.checkInvariants();
+    this.pacer?.checkInvariants();
+    const ack = this.watchers.at(0)?.ack;
+    invariant(!ack || !this.sent.covers('messages', ack), 'only unacknowledged frames are watched');
+    for (const { rank } of busy)
+      invariant((this.woken & rank) !== 0, 'a producer with work is woken');
+  }
+
+  // Receiving
+
+  frameReceived(payload: Buffer): void {
+    const frame = decodeStreamMessage(payload);
+    let problem: string | undefined;
+    if (frame === undefined) problem = 'malformed stream message';
+    else if (frame.message.type === 'piece') problem = this.receivePiece(frame.message, frame.part);
+    else if (frame.message.type === 'ack') this.acknowledged(frame.message);
+    else if (frame.message.type === 'read') this.confirmed(frame.message);
+    else problem = this.owner.handleFrame(this, frame.message, frame.part, payload.length);
+    if (problem !== undefined) this.owner.refuseFrame(this, problem, payload);
+  }
+
+  private receivePiece({ more }: StreamMessage<'piece'>, part: Buffer): string | undefined {
+    const { pieces, connection } = this;
+    if (pieces.count === 0) this.separateWindows();
+    if (part.length > 0) connection.progressMs = connection.lastActiveMs;
+    const whole = pieces.add(part, more === true, connection.lastActiveMs);
+    if (whole === undefined) return undefined;
+    const frame = whole && decodeStreamMessage(whole);
+    if (!frame) return 'malformed stream message';
+    return this.owner.handleFrame(this, frame.message, frame.part, whole.length);
+  }
+
+  private acknowledged(ack: Ack): void {
+    const { sent, watchers } = this;
+    const before = sent.openBytes('messages');
+    sent.apply(ack);
+    if (sent.openBytes('messages') < before) {
+      const nowMs = this.context.runtime.monotonicMs();
+      this.isKnownAsFast = nowMs - this.acknowledgedMs < this.context.limits.linkDelayMs;
+      this.acknowledgedMs = nowMs;
+    }
+    while (watchers.length > 0 && sent.covers('messages', (watchers.at(0) as Watcher).ack))
+      watchers.shift()?.notify();
+  }
+
+  private confirmed(read: Read): void {
+    this.readMs = this.context.runtime.monotonicMs();
+    this.connection.progressMs = this.readMs;
+    // A neighbor whose listener is stuck still reads the maps, which is no reason to wait for it.
+    if (read.isBusy !== true) this.acknowledgedMs = this.readMs;
+    this.pacer?.confirmed(read);
+  }
+
+  /** All bytes that were read from the neighbor, including those of an incomplete frame. */
+  get heardBytes(): number {
+    return this.connection.receivedBytes + this.connection.withheldBytes;
+  }
+
+  chunkReceived(isBulk: boolean): void {
+    const { connection, pacer, reported } = this;
+    // An older reader reports no progress, so any of its bytes must do during a transfer.
+    if (isBulk || (!pacer && this.sent.openBytes('messages') >= bytesPerReply))
+      connection.progressMs = connection.lastActiveMs;
+    this.woken |= this.listening;
+    this.listening = 0;
+    if (this.woken !== 0 || pacer?.hasWork === true) this.drained();
+    if (isBulk || this.pieces.count !== reported.pieces) this.reportProgress(isBulk);
+  }
+
+  private reportProgress(isBulk: boolean): void {
+    const { context, reported } = this;
+    const { limits, settings } = context;
+    const { count: pieces } = this.pieces;
+    const nowMs = this.connection.lastActiveMs;
+    if (isBulk && !this.pollTimer.isSet) this.pollTimer.after(limits.stallMs / 2);
+    const pauseMs = Math.min(limits.stallMs, settings.livenessIntervalMs) / 4;
+    if (pieces === reported.pieces && nowMs < reported.atMs + pauseMs) return;
+    this.reported = { pieces, atMs: nowMs };
+    const expectsReads = this.pacer !== undefined || (pieces > 0 && this.sendable.has('read'));
+    if (!expectsReads) return sendUnaskedReply(context, this.neighbor);
+    this.notices.read = {
+      type: 'read',
+      pieces,
+      blockedMs: 0,
+      isBusy: this.isHeldBack || undefined,
+    };
+    this.sendNow(this.notices);
+  }
+
+  /** Whether the neighbor must wait for an acknowledgement before it sends more messages. */
+  get isHeldBack(): boolean {
+    return this.received.openBytes('messages') >= this.context.limits.streamWindowBytes;
+  }
+}

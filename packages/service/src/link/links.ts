@@ -1,0 +1,184 @@
+/**
+ * The link to each neighbor, and what each neighbor without one is known to speak. A link opens
+ * when both ends have offered the extension `streams` over a connection, and ends with that.
+ */
+
+import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { ServiceContext } from '../context.js';
+import type { Step } from '../turn.js';
+import { streamsExtension } from '../wire/stream-message.js';
+import type { Holdings } from './holdings.js';
+import { Link, type LinkOwner } from './link.js';
+
+export type LinkState =
+  /** It has no connection, or one end has yet to offer streams. */
+  | 'unknown'
+  | 'open'
+  /** It has not taken this peer's offer, so it is an older version. */
+  | 'lines-only'
+  | 'classic';
+
+/** What has been said over the present connection of a neighbor. */
+interface Talk {
+  offeredMs: number | undefined;
+  /** Any offer of streams precedes the first answer. */
+  hasAnswered: boolean;
+  /** It had no maps at some time on this connection, so its later entries were not missed. */
+  wasWithoutMaps: boolean;
+  /** It has answered a probe, but still not the offer. */
+  ignoresOffer: boolean;
+}
+
+/** A neighbor whose link has ended although it was not closing. It may have crashed since. */
+export interface Departed {
+  readonly holdings: Holdings;
+  readonly run: number | undefined;
+  readonly sinceMs: number;
+}
+
+export interface LinkListener {
+  activated?(): void;
+  opened?(link: Link): void;
+  closed?(link: Link): void;
+}
+
+export class Links implements LinkOwner {
+  /** Whether this peer offers the extension. */
+  isActive = false;
+  readonly open = new Map<Neighbor, Link>();
+  readonly departed: BoundedMap<NodeId, Departed>;
+  /** This number grows whenever a link opens or closes. */
+  revision = 0;
+  /** When the newest link has opened. */
+  openedMs = Number.NEGATIVE_INFINITY;
+  readonly listeners: LinkListener[] = [];
+  /** The producers may share frames until this is called, which follows each run of the links. */
+  onRun: (() => void) | undefined;
+  private readonly talks = new WeakMap<Neighbor, Talk>();
+  private due: Link[] = [];
+  private readonly step: Step;
+
+  constructor(
+    protected readonly context: ServiceContext,
+    private readonly runAt: (address: NodeId) => number | undefined,
+    readonly handleFrame: LinkOwner['handleFrame'],
+  ) {
+    this.departed = new BoundedMap(context.peer.limits.absentHoldersMax);
+    this.step = context.turn.step('links', () => {
+      const { due } = this;
+      for (let at = 0; at < due.length; at += 1) {
+        const link = due[at] as Link;
+        link.run();
+        link.isDue = false;
+      }
+      this.due = [];
+      this.onRun?.();
+    });
+  }
+
+  to(address: NodeId): Link | undefined {
+    const neighbor = this.context.neighbors.get(address);
+    return neighbor && this.open.get(neighbor);
+  }
+
+  stateOf(neighbor: Neighbor): LinkState {
+    if (neighbor.kind === 'classic') return 'classic';
+    if (this.open.has(neighbor)) return 'open';
+    const { offeredMs = Infinity, ignoresOffer } = this.talkOf(neighbor);
+    // An earlier answer may have been on its way when the offer was sent.
+    const lateMs = offeredMs + this.context.peer.settings.livenessIntervalMs / 2;
+    const isOld = this.context.partners.has(neighbor) || ignoresOffer;
+    return this.isActive && (isOld || neighbor.answeredMs > lateMs) ? 'lines-only' : 'unknown';
+  }
+
+  /**
+   * Whether a member has probably been killed: its connection has just closed without a goodbye, or
+   * it is a suspect whose machine refuses connections.
+   */
+  hasHungUp(member: NodeId, isSuspect: boolean): boolean {
+    const { neighbors, peer } = this.context;
+    if (isSuspect && neighbors.failureAt(member) === 'refused') return true;
+    const sinceMs = this.departed.get(member)?.sinceMs;
+    const neighbor = sinceMs === undefined ? undefined : neighbors.get(member);
+    if (sinceMs === undefined || !neighbor || neighbor.connection !== undefined) return false;
+    return (
+      neighbor.answeredMs <= sinceMs && peer.runtime.monotonicMs() < sinceMs + peer.limits.stallMs
+    );
+  }
+
+  talkOf(neighbor: Neighbor): Talk {
+    const talk = this.talks.get(neighbor) ?? {
+      offeredMs: undefined,
+      hasAnswered: false,
+      wasWithoutMaps: false,
+      ignoresOffer: false,
+    };
+    this.talks.set(neighbor, talk);
+    return talk;
+  }
+
+  /** Offers the extension to all neighbors. @param others further names for the same line. */
+  activate(others: readonly string[] = []): void {
+    const isNew = !this.isActive;
+    if (!isNew && others.length === 0) return;
+    this.isActive = true;
+    if (isNew) for (const listener of this.listeners) listener.activated?.();
+    for (const neighbor of this.context.neighbors.list()) {
+      if (neighbor.connection === undefined) continue;
+      neighbor.offer(isNew ? [...others, this.offerTo(neighbor) as string] : others);
+    }
+  }
+
+  /** @returns the name of the extension, if this peer offers it. */
+  offerTo(neighbor: Neighbor): string | undefined {
+    const { runtime, connections } = this.context.peer;
+    if (!this.isActive || neighbor.connection === undefined) return undefined;
+    this.talkOf(neighbor).offeredMs = runtime.monotonicMs();
+    connections.acceptBinary(neighbor.connection);
+    return streamsExtension;
+  }
+
+  /** The neighbor has offered these extensions. */
+  offered(neighbor: Neighbor, names: readonly string[]): void {
+    const { connection } = neighbor;
+    if (this.open.has(neighbor) || connection === undefined) return;
+    const talk = this.talkOf(neighbor);
+    if (names.includes(streamsExtension)) this.activate();
+    else talk.wasWithoutMaps = true;
+    if (!names.includes(streamsExtension) || talk.offeredMs === undefined) return;
+    const link = new Link(this.context.peer, this, neighbor, connection, talk.offeredMs);
+    this.open.set(neighbor, link);
+    this.openedMs = this.context.peer.runtime.monotonicMs();
+    this.departed.delete(neighbor.id);
+    this.context.closing.delete(neighbor);
+    this.revision += 1;
+    for (const listener of this.listeners) listener.opened?.(link);
+  }
+
+  /** The connection has closed, or a new one replaces it, which may lead to a restarted process. */
+  disconnected(neighbor: Neighbor): void {
+    const link = this.open.get(neighbor);
+    this.talks.delete(neighbor);
+    if (link === undefined) return;
+    this.open.delete(neighbor);
+    this.revision += 1;
+    link.connection.frameHandler = undefined;
+    const sinceMs = this.context.peer.runtime.monotonicMs();
+    const departed = { holdings: link.holdings, run: this.runAt(neighbor.id), sinceMs };
+    if (!this.context.closing.has(neighbor)) this.departed.setNewest(neighbor.id, departed);
+    for (const listener of this.listeners) listener.closed?.(link);
+  }
+
+  runSoon(link: Link): void {
+    link.isDue = true;
+    if (this.due.push(link) === 1) this.context.turn.request(this.step);
+  }
+
+  refuseFrame({ neighbor }: Link, problem: string, payload: Buffer): void {
+    const { peer, trust } = this.context;
+    peer.log.recordDropped(problem, payload.toString('latin1', 0, 64), neighbor.id, payload.length);
+    trust.recordOffence(neighbor, 'invalid messages');
+  }
+}

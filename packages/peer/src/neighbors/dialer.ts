@@ -146,7 +146,7 @@ export class Dialer {
   forgetKey(id: NodeId): boolean {
     if (!this.context.knownKeys.forget(id)) return false;
     this.candidates.clearBackoff(id);
-    if (this.context.settings.overlay === 'mesh' && this.candidates.lost.has(id)) this.invite(id);
+    if (this.context.settings.overlay === 'mesh') this.invite(id);
     this.events.connectMore();
     return true;
   }

@@ -21,6 +21,8 @@ interface Dated {
 /** The batches of this many milliseconds share an entry of the answer. */
 const stepMs = 250;
 const entriesMax = 1_200;
+/** After a partition, the way back to the source may heal seconds later than the way from it. */
+const patienceMs = 5_000;
 
 export function agesIn(log: StreamLog, from: number, nowMs: number): AgeList {
   const ages: [last: number, ageMs: number][] = [];
@@ -38,7 +40,7 @@ export class Ages {
   private behindMs = 0;
   /** The messages up to each number were published by that time. */
   private told: (readonly [last: number, publishedMs: number])[] = [];
-  private question: { readonly from: number; end(): void } | undefined;
+  private question: { readonly from: number; isRead(): boolean; end(): void } | undefined;
 
   constructor(
     private readonly context: HostContext,
@@ -58,17 +60,22 @@ export class Ages {
     return lagMs > this.behindMs + clockToleranceMs && this.question === undefined;
   }
 
-  /** An older neighbor gives no answer, so the wait is short. */
+  /** An older neighbor gives no answer, so the wait also ends when it has read the question. */
   ask(link: Link, dated: Dated, done: () => void): void {
+    const { runtime, timers, limits } = this.context;
+    const endMs = runtime.monotonicMs() + patienceMs;
     const end = () => {
       timer.clear();
       this.question = undefined;
       this.behindMs = this.lagMsOf(dated);
       done();
     };
-    const timer = this.context.timers.create(end);
-    timer.after(this.context.limits.syncMs);
-    this.question = { from: dated.batch.first, end };
+    const timer = timers.create((nowMs) => {
+      if (nowMs >= endMs || this.question?.isRead()) end();
+      else timer.after(limits.syncMs);
+    });
+    timer.after(limits.syncMs);
+    this.question = { from: dated.batch.first, isRead: () => false, end };
     this.sendQuestion(link);
   }
 
@@ -76,6 +83,9 @@ export class Ages {
   sendQuestion(link: Link): void {
     if (this.question === undefined) return;
     link.send({ type: 'notes', notes: [], wantsAges: [this.key, this.question.from] });
+    const askedMs = this.context.runtime.monotonicMs();
+    link.probe(askedMs);
+    this.question.isRead = () => link.probe(askedMs);
   }
 
   answered(ages: AgeList): void {

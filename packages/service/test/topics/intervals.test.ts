@@ -41,6 +41,21 @@ describe('the beginning', () => {
     expect(cluster.wait(50).streamAt(2)).toEqual(['new']);
   });
 
+  test.each([
+    ['lies at the call', 'answers late', ['new']],
+    ['lies earlier, and loses nothing,', 'stays silent', ['old', 'new']],
+  ])('%s if the author of delayed messages %s', (_, behavior, heard) => {
+    const settings = { livenessIntervalMs: 13_000 };
+    const cluster = new StreamCluster().line({ name: 'author', settings }, { settings });
+    cluster.burst(1, ['first']).wait(500).peerAt(2).suspend();
+    cluster.burst(1, ['old']).wait(5_000).agent(2).subscribe('t');
+    cluster.burst(1, ['new']).wait(100).peerAt(1).suspend();
+    cluster.peerAt(2).resume();
+    cluster.wait(3_000);
+    if (behavior === 'answers late') cluster.peerAt(1).resume();
+    expect(cluster.wait(2_500).streamAt(2)).toEqual(heard);
+  });
+
   test.each([1, 2])('lies no later than the call if the clock of peer %i is set', (port) => {
     for (const jumpMs of [-20_000, 20_000]) {
       const cluster = new Mesh(['']).send('a0').wait(1_500);

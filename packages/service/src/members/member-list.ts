@@ -246,8 +246,9 @@ export class MemberList {
   /** A record from before the start of a namesake may be the last one of a former run. */
   private endsContest(entry: MemberEntry, { incarnation }: MemberClaim): boolean {
     if (entry.identity !== 'contested') return false;
-    const namesakes = this.names.namesakesOf(entry);
-    return namesakes.every(({ claim }) => (claim.profile.run ?? 0) <= incarnation);
+    const runOf = ({ claim }: MemberEntry) =>
+      claim === this.own.claim ? this.own.run : (claim.profile.run ?? 0);
+    return this.names.namesakesOf(entry).every((one) => runOf(one) <= incarnation);
   }
 
   private add(claim: MemberClaim): MemberEntry {

@@ -93,7 +93,7 @@ export class Peer extends WiredPeer {
   }
 
   /** All input that had arrived is read, so it is known which neighbors lack the new messages. */
-  protected override onBatchEnd(): void {
+  override batchEnded(): void {
     this.gossip.forwardPending();
     this.extensions.service?.peerChanged('turn-ended');
   }

@@ -147,7 +147,7 @@ export class Seed extends BaseNode {
 
   protected onInputLine(): void {}
 
-  protected override onBatchEnd(): void {
+  override batchEnded(): void {
     this.store?.sync();
   }
 

@@ -36,7 +36,7 @@ export abstract class BaseNode implements Node {
   protected readonly lookups: Lookups;
   protected readonly health: LocalHealth;
   protected readonly networkGate: NetworkGate;
-  /** While this is set, `onBatchEnd` follows each event, so that a waiting caller need not poll. */
+  /** While this is set, `batchEnded` follows each event, so that a waiting caller need not poll. */
   protected isWatched = false;
   private lastStatus = '';
 
@@ -89,8 +89,6 @@ export abstract class BaseNode implements Node {
   /** The process was paused. Deadlines that passed meanwhile must not count against other nodes. */
   protected abstract resetAfterPause(nowMs: number): void;
   protected onDatagram(_from: Address, _bytes: Uint8Array): void {}
-  /** All input that had arrived when `requestBatchEnd` was called has been handled. */
-  protected onBatchEnd(): void {}
   protected abstract onInputLine(line: string): void;
   protected abstract onStop(reason: string): void;
 
@@ -169,7 +167,6 @@ export abstract class BaseNode implements Node {
     this.timers.fireDue(nowMs);
   }
 
-  batchEnded(): void {
-    this.onBatchEnd();
-  }
+  /** All input that had arrived when `requestBatchEnd` was called has been handled. */
+  batchEnded(): void {}
 }

@@ -215,9 +215,10 @@ export class Gossip {
 
   // Forwarding (A8, A9)
 
-  /** `Peer.onBatchEnd` calls this when all input that had arrived is read. */
+  /** `Peer.batchEnded` calls this when all input that had arrived is read. */
   forwardPending(): void {
     const { pending } = this;
+    if (pending.size === 0) return;
     this.pending = new Map();
     for (const message of pending.values()) this.sendToTargets(message);
   }

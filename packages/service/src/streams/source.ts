@@ -113,6 +113,10 @@ export class Source {
     const { runtime, limits } = this.context;
     const supplier = this.suppliers.get(link) ?? { ...untried, link, first, last };
     this.suppliers.set(link, Object.assign(supplier, { first, last }));
+    // A neighbor that has the older messages is better than one that must ask for them itself.
+    const asked = this.isBackfilling ? this.current : undefined;
+    if (asked && !this.hasOlder(asked) && this.hasOlder(supplier) && this.isUnasked(supplier))
+      this.replace();
     const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourcePatienceMsMax;
     const isAuthor = link.neighbor.id === this.stream.author && isForgiven;
     const isAhead = this.isAhead(supplier);
@@ -221,8 +225,8 @@ export class Source {
     const { key, log } = this.stream;
     // A source that has joined late too can ask its own source.
     const [best] = [...this.suppliers.values()]
-      .filter((one) => mayAsk(one.link) && one.backfilledBefore !== log.first)
-      .filter((one) => (one.first < log.first && one.last >= log.first - 1) || one === this.current)
+      .filter((one) => mayAsk(one.link) && this.isUnasked(one))
+      .filter((one) => this.hasOlder(one) || one === this.current)
       .sort((a, b) => a.first - b.first);
     if (best === undefined) return false;
     best.backfilledBefore = log.first;
@@ -240,6 +244,14 @@ export class Source {
     this.timer.clear();
     this.watch();
     return true;
+  }
+
+  private hasOlder({ first, last }: Supplier): boolean {
+    return first < this.stream.log.first && last >= this.stream.log.first - 1;
+  }
+
+  private isUnasked({ backfilledBefore }: Supplier): boolean {
+    return backfilledBefore !== this.stream.log.first;
   }
 
   /** The stream for the older messages, if this neighbor is sending them. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { AbortError, type PeerOptions, TimeoutError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
-import { modes, pair } from './nodes.js';
+import { modes, pair, warningsOf } from './nodes.js';
 
 const mesh: PeerOptions = { overlay: 'mesh' };
 const soon = { timeout: '10s' } as const;
@@ -34,6 +34,19 @@ test('the first member is ready alone, also if its list names itself or it has a
   const peer = await network.createPeer();
   await peer.ready(soon);
   expect(peer.stats()).toMatchObject({ neighbors: 0, seedsRegistered: 1, seedsNeeded: 1 });
+});
+
+test('a first member that has restored its maps is ready when it has started', async () => {
+  const network = createNetwork();
+  const options = { profile: 'lan', port: 7000, connect: [7000], dataDir: 'data' } as const;
+  const former = await network.createPeer(options);
+  await former.map('m').set('key', true);
+  await former.close();
+  const peer = await network.createPeer(options);
+  const warnings = warningsOf(peer);
+  expect(peer.stats().ready).toBe(true);
+  await network.run('1s');
+  expect([peer.map('m').get('key'), warnings]).toEqual([true, []]);
 });
 
 test.each<[string, PeerOptions, string]>([

@@ -54,10 +54,9 @@ export class CatchUp {
 
   /** Why the peer has not caught up, if it has not. This changes nothing. */
   whyNot(): string | undefined {
-    const isCurrent = this.links.isActive || this.readiness.state === 'caught up';
-    const { state, reason } = isCurrent
-      ? this.readiness
-      : decide(this.readiness, this.factsAt(this.nowMs));
+    if (this.readiness.state === 'caught up') return undefined;
+    // The last decision may be older than the events of this turn.
+    const { state, reason } = decide(this.readiness, this.factsAt(this.nowMs));
     return state === 'caught up' ? undefined : reason;
   }
 

@@ -6,10 +6,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { namesIn } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { roundColumn } from '@hearsay/bench/goals';
-import { shapes } from '@hearsay/bench/measuring/shapes';
-import { comparableShapes, highestOf } from '@hearsay/bench/questions/pubsub';
+import { shapes, steadyPhases } from '@hearsay/bench/measuring/shapes';
+import { highestOf, steadyFigures } from '@hearsay/bench/questions/pubsub';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
 import { formatNumber } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -48,32 +49,46 @@ type Table = readonly (readonly string[])[];
  * The figures of two systems and their ratio, all from the round with the median ratio. The medians
  * of the two figures could come from different rounds, and would then not give that ratio.
  */
-function comparison(rows: readonly Row[], point: Row, systems: [rival: string, own: string]) {
-  const isDelay = point.shape === 'delay';
+function comparison(
+  rows: readonly Row[],
+  point: Row,
+  systems: readonly [rival: string, own: string],
+  column = point.shape === 'delay' ? 'delayMs' : 'perS',
+) {
   const rounds = groupsOf(rowsWith(rows, { setup: 'shapes', ...point }), [roundColumn]).map(
     (round) => {
-      const [rival = NaN, own = NaN] = systems.map((system) =>
-        medianAt(round, isDelay ? 'delayMs' : 'perS', { system }),
-      );
-      return { round, ratio: isDelay ? rival / own : own / rival };
+      const [rival = NaN, own = NaN] = systems.map((system) => medianAt(round, column, { system }));
+      return { round, ratio: column === 'perS' ? own / rival : rival / own };
     },
   );
   rounds.sort((one, other) => one.ratio - other.ratio);
   const { round = [], ratio = NaN } = rounds[Math.floor((rounds.length - 1) / 2)] ?? {};
-  const figures = systems.map((system) =>
-    isDelay
-      ? `${numberAt(round, 'delayMs', { system }, 3)} ms`
-      : `${roughlyAt(round, 'perS', { system })}/s`,
-  );
+  const figures = systems.map((system) => {
+    if (column === 'perS') return `${roughlyAt(round, column, { system })}/s`;
+    const isMs = column === 'delayMs';
+    return `${numberAt(round, column, { system }, isMs ? 3 : 0)} ${isMs ? 'ms' : 'µs'}`;
+  });
   return [...figures, `${formatNumber(ratio, 2)}×`];
 }
 
+function againstNats(point: Row, column?: string): string[] {
+  return [
+    ...comparison(pubsub, point, ['nats', 'hearsay'], column),
+    ...comparison(pubsub, point, ['nats with TLS', 'hearsay with secret'], column),
+  ];
+}
+
+function steadyTable(): Table {
+  return Object.entries(steadyPhases).flatMap(([shape, { title }]) =>
+    Object.entries(steadyFigures).map(([column, figure]) => [
+      `${title}: ${figure}`,
+      ...againstNats({ setup: 'steady', shape }, column),
+    ]),
+  );
+}
+
 function natsTable(): Table {
-  return comparableShapes.map((shape) => [
-    shapes[shape].title,
-    ...comparison(pubsub, { shape }, ['nats', 'hearsay']),
-    ...comparison(pubsub, { shape }, ['nats with TLS', 'hearsay with secret']).slice(-1),
-  ]);
+  return namesIn(shapes).map((shape) => [shapes[shape].title, ...againstNats({ shape })]);
 }
 
 function gossipsubTable(): Table {
@@ -143,6 +158,7 @@ function idleTable(): Table {
 
 /** The tables of the page, by their first headings. */
 const tables = {
+  'messages | NATS': steadyTable,
   'workload | NATS': natsTable,
   '50 processes': gossipsubTable,
   'memory of a member': memoryTable,

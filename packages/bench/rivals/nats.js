@@ -1,6 +1,6 @@
 // A NATS server with default settings, and the adapter for its official client.
 import { writeFileSync } from 'node:fs';
-import { connect } from 'nats';
+import { connect } from '@nats-io/transport-node';
 import { startServer } from './server.js';
 
 /** Resolves with the address of the server. With a certificate and its key, it requires TLS. */
@@ -24,8 +24,8 @@ function writeTlsConfig(pemFile) {
 
 export async function startClient({ node, others, certificate }, onMessage) {
   const tls = certificate && { tls: { ca: certificate, servername: 'localhost' } };
-  // As in Hearsay, a publisher does not get its own messages.
-  const client = await connect({ servers: others, noEcho: true, ...tls });
+  // As in Hearsay, a publisher does not get its own messages, and a request records no stack trace.
+  const client = await connect({ servers: others, noEcho: true, noAsyncTraces: true, ...tls });
   const subscribe = (subjects, handle) => {
     const callback = (error, message) => {
       if (error) throw error;

@@ -1,9 +1,13 @@
 // Starts the server of a broker, which ends with this process.
 import { spawn } from 'node:child_process';
 
+/** The process IDs of the servers that have been started. */
+export const serverPids = [];
+
 /** Resolves with the match when the server's output matches `readyPattern`. */
 export function startServer(program, flags, readyPattern) {
   const server = spawn(program, flags, { stdio: ['ignore', 'pipe', 'pipe'] });
+  serverPids.push(server.pid);
   process.on('exit', () => server.kill('SIGKILL'));
   return new Promise((resolve, reject) => {
     let output = '';

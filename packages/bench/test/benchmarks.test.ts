@@ -2,7 +2,7 @@
 import type { Benchmark } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { evaluateGoal } from '@hearsay/bench/goals';
-import { shapes } from '@hearsay/bench/measuring/shapes';
+import { shapes, steadyPhases } from '@hearsay/bench/measuring/shapes';
 import { expect, test } from 'vitest';
 
 const all = Object.entries(benchmarks);
@@ -11,7 +11,11 @@ const all = Object.entries(benchmarks);
 const within = [1, 16, 64].flatMap((inFlight) =>
   [10, 2_000].map((rate) => ({ inFlight, rate, when: 'later' })),
 );
-const inShapes = Object.keys(shapes).map((shape) => ({ shape }));
+const rowsOfShapes = (all: object) => Object.keys(all).map((shape) => ({ shape }));
+const bySetup: Record<string, object[]> = {
+  shapes: rowsOfShapes(shapes),
+  steady: rowsOfShapes(steadyPhases),
+};
 
 /** Rows as from the trials, with the same number for every figure. */
 function rowsOf({ points, isNeededForGoals, varied, columns }: Benchmark, figure: number | null) {
@@ -20,7 +24,7 @@ function rowsOf({ points, isNeededForGoals, varied, columns }: Benchmark, figure
   return points('full')
     .filter(isNeededForGoals)
     .flatMap((point) =>
-      (point.setup === 'shapes' ? inShapes : within).map((more) => ({
+      (bySetup[`${point.setup}`] ?? within).map((more) => ({
         ...more,
         ...figures,
         ...point,

@@ -1,7 +1,7 @@
 /** What the benchmark `pubsub` counts as a fault, and when it calls a goal met. */
 import { evaluateGoal } from '@hearsay/bench/goals';
 import { faultsOf, numberedMessage, Tally } from '@hearsay/bench/measuring/numbered-messages';
-import { shapes, shareOf } from '@hearsay/bench/measuring/shapes';
+import { shapes, shareOf, steadyPhases } from '@hearsay/bench/measuring/shapes';
 import { pubsub } from '@hearsay/bench/questions/pubsub';
 import { rowsWith } from '@hearsay/lab/studies/rows';
 import type { Row } from '@hearsay/lab/studies/study';
@@ -54,17 +54,21 @@ function rowsAfter(where: Row, change: Row): Row[] {
   const slower = { perS: 100, delayMs: 1.06, largeMs: 530, perCpuS: 1, peakMb: 999 };
   const memory = { publishedMb: 50, retentionMb: 16, liveMb: 16, residentMb: 16, peakMb: 256 };
   const faults = { lost: 0, inGaps: 0, disordered: 0 };
+  const steady = (us: number) => ({ p50Us: us, p99Us: us, cpuUs: us });
+  const shapesAt = ({ setup, members, pauseMs }: Row) =>
+    setup === 'steady'
+      ? Object.entries(steadyPhases).filter(([, one]) => one.pauseMs === pauseMs)
+      : Object.entries(shapes).filter(([, one], n) =>
+          setup === 'shapes' ? one.members === members : n === 0,
+        );
   return pubsub
     .points('full')
-    .flatMap((point) =>
-      Object.entries(shapes)
-        .filter(([, { members }], n) => (point.setup === 'shapes' ? members === point.members : !n))
-        .map(([shape]) => ({ ...point, shape })),
-    )
+    .flatMap((point) => shapesAt(point).map(([shape]) => ({ ...point, shape })))
     .map((point) => {
-      const rival = !point.system.startsWith('hearsay') && slower;
+      const rival = !point.system.startsWith('hearsay') && { ...slower, ...steady(100) };
       const isChanged = rowsWith([point], where).length > 0;
-      return { ...point, ...own, ...memory, ...faults, ...rival, ...(isChanged && change) };
+      const figures = { ...own, ...steady(70), ...memory, ...faults, ...rival };
+      return { ...point, ...figures, ...(isChanged && change) };
     });
 }
 
@@ -76,7 +80,13 @@ test.each<[Row, Row, string[]]>([
   [{ system: 'nats with TLS', shape: 'text' }, { perS: 101 }, ['texts at a time: speed with']],
   [{ system: 'nats', shape: 'spread' }, { perS: 133 }, []],
   [{ system: 'nats', shape: 'spread' }, { perS: 134 }, ['64 requests, 12 members']],
-  [{ system: 'nats', shape: 'large' }, { perS: 199 }, ['16 kB']],
+  [{ system: 'nats', shape: 'large' }, { perS: 166 }, []],
+  [{ system: 'nats', shape: 'large' }, { perS: 167 }, ['16 kB']],
+  [{ system: 'hearsay', shape: 'cold' }, { p50Us: 100, p99Us: 150 }, []],
+  [{ system: 'hearsay', shape: 'cold' }, { p99Us: 151 }, ['first 8 s: 99th percentile against']],
+  [{ system: 'nats with TLS', shape: 'warm' }, { p50Us: 99 }, ['median delay with a secret']],
+  [{ system: 'hearsay', shape: 'sparse' }, { p99Us: 999, cpuUs: 101 }, ['processor time']],
+  [{ system: 'hearsay', shape: 'sparse' }, { lost: 1 }, ['median', 'processor time', 'missing']],
   [{ system: 'nats', shape: 'large' }, { perS: null }, ['16 kB']],
   [{ system: 'nats' }, { delayMs: 0.9 }, ['delay']],
   [{ system: 'hearsay', shape: 'topics' }, { inGaps: 1 }, ['topics', 'missing']],
@@ -111,11 +121,6 @@ test('the answer names the worst shape beside the best, also if only the secret 
     'best workload (one text per event-loop turn) it is 4.50×, and with a secret 4.50×. ' +
       'In the worst (16 kB messages) it is 2.00×, and with a secret 0.30×.',
   );
-});
-
-test('the answer and the chart leave out the requests, whose comparison is unfair', () => {
-  const { answer, panels } = pubsub.conclude(rowsAfter({ shape: 'requests' }, { perS: 1 }));
-  expect(answer + JSON.stringify(panels)).not.toContain('request');
 });
 
 test('the goals of the 50 processes need no second round', () => {

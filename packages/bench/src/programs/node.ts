@@ -143,7 +143,10 @@ const calls = {
         published += 1;
         const text = numberedMessage(node, published, filler) as string;
         try {
-          const answer = await client.request?.(1 + (published % (members - 1)), text);
+          const answer = await client.request?.(
+            (node + 1 + (published % (members - 1))) % members,
+            text,
+          );
           counts[answer === text ? 'answered' : 'disordered'] += 1;
         } catch {
           counts.lost += 1;
@@ -156,6 +159,14 @@ const calls = {
   async publishSingly(count: number, pauseMs: number) {
     const beganMs = nowMs();
     for (let n = 0; n < count; n += 1) await publishAtOnce(1).then(() => elapsed(pauseMs));
+    return { beganMs, published, refused };
+  },
+  async publishSteadily(pauseMs: number, forMs: number) {
+    const beganMs = nowMs();
+    while (nowMs() - beganMs < forMs) {
+      publishNext()?.catch(countRefusal);
+      await elapsed(pauseMs);
+    }
     return { beganMs, published, refused };
   },
   /** Waits until this many messages were delivered or reported as missed, or for the timeout. */

@@ -45,7 +45,7 @@ export const sockets: StartClient = async ({ node, others, neighborsMin }, onMes
       const end = at + shape.bytes;
       const content = shape.isText ? bytes.toString('utf8', at, end) : bytes.subarray(at, end);
       if (shape.pace !== 'requests') onMessage(content);
-      else if (node > 0) send(content, other);
+      else if (Number(content[0]) !== node) send(content, other);
       else link.waiting.shift()?.(content as string);
     };
     let rest: Buffer = Buffer.alloc(0);

@@ -3,7 +3,9 @@
  * systems/pubsub-trials.ts carries out the method, and measuring/shapes.ts lists the workloads.
  *
  * Each message begins with its author and number, so every subscriber checks the order and count.
- * There are four setups:
+ * There are five setups:
+ * - `steady`: new processes carry one message at a time, with a pause after each. The delays are
+ *   those of all deliveries. The processor time is that of all processes, with a broker's server.
  * - `shapes`: each workload lasts 1.6 s after a warm-up of 1 s, and its time ends when the last
  *   subscriber has all messages. The delay is the median of 300 single messages, each at its
  *   slowest subscriber. Requests go to the other members in turn, which echo them.
@@ -22,26 +24,36 @@
  *   messages for a subscriber that reconnects. With Bun, Deno or a Node above 26, each read of a
  *   socket also makes garbage.
  * - A broker is one more process on the same cores, and adds a hop. NATS runs without JetStream,
- *   and its client awaits one `flush` for each group of messages. The Redis client awaits the
+ *   and its client awaits one `flush` for each group of messages. It is `@nats-io/transport-node`
+ *   with `noAsyncTraces`, which spares each request a stack trace. The Redis client awaits the
  *   replies, and its server never disconnects a slow subscriber.
  * - gossipsub has its default settings, awaits its own node's acceptance, and promises no order.
  *   Like Hearsay without a secret, it neither encrypts nor signs.
  * - Bare sockets await only their writes, and show the upper limit.
  */
 import { randomBytes } from 'node:crypto';
+import { medianOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
 import { groupsOf, medianAt, roughlyAt, rowsWith } from '@hearsay/lab/studies/rows';
 import type { Row } from '@hearsay/lab/studies/study';
 import { type Benchmark, namesIn, type Size } from '../benchmark.js';
-import { type Goal, roundColumn } from '../goals.js';
+import { type Goal, ratioOf, roundColumn } from '../goals.js';
 import { completeGraph, regularGraph, starGraph } from '../graph.js';
-import { type ShapeName, shapes } from '../measuring/shapes.js';
-import { startNodePrograms, startSeeds } from '../systems/node-programs.js';
-import { amounts, frozen, inShapes, network, retentionMb } from '../systems/pubsub-trials.js';
+import { type ShapeName, type SteadyPhase, shapes, steadyPhases } from '../measuring/shapes.js';
+import { pidsOf, startNodePrograms, startSeeds } from '../systems/node-programs.js';
+import {
+  amounts,
+  frozen,
+  inShapes,
+  network,
+  retentionMb,
+  steady,
+} from '../systems/pubsub-trials.js';
 
 type Point = {
-  setup: 'shapes' | 'container' | 'network' | 'frozen';
+  setup: 'steady' | 'shapes' | 'container' | 'network' | 'frozen';
   members: number;
+  pauseMs?: number;
   system: string;
 };
 
@@ -55,29 +67,34 @@ const containerFlags = ['--max-old-space-size=128', '--max-semi-space-size=2'];
 /** These shapes need the most memory. */
 const containerShapes: readonly string[] = ['burst', 'large', 'requests', 'topics'];
 const lan = { profile: 'lan', host: '127.0.0.1' } as const;
+const rivalOf = (system: string) => (system === withSecret ? withTls : 'nats');
 const among = (system: string) => ({ setup: 'network', system });
 const oneFrozen = { setup: 'frozen', system: 'hearsay' };
 
-/**
- * The answer and the chart leave out the requests. The NATS client runs without `noAsyncTraces`, so
- * it records a stack trace for each request. The speeds and goals of requests thus favor Hearsay.
- */
-export const comparableShapes = namesIn(shapes).filter((name) => shapes[name].pace !== 'requests');
+export const steadyFigures = {
+  p50Us: 'median delay',
+  p99Us: '99th percentile',
+  cpuUs: 'processor time',
+};
 
 export const pubsub: Benchmark<Point> = {
   question: 'Publish and subscribe',
   setting:
     'Public APIs and a process for each node, on loopback. Unless a workload says otherwise, one ' +
-    'publisher sends 100 bytes to four subscribers. The 50 processes run only once. ' +
-    'Requests are not comparable, because the NATS client records a stack trace for each.',
+    'publisher sends 100 bytes to four subscribers. The 50 processes run only once.',
   varied: ['setup', 'members', 'shape', 'system'],
   derived: ['speed'],
-  runsOnce: ({ setup }) => setup === 'network',
+  runsOnce: ({ setup, system }) =>
+    setup === 'network' || (setup === 'steady' && system === 'sockets'),
   columns: {
     setup: { title: 'setup' },
     members: { title: 'members' },
     shape: { title: 'shape of the traffic' },
     system: { title: 'system' },
+    pauseMs: { title: 'ms of pause after each message' },
+    p50Us: { title: 'µs until a subscriber has a message, median' },
+    p99Us: { title: 'µs until a subscriber has a message, 99th percentile' },
+    cpuUs: { title: 'µs of processor time per delivery' },
     perS: { title: 'deliveries or answers per second' },
     delayMs: { title: 'ms until the last subscriber has a single message, median' },
     speed: { title: 'times as fast as NATS, or with a secret as NATS with TLS' },
@@ -98,7 +115,13 @@ export const pubsub: Benchmark<Point> = {
     const { nodes, subscribers } = amounts[size];
     const sizes = size === 'quick' ? [nodes] : Object.values(shapes).map(({ members }) => members);
     const systems = ['sockets', 'redis', 'hearsay', 'nats', withSecret, withTls];
+    const pauses = new Set(Object.values(steadyPhases).map(({ pauseMs }) => pauseMs));
     return [
+      ...[...pauses].flatMap((pauseMs) =>
+        systems
+          .filter((system) => system !== 'redis')
+          .map((system): Point => ({ setup: 'steady', members: subscribers + 1, pauseMs, system })),
+      ),
       ...[...new Set(sizes)]
         .flatMap((members) =>
           systems.map((system): Point => ({ setup: 'shapes', members, system })),
@@ -112,6 +135,13 @@ export const pubsub: Benchmark<Point> = {
   },
   measure: async (point, size) => {
     const { setup, members, system } = point;
+    if (setup === 'steady') {
+      const programs = await startMesh(point);
+      const phases = Object.entries(steadyPhases).filter(
+        ([, one]) => one.pauseMs === point.pauseMs,
+      );
+      return steady(programs, await pidsOf(programs), phases, amounts[size]);
+    }
     if (setup === 'shapes' || setup === 'container')
       return inShapes(await startMesh(point), shapesAt(point, size), amounts[size]);
     const isNetwork = setup === 'network';
@@ -136,11 +166,20 @@ export const pubsub: Benchmark<Point> = {
     };
     const perCpuS = (system: string) => roughlyAt(rows, 'perCpuS', among(system));
     const peakMb = (setup: string) => formatNumber(highestOf(rows, setup, ['peakMb']));
+    const steadyText = (column: string) => {
+      const own = { setup: 'steady', shape: 'cold', system: 'hearsay' };
+      const ratios = groupsOf(rows, [roundColumn]).map(
+        ratioOf(column, own, { ...own, system: 'nats' }).of,
+      );
+      return `${formatNumber(medianOf(ratios) ?? NaN, 2)}×`;
+    };
     const isSound = ownSystems.every((system) =>
-      ['shapes', 'container', 'network'].every((setup) => isFaultless(rows, { setup, system })),
+      ['steady', 'shapes', 'container', 'network'].every((setup) =>
+        isFaultless(rows, { setup, system }),
+      ),
     );
     const dots = [...ownSystems, 'sockets'].flatMap((system) =>
-      comparableShapes.flatMap((shape) =>
+      namesIn(shapes).flatMap((shape) =>
         rowsWith(table, at(shape, system)).map((row) => ({ ...row, name: shapes[shape].title })),
       ),
     );
@@ -148,6 +187,8 @@ export const pubsub: Benchmark<Point> = {
       answer:
         `Hearsay's speed is given as a multiple of NATS's. ` +
         `In the best workload ${describe(ranked[0])}. In the worst ${describe(ranked.at(-1))}. ` +
+        `As a steady rate begins, the median delay is ${steadyText('p50Us')} NATS's, ` +
+        `and the processor time ${steadyText('cpuUs')}. ` +
         `No member took more than ${peakMb('container')} MB with the heap of a 256 MB container, ` +
         `and ${peakMb('shapes')} MB without a limit. ` +
         `Among 50 processes, the number of deliveries per CPU second is ${perCpuS('hearsay')} ` +
@@ -159,6 +200,9 @@ export const pubsub: Benchmark<Point> = {
   },
   isNeededForGoals: ({ system }) => system !== 'sockets' && system !== 'redis',
   goals: [
+    ...Object.keys(steadyPhases).flatMap((phase) =>
+      ownSystems.flatMap((system) => steadyGoals(phase, system)),
+    ),
     ...namesIn(shapes).flatMap((shape) => ownSystems.map((system) => shapeGoal(shape, system))),
     {
       name: 'heap of a container: peak resident memory of a member',
@@ -172,7 +216,12 @@ export const pubsub: Benchmark<Point> = {
       unit: '',
       must: { atMost: 0 },
       isForEachRound: true,
-      of: (rows) => highestOf(rows, 'shapes', ['lost', 'inGaps', 'disordered']),
+      of: (rows) =>
+        Math.max(
+          ...['steady', 'shapes'].map((setup) =>
+            highestOf(rows, setup, ['lost', 'inGaps', 'disordered']),
+          ),
+        ),
     },
     goalOf('50 processes: copies per delivery', { atMost: 1.3 }, 'copies', among('hearsay')),
     ...[
@@ -222,7 +271,7 @@ function at(shape: string, system: string): Row {
 
 /** How many times as fast as its rival a system was in one round. */
 function speedIn(round: readonly Row[], shape: string, system: string): number {
-  const [own, rival] = [at(shape, system), at(shape, system === withSecret ? withTls : 'nats')];
+  const [own, rival] = [at(shape, system), at(shape, rivalOf(system))];
   if (shape === 'delay') return medianAt(round, 'delayMs', rival) / medianAt(round, 'delayMs', own);
   return medianAt(round, 'perS', own) / medianAt(round, 'perS', rival);
 }
@@ -246,7 +295,7 @@ function rankedShapes(rows: readonly Row[]): ShapeName[] {
   const table = withSpeeds(rows);
   const speedOf = (shape: ShapeName) =>
     Math.min(...ownSystems.map((system) => medianAt(table, 'speed', at(shape, system))));
-  return comparableShapes
+  return namesIn(shapes)
     .filter((shape) => !Number.isNaN(speedOf(shape)))
     .toSorted((one, other) => speedOf(other) - speedOf(one));
 }
@@ -267,6 +316,20 @@ function shapeGoal(shape: ShapeName, system: string): Goal {
     canTie: goal === 1,
     of: (rows) => (isFaultless(rows, at(shape, system)) ? speedIn(rows, shape, system) : 0),
   };
+}
+
+function steadyGoals(shape: string, system: string): Goal[] {
+  const { title, goals } = steadyPhases[shape] as SteadyPhase;
+  const own = { setup: 'steady', shape, system };
+  const rival = { ...own, system: rivalOf(system) };
+  return namesIn(steadyFigures).flatMap((column) => {
+    const atMost = goals[column];
+    const secret = system === withSecret ? ' with a secret' : '';
+    const name = `${title}: ${steadyFigures[column]}${secret} against NATS`;
+    const of = (rows: readonly Row[]) =>
+      isFaultless(rows, own) ? ratioOf(column, own, rival).of(rows) : Infinity;
+    return atMost === undefined ? [] : { name, unit: '×', must: { atMost }, of };
+  });
 }
 
 function memoryGoal(kind: string, column: string): Goal {

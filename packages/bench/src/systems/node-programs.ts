@@ -59,6 +59,12 @@ export async function startNodePrograms(
   return programs;
 }
 
+/** The processes of a trial, with the server of a broker. */
+export async function pidsOf(programs: readonly NodeProgram[]): Promise<number[]> {
+  const { serverPids } = await import(rivalModule('server'));
+  return [...programs.map(({ pid }) => pid), ...serverPids];
+}
+
 /** A self-signed certificate for `localhost`, and a file that holds it with its key. */
 function writeCertificate() {
   const own = { name: 'localhost', privateKey: generateKeyPairSync('ed25519').privateKey };

@@ -2,8 +2,14 @@
 import { meanOf, medianOf } from '@hearsay/common/averages';
 import type { Row } from '@hearsay/lab/studies/study';
 import { faultsOf } from '../measuring/numbered-messages.js';
-import { type Shape, shareOf } from '../measuring/shapes.js';
-import { readBytesWhenQuiet } from '../measuring/usage.js';
+import {
+  type Shape,
+  type SteadyPhase,
+  shareOf,
+  steadyMs,
+  steadyShape,
+} from '../measuring/shapes.js';
+import { cpuSecondsOf, readBytesWhenQuiet } from '../measuring/usage.js';
 import type { NodeProgram } from './node-programs.js';
 
 export const amounts = {
@@ -110,16 +116,20 @@ export async function inShapes(
 async function measureShape(group: Group, shape: Shape, plan: Amounts): Promise<Row> {
   const { pace, atOnce, bytes } = shape;
   const first = group.programs[0] as NodeProgram;
+  const senders = shape.isMutual ? group.programs : [first];
   const [warmMs, loadMs] = pace === 'burst' ? [0, 0] : [plan.forMs / 4, 0.4 * plan.forMs];
   if (pace === 'singly') return { delayMs: await group.delayMs(first, bytes, plan.singles) };
   if (pace === 'requests') {
-    const warm = await first.call('request', shape, warmMs);
-    const load = await first.call('request', shape, loadMs);
-    const faults = { lost: warm.lost + load.lost, disordered: warm.disordered + load.disordered };
-    return { perS: load.answered / load.tookS, ...faults };
+    const ask = (forMs: number) =>
+      Promise.all(senders.map(({ call }) => call('request', shape, forMs)));
+    const [warm, load] = [await ask(warmMs), await ask(loadMs)];
+    const total = (fault: 'lost' | 'disordered') =>
+      sum([...warm, ...load].map((one) => one[fault]));
+    const perS = sum(load.map(({ answered, tookS }) => answered / tookS));
+    return { perS, lost: total('lost'), disordered: total('disordered') };
   }
   const publish = async (forMs: number) => {
-    const sent = (shape.isMutual ? group.programs : [first]).map(({ call }) =>
+    const sent = senders.map(({ call }) =>
       pace === 'turns' ? call('publishInTurns', forMs) : call('publish', atOnce, forMs),
     );
     return group.deliverAll(await Promise.all(sent));
@@ -127,6 +137,51 @@ async function measureShape(group: Group, shape: Shape, plan: Amounts): Promise<
   const warm = await publish(warmMs);
   const load = await publish(loadMs);
   return { perS: (load.deliveries - warm.deliveries) / load.tookS };
+}
+
+/**
+ * Measures the phases of a steady rate in programs that have just started.
+ * @param pids the processes whose processor time counts.
+ */
+export async function steady(
+  programs: readonly NodeProgram[],
+  pids: readonly number[],
+  phases: readonly (readonly [name: string, phase: SteadyPhase])[],
+  plan: Amounts,
+): Promise<Row[]> {
+  const shape = { ...steadyShape, members: programs.length };
+  const group = new Group(programs, shape);
+  const author = programs[0] as NodeProgram;
+  const share = plan.forMs / amounts.full.forMs;
+  const cpuS = () => sum(pids.map(cpuSecondsOf));
+  await group.each(({ call }) => call('useShape', 'steady', shape));
+  const rows: Row[] = [];
+  for (const [name, { pauseMs, warmUpMs }] of phases) {
+    const publish = async (forMs: number) => {
+      await group.each(({ call }) => call('prepare', shape.bytes, true));
+      const beforeS = cpuS();
+      await group.deliver(author, await author.call('publishSteadily', pauseMs, share * forMs));
+      return cpuS() - beforeS;
+    };
+    await publish(warmUpMs);
+    const usedS = await publish(steadyMs);
+    const [sent = [], ...received] = await group.each(
+      async ({ call }) => (await call('timed')).timesMs ?? [],
+    );
+    const delaysUs = received
+      .flatMap((times) => times.map((ms, n) => 1_000 * (ms - (sent[n] as number))))
+      .sort((a, b) => a - b);
+    const percentile = (rank: number) => delaysUs[Math.floor(rank * delaysUs.length)] ?? null;
+    rows.push({
+      shape: name,
+      perS: (1_000 * delaysUs.length) / (share * steadyMs),
+      p50Us: percentile(0.5),
+      p99Us: percentile(0.99),
+      cpuUs: (1e6 * usedS) / delaysUs.length,
+      ...group.faults,
+    });
+  }
+  return rows;
 }
 
 /** Several authors take turns. A turn begins when all have the last one, so no queue can grow. */

@@ -91,7 +91,8 @@ export class OwnStream {
 
   /** Whether `add` may be called although the message must wait, to save it a copy. */
   takesExcess(bytes: number): boolean {
-    return this.turnBytes < Infinity && this.excessBytes + bytes <= this.bufferBytes;
+    const bytesMax = this.context.settings.retentionBytes / 8;
+    return this.turnBytes < Infinity && this.excessBytes + bytes <= bytesMax;
   }
 
   /** Makes the publisher wait for the end of this turn, even with a long message. */

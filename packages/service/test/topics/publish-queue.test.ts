@@ -27,6 +27,20 @@ test('beyond the rate, a message waits for its turn if it may, and is refused ot
   expect(cluster.wait(100).textsAt(2)).toEqual(['a', 'b', 'c']);
 });
 
+test('a burst of large messages waits in the stream itself, and so is copied only once', () => {
+  const cluster = new AgentCluster().line({}, { topics: ['t'] }).wait(2_000);
+  const agent = cluster.agent(1);
+  const outcomes: string[] = [];
+  for (let n = 0; n < 100; n += 1)
+    agent.publish(Buffer.alloc(128_000, n), { topic: 't', receipts: false }, (result) =>
+      outcomes.push(errorOf(result)?.code ?? 'sent'),
+    );
+  expect(agent.waitingBytes).toBe(0);
+  expect(outcomes.length).toBeLessThan(100);
+  cluster.until(() => outcomes.length === 100);
+  expect(new Set(outcomes)).toEqual(new Set(['sent']));
+});
+
 test('an invalid message is refused before its turn, and uses none of the allowance', () => {
   const { cluster, outcomes, publish } = exhaustedPeer();
   publish('first');

@@ -1,5 +1,6 @@
 /** `peer.ready()` and `stats()`, in virtual time. */
 import { expect, test } from 'vitest';
+import { scratchFolder } from '../../../test/kit/folders.js';
 import { AbortError, type PeerOptions, TimeoutError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { modes, pair, warningsOf } from './nodes.js';
@@ -38,7 +39,8 @@ test('the first member is ready alone, also if its list names itself or it has a
 
 test('a first member that has restored its maps is ready when it has started', async () => {
   const network = createNetwork();
-  const options = { profile: 'lan', port: 7000, connect: [7000], dataDir: 'data' } as const;
+  const dataDir = scratchFolder();
+  const options = { profile: 'lan', port: 7000, connect: [7000], dataDir } as const;
   const former = await network.createPeer(options);
   await former.map('m').set('key', true);
   await former.close();

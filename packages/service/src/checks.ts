@@ -32,11 +32,11 @@ function timeoutProblem(timeoutMs: unknown): string | undefined {
   return `the time to wait is invalid: use 1 to ${LIMITS.queryMsMax} whole milliseconds`;
 }
 
-export function queryRefusal(text: unknown, { tags = {}, timeoutMs }: QueryOptions) {
+export function queryRefusal(text: unknown, { tags, timeoutMs }: QueryOptions) {
   if (typeof text !== 'string' || text === '') {
     return refusal('INVALID_TEXT', 'the query is empty or no text: give at least one character');
   }
-  const problem = tagsProblem(tags) ?? timeoutProblem(timeoutMs);
+  const problem = (tags === undefined ? undefined : tagsProblem(tags)) ?? timeoutProblem(timeoutMs);
   return problem === undefined ? undefined : invalidOption(problem);
 }
 

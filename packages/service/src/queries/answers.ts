@@ -40,7 +40,8 @@ interface CollectOptions {
 interface Wait {
   readonly id: MessageId;
   readonly startMs: number;
-  readonly timer: Timer;
+  readonly endMs: number;
+  timer: Timer | undefined;
   /** Gets a member's answer, or none if the member has ended. @returns whether the wait is over. */
   hear(address: NodeId, answer?: Answer): boolean;
   onEnd(lastAnswer?: Answer): void;
@@ -55,6 +56,9 @@ const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
 export class Answers {
   readonly links: DirectLinks;
   private readonly waits = new IdTable<Wait>();
+  /** Most waits end early, so they get timers only when the first of them has reached its end. */
+  private readonly firstTimer: Timer;
+  private firstEndMs = Infinity;
   private readonly parcels = new Map<NodeId, Parcel>();
   private readonly beginnings = new WeakMap<Connection, string>();
   private readonly listBeginnings = new BoundedMap<Connection, string>(64);
@@ -65,6 +69,7 @@ export class Answers {
     private readonly detours: Detours,
   ) {
     this.links = new DirectLinks(context, detours, (to, message) => this.sendMessage(to, message));
+    this.firstTimer = context.peer.timers.create(() => this.setTimers());
     members.listeners.add((change, { address }) => {
       // A member that is dead or has left will not answer.
       if (change !== 'dead' && change !== 'left') return;
@@ -98,17 +103,28 @@ export class Answers {
   }
 
   private begin(id: MessageId, timeoutMs: number, hear: Wait['hear'], onEnd: Wait['onEnd']): Wait {
-    const { runtime, timers } = this.context.peer;
-    const timer = timers.create(() => this.end(wait));
-    const wait: Wait = { id, startMs: runtime.monotonicMs(), timer, hear, onEnd };
-    timer.set(wait.startMs + timeoutMs);
+    const startMs = this.context.peer.runtime.monotonicMs();
+    const wait: Wait = { id, startMs, endMs: startMs + timeoutMs, timer: undefined, hear, onEnd };
     this.waits.set(id, wait);
+    if (wait.endMs < this.firstEndMs) {
+      this.firstEndMs = wait.endMs;
+      this.firstTimer.set(wait.endMs);
+    }
     return wait;
+  }
+
+  private setTimers(): void {
+    this.firstEndMs = Infinity;
+    for (const wait of this.waits.values()) {
+      if (wait.timer !== undefined) continue;
+      wait.timer = this.context.peer.timers.create(() => this.end(wait));
+      wait.timer.set(wait.endMs);
+    }
   }
 
   private end(wait: Wait, lastAnswer?: Answer): void {
     if (!this.waits.delete(wait.id)) return;
-    wait.timer.clear();
+    wait.timer?.clear();
     wait.onEnd(lastAnswer);
   }
 

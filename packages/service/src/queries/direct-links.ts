@@ -113,6 +113,7 @@ class DirectLink implements Producer {
 
   next(): Frame | undefined {
     if (4 * this.unasked.bytes >= this.all.context.peer.limits.directWindowBytes) this.ask();
+    if (this.writer === undefined && this.waiting.length === 0) return undefined;
     if (this.all.isReleased || !this.holds()) this.seal();
     const frame = this.take();
     if (frame !== undefined) this.unasked.frames.push(frame);
@@ -156,10 +157,11 @@ class DirectLink implements Producer {
   private take(): Frame | undefined {
     const { all, waiting } = this;
     if (waiting.length === 0) return undefined;
-    this.releaseConfirmed();
+    const { directWindowBytes } = all.context.peer.limits;
+    if (this.bytesInFlight >= directWindowBytes) this.releaseConfirmed();
     this.dropExpired();
     this.askSoon();
-    const isFull = this.bytesInFlight >= all.context.peer.limits.directWindowBytes;
+    const isFull = this.bytesInFlight >= directWindowBytes;
     const frame = isFull && !all.isReleased ? undefined : waiting.shift()?.frame;
     const bytes = frame?.bytes.length ?? 0;
     all.waitingBytes -= bytes;

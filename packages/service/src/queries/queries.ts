@@ -173,7 +173,7 @@ export class Queries {
       const lazyText = { get: () => (decoded ??= data.toString()) };
       for (const one of [query, record]) Object.defineProperty(one, 'text', lazyText);
     }
-    log.writeRequired(record);
+    if (this.context.logsMessages) log.writeRequired(record);
     this.context.emit({ event: 'query', query });
     const nowMs = runtime.monotonicMs();
     const bytes = overheadBytes + text.length + (data?.length ?? 0);

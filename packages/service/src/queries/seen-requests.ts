@@ -13,6 +13,7 @@ import type { Limits } from '@hearsay/common/limits';
 const groupSize = 30;
 
 interface Author {
+  readonly key: string;
   readonly address: NodeId;
   readonly run: number;
   /** The highest group that was forgotten. */
@@ -38,7 +39,9 @@ export class SeenRequests {
     if ((bits & bit) !== 0) return 'seen';
     if (group <= author.forgotten) return 'forgotten';
     author.groups.set(group, bits | bit);
-    if (bits === 0) this.order.push([author, group]);
+    if (bits !== 0) return 'new';
+    this.authors.setNewest(author.key, author);
+    this.order.push([author, group]);
     if (this.order.length > this.limits.seenRequestsMax) {
       const [owner, oldest] = this.order.shift() as [Author, number];
       owner.groups.delete(oldest);
@@ -50,8 +53,7 @@ export class SeenRequests {
   private authorOf(address: NodeId, run: number): Author {
     if (this.last?.address === address && this.last.run === run) return this.last;
     const key = `${address} ${run}`;
-    this.last = this.authors.get(key) ?? { address, run, forgotten: -1, groups: new Map() };
-    this.authors.setNewest(key, this.last);
+    this.last = this.authors.get(key) ?? { key, address, run, forgotten: -1, groups: new Map() };
     return this.last;
   }
 }

@@ -73,7 +73,7 @@ describe('the cost', () => {
   test('of a query is a few lines for each member, also if one link is cut', {
     tags: 'slow',
   }, () => {
-    const cluster = new LanCluster().form(20).cut([near], [far]);
+    const cluster = new LanCluster().form(20, { logEvents: 'all' }).cut([near], [far]);
     const lines = cluster.tapLines();
     cluster.tryAsk(near, 'load');
     const asked = (port: number) => recordsOf(cluster.peerAt(port), 'query-received').length;
@@ -309,7 +309,7 @@ test('members that cannot dial each other hear of each other, and are watched', 
 }, () => {
   const cluster = new LanCluster({ limits: { idleLinkIntervals: 1e6 } });
   for (const port of range(2, 7)) cluster.blockDialsTo(port);
-  cluster.form(7).agent(4).setTags({ role: 'db' });
+  cluster.form(7, { logEvents: 'all' }).agent(4).setTags({ role: 'db' });
   cluster.wait(50);
   for (const port of range(1, 7)) expect(cluster.memberAt(port, 4)?.tags).toEqual({ role: 'db' });
   cluster.tryAsk(4, 'load');

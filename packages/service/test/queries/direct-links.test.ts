@@ -14,7 +14,7 @@ type Outcome = Result<Answer, AgentError>;
 
 /** The member m1 sends requests to m2, which echoes them unless `held` collects its replies. */
 function mesh(count: number, limits: Partial<Limits> = {}, held?: ((reply: Reply) => void)[]) {
-  const cluster = new LanCluster({ limits }).form(count);
+  const cluster = new LanCluster({ limits }).form(count, { logEvents: 'all' });
   const asked: string[] = [];
   cluster.agent(2).respond(({ text }, reply) => {
     asked.push(text);

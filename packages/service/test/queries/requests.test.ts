@@ -91,6 +91,22 @@ describe('a request', () => {
     expect(lines.filter((line) => /^Request:|\["request",/.test(line))).toEqual([]);
   });
 
+  test('ends at its own timeout, whatever the timeouts of the others', () => {
+    const cluster = new AgentCluster().line(...named).wait(1_000);
+    cluster.agent(2).respond(() => true);
+    const tookMs: number[] = [];
+    const ask = (timeoutMs: number) => {
+      const startMs = cluster.simulator.nowMs;
+      const done = () => tookMs.push(Math.round(cluster.simulator.nowMs - startMs));
+      cluster.agent(1).request('b', 'q', { timeoutMs }, done);
+    };
+    for (const timeoutMs of [3_000, 100, 700]) ask(timeoutMs);
+    cluster.wait(200);
+    for (const timeoutMs of [4_000, 50]) ask(timeoutMs);
+    cluster.wait(5_000);
+    expect(tookMs).toEqual([100, 50, 700, 3_000, 4_000]);
+  });
+
   test('ends unconfirmed after its timeout, or as soon as the member is dead', () => {
     const cluster = new AgentCluster().line(...named);
     cluster.agent(2).respond(() => true);

@@ -160,7 +160,10 @@ export class Handover {
     }
     // An absent member can learn its gaps only from a successor that has the positions.
     const hasSuccessor = heirs.isAnyAbsent && heirs.staying.length > 0 && waitedMs < limits.stallMs;
-    if (hasSuccessor && streams.table.unknownTo(heirs.staying).length > 0) return false;
+    // A member that has only just connected needs them for its own gaps.
+    const sinceMs = Math.max(wait.startMs, this.nowMs - limits.stallMs);
+    const isNeeded = hasSuccessor || heirs.staying.some(({ link }) => link.offeredMs > sinceMs);
+    if (isNeeded && streams.table.unknownTo(heirs.staying).length > 0) return false;
     if (maps === undefined && wait.streams?.length === 0) return true;
     // A neighbor that still reads may have no other way to the member that has the messages.
     if (streams.own?.unsentBytes) return false;

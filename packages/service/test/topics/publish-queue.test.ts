@@ -28,7 +28,7 @@ test('beyond the rate, a message waits for its turn if it may, and is refused ot
 });
 
 test('a burst of large messages waits in the stream itself, and so is copied only once', () => {
-  const cluster = new AgentCluster().line({}, { topics: ['t'] }).wait(2_000);
+  const cluster = new AgentCluster().line({}, { topics: { t: {} } }).wait(2_000);
   const agent = cluster.agent(1);
   const outcomes: string[] = [];
   for (let n = 0; n < 100; n += 1)

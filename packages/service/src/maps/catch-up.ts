@@ -56,8 +56,9 @@ export class CatchUp {
   whyNot(): string | undefined {
     if (this.readiness.state === 'caught up') return undefined;
     // The last decision may be older than the events of this turn.
-    const { state, reason } = decide(this.readiness, this.factsAt(this.nowMs));
-    return state === 'caught up' ? undefined : reason;
+    const { state, reason, doubt } = decide(this.readiness, this.factsAt(this.nowMs));
+    // A peer that gives up on a member is ready only when it has warned of that.
+    return state === 'caught up' ? doubt : reason;
   }
 
   /** A reader of a map also waits after a reconnection, but not during a partition. */

@@ -91,8 +91,9 @@ export class StreamHandover {
   /** Counts the messages of which an absent member may hear nothing, if no neighbor stays. */
   doubtfulCount(heirs: Heirs): number {
     const { stream, first, last } = this;
-    if (!this.isLacked(heirs)) return 0;
-    return last - Math.min(first - 1, ...heirs.absent.positionsIn(stream));
+    if (last === 0 || !this.isLacked(heirs)) return 0;
+    // A member that was never a neighbor has no position, so at least the last message is in doubt.
+    return last - Math.min(first - 1, last - 1, ...heirs.absent.positionsIn(stream));
   }
 
   private isLacked({ isAnyAbsent, absent, expectsBesides }: Heirs): boolean {

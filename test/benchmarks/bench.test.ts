@@ -76,7 +76,7 @@ describe('a quick run of all benchmarks', () => {
     const own = rows.filter(({ system }) => String(system).startsWith('hearsay'));
     expect(rowsWith(own, { setup: 'shapes' })).toHaveLength(2 * Object.keys(shapes).length);
     const setups = new Set(own.map(({ setup }) => setup));
-    expect([...setups]).toEqual(['shapes', 'container', 'frozen', 'network']);
+    expect([...setups]).toEqual(['steady', 'shapes', 'container', 'frozen', 'network']);
     for (const row of own) expect(row).toMatchObject({ lost: 0, inGaps: 0, disordered: 0 });
     // The other systems get the same messages, so that the comparison is fair.
     for (const row of rowsWith(rows, { setup: 'shapes' }))

@@ -1,7 +1,7 @@
 /** The launcher's cache of compiled code, in an installation whose peer only prints a word. */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { root, scratchFolder } from '../kit/folders.js';
 import { runWell } from '../kit/programs.js';
 
@@ -100,4 +100,48 @@ test("a user who cannot write the installation runs without a cache, or with the
     'old, stored',
     'old, used',
   ]);
+});
+
+describe('in an installation that it cannot write, a peer keeps compiled code', () => {
+  const user = process.geteuid?.() === 0 ? 65534 : process.geteuid?.();
+  const ownFolder = () => join(fs.realpathSync(home), `hearsay-code-${user}`);
+
+  /** Returns the folders that the launcher gives to Node, whose version may lack that cache. */
+  async function cacheFolders(temporaryMode: number): Promise<string[]> {
+    const guest = `if (process.getuid() === 0) process.setuid(${user});
+      require('node:module').enableCompileCache = (folder) => console.log(folder);`;
+    fs.writeFileSync(join(home, 'guest.cjs'), guest);
+    fs.chmodSync(dist, 0o555);
+    fs.chmodSync(home, temporaryMode);
+    return (await start(['--require', './guest.cjs'])).split('\n').slice(0, -1);
+  }
+
+  test('in a folder of its own, which the next peer uses too', async () => {
+    expect(await cacheFolders(0o1777)).toEqual([ownFolder()]);
+    expect(fs.statSync(ownFolder()).mode & 0o777).toBe(0o700);
+    expect(await cacheFolders(0o1777)).toEqual([ownFolder()]);
+  });
+
+  test('nowhere if others could replace that folder', async () => {
+    expect(await cacheFolders(0o777)).toEqual([]);
+  });
+
+  test('nowhere if others can write to that folder', async () => {
+    await cacheFolders(0o1777);
+    fs.chmodSync(ownFolder(), 0o777);
+    expect(await cacheFolders(0o1777)).toEqual([]);
+  });
+
+  test('nowhere if a link has taken the place of that folder', async () => {
+    await cacheFolders(0o1777);
+    fs.renameSync(ownFolder(), join(home, 'other'));
+    fs.symlinkSync('other', ownFolder());
+    expect(await cacheFolders(0o1777)).toEqual([]);
+  });
+
+  if (process.geteuid?.() === 0)
+    test('nowhere if that folder belongs to another user', async () => {
+      fs.mkdirSync(ownFolder(), { mode: 0o700 });
+      expect(await cacheFolders(0o1777)).toEqual([]);
+    });
 });

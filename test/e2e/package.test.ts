@@ -257,8 +257,48 @@ function testInstalled(name: string, source: string, tsc: string): void {
     expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
   });
 
+  test('a program that may read only its own folder starts a peer, and gets hints', async () => {
+    const knows = (flag: string) => `$(node --help | grep -ow -m1 -- ${flag})`;
+    const model = `${knows('--permission')} ${knows('--experimental-permission')}`;
+    const flags = `${model} ${knows('--allow-net')} "--allow-fs-read=${project}/*"`;
+    const program = `const { createPeer } = require('hearsay');
+      console.log(process.permission.has('fs.read', '/usr'));
+      createPeer({ profile: 'lan', host: '127.0.0.1' })
+        .then((peer) => peer.close())
+        .then(() => createPeer({ profile: 'lan', secret: 'short' }))
+        .catch(({ name }) => console.log(name));`;
+    writeFileSync(join(project, 'confined.cjs'), program);
+    expect((await run(`node ${flags} confined.cjs`, project)).stdout).toBe('false\nConfigError\n');
+  });
+
+  /** The library is loaded during a request, and a handler prints the context that it has. */
+  async function contextOfHandler(runtime: string): Promise<string> {
+    const program = `import { AsyncLocalStorage } from 'node:async_hooks';
+      import { createRequire } from 'node:module';
+      const storage = new AsyncLocalStorage();
+      storage.run('a request', async () => {
+        const { createPeer } = createRequire(import.meta.url)('hearsay');
+        const peer = await createPeer({ profile: 'lan', host: '127.0.0.1', echo: true });
+        peer.subscribe('t', () => console.log(storage.getStore() ?? 'none'));
+        await peer.publish('x', { topic: 't' });
+        console.log(storage.getStore());
+        await peer.close();
+      });`;
+    writeFileSync(join(project, 'context.mjs'), program);
+    const { stdout } = await run(`${runtime} context.mjs`, project);
+    return stdout.trim().split('\n').sort().join(', ');
+  }
+
   if (source === archive)
     describe('in other runtimes', { tags: 'platforms' }, () => {
+      test.for([
+        ['bun', 'bun'],
+        ['deno', 'deno run -A'],
+      ] as const)('in %s, only the caller has the context of its request', async (row, context) => {
+        skipFor(context, whyMissing(row[0]));
+        expect(await contextOfHandler(row[1])).toBe('a request, none');
+      });
+
       test(
         'Bun 1.5 runs that program',
         async () => {
@@ -266,6 +306,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
           const bun = join(await installTool(name, '1.5.0'), 'bin/bun');
           const { stdout } = await run(`"${bun}" "${writeProgram(transports)}"`, project);
           expect(stdout).toBe(`${libraryResult}\n`.repeat(transports.length));
+          expect(await contextOfHandler(`"${bun}"`)).toBe('a request, none');
         },
         installMs,
       );

@@ -112,7 +112,7 @@ test('the guide has at most 1,200 words, including its code', () => {
 
 test("the Dockerfile passes a linter, and its command is the guide's with an open HTTP port", () => {
   expect(validate(dockerfile)).toEqual([]);
-  expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ').replace('[::]:9100', '9100')]);
+  expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ').replace('[::]:9100', '7100')]);
 });
 
 test('Docker Compose accepts the compose file', (context) => {

@@ -4,13 +4,50 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 
-const neutral = new AsyncResource('hearsay');
+let neutral = new AsyncResource('hearsay');
+let isNeutral = false;
 
-// Even the library may be loaded during a request, and Node has no public way to leave all
-// contexts. These are its names for the inherited stores, before and after version 24.
-for (const key of Object.getOwnPropertySymbols(neutral)) {
-  if (/^(kResourceStore|context_frame)$/.test(`${key.description}`))
-    Reflect.set(neutral, key, undefined);
+/**
+ * Even the library may be loaded during a request, and no runtime has a public way to leave all
+ * contexts. So each start of a node calls this first, and awaits the result if there is one.
+ */
+export function findNeutralContext(): Promise<unknown> | undefined {
+  if (isNeutral) return undefined;
+  if (process.versions.bun !== undefined) return findInBun();
+  isNeutral = true;
+  return process.versions.deno === undefined ? void findInNode() : void findInDeno();
+}
+
+/** These are Node's names for the inherited stores, before and after version 24. */
+function findInNode(): void {
+  for (const key of Object.getOwnPropertySymbols(neutral)) {
+    if (/^(kResourceStore|context_frame)$/.test(`${key.description}`))
+      Reflect.set(neutral, key, undefined);
+  }
+}
+
+function findInDeno(): void {
+  const deno = Reflect.get(globalThis, 'Deno');
+  new AsyncResource('hearsay').runInAsyncScope(() => {
+    deno?.[deno.internal]?.core?.setAsyncContext?.(undefined);
+    neutral = new AsyncResource('hearsay');
+  });
+}
+
+/** Bun hides its contexts, but reads the imports of a WebAssembly module outside all of them. */
+function findInBun(): Promise<unknown> {
+  const header = [0x00, 0x61, 0x73, 0x6d, 1, 0, 0, 0];
+  // The module has nothing but an import of the number `a.b`.
+  const importSection = [2, 8, 1, 1, 0x61, 1, 0x62, 3, 0x7f, 0];
+  const imports = {
+    get a() {
+      neutral = new AsyncResource('hearsay');
+      isNeutral = true;
+      return { b: 0 };
+    },
+  };
+  const webAssembly = Reflect.get(globalThis, 'WebAssembly');
+  return webAssembly.instantiate(Uint8Array.of(...header, ...importSection), imports);
 }
 
 /** Calls a function that schedules work, so that the work has no caller's context. */

@@ -18,6 +18,7 @@ import { RecordLog } from '@hearsay/runtime/log/record-log';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
+import { findNeutralContext } from './async-context.js';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
@@ -123,6 +124,8 @@ export abstract class EmbeddedNode<
     const warn: Machine['warn'] = (line, code = 'CONFIGURATION') => this.warn(line, code);
     if (values().logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
+      const search = findNeutralContext();
+      if (search !== undefined) await search;
       signal?.throwIfAborted();
       if (knownPeers !== undefined) this.claimFile(knownPeers, '--known-peers');
       this.#setup = await setUp(environment.machine(warn, signal));

@@ -8,7 +8,7 @@
 const { createHash, randomUUID } = require('node:crypto');
 const fs = require('node:fs');
 const { createRequire, enableCompileCache } = require('node:module');
-const { join } = require('node:path');
+const { dirname, join } = require('node:path');
 const { debuglog } = require('node:util');
 const { Script } = require('node:vm');
 
@@ -28,8 +28,9 @@ exports.runNode = (command) => {
   const source = fs.readFileSync(bundle);
   const cachedData = attempt(() => readCache(file, source));
   if (cachedData === undefined && !attempt(checkWritable)) {
-    // From Node 22 on, Node can keep compiled code for each user, in the temporary folder.
-    enableCompileCache?.();
+    // From Node 22 on, Node can keep compiled code itself. It never checks who owns the folder.
+    const folder = enableCompileCache && attempt(privateFolder);
+    if (folder) enableCompileCache(folder);
     return require(bundle)[command]();
   }
   const code = `(function (exports, require) {${source.toString('latin1')}\n})`;
@@ -71,6 +72,26 @@ function checksumOf(source, data) {
 function checkWritable() {
   fs.accessSync(dist, fs.constants.W_OK);
   return true;
+}
+
+/** A temporary folder in which no other user can plant code. Throws if there is none. */
+function privateFolder() {
+  const temporary = fs.realpathSync(require('node:os').tmpdir());
+  const user = process.geteuid?.();
+  // Windows has a temporary folder for each user.
+  if (user === undefined) return join(temporary, 'hearsay-code');
+  const folder = join(temporary, `hearsay-code-${user}`);
+  const [writableByOthers, sticky] = [0o022, 0o1000];
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    const { uid, mode } = fs.lstatSync(dirname(path));
+    // In a sticky folder, only the owner of an entry can replace it.
+    if ((uid !== user && uid !== 0) || (mode & writableByOthers && !(mode & sticky)))
+      throw new Error(`another user can change ${dirname(path)}`);
+  }
+  fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const stats = fs.lstatSync(folder);
+  if (stats.isDirectory() && stats.uid === user && (stats.mode & 0o077) === 0) return folder;
+  throw new Error(`another user can change ${folder}`);
 }
 
 function attempt(work) {

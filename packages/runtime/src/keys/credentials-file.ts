@@ -14,7 +14,7 @@ import { system } from '../system/system.js';
 import type { Certificates } from './chains.js';
 import { type Credentials, credentialsOf, verifyCertificate } from './credentials.js';
 
-const keygenHint = `create a pair with ${typedCommand('peer keygen')}`;
+const keygenHint = () => `create a pair with ${typedCommand('peer keygen')}`;
 
 interface KeyRules {
   /** Receives a line if other users can read the key but it is still accepted. */
@@ -39,7 +39,7 @@ export function readCredentials(
     identity.error === 'certificate-forged'
       ? 'this certificate is not signed by its own key'
       : `this certificate ${describeValidity(certificate)}`;
-  return failure(`${certificateFile}: ${problem}: ${keygenHint}`);
+  return failure(`${certificateFile}: ${problem}: ${keygenHint()}`);
 }
 
 /** The two files may be the same. The key's own certificate is the first of the result. */
@@ -48,7 +48,7 @@ export function readKeyPair(
   certificateFile: string,
   rules: KeyRules,
 ): Result<{ privateKey: KeyObject; certificates: Certificates }, string> {
-  const { createHint = keygenHint } = rules;
+  const { createHint = keygenHint() } = rules;
   const key = readKey(keyFile, rules);
   if (!key.ok) return key;
   const use: FileUse = { flag: '--cert', content: 'certificate', createHint };
@@ -65,7 +65,7 @@ export function readKeyPair(
 }
 
 export function readKey(keyFile: string, rules: KeyRules): Result<KeyObject, string> {
-  const { warn, createHint = keygenHint, isAnyType = false } = rules;
+  const { warn, createHint = keygenHint(), isAnyType = false } = rules;
   const text = readTextFile(keyFile, { flag: '--key', content: 'private key', createHint });
   if (!text.ok) return text;
   const refuse = (problem: string) => failure(`${keyFile}: ${problem}`);

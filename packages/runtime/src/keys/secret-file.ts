@@ -6,8 +6,6 @@ import { type FileUse, readTextFile } from '../files/text-file.js';
 import { type Trust, trustOfSecret } from './admission.js';
 import { parseSecrets, secretHint } from './secrets.js';
 
-const secretUse: FileUse = { flag: '--secret-file', content: 'secrets', createHint: secretHint };
-
 /** @param source names the text in an error. */
 export function trustsOfSecrets(text: string, source: string): Result<readonly Trust[], string> {
   const secrets = parseSecrets(text);
@@ -17,7 +15,8 @@ export function trustsOfSecrets(text: string, source: string): Result<readonly T
 }
 
 export function readSecretFile(path: string): Result<readonly Trust[], string> {
-  const text = readTextFile(path, secretUse);
+  const use: FileUse = { flag: '--secret-file', content: 'secrets', createHint: secretHint() };
+  const text = readTextFile(path, use);
   if (text.ok) return trustsOfSecrets(text.value, path);
   if (!mayBeSecret(path)) return text;
   return failure(

@@ -15,7 +15,7 @@ const secretsMax = 8;
 /** Of the 30 runs of three characters in the shortest secret, this many must differ in shape. */
 const shapesMin = 18;
 
-export const secretHint = `create one with ${typedCommand('secret')}`;
+export const secretHint = () => `create one with ${typedCommand('secret')}`;
 
 export function newSecret(): string {
   return randomBytes(32).toString('hex');
@@ -30,11 +30,11 @@ export function parseSecrets(text: string): Result<readonly string[], string> {
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     for (const word of line.replace(/#.*/s, '').match(/[^\s,"'\u200b]+/g) ?? []) {
       const problem = problemOf(word);
-      if (problem !== undefined) return failure(`line ${index + 1} ${problem}: ${secretHint}`);
+      if (problem !== undefined) return failure(`line ${index + 1} ${problem}: ${secretHint()}`);
       secrets.add(/^[\da-f]+$/i.test(word) ? word.toLowerCase() : word);
     }
   }
-  if (secrets.size === 0) return failure(`it holds no secret: ${secretHint}`);
+  if (secrets.size === 0) return failure(`it holds no secret: ${secretHint()}`);
   if (secrets.size <= secretsMax) return success([...secrets]);
   return failure(`it holds more than ${secretsMax} secrets: remove the old ones`);
 }

@@ -1,6 +1,7 @@
 /** Spells the commands in hints and help texts so that this user can paste them. */
 import { existsSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 
 /**
  * Turns `lab check` into `hearsay lab check`, as the manual writes it. If `hearsay` is not on the
@@ -48,7 +49,8 @@ function isOnPath(program: string, { PATH = '', npm_command: npmCommand }: NodeJ
   // npm adds these folders to the path for the program that it starts, but not for the user.
   const isAddedByNpm = (folder: string): boolean =>
     npmCommand !== undefined && folder.endsWith(join('node_modules', '.bin'));
+  // Under Node's permission model, a look into a forbidden folder throws.
   return PATH.split(delimiter).some(
-    (folder) => !isAddedByNpm(folder) && existsSync(join(folder, program)),
+    (folder) => !isAddedByNpm(folder) && attempt(() => existsSync(join(folder, program))),
   );
 }

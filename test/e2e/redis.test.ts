@@ -1,4 +1,5 @@
 /** The same random commands go to a real Redis server and to peers, whose replies must agree. */
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Random } from '@hearsay/common/random';
@@ -7,11 +8,12 @@ import { createPeer } from '../../packages/library/src/index.js';
 import { scratchFolder } from '../kit/folders.js';
 import { skipFor, whyMissing } from '../kit/missing-tools.js';
 import { freePort } from '../kit/ports.js';
-import { Program } from '../kit/programs.js';
+import { Program, runWell } from '../kit/programs.js';
 import { RedisConnection } from '../kit/redis-connection.js';
 import { plain, type Reply, request } from '../kit/resp.js';
 
 const password = 'right';
+const debianPython = '/usr/bin/python3';
 const clientCount = 4;
 const stepCount = 2_500;
 const channels = ['a', 'b', 'ab', 'a-]', 'a b\r\n', '', 'caf\xc3\xa9', '\xff\0', 'a'.repeat(300)];
@@ -27,7 +29,8 @@ const others = [
   ...['client getname', 'client setname n', 'client setname \xe9', 'client setname ', 'client'],
   ...['client x', 'client id 1', 'client reply on', 'client reply x', 'client no-evict on'],
   ...['pubsub', 'pubsub x', 'pubsub numpat', 'PubSub NumPat a', 'pubsub channels a b'],
-  ...['exec', 'exec a', 'discard'],
+  ...['client tracking off', 'client tracking x', 'client list type x', 'client list id x'],
+  ...['client list x', 'command count a', 'command x', 'exec', 'exec a', 'discard'],
 ].map((line) => line.split(' '));
 
 /** One step is several requests in one write. */
@@ -161,3 +164,17 @@ test.for([
     expect(messageCount).toBeGreaterThan(100);
   },
 );
+
+test("Debian's redis-py subscribes and publishes as a client for Redis Cluster", async (context) => {
+  const hasClient = spawnSync(debianPython, ['-c', 'import redis']).status === 0;
+  skipFor(context, hasClient ? undefined : 'python3-redis is not installed');
+  const [url = ''] = await startPeers(1, false);
+  const program = `import redis
+cluster = redis.RedisCluster.from_url('${url}', read_from_replicas=True)
+listener = cluster.pubsub()
+listener.subscribe('news')
+listener.get_message(timeout=30)
+print(cluster.publish('news', 'hello'), listener.get_message(timeout=30)['data'].decode())
+print(redis.Redis.from_url('${url}').client_info()['multi'])`;
+  expect((await runWell([debianPython, '-c', program])).stdout).toBe('1 hello\n-1\n');
+});

@@ -281,10 +281,12 @@ export interface PeerStats extends NodeStats {
   readonly strikes: number;
   /** Counts the failed calls of the responder, the validators and the handlers of topics. */
   readonly handlerFailures: number;
-  /** Open connections to the Redis port. This and the next figure need the option `redis`. */
+  /** Open connections to the Redis port. This and the next two figures need the option `redis`. */
   readonly redisClients?: number;
   /** Counts the Redis clients that the peer disconnected, such as for lost or unread messages. */
   readonly redisDisconnects?: number;
+  /** Counts the logins with a wrong password or user. */
+  readonly redisLoginFailures?: number;
 }
 
 export interface SeedStats extends NodeStats {

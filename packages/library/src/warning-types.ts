@@ -65,6 +65,7 @@ export type LogWarningCode =
   | 'OLD_VERSION'
   | 'OWN_KEY_REFUSED'
   | 'REDIS_CLOSED'
+  | 'REDIS_REFUSED'
   | 'TOPICS_UNKNOWN'
   | 'TRUST_ENDED'
   | 'UNREACHABLE';

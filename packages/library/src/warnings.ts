@@ -112,9 +112,11 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `not all members share the maps: ${record.remedy}` };
     case 'topics-unknown':
       return { text: `the topics of ${record.peer} exceed this peer's memory: ${record.remedy}` };
-    case 'redis-closed': {
+    case 'redis-closed':
+    case 'redis-refused': {
       const { client, name, reason, remedy } = record;
-      const problem = `the Redis client ${name ?? client} was disconnected, because ${reason}`;
+      const verb = record.event === 'redis-closed' ? 'disconnected' : 'refused';
+      const problem = `the Redis client ${name ?? client} was ${verb}, because ${reason}`;
       return { text: escapeControlCharacters(`${problem}: ${remedy}`), subject: remedy };
     }
     case 'control-lost':

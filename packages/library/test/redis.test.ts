@@ -99,6 +99,23 @@ test.each<[string, string | Buffer]>([
   expect(await client.call('auth', Buffer.from('pä ss').toString('latin1'))).toBe('+OK');
 });
 
+test.each([
+  ['a', ['CREDENTIALS']],
+  ['passwordpassword', ['CREDENTIALS']],
+  ['abcdefghijklmnopqrstuvwxyz', ['CREDENTIALS']],
+  ['k9#Tq2!vLx8@Rm4z', []],
+  ['c1f0a7d94be2385d6e70b9a4f31c82d5', []],
+])(
+  'the password %s gives the warnings %j, and a wrong one gives another',
+  async (text, expected) => {
+    const peer = await start({ redisPasswordFile: scratchFile(text) });
+    const codes: string[] = [];
+    peer.on('warning', (_, { code }) => codes.push(code));
+    await new RedisConnection(peer.redisUrl).call('auth', 'wrong');
+    await expect.poll(() => codes).toEqual([...expected, 'REDIS_REFUSED']);
+  },
+);
+
 test.each<[RegExp, () => PeerOptions]>([
   [/add `redisPasswordFile`/, () => ({ redis: '0.0.0.0:0' })],
   [/add `redisPasswordFile`/, () => ({ redis: '[::]:6379' })],

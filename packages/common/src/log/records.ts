@@ -457,6 +457,8 @@ export const RECORDS = {
   'redis-listening': info({ url: 'text' }),
   /** The peer disconnected a Redis client that has lost messages or exceeded a limit. */
   'redis-closed': warning({ client: 'text', name: 'text?', reason: 'text', remedy: 'text' }),
+  /** A Redis client gave a wrong password or user. */
+  'redis-refused': warning({ client: 'text', name: 'text?', reason: 'text', remedy: 'text' }),
   /** The peer disconnected a control client that exceeded a limit. */
   'control-closed': warning({ reason: 'text' }),
   /** The control socket's file was removed or replaced. */

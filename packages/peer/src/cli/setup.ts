@@ -31,7 +31,7 @@ export async function setUpPeer(
 ): Promise<NodeSetup<ServicePeer>> {
   const profile = profileOf(values, machine);
   const redis = machine.hasSockets ? values.redis : undefined;
-  const redisPassword = redisPasswordOf(values);
+  const redisPassword = redisPasswordOf(values, machine);
   let redisPort: RedisPort | undefined;
   let mapStore: Awaited<ReturnType<typeof openMapStore>>;
   const createPeer = (options: PeerOptions) => {

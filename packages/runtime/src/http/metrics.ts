@@ -37,6 +37,7 @@ const metrics: Record<keyof Stats, Metric> = {
   handlerFailures: ['counter', 'Handlers that failed. Runs skipped in a burst may count as one.'],
   redisClients: ['gauge', 'Open connections to the Redis port, if it is on.'],
   redisDisconnects: ['counter', 'Redis clients that the peer disconnected for a gap or a limit.'],
+  redisLoginFailures: ['counter', 'Logins of Redis clients with a wrong password or user.'],
   peersListed: ['gauge', 'Peers that the seed lists.'],
   peersUnlisted: ['gauge', 'Peers that have registered, but that the seed does not list yet.'],
   peersRemoved: ['counter', 'Peers that the seed removed from its list.'],

@@ -15,6 +15,9 @@ const secretsMax = 8;
 /** Of the 30 runs of three characters in the shortest secret, this many must differ in shape. */
 const shapesMin = 18;
 
+/** A password is weak if it has fewer characters, or fewer different shapes, than this. */
+const weakPassword = { length: 16, shapes: 10 };
+
 export const secretHint = () => `create one with ${typedCommand('secret')}`;
 
 export function newSecret(): string {
@@ -49,8 +52,16 @@ function problemOf(word: string): string | undefined {
 
 /** False for plain words, repetitions and sequences such as `0123…`. It cannot prove randomness. */
 function looksRandom(word: string): boolean {
-  if (/^([a-z_-]+|[A-Z_-]+)$/.test(word)) return false;
+  return !/^([a-z_-]+|[A-Z_-]+)$/.test(word) && shapeCount(word) >= shapesMin;
+}
+
+/** Whether a password is too short or too regular. Unlike a secret, it may be any text. */
+export function isWeakPassword(password: string): boolean {
+  return password.length < weakPassword.length || shapeCount(password) < weakPassword.shapes;
+}
+
+function shapeCount(word: string): number {
   const stepAt = (index: number) => word.charCodeAt(index + 1) - word.charCodeAt(index);
   const shapes = Array.from(word.slice(2), (_, index) => `${stepAt(index)} ${stepAt(index + 1)}`);
-  return new Set(shapes).size >= shapesMin;
+  return new Set(shapes).size;
 }

@@ -5,7 +5,9 @@ import { isLoopbackIp, parseIp } from '@hearsay/common/address';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
 import { type FileUse, readTextFile } from '@hearsay/runtime/files/text-file';
+import { isWeakPassword, secretHint } from '@hearsay/runtime/keys/secrets';
 import { listenAt } from '@hearsay/runtime/listen-at';
+import type { Machine } from '@hearsay/runtime/machine';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import { readIntoSharedBuffer } from '@hearsay/runtime/sockets/read-buffer';
 import { socketIp } from '@hearsay/runtime/sockets/socket-address';
@@ -28,7 +30,10 @@ const passwordUse: FileUse = {
 };
 
 /** Throws a `StartError`, also if other machines could use the port without a password. */
-export function redisPasswordOf({ redis, redisPasswordFile: path }: ServiceValues) {
+export function redisPasswordOf(
+  { redis, redisPasswordFile: path }: ServiceValues,
+  { warn }: Machine,
+) {
   const { host = 'localhost' } = redis ?? {};
   if (path === undefined) {
     if (host.toLowerCase() === 'localhost' || isLoopbackIp(parseIp(host) ?? '')) return undefined;
@@ -36,9 +41,15 @@ export function redisPasswordOf({ redis, redisPasswordFile: path }: ServiceValue
     throw new StartError('INVALID_OPTION', `${risk}: add --redis-password-file`);
   }
   const text = valueOrThrow(readTextFile(path, passwordUse), 'INVALID_FILE').trim();
-  if (text !== '' && !/[\r\n]/.test(text)) return text;
-  const cause = text === '' ? 'it is empty' : 'it has several lines';
-  throw new StartError('INVALID_FILE', `${path}: ${cause}: write one line with the password`);
+  if (text === '' || /[\r\n]/.test(text)) {
+    const cause = text === '' ? 'it is empty' : 'it has several lines';
+    throw new StartError('INVALID_FILE', `${path}: ${cause}: write one line with the password`);
+  }
+  if (isWeakPassword(text)) {
+    const risk = 'this short or regular password could be guessed, and it opens the whole network';
+    warn(`${path}: ${risk}: ${secretHint()}`, 'CREDENTIALS');
+  }
+  return text;
 }
 
 /** Throws a `StartError`. */

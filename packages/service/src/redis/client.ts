@@ -26,7 +26,7 @@ export interface ClientSocket {
   destroy(): void;
 }
 
-/** Why the peer disconnects a client. */
+/** Why the peer disconnects or refuses a client. */
 export interface Cause {
   readonly reason: string;
   readonly remedy: string;
@@ -42,7 +42,9 @@ export interface Port {
   readonly isPassword: ((given: ByteString) => boolean) | undefined;
   readonly limits: RedisLimits;
   readonly memory: ClientMemory;
+  monotonicMs(): number;
   execute(client: Client, words: Words): void;
+  loginFailed(client: Client, cause: Cause): void;
   /** Calls `proceed` of the client soon, outside of the peer's own calls. */
   schedule(client: Client): void;
   /** The buffers of the client have grown. */
@@ -62,6 +64,9 @@ export class Client {
   name: ByteString = '';
   readonly software = { 'lib-name': '', 'lib-ver': '' };
   database = 0;
+  lastCommand = 'NULL';
+  readonly openedMs: number;
+  heardMs: number;
   isStranger = false;
   /** The number of requests, from the present one on, whose reply the client does not want. */
   unansweredCount = 0;
@@ -97,6 +102,8 @@ export class Client {
     readonly socket: ClientSocket,
     readonly port: Port,
   ) {
+    this.openedMs = port.monotonicMs();
+    this.heardMs = this.openedMs;
     this.subscribed = new Channels(port.agent, this);
     this.parser = new RequestParser(port.limits);
     this.outbox = new Outbox((parts) => socket.write(parts), port.memory);
@@ -112,6 +119,7 @@ export class Client {
   /** The chunk is not used after this call. */
   received(chunk: Buffer): void {
     if (this.isClosed || this.input === 'quit') return;
+    this.heardMs = this.port.monotonicMs();
     this.parser.push(chunk);
     this.isConfirmedSubscriber &&= this.isSubscriber;
     this.mayLackMessages = this.isConfirmedSubscriber;

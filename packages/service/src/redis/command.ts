@@ -7,6 +7,8 @@ import type { Words } from './request-parser.js';
 export interface Command {
   /** The least and the most words of a request, including those of the command's name. */
   readonly words: readonly [min: number, max?: number];
+  /** The words that name shard channels, by which clients find a slot. -1 is the last word. */
+  readonly shardWords?: readonly [first: number, last: number];
   /** A client may send it before the password. */
   readonly isForStrangers?: true;
   /** A subscriber may send it even with RESP 2, which cannot tell replies from messages. */

@@ -1,34 +1,45 @@
 /**
- * The commands with which clients set up and inspect their connection. Clients compare the texts of
+ * The commands with which clients set up their connection. Clients compare the texts of
  * errors, so those are the ones of Redis.
  */
 
-import { formatAddress } from '@hearsay/common/address';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Client } from './client.js';
-import type { Command, Commands } from './command.js';
-import { array, bulk, error, integer, map, nothing, ok, verbatim, wrongCount } from './replies.js';
+import { labelError } from './client-commands.js';
+import type { Commands } from './command.js';
+import {
+  array,
+  bulk,
+  error,
+  infoLines,
+  integer,
+  map,
+  ok,
+  syntaxError,
+  verbatim,
+  wrongCount,
+} from './replies.js';
 import { integerIn, type Words } from './request-parser.js';
 
 /** Clients choose their commands by this version, whose replies the port gives. */
 const redisVersion = '7.2.0';
 const databaseCount = 16;
-const lastSlot = 16_383;
-const labelBytesMax = 1_024;
 
-const syntaxError = error('syntax error');
 const wrongPassword = error('invalid username-password pair or user is disabled.', 'WRONGPASS');
-
-/** @param subject what the label is, as the start of a sentence. */
-function labelError(subject: string, label: ByteString): ByteString | undefined {
-  if (label.length > labelBytesMax) return error(`${subject} may have ${labelBytesMax} bytes.`);
-  if (/^[!-~]*$/.test(label)) return undefined;
-  return error(`${subject} cannot contain spaces, newlines or special characters.`);
-}
+/** The log quotes neither the password nor the user, which may be a misplaced password. */
+const wrongLogin = {
+  password: {
+    reason: 'its password is wrong',
+    remedy: 'give it the password in --redis-password-file, or keep it away from the port',
+  },
+  user: { reason: 'its user is unknown', remedy: 'leave the user out, or name the user default' },
+};
 
 function authenticate(client: Client, user: ByteString, password: ByteString): boolean {
-  const isRight = user === 'default' && client.port.isPassword?.(password) !== false;
+  const { port } = client;
+  const isRight = user === 'default' && port.isPassword?.(password) !== false;
   if (isRight) client.isStranger = false;
+  else port.loginFailed(client, user === 'default' ? wrongLogin.password : wrongLogin.user);
   return isRight;
 }
 
@@ -118,77 +129,16 @@ function info({ protocol, port }: Client, [, ...given]: Words): ByteString {
     Clients: { connected_clients: clients.size, pubsub_clients: subscribers.length },
     Persistence: { loading: 0 },
     Replication: { role: 'master', connected_slaves: 0 },
-    Cluster: { cluster_enabled: 0 },
+    // Some clients for Redis Cluster insist on this, and the others go by `redis_mode`.
+    Cluster: { cluster_enabled: 1 },
     Keyspace: {},
   };
   const names = given.map((name) => name.toLowerCase());
   const isAll = names.length === 0 || names.some((one) => /^(all|default|everything)$/.test(one));
   const texts = Object.entries(sections)
     .filter(([title]) => isAll || names.includes(title.toLowerCase()))
-    .map(([title, fields]) => `# ${title}\r\n${lines(fields)}`);
+    .map(([title, fields]) => `# ${title}\r\n${infoLines(fields)}`);
   return verbatim(protocol, texts.join('\r\n'));
-}
-
-function lines(fields: object): ByteString {
-  return Object.entries(fields)
-    .map(([name, value]) => `${name}:${value}\r\n`)
-    .join('');
-}
-
-function describe(client: Client): ByteString {
-  const { id, socket, name, database, subscribed, outbox, protocol, software } = client;
-  const fields = {
-    id,
-    addr: formatAddress(socket.remote),
-    laddr: formatAddress(socket.local),
-    name,
-    flags: client.isSubscriber ? 'P' : 'N',
-    db: database,
-    sub: subscribed.channel.size,
-    psub: subscribed.pattern.size,
-    ssub: subscribed.shard.size,
-    qbuf: client.inputBytes,
-    omem: outbox.bytes,
-    resp: protocol,
-    ...software,
-  };
-  const pairs = Object.entries(fields).map((pair) => pair.join('='));
-  return `${pairs.join(' ')}\n`;
-}
-
-function setName(client: Client, [, , name = '']: Words): ByteString {
-  const invalid = labelError('Client names', name);
-  if (invalid === undefined) client.name = name;
-  return invalid ?? ok;
-}
-
-function setInfo(client: Client, [, , given = '', value = '']: Words): ByteString {
-  const field = given.toLowerCase();
-  if (field !== 'lib-name' && field !== 'lib-ver') return error(`Unrecognized option '${given}'`);
-  const invalid = labelError(given, value);
-  if (invalid === undefined) client.software[field] = value;
-  return invalid ?? ok;
-}
-
-function setReplies(client: Client, [, , given = '']: Words): ByteString {
-  const mode = given.toLowerCase();
-  if (mode === 'on') client.unansweredCount = 0;
-  else if (mode === 'off') client.unansweredCount = Number.POSITIVE_INFINITY;
-  else if (mode === 'skip') client.unansweredCount = Math.max(client.unansweredCount, 2);
-  else return syntaxError;
-  return ok;
-}
-
-/** These switches concern keys, of which the port has none. */
-const ignoredSwitch: Command = {
-  words: [3, 3],
-  run: (_, [, , state = '']) => (/^(on|off)$/i.test(state) ? ok : syntaxError),
-};
-
-/** Each peer serves all channels, so to a client for Redis Cluster it is a cluster of one node. */
-function slots({ socket }: Client): ByteString {
-  const node = array([bulk(socket.local.ip), integer(socket.local.port), bulk('0'.repeat(40))]);
-  return array([array([integer(0), integer(lastSlot), node])]);
 }
 
 const always = {
@@ -207,24 +157,4 @@ export const connectionCommands: Commands = {
   echo: { words: [2, 2], run: (_, [, text = '']) => bulk(text) },
   select: { words: [2, 2], run: select },
   info: { words: [1], run: info },
-  'client|id': { words: [2, 2], run: ({ id }) => integer(id) },
-  'client|getname': {
-    words: [2, 2],
-    run: ({ name, protocol }) => (name === '' ? nothing(protocol) : bulk(name)),
-  },
-  'client|setname': { words: [3, 3], run: setName },
-  'client|setinfo': { words: [4, 4], run: setInfo },
-  'client|reply': { words: [3, 3], run: setReplies },
-  'client|no-evict': ignoredSwitch,
-  'client|no-touch': ignoredSwitch,
-  'client|info': { words: [2, 2], run: (client) => verbatim(client.protocol, describe(client)) },
-  'client|list': {
-    words: [2, 2],
-    run: ({ protocol, port }) => verbatim(protocol, [...port.clients].map(describe).join('')),
-  },
-  'cluster|slots': { words: [2, 2], run: slots },
-  'cluster|info': {
-    words: [2, 2],
-    run: ({ protocol }) => verbatim(protocol, lines({ cluster_state: 'ok' })),
-  },
 };

@@ -6,10 +6,13 @@
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Client } from './client.js';
+import { clientCommands } from './client-commands.js';
+import { clusterCommands } from './cluster-commands.js';
 import type { Command, Commands } from './command.js';
+import { commandsAbout, familyOf } from './command-list.js';
 import { connectionCommands } from './connection-commands.js';
 import { pubsubCommands } from './pubsub-commands.js';
-import { array, error, ok, wrongCount } from './replies.js';
+import { error, ok, wrongCount } from './replies.js';
 import { type Words, wordOverheadBytes } from './request-parser.js';
 
 const quotedBytesMax = 128;
@@ -37,32 +40,30 @@ function commit(client: Client): ByteString {
   return `*${transaction.requests.length}\r\n`;
 }
 
-const help: Command = {
-  words: [2, 2],
-  run: (_, [given = '']) => {
-    const names = [...commands.keys()].filter((name) => name.startsWith(`${given.toLowerCase()}|`));
-    return array(names.map((name) => `+${name.replace('|', ' ').toUpperCase()}\r\n`));
-  },
-};
-
-/** These commands have subcommands. */
-const families = new Set(['client', 'cluster', 'pubsub']);
-
-const ownCommands: Commands = {
+const transactionCommands: Commands = {
   multi: { words: [1, 1], isImmediate: true, run: begin },
   discard: { words: [1, 1], isImmediate: true, run: discard },
   exec: { words: [1, 1], isImmediate: true, run: commit },
-  ...Object.fromEntries([...families].map((family) => [`${family}|help`, help])),
 };
 
-const commands: ReadonlyMap<string, Command> = new Map(
-  Object.entries({ ...pubsubCommands, ...connectionCommands, ...ownCommands }),
-);
+/** These commands have subcommands. */
+const families = new Set(['client', 'cluster', 'command', 'pubsub']);
+
+const commands = new Map<string, Command>();
+for (const table of [
+  pubsubCommands,
+  connectionCommands,
+  clientCommands,
+  clusterCommands,
+  transactionCommands,
+  commandsAbout(commands, families),
+])
+  for (const [name, command] of Object.entries(table)) commands.set(name, command);
 
 /** Changing the case of each request's name would take as long as parsing the request. */
 const plainNames = new Map(
   [...commands.keys()]
-    .filter((name) => !name.includes('|'))
+    .filter((name) => !families.has(familyOf(name)))
     .flatMap((name) => [name, name.toUpperCase()].map((spelling) => [spelling, name] as const)),
 );
 
@@ -70,14 +71,18 @@ function nameIn(words: Words): string {
   const given = words[0] as ByteString;
   const plain = plainNames.get(given);
   if (plain !== undefined) return plain;
-  const first = given.toLowerCase().replaceAll('|', ' ');
-  return families.has(first) && words.length > 1 ? `${first}|${words[1]}`.toLowerCase() : first;
+  // No name is that long, and changing the case of megabytes would block the peer.
+  const [first = '', second] = words
+    .slice(0, 2)
+    .map((word) => word.slice(0, quotedBytesMax).toLowerCase().replaceAll('|', ' '));
+  return families.has(first) && second !== undefined ? `${first}|${second}` : first;
 }
 
 export function execute(client: Client, words: Words): void {
   const name = nameIn(words);
   const command = commands.get(name);
   if (command === undefined) return refuse(client, name, unknown(name, words));
+  client.lastCommand = name;
   const refusal = refusalOf(client, name, command, words);
   if (refusal !== undefined) return refuse(client, name, refusal);
   const { transaction } = client;
@@ -106,7 +111,7 @@ function refuse(client: Client, name: string, refusal: ByteString): void {
 
 function unknown(name: string, [first = '', second = '']: Words): ByteString {
   if (families.has(name)) return wrongCount(name);
-  if (families.has(first.toLowerCase())) {
+  if (families.has(familyOf(name))) {
     const remedy = `Try ${first.toUpperCase()} HELP.`;
     return error(`unknown subcommand '${second.slice(0, quotedBytesMax)}'. ${remedy}`);
   }

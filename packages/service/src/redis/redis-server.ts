@@ -45,13 +45,18 @@ export class RedisServer implements Port {
   readonly memory = new ClientMemory();
   readonly isPassword: Port['isPassword'];
   readonly execute = execute;
+  readonly monotonicMs = () => this.host.monotonicMs();
   private lastId = 0;
   private disconnectCount = 0;
+  private failedLoginCount = 0;
   private scheduled: Client[] = [];
   private readonly lags = new Map<Client, Lag>();
   private isWatchingLags = false;
-  /** A client that reconnects in a loop must not fill the log. */
-  private readonly recordRate = new TokenBucket(20, 1);
+  /** A client that tries again in a loop must not fill the log, or hide the other event. */
+  private readonly recordRates = {
+    'redis-closed': new TokenBucket(20, 1),
+    'redis-refused': new TokenBucket(20, 1),
+  };
 
   constructor(
     private readonly host: RedisHost,
@@ -71,7 +76,11 @@ export class RedisServer implements Port {
   }
 
   get stats() {
-    return { redisClients: this.clients.size, redisDisconnects: this.disconnectCount };
+    return {
+      redisClients: this.clients.size,
+      redisDisconnects: this.disconnectCount,
+      redisLoginFailures: this.failedLoginCount,
+    };
   }
 
   accept(socket: ClientSocket): Client {
@@ -119,9 +128,18 @@ export class RedisServer implements Port {
     this.host.after(0, () => client.subscribed.removeAll());
     if (cause === undefined) return;
     this.disconnectCount += 1;
-    if (!this.recordRate.take(this.host.monotonicMs())) return;
+    this.record('redis-closed', client, cause);
+  }
+
+  loginFailed(client: Client, cause: Cause): void {
+    this.failedLoginCount += 1;
+    this.record('redis-refused', client, cause);
+  }
+
+  private record(event: keyof RedisServer['recordRates'], client: Client, cause: Cause): void {
+    if (!this.recordRates[event].take(this.host.monotonicMs())) return;
     const [address, name] = [formatAddress(client.socket.remote), client.name || undefined];
-    this.host.record({ event: 'redis-closed', client: address, name, ...cause });
+    this.host.record({ event, client: address, name, ...cause });
   }
 
   checkBuffers(client: Client): void {

@@ -19,6 +19,8 @@ export function error(line: ByteString, code = 'ERR'): ByteString {
   return `-${code} ${line.replace(/[\r\n]/g, ' ')}\r\n`;
 }
 
+export const syntaxError = error('syntax error');
+
 export function wrongCount(command: string): ByteString {
   return error(`wrong number of arguments for '${command}' command`);
 }
@@ -31,6 +33,13 @@ export function map(protocol: Protocol, fields: Readonly<Record<string, ByteStri
 /** A text that a client shows as it is. */
 export function verbatim(protocol: Protocol, text: ByteString): ByteString {
   return protocol === 3 ? `=${text.length + 4}\r\ntxt:${text}\r\n` : bulk(text);
+}
+
+/** The lines of `INFO` and the like. */
+export function infoLines(fields: object): ByteString {
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}:${value}\r\n`)
+    .join('');
 }
 
 /** The first byte of a message or of the confirmation of a subscription. Its length follows. */

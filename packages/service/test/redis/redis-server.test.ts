@@ -137,7 +137,7 @@ describe('across members', () => {
     expect(cluster.records).toMatchObject(
       Array(2).fill({ event: 'redis-closed', name: 'web', reason }),
     );
-    expect(cluster.servers.get(2)?.stats).toEqual({ redisClients: 3, redisDisconnects: 2 });
+    expect(cluster.servers.get(2)?.stats).toMatchObject({ redisClients: 3, redisDisconnects: 2 });
     expect(events).toEqual([]);
   });
 

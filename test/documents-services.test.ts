@@ -2,6 +2,8 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { formatNumber } from '@hearsay/common/number-format';
 import { serviceOptions } from '@hearsay/common/options/service-options';
+import { HANDLER_LIMITS } from '@hearsay/service/handlers/handlers';
+import { shareTermsFor } from '@hearsay/service/memory/budget';
 import { REDIS_LIMITS } from '@hearsay/service/redis/limits';
 import { publishRates } from '@hearsay/service/topics/publish-rate';
 import { expect, test } from 'vitest';
@@ -24,11 +26,7 @@ test('library.md has the publishing rates of the code', () => {
 test.each<[string, ...(string | number)[]]>([
   ['members of a full mesh', LIMITS.peerLinksMax / 2],
   ['a message', mb(LIMITS.contentBytesMax)],
-  ['memory for messages', mb(retentionBytes)],
-  // retention.ts leaves nine send buffers to the messages in transit.
-  ['the retained part of', mb(retentionBytes - 9 * LIMITS.sendBufferBytes)],
-  ['the retained part at', mb(LIMITS.spareBytesMax)],
-  ['calls of `publish`', mb(retentionBytes)],
+  ['unread items', HANDLER_LIMITS.waitingEventsMax],
   [
     "a peer's subscriptions",
     LIMITS.topicsMax,
@@ -36,8 +34,6 @@ test.each<[string, ...(string | number)[]]>([
     kb(LIMITS.topicBytesMax),
     kb(LIMITS.patternBytesMax),
   ],
-  ["the other members' subscriptions", mb(LIMITS.topicListsBytesMax)],
-  ['open calls', LIMITS.openRequestsMax],
   [
     'a map entry',
     `${LIMITS.mapKeyBytesMax} bytes`,
@@ -45,18 +41,32 @@ test.each<[string, ...(string | number)[]]>([
     `${LIMITS.mapValueLevelsMax} levels`,
   ],
   ['all maps', LIMITS.mapEntriesMax, mb(LIMITS.mapBytesMax)],
-  ['Redis clients', REDIS_LIMITS.clientsMax],
+  ['Redis clients', REDIS_LIMITS.clientsMax, kb(REDIS_LIMITS.strangerBytesMax)],
   ['a Redis request', mb(REDIS_LIMITS.inputBytesMax)],
-  [
-    'data that a Redis',
-    mb(REDIS_LIMITS.lagBytes),
-    mb(REDIS_LIMITS.stallBytes),
-    mb(REDIS_LIMITS.unreadBytesMax),
-  ],
-  ['buffers of all Redis', mb(REDIS_LIMITS.totalBytesMax)],
+  ['data that a Redis', mb(REDIS_LIMITS.lagBytes), mb(REDIS_LIMITS.stallBytes)],
 ])('the row "%s…" in the table of limits has the values of the code', (start, ...figures) => {
   const [table] = new Markdown('docs/guides/production.md').tablesBelow('Limits');
   const row = table?.rows.find(([what]) => what?.startsWith(start))?.join(' ');
   for (const figure of figures)
     expect(row).toMatch(new RegExp(` ${figure.toLocaleString('en-US')}\\b`));
+});
+
+test('the table of memory has each share of the code with its maximum', () => {
+  const [table] = new Markdown('docs/guides/production.md').tablesBelow('Memory');
+  const rows = new Map(
+    table?.rows.map(([name, ...cells]) => [name?.replaceAll('`', ''), cells.join(' ')]),
+  );
+  // With the smallest retention, `outgoing` has the maximum that the option does not decide.
+  const { retained: _, ...others } = shareTermsFor(0);
+  expect([...rows.keys()]).toEqual(['retained', ...Object.keys(others)]);
+  for (const [name, { bytesMax }] of Object.entries(others))
+    expect(rows.get(name)).toContain(` ${mb(bytesMax)}`);
+  // retention.ts leaves nine send buffers to the messages in transit.
+  expect(rows.get('retained')).toContain(
+    `${mb(retentionBytes)}, including ${mb(9 * LIMITS.sendBufferBytes)}`,
+  );
+  expect(rows.get('members')).toContain(` ${mb(LIMITS.endedBytesMax)}`);
+  expect(new Markdown('docs/guides/library.md').prose).toContain(
+    `last ${mb(LIMITS.spareBytesMax)}`,
+  );
 });

@@ -55,7 +55,10 @@ export interface Gap {
   readonly author: string;
   /** Their number. Messages on topics that this peer does not subscribe to are not counted. */
   readonly missed: number;
-  /** False if the peer cannot tell which messages were for it. `missed` is then a maximum. */
+  /**
+   * False if the peer cannot tell which messages were for it, or cannot name all their topics.
+   * `missed` is then a maximum.
+   */
   readonly exact: boolean;
   /**
    * An unknown number of messages of any authors may be lost, because the members have forgotten
@@ -261,8 +264,22 @@ export interface NodeStats {
   readonly certificateExpiryTimestampSeconds?: number;
 }
 
+/** The parts of a peer's memory budget, which docs/guides/production.md explains. */
+export type MemoryShare =
+  | 'retained'
+  | 'outgoing'
+  | 'requests'
+  | 'incoming'
+  | 'unread'
+  | 'responding'
+  | 'clients'
+  | 'subscriptions'
+  | 'topics'
+  | 'members'
+  | 'maps';
+
 export interface PeerStats extends NodeStats {
-  /** Includes this peer, and the members that have died or left in the last hour. */
+  /** Includes this peer, and the members that have died or left in the last hour, up to a bound. */
   readonly members: Readonly<Record<MemberInfo['status'], number>>;
   readonly neighbors: number;
   readonly seedsRegistered: number;
@@ -281,6 +298,10 @@ export interface PeerStats extends NodeStats {
   readonly strikes: number;
   /** Counts the failed calls of the responder, the validators and the handlers of topics. */
   readonly handlerFailures: number;
+  /** An estimate of the memory that each share holds. */
+  readonly memoryBytes: Readonly<Record<MemoryShare, number>>;
+  /** The bytes at which each share would be full, while the others stay as they are. */
+  readonly memoryLimitBytes: Readonly<Record<MemoryShare, number>>;
   /** Open connections to the Redis port. This and the next two figures need the option `redis`. */
   readonly redisClients?: number;
   /** Counts the Redis clients that the peer disconnected, such as for lost or unread messages. */
@@ -308,7 +329,8 @@ export interface PeerCalls {
    * - Without a topic, the content must not be empty. A text with a line break or another control
    *   character is then a large message, like one beyond about 1 kB.
    * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
-   *   seconds for a neighbor. Up to `retentionSize`, and at least 64 MiB, can wait.
+   *   seconds for a neighbor. Up to `retentionSize`, and at least 64 MiB, can wait, if the memory
+   *   budget has room.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the
    *   address and a counter into the text.
    * - A peer with `diffusion` cannot use topics, large messages or queries, since they name it.

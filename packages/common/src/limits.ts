@@ -2,6 +2,8 @@
  * Every limit of a node. The name contains the unit, and the comment gives the reason for the
  * value. Tests use smaller values; users never need to change them.
  *
+ * What grows with input in the service is bounded by its memory budget, and needs no limit here.
+ *
  * Plan files of the simulator can set each limit by its name, so a name never changes. Some names
  * are therefore older than the terms in their comments. Here and in the log, a *link* is a
  * connection, a *visitor* an unidentified connection, a *maker* an author, a *stranger* an unlisted
@@ -539,6 +541,16 @@ export const LIMITS = {
   /** The highest accepted message number: the largest safe integer of a float64. */
   messageNumberMax: Number.MAX_SAFE_INTEGER,
 
+  // Memory
+
+  /**
+   * Bytes of the budget whose shares service/src/memory/budget.ts lists. A real peer lowers it to
+   * the limit of its heap, or to half of its container.
+   */
+  memoryBudgetBytes: 4_294_967_296,
+  /** Bytes for what a peer remembers of processes that have ended, and that no member waits for. */
+  endedBytesMax: 8_388_608,
+
   // Members
 
   /** Bytes of the name, tags and topics in a member's record, so that it fits into a message. */
@@ -613,8 +625,6 @@ export const LIMITS = {
   syncsMax: 1_024,
   /** Bytes of the list that a node of 0.1.2 reads at once. It fits into a connection's queue. */
   topicListBytesMax: 400_000,
-  /** Bytes of memory for the topics of all other members: 300,000 names of 40 characters. */
-  topicListsBytesMax: 50_331_648,
   /** Bytes of the topics in one frame. */
   topicPageBytes: 8_192,
   /** Bytes of such frames that a neighbor gets before it must ask for more. */
@@ -761,12 +771,6 @@ export const LIMITS = {
   requestHoldMs: 1,
   /** Unconfirmed bytes of requests and answers on a connection, beside the streams' window. */
   directWindowBytes: 262_144,
-  /** Bytes that wait for those windows. From half of this on, new requests are refused. */
-  directQueueBytesMax: 41_943_040,
-  /** Requests of a peer that wait for their answers. Each takes about 2 kB, with its promise. */
-  openRequestsMax: 65_536,
-  /** Bytes of the requests that responders have yet to answer. Further ones get an error. */
-  unansweredBytesMax: 33_554_432,
   /** Consecutive messages that one receipt confirms. The author looks up each of them. */
   receiptMessagesMax: 1_024,
 
@@ -774,7 +778,7 @@ export const LIMITS = {
 
   /** Bytes of a large message. Peers hold it in memory. */
   contentBytesMax: 16_777_216,
-  /** Bytes of all large messages that a peer holds or is fetching. */
+  /** Bytes of all large messages that a peer holds or is fetching for nodes before 0.1.2. */
   heldContentBytesMax: 67_108_864,
   /** Large messages that a peer knows of at once; beyond this, it forgets the oldest. */
   largeMessagesMax: 1_024,

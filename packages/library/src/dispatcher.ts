@@ -4,12 +4,11 @@
  */
 import type { EventEmitter } from 'node:events';
 import { quote } from '@hearsay/common/control-characters';
-import { LIMITS } from '@hearsay/common/limits';
 import type { Agent } from '@hearsay/service/agent';
 import type { Lane } from '@hearsay/service/link/windows';
+import { Unread } from '@hearsay/service/memory/unread';
 import type { Run, Subscription } from '@hearsay/service/topics/sink';
 import type { Environment } from './environment.js';
-import { HeldBytes } from './held-bytes.js';
 import type { Inbox, Received, Sequel, Task } from './inbox.js';
 import { MessageQueue, type Queued, type QueueHost } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
@@ -42,13 +41,14 @@ export interface DispatcherHost {
 }
 
 export class Dispatcher implements QueueHost {
-  /** The peer sets this when it has started. */
-  agent!: Agent;
+  /** `start` sets these two. */
+  private agent!: Agent;
+  unread!: Unread;
   readonly validators = new Map<string, api.Validator>();
   readonly handlers: TopicHandlers;
   /** The queue of the loops. */
   readonly queue: MessageQueue;
-  readonly held = new HeldBytes<MessageQueue>();
+  readonly lossMemory = { bytes: 0 };
   queuedCount = 0;
   droppedCount = 0;
   private readonly backlogBytes = { messages: 0, maps: 0 };
@@ -66,6 +66,12 @@ export class Dispatcher implements QueueHost {
       host.failed('HANDLER_FAILED', `a handler of ${quote(topic)} has failed`, error),
     );
     inbox.onMessage = (received) => this.handle(received as Waiting);
+  }
+
+  start(agent: Agent): void {
+    this.agent = agent;
+    this.unread = new Unread(agent.memory.shares.unread);
+    this.handlers.share = agent.memory.shares.subscriptions;
   }
 
   /** This runs inside the node, which shows only other members' messages to a validator. */
@@ -104,6 +110,7 @@ export class Dispatcher implements QueueHost {
   addBacklog(bytes: number, lane: Lane): void {
     const wasBusy = this.isBusy[lane];
     this.backlogBytes[lane] += bytes;
+    this.agent.memory.shares.incoming.add(0, bytes);
     if (this.backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1) === wasBusy) return;
     this.isBusy[lane] = !wasBusy;
     this.agent.setBusy(!wasBusy, lane);
@@ -159,7 +166,7 @@ export class Dispatcher implements QueueHost {
     // A program that only listens for events needs no queue.
     const isQueued =
       queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
-    let isReaderAtWork = isQueued && queue.push({ message, begun: run.begun });
+    let isReaderAtWork = isQueued && queue.push(message, run.begun);
     for (let at = 0; at < handlers.length; at += 1) {
       const handler = handlers[at] as Handler;
       // An earlier handler of the same message may have ended this one.
@@ -195,12 +202,6 @@ export class Dispatcher implements QueueHost {
   isOwed({ message: { topic }, begun }: Queued): boolean {
     const { table } = this.agent;
     return topic === undefined || table.owedOn(topic, begun).some(table.isOfProgram);
-  }
-
-  /** The peer's own messages that wait share this memory, but the largest message always fits. */
-  get heldBytesMax(): number {
-    const { heldContentBytesMax, contentBytesMax } = LIMITS;
-    return Math.max(heldContentBytesMax - this.agent.waitingBytes, contentBytesMax);
   }
 
   gap(gap: api.Gap): void {

@@ -5,6 +5,7 @@
 import type { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';
 import { type Address, formatAddress, isLoopbackIp, type NodeRole } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { formatLogLine } from '@hearsay/common/log/log-line';
 import { OperatorEvents } from '@hearsay/common/log/operator-events';
 import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
@@ -43,6 +44,9 @@ interface WarningExtras extends Pick<WarningDetails, 'error'> {
 /** The lock of a file names only a process, so it cannot tell the nodes of one process apart. */
 const filesInUse = new Set<string>();
 
+/** A subject may name a topic, of which a program can have any number. */
+const warnedSubjectsMax = 256;
+
 export abstract class EmbeddedNode<
   N extends Node,
   Events extends NodeEvents & Record<keyof Events, unknown[]>,
@@ -66,7 +70,7 @@ export abstract class EmbeddedNode<
   /** The warnings of the start wait for the first listener, however late it is added. */
   readonly #unheard: (() => void)[] = [];
   #closing: Promise<void> | undefined;
-  readonly #quietUntilMs = new Map<string, number>();
+  readonly #quietUntilMs = new BoundedMap<string, number>(warnedSubjectsMax);
   readonly #onAbort = () => void this.close();
 
   protected constructor(environment: Environment, options: Options, role: NodeRole) {

@@ -18,6 +18,7 @@ import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import type { Maps } from '@hearsay/service/maps/maps';
+import type { Subscription } from '@hearsay/service/topics/sink';
 import type { AgentEvent } from '@hearsay/service/types';
 import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
@@ -177,11 +178,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     if (typeof given !== 'function')
       return void orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
     const { limits, concurrency } = readHandlerOptions(topic, options);
-    const name = typeof topic === 'string' ? topic : topic.pattern;
-    const handler = this.#handlers.create(name, given, concurrency);
+    // The subscription has its own copy of the name, which keeps no text of the caller alive.
+    const handler = this.#handlers.create(() => subscription.selector, given, concurrency);
     const result = agent.subscribeSink(topic, agent.table.program, handler, limits);
     if (!result.ok) this.#handlers.end(handler);
-    const subscription = orThrow(result);
+    const subscription: Subscription = orThrow(result);
     return () => {
       agent.table.end(subscription);
       this.#handlers.end(handler);
@@ -381,7 +382,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   #listen(agent: ServicePeer['agent']): void {
     const { receive } = this.#dispatcher;
-    this.#dispatcher.agent = agent;
+    this.#dispatcher.start(agent);
     agent.listen((event) => this.#handleEvent(event), { echo: this.#values.echo, receive });
   }
 

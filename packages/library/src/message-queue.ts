@@ -1,12 +1,11 @@
 /** The messages that wait for a loop or a handler. If the queue is full, the oldest is dropped. */
 import type { Gap, Message } from '@hearsay/common/api';
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import { Fifo } from '@hearsay/common/fifo';
-import { LIMITS } from '@hearsay/common/limits';
+import type { Content, Unread } from '@hearsay/service/memory/unread';
 import { inOwnContext } from './async-context.js';
 import type { Environment } from './environment.js';
-import type { HeldBytes } from './held-bytes.js';
 import type { Inbox } from './inbox.js';
+import { Losses, type LossMemory } from './losses.js';
 
 /** If the queue is full, the readers get the time to read a batch before anything is dropped. */
 const batchMax = 512;
@@ -16,8 +15,8 @@ const msPerMessage = 0.5;
 export interface QueueHost {
   readonly inbox: Inbox;
   readonly environment: Environment;
-  readonly held: HeldBytes<MessageQueue>;
-  readonly heldBytesMax: number;
+  readonly unread: Unread;
+  readonly lossMemory: LossMemory;
   queuedCount: number;
   droppedCount: number;
   /** Takes the next message out of the inbox, if it is due and only this queue would get it. */
@@ -31,6 +30,7 @@ export interface QueueHost {
 export interface Queued {
   readonly message: Message;
   readonly begun: number;
+  readonly content: Content;
 }
 
 export class MessageQueue {
@@ -40,8 +40,7 @@ export class MessageQueue {
   private hasEnded = false;
   /** The readers have not kept up, and have not emptied the queue since. */
   private isSlow = false;
-  /** The dropped messages that no gap has reported yet, by author and topic. */
-  private readonly losses = new BoundedMap<string, Map<string, number>>(LIMITS.countedMakersMax);
+  private losses: Losses | undefined;
 
   constructor(
     private readonly sizeMax: number,
@@ -61,18 +60,14 @@ export class MessageQueue {
   }
 
   /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
-  push(item: Queued): boolean {
+  push(message: Message, begun: number): boolean {
     const { host } = this;
-    const { data } = item.message;
-    const { held, inbox } = host;
+    const { unread, inbox } = host;
     this.isSlow &&= this.items.length > 0;
     if (this.room === 0) this.dropOldest();
-    this.items.push(item);
+    const content = unread.addMessage(this, message);
+    this.items.push({ message, begun, content });
     host.queuedCount += 1;
-    if (data !== undefined) {
-      held.add(data, this);
-      while (held.bytes > host.heldBytesMax) held.oldestHolder?.dropOldest();
-    }
     const wake = this.waitingReaders.shift();
     wake?.();
     if (wake || this.room > 0 || !this.hasReaders || this.isSlow) return wake !== undefined;
@@ -84,13 +79,12 @@ export class MessageQueue {
     return false;
   }
 
-  private dropOldest(): void {
+  dropOldest(): void {
     const item = this.takeOldest();
     if (!this.host.isOwed(item)) return;
-    const { receivedFrom, author = receivedFrom, topic = '' } = item.message;
-    if (this.losses.size === 0) this.host.inbox.add(() => this.reportLosses());
-    const topics = this.losses.getOrCreate(author, () => new Map());
-    topics.set(topic, (topics.get(topic) ?? 0) + 1);
+    if (this.losses === undefined) this.host.inbox.add(() => this.reportLosses());
+    this.losses ??= new Losses(this.host.lossMemory);
+    this.losses.add(item.message);
     this.host.droppedCount += 1;
   }
 
@@ -106,17 +100,16 @@ export class MessageQueue {
 
   clear(): void {
     while (this.items.length > 0) this.takeOldest();
+    this.losses?.take();
+    this.losses = undefined;
   }
 
   /** A program that never iterates misses nothing, so the losses wait for a reader. */
   private reportLosses(): void {
-    if (this.losses.size === 0 || !this.hasReaders || this.hasEnded) return;
-    for (const [author, counts] of this.losses) {
-      this.losses.delete(author);
-      const missed = [...counts.values()].reduce((sum, count) => sum + count);
-      const topics = Object.fromEntries(counts);
-      inOwnContext(() => this.host.gap({ author, missed, exact: true, topics, reason: 'unread' }));
-    }
+    const { losses } = this;
+    if (losses === undefined || !this.hasReaders || this.hasEnded) return;
+    this.losses = undefined;
+    for (const gap of losses.take()) inOwnContext(() => this.host.gap(gap));
   }
 
   /** Readers end after the items that are still waiting. */
@@ -155,9 +148,8 @@ export class MessageQueue {
 
   private takeOldest(): Queued {
     const item = this.items.shift() as Queued;
-    const { data } = item.message;
     this.host.queuedCount -= 1;
-    if (data !== undefined) this.host.held.remove(data, this);
+    this.host.unread.remove(this, item.content);
     return item;
   }
 }

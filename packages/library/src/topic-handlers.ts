@@ -2,14 +2,17 @@
  * The handlers that a program has given to `subscribe`. A handler with a `concurrency` reads from a
  * queue of its own, as a `for await` loop does, and so has the same backpressure.
  */
+import type { Share } from '@hearsay/service/memory/budget';
 import { inOwnContext, withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 import type { Inbox } from './inbox.js';
 import type { MessageQueue } from './message-queue.js';
-import type { Message, TopicHandler, TopicMessage } from './types.js';
+import type { Message, TopicHandler, TopicMessage, TopicSelector } from './types.js';
 
 /** A closing peer waits this long for the next call of a handler to finish. */
 const stuckMs = 3_000;
+/** The memory of an empty queue and its closures. */
+const queueBytes = 1_000;
 
 /** The detail of a subscription that was made with a handler. */
 export interface Handler {
@@ -27,6 +30,8 @@ type Failed = (error: unknown) => void;
 
 export class TopicHandlers {
   readonly queues = new Set<MessageQueue>();
+  /** The queues are charged to the share of their subscriptions. */
+  share: Share | undefined;
   /** These count the calls of the handlers that have a `concurrency`. */
   private started = 0;
   private finished = 0;
@@ -36,9 +41,16 @@ export class TopicHandlers {
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
 
-  /** @param name the topic or the pattern, which a warning names. */
-  create(name: string, handler: TopicHandler, concurrency: number | undefined): Handler {
-    const failed = (error: unknown) => this.onFailed(name, error);
+  /** @param selectorOf gives the topic or the pattern, which a warning names. */
+  create(
+    selectorOf: () => TopicSelector,
+    handler: TopicHandler,
+    concurrency: number | undefined,
+  ): Handler {
+    const failed = (error: unknown) => {
+      const selector = selectorOf();
+      this.onFailed(typeof selector === 'string' ? selector : selector.pattern, error);
+    };
     const deliver = (message: Message) => {
       promiseOf(handler, message, failed)?.then(undefined, failed);
       return false;
@@ -76,6 +88,7 @@ export class TopicHandlers {
     const queue = this.newQueue();
     const reader = queue.read();
     this.queues.add(queue);
+    this.share?.add(queueBytes);
     let running = 0;
     const settled = () => {
       running -= 1;
@@ -101,12 +114,12 @@ export class TopicHandlers {
     return {
       queue,
       deliver: (message, begun) => {
-        if (running >= concurrency || queue.length > 0) return queue.push({ message, begun });
+        if (running >= concurrency || queue.length > 0) return queue.push(message, begun);
         withoutContext(() => start(message));
         return running >= concurrency;
       },
       stop: () => {
-        this.queues.delete(queue);
+        if (this.queues.delete(queue)) this.share?.add(-queueBytes);
         void reader.return?.();
         queue.clear();
       },

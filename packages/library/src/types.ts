@@ -133,7 +133,7 @@ interface PeerSettings extends NodeSettings {
   /**
    * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Default:
    * 1,024. Beyond this number, the oldest is dropped, with a `gap` event. The same happens if all
-   * unread messages and the published ones that wait take more than 64 MiB together.
+   * unread messages take more than 64 MiB together, or more than the memory budget leaves them.
    *
    * A full queue drops nothing while the program reads at least 2,000 messages per second.
    */

@@ -1,8 +1,7 @@
 /** Readers take a burst quickly and in order, and unread messages take a bounded memory. */
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { HeldBytes } from '../src/held-bytes.js';
-import type { Message, PeerOptions } from '../src/index.js';
+import type { Gap, Message, PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { numbers, pair } from './nodes.js';
 
@@ -72,11 +71,26 @@ test('stuck handlers share 64 MiB, in which a message for two of them counts onc
   expect(receiver.droppedMessages).toBe(1);
 });
 
-test('a small message counts with the whole buffer that it keeps in memory', () => {
-  const held = new HeldBytes<string>();
-  const chunk = Buffer.alloc(65_536);
-  const views = [chunk.subarray(0, 1), chunk.subarray(1, 2)];
-  for (const view of views) held.add(view, 'queue');
-  const sizes = views.map((view) => [held.bytes, held.remove(view, 'queue')][0]);
-  expect([...sizes, held.bytes]).toEqual([65_536, 65_536, 0]);
+test('unread texts count too, and the oldest are dropped with an exact gap', async () => {
+  const { receiver, send } = await setUp({ queueSize: 100_000 });
+  const gaps: Gap[] = [];
+  receiver.on('gap', (gap) => gaps.push(gap));
+  const reader = receiver[Symbol.asyncIterator]();
+  const count = 48_000;
+  await send('a'.repeat(count), (text) => text.padEnd(900, '.'));
+  const { memoryBytes } = receiver.stats();
+  expect(memoryBytes.unread).toBeGreaterThan(63 * 2 ** 20);
+  expect(memoryBytes.unread).toBeLessThanOrEqual(64 * 2 ** 20);
+  const missed = gaps.reduce((sum, gap) => sum + (gap.topics.a ?? 0), 0);
+  expect(missed).toBeGreaterThan(0);
+  expect(Number.parseInt(`${(await reader.next()).value?.text}`, 10)).toBe(missed);
+});
+
+test('losses that wait for a reader name only so many topics, but all are counted', async () => {
+  const { sender, receiver, send } = await setUp({ queueSize: 1, patterns: ['*'] });
+  for (const n of numbers(700)) await sender.publish('x', { topic: n.padEnd(4_000, '.') });
+  await send('a');
+  const told = once(receiver, 'gap');
+  await receiver[Symbol.asyncIterator]().next();
+  expect(await told).toMatchObject([{ missed: 700, exact: false, topics: {}, reason: 'unread' }]);
 });

@@ -18,7 +18,10 @@ function start(text: string, more: Partial<ShellCommand> = {}, wantsMore = true)
     printed[stream] += bytes;
     return wantsMore;
   };
-  const running = systemShell.start({ text, variables: {}, input: '', ...more }, { output, ended });
+  const running = systemShell.start(
+    { text, variables: {}, input: Buffer.of(), ...more },
+    { output, ended },
+  );
   onTestFinished(() => running.abandon());
   /** The process ID that the command prints. */
   const pid = async () => {
@@ -40,7 +43,10 @@ describe.runIf(process.platform !== 'win32')('with /bin/sh', () => {
   test('input and variables arrive as text, and both streams and the exit code come back', async () => {
     const text = '$(echo no); `echo no` \'"';
     const command = 'cat /dev/stdin; printf %s "$HEARSAY_X" >&2; exit 3';
-    const { printed, problem } = start(command, { input: text, variables: { HEARSAY_X: text } });
+    const { printed, problem } = start(command, {
+      input: Buffer.from(text),
+      variables: { HEARSAY_X: text },
+    });
     expect([await problem, printed]).toEqual(['exit code 3', { stdout: text, stderr: text }]);
   });
 
@@ -64,7 +70,7 @@ describe.runIf(process.platform !== 'win32')('with /bin/sh', () => {
   });
 
   test('a command need not read its input', async () => {
-    expect(await start('true', { input: 'x'.repeat(2 ** 22) }).problem).toBeUndefined();
+    expect(await start('true', { input: Buffer.alloc(2 ** 22) }).problem).toBeUndefined();
   });
 
   test('a missing script, one that is not executable, and a missing folder are named', async () => {

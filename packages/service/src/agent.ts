@@ -22,6 +22,7 @@ import {
 } from '@hearsay/common/options/profile';
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { detached, memoryOfText } from '@hearsay/common/text-memory';
 import * as checks from './checks.js';
 import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
@@ -29,9 +30,9 @@ import type { HandoverDone } from './handover/handover.js';
 import { lossText } from './handover/loss-text.js';
 import type { Lifecycle } from './lifecycle.js';
 import type { Lane } from './link/windows.js';
-
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
+import type { MemoryBudget } from './memory/budget.js';
 import type { MessagingService } from './service.js';
 import { weightOf } from './topics/patterns.js';
 import type { RateOptions } from './topics/publish-rate.js';
@@ -41,6 +42,8 @@ import type { SubscriptionTable } from './topics/subscription-table.js';
 import type * as types from './types.js';
 
 const { ended } = checks;
+/** An open request or query takes about this much memory besides its content. */
+const callBytes = 1_100;
 
 export class Agent {
   readonly table: SubscriptionTable;
@@ -113,6 +116,10 @@ export class Agent {
     return this.context.counts;
   }
 
+  get memory(): MemoryBudget {
+    return this.context.memory;
+  }
+
   // Shared state
 
   /** Starts the exchange of maps in the whole network. @param names are checked first. */
@@ -153,7 +160,10 @@ export class Agent {
     detail: Detail,
     limits?: TopicLimits,
   ): Result<Subscription<Detail>, types.AgentError> {
-    const problem = selectorProblem(selector, limits) ?? this.countProblem(selector);
+    const problem =
+      selectorProblem(selector, limits) ??
+      this.countProblem(selector) ??
+      this.table.memoryProblem(selector, sink, detail);
     if (problem !== undefined) return checks.invalidOption(problem);
     if (this.context.isStopped) return failure(ended);
     const subscription = this.table.subscribe(selector, sink, detail, limits);
@@ -267,12 +277,14 @@ export class Agent {
   // Sending
 
   /** Ends when all members with the tags have answered, or the time is over. */
-  ask(text: string, options: types.QueryOptions, done: types.Done<api.AskResult>): void {
-    const refusal = checks.queryRefusal(text, options);
+  ask(given: string, options: types.QueryOptions, done: types.Done<api.AskResult>): void {
+    const refusal =
+      checks.queryRefusal(given, options) ?? this.service.queries.lengthRefusal(given);
     if (refusal !== undefined) return done(refusal);
     // The caller may change its tags while the query waits.
     const kept = { ...options, tags: { ...options.tags } };
-    this.broadcast(done, (finish) => this.service.queries.ask(text, kept, finish));
+    const text = detached(given);
+    this.broadcast(text, done, (finish) => this.service.queries.ask(text, kept, finish));
   }
 
   /** Asks one member, given by its name or address. An answer may have an `error` of its own. */
@@ -282,13 +294,14 @@ export class Agent {
     { timeoutMs = this.context.peer.limits.queryMs }: Pick<types.QueryOptions, 'timeoutMs'>,
     done: types.Done<api.Answer>,
   ): void {
-    // The caller may change its bytes after this call.
-    const content = given instanceof Uint8Array ? Buffer.from(given) : given;
     // For bytes, the check only needs to know whether there are any.
-    const text = content instanceof Uint8Array ? content.toString('hex', 0, 1) : content;
-    const refusal = checks.queryRefusal(text, { timeoutMs });
+    const text = given instanceof Uint8Array ? `${given[0] ?? ''}` : given;
+    const refusal =
+      checks.queryRefusal(text, { timeoutMs }) ?? this.service.requests.lengthRefusal(given);
     if (refusal !== undefined) return done(refusal);
-    this.broadcast(done, (finish) =>
+    // The caller may change its bytes after this call.
+    const content = typeof given === 'string' ? detached(given) : Buffer.from(given);
+    this.broadcast(content, done, (finish) =>
       this.service.requests.send(member, content, timeoutMs, finish),
     );
   }
@@ -311,11 +324,6 @@ export class Agent {
     return this.service.publisher.textBytesMax;
   }
 
-  /** The memory of the published messages that wait to be sent. */
-  get waitingBytes(): number {
-    return this.service.streams.retention.waitingBytes;
-  }
-
   /** Sets the rate limit for publishing. The setup of a peer calls this. */
   limitRate(options: RateOptions): void {
     const { queue, oldNodes } = this.service;
@@ -327,15 +335,28 @@ export class Agent {
     this.service.queue.close(error);
   }
 
-  /** Sends a query once the members are known. */
-  private broadcast<T>(done: types.Done<T>, send: (done: types.Done<T>) => void): void {
+  /** Sends a query once the members are known, and charges it until it has ended. */
+  private broadcast<T>(
+    content: string | Buffer,
+    done: types.Done<T>,
+    send: (done: types.Done<T>) => void,
+  ): void {
     const { context, members } = this.service;
+    const { requests: share } = context.memory.shares;
     if (context.peer.settings.diffusionMs !== undefined) return done(checks.namesAuthor);
     if (context.isStopped) return done(failure(ended));
+    const bytes =
+      callBytes + (typeof content === 'string' ? memoryOfText(content) : content.length);
+    if (!share.fits(bytes)) return done(checks.tooManyCalls);
+    share.add(bytes);
+    const end: types.Done<T> = (result) => {
+      share.add(-bytes);
+      done(result);
+    };
     const finish: types.Done<T> = (result) =>
-      done(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
+      end(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
     if (members.isSettled) send(finish);
-    else members.whenSettled(() => (context.isClosing ? done(failure(ended)) : send(finish)));
+    else members.whenSettled(() => (context.isClosing ? end(failure(ended)) : send(finish)));
   }
 
   // Joining and leaving

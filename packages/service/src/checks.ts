@@ -40,6 +40,11 @@ export function queryRefusal(text: unknown, { tags, timeoutMs }: QueryOptions) {
   return problem === undefined ? undefined : invalidOption(problem);
 }
 
+export const tooManyCalls = refusal(
+  'TOO_MANY_MESSAGES',
+  'the memory for calls that wait for answers is full: await some of them before you send more',
+);
+
 const invalid = (message: string) => refusal('INVALID_TEXT', message);
 
 /** The size of a text or of bytes, and 0 for anything else. */
@@ -89,18 +94,24 @@ export const namesAuthor = invalidOption(
     'use a peer without it',
 );
 
+/** A larger value is refused without being written as JSON, which could take all memory. */
+const measuredBytesMax = 4 * LIMITS.mapValueBytesMax;
+
 export function entryProblem(write: MapWrite): string | undefined {
   const { key, value } = write;
   if (!isMapKey(key))
     return `the key is invalid: use a string of 1 to ${LIMITS.mapKeyBytesMax} bytes`;
   if (!('value' in write)) return undefined;
   if (value === undefined) return 'the value is undefined: use null, or delete the key';
-  const found = value instanceof Uint8Array ? undefined : notJsonIn(value);
+  const room = { bytes: measuredBytesMax };
+  const found = value instanceof Uint8Array ? undefined : notJsonIn(value, room);
   if (found !== undefined)
     return `JSON cannot hold ${found}: convert it, or give the whole value as bytes`;
-  if (bytesIn(value) <= LIMITS.mapValueBytesMax) return undefined;
+  const bytes = room.bytes < 0 ? Infinity : bytesIn(value);
+  if (bytes <= LIMITS.mapValueBytesMax) return undefined;
+  const size = bytes === Infinity ? `more than ${measuredBytesMax}` : bytes;
   const limit = exactBytesText(LIMITS.mapValueBytesMax);
-  return `the value has ${bytesIn(value)} bytes, but the limit is ${limit}: use several keys`;
+  return `the value has ${size} bytes, but the limit is ${limit}: use several keys`;
 }
 
 function characterAt(text: string, index: number): string {

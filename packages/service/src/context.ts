@@ -12,6 +12,7 @@ import type {
 import { closedBy } from '@hearsay/common/options/node-options';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
 import { Lifecycle } from './lifecycle.js';
+import { MemoryBudget } from './memory/budget.js';
 import { Turn } from './turn.js';
 import type { AgentEvent } from './types.js';
 
@@ -29,6 +30,7 @@ export class ServiceContext {
   readonly trust: Trust;
   readonly turn: Turn;
   readonly life: Lifecycle;
+  readonly memory: MemoryBudget;
   /** These neighbors hand over in order to leave. What only they have is not safe. */
   readonly closing = new WeakSet<Neighbor>();
   /** The neighbors that offer the extension `agent`. */
@@ -49,7 +51,9 @@ export class ServiceContext {
     this.trust = host.trust;
     this.turn = new Turn(host);
     this.life = new Lifecycle(host, this.turn);
-    this.logsMessages = this.peer.settings.logEvents === 'all';
+    const { limits, settings } = this.peer;
+    this.memory = new MemoryBudget(limits.memoryBudgetBytes, settings.retentionBytes);
+    this.logsMessages = settings.logEvents === 'all';
     this.signer = options.signer;
     this.readSigned = options.readSigned ?? readSigned;
   }

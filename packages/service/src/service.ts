@@ -128,7 +128,11 @@ export class MessagingService implements Service {
       members: this.members,
       subscriptions: this.subscriptions,
       links,
-      inflow: new Inflow(context.peer, () => this.subscriptions.budget.waiting.size > 0),
+      inflow: new Inflow(
+        context.peer,
+        (link) =>
+          this.subscriptions.budget.waiting.size > 0 || !this.streams.transfers.admits(link),
+      ),
     });
     links.listeners.push({
       closed: (link) => {

@@ -9,7 +9,7 @@ export interface ShellCommand {
   /** Read by the shell, so it never contains text from other nodes. */
   readonly text: string;
   readonly variables: Readonly<Record<string, string>>;
-  readonly input: string;
+  readonly input: Uint8Array;
   /** A private file that exists while the command runs, and the variable with its path. */
   readonly file?: { readonly variable: string; readonly content: Uint8Array } | undefined;
 }

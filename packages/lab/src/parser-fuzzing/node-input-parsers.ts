@@ -186,7 +186,11 @@ function acceptsRedisRequests(text: string): boolean {
   let count = 0;
   for (const half of halvesOf(text)) {
     parser.push(bytesOf(half));
-    for (let next = parser.next(false); next !== undefined; next = parser.next(false)) {
+    for (
+      let next = parser.next('runs-requests');
+      next !== undefined;
+      next = parser.next('runs-requests')
+    ) {
       if ('problem' in next) return false;
       count += 1;
     }

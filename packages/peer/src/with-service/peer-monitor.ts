@@ -43,6 +43,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
       gaps: this.count('gap'),
       strikes: this.count('strike'),
       handlerFailures: this.count('handler-failed'),
+      ...this.node.agent.memory.stats,
       ...this.node.redis?.stats,
     };
   }

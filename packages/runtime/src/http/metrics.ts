@@ -7,7 +7,8 @@ import type { PeerStats, SeedStats } from '@hearsay/common/api';
 import { version } from '../version.js';
 
 type Stats = Required<PeerStats & SeedStats>;
-type Metric = readonly [type: 'gauge' | 'counter', help: string];
+/** A figure with several values has a label for their names. */
+type Metric = readonly [type: 'gauge' | 'counter', help: string, label?: string];
 
 /** The name of a metric follows from its key: `pauses` is `hearsay_pauses_total`. */
 const metrics: Record<keyof Stats, Metric> = {
@@ -24,7 +25,7 @@ const metrics: Record<keyof Stats, Metric> = {
     'gauge',
     'When the first certificate of the chain expires; +Inf if none does.',
   ],
-  members: ['gauge', 'Members by status, including this peer.'],
+  members: ['gauge', 'Members by status, including this peer.', 'status'],
   neighbors: ['gauge', 'Peers that this peer is connected to.'],
   seedsRegistered: ['gauge', 'Seeds with which the peer is registered.'],
   seedsNeeded: ['gauge', 'Seeds that make a majority; 0 in a network without seeds.'],
@@ -35,6 +36,8 @@ const metrics: Record<keyof Stats, Metric> = {
   gaps: ['counter', 'Times that the peer lost one or more messages of an author.'],
   strikes: ['counter', 'Liveness requests that a neighbor did not answer.'],
   handlerFailures: ['counter', 'Handlers that failed. Runs skipped in a burst may count as one.'],
+  memoryBytes: ['gauge', 'Estimated memory in each share of the budget.', 'share'],
+  memoryLimitBytes: ['gauge', 'The memory at which each share is full, at present.', 'share'],
   redisClients: ['gauge', 'Open connections to the Redis port, if it is on.'],
   redisDisconnects: ['counter', 'Redis clients that the peer disconnected for a gap or a limit.'],
   redisLoginFailures: ['counter', 'Logins of Redis clients with a wrong password or user.'],
@@ -53,15 +56,15 @@ export function metricsText(role: NodeRole, stats: Partial<Stats>): string {
     if (value === undefined) return [];
     const words = key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
     const name = metric[0] === 'counter' ? `${words}_total` : words;
-    return familyText(name, metric, samplesOf(value));
+    return familyText(name, metric, samplesOf(value, metric[2]));
   });
   return [familyText('build_info', build, [`${labels} 1`]), ...families].join('');
 }
 
-function samplesOf(value: Stats[keyof Stats]): string[] {
+function samplesOf(value: Stats[keyof Stats], label: string | undefined): string[] {
   if (value === Infinity) return [' +Inf'];
   if (typeof value !== 'object') return [` ${Number(value)}`];
-  return Object.entries(value).map(([status, count]) => `{status="${status}"} ${count}`);
+  return Object.entries(value).map(([name, figure]) => `{${label}="${name}"} ${figure}`);
 }
 
 /** @param samples each with its labels and its value. */

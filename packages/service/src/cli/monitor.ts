@@ -6,7 +6,8 @@ import { asList } from '@hearsay/common/options/parsers';
 import { parsePattern, parseTopicName } from '@hearsay/common/options/profile';
 import { bytesText } from '@hearsay/common/sizes';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { eventToJson, gapText, type JsonEvent } from '../control/protocol.js';
+import { eventToJson } from '../control/event-json.js';
+import { gapText, type JsonEvent } from '../control/protocol.js';
 import { matchesTopic } from '../topics/patterns.js';
 import {
   controlCommand,

@@ -57,6 +57,8 @@ export async function openRedisPort(endpoint: Endpoint, password: string | undef
   const listener = createServer({
     allowHalfOpen: true,
     noDelay: true,
+    // What a socket buffers below this mark is charged to no share of the memory.
+    highWaterMark: 4_096,
     keepAlive: true,
     keepAliveInitialDelay: keepAliveMs,
   });

@@ -17,6 +17,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { MessageId } from '@hearsay/common/protocol/message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { ServiceContext } from '../context.js';
+import { Charge } from '../memory/budget.js';
 import { type ContentMessage, encodeContentMessage } from '../wire/compat/topic-lines.js';
 
 type TransferFailure = 'sends nothing' | 'too slow' | 'wrong content';
@@ -56,8 +57,10 @@ export class Contents {
   private readonly transfers = new Map<Neighbor, BlockTransfer>();
   /** This counts the failed transfers in a row, and those of them that brought no block. */
   private readonly failures = new WeakMap<Neighbor, { all: number; empty: number }>();
+  private readonly charge: Charge;
 
   constructor(private readonly context: ServiceContext) {
+    this.charge = new Charge(context.memory.shares.retained);
     const { largeMessagesMax } = context.peer.limits;
     this.all = new BoundedMap(largeMessagesMax, (one) =>
       this.forget(one, 'too many large messages'),
@@ -67,17 +70,24 @@ export class Contents {
   /** Evicts contents that are no longer needed. @returns whether this many more bytes fit. */
   makeRoom(bytes: number): boolean {
     const { runtime, limits } = this.context.peer;
-    const contents = [...this.all.values()];
-    let free = limits.heldContentBytesMax;
-    for (const { data, state, size } of contents) if (data || state === 'fetching') free -= size;
-    for (const content of contents) {
+    const retainable = Math.max(limits.contentBytesMax, this.context.memory.retainableBytes);
+    let free = Math.min(limits.heldContentBytesMax, retainable) - this.heldBytes;
+    for (const content of this.all.values()) {
       if (free >= bytes) break;
       if (content.state !== 'held' || content.neededUntilMs > runtime.monotonicMs()) continue;
       content.state = 'over';
       content.data = undefined;
       free += content.size;
     }
+    this.charge.set(0, this.heldBytes);
     return free >= bytes;
+  }
+
+  private get heldBytes(): number {
+    let bytes = 0;
+    for (const { data, state, size } of this.all.values())
+      if (data || state === 'fetching') bytes += size;
+    return bytes;
   }
 
   /**
@@ -182,6 +192,7 @@ export class Contents {
   private forget(content: Content, reason: string): void {
     const { id, size: bytes, author, state } = content;
     this.all.delete(id);
+    this.charge.set(0, this.heldBytes);
     for (const [neighbor, transfer] of this.transfers) {
       if (transfer.content === content) this.endTransfer(neighbor);
     }
@@ -211,6 +222,7 @@ export class Contents {
 
   private offer(content: Content): void {
     content.state = 'held';
+    this.charge.set(0, this.heldBytes);
     this.keep(content);
     this.context.sendToPartners(lineOf('Held', content), (one) => content.holders.has(one));
   }

@@ -52,7 +52,7 @@ export class TopicLists {
     const texts = new Set([...this.members.entries.values()].map(({ claim }) => claim.topicsText));
     const bytes = [...texts].reduce((sum, one = '') => sum + one.length, text.length);
     // The index of a list takes more than twice the memory of its text.
-    if (2 * bytes > this.context.limits.topicListsBytesMax) return 'too many topic lists';
+    if (2 * bytes > this.others.bytesMax) return 'too many topic lists';
     const late = this.claimsWith(hash);
     for (const claim of [...late, ...waiting.keys()]) Object.assign(claim, { topicsText: text });
     this.wanted.delete(hash);

@@ -12,15 +12,16 @@ import { isPattern } from '@hearsay/common/options/profile';
 import { type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
+import { Charge, type Share } from '../memory/budget.js';
 import { type Subscription, sinkOfFollowers } from '../topics/sink.js';
 import type { AgentEvent } from '../types.js';
+import { eventLine } from './event-json.js';
 import { handleMapRequest } from './map-requests.js';
 import {
   CONTROL_LIMITS,
   type ControlFailure,
   type ControlLimits,
   encodeLine,
-  eventToJson,
   type Greeting,
   type Params,
   protocolVersion,
@@ -64,6 +65,10 @@ export class ControlServer {
       session.disconnect('TOO_MANY_CLIENTS', reason, 'end one, such as a monitor', greeting);
     }
     return session;
+  }
+
+  get share(): Share {
+    return this.peer.agent.memory.shares.clients;
   }
 
   get unfinishedBytes(): number {
@@ -137,7 +142,7 @@ export class ControlServer {
     if (this.monitors.size > 1) return;
     const show = (event: AgentEvent) => {
       // All monitors share the bytes of a line.
-      const line = encodeLine(eventToJson(event));
+      const line = eventLine(event);
       for (const monitor of this.monitors) {
         if (event.event !== 'gap' || monitor.wantsGaps) monitor.send(line);
       }
@@ -159,6 +164,7 @@ class ControlSession implements ControlListener {
   });
   private unread: Uint8Array[] = [];
   private unreadBytes = 0;
+  private readonly charge: Charge;
   private requestsInFlight = 0;
   private isFull = false;
   private hasEnded = false;
@@ -167,7 +173,9 @@ class ControlSession implements ControlListener {
   constructor(
     private readonly channel: ControlChannel,
     private readonly server: ControlServer,
-  ) {}
+  ) {
+    this.charge = new Charge(server.share);
+  }
 
   get unfinishedBytes(): number {
     return this.splitter.pendingBytes;
@@ -179,7 +187,7 @@ class ControlSession implements ControlListener {
     if (this.isClosed) return;
     const { unfinishedBytesMax } = this.server.limits;
     if (this.isRefusedAsTooLong(this.splitter.pendingBytes)) return;
-    if (this.server.unfinishedBytes <= unfinishedBytesMax) return;
+    if (this.server.unfinishedBytes <= unfinishedBytesMax) return this.recharge();
     const reason = `unfinished requests have over ${unfinishedBytesMax} bytes together`;
     this.disconnect('TOO_MANY_REQUESTS', reason, 'publish large messages one at a time');
   }
@@ -194,6 +202,7 @@ class ControlSession implements ControlListener {
       if (this.isFull) break;
     }
     this.unread.splice(0, written);
+    this.charge.set(0, this.unreadBytes + this.unfinishedBytes);
     this.endIfDone();
   }
 
@@ -209,6 +218,8 @@ class ControlSession implements ControlListener {
     if (this.isClosed) return;
     this.isClosed = true;
     this.unread = [];
+    this.unreadBytes = 0;
+    this.charge.set(0);
     this.splitter.reset();
     for (const stop of this.mapWatches.values()) stop();
     this.server.remove(this, reason);
@@ -224,9 +235,17 @@ class ControlSession implements ControlListener {
     this.unreadBytes += line.length;
     const { unreadLinesMax, unreadBytesMax } = this.server.limits;
     const hasTooMany = this.unread.length > unreadLinesMax;
-    if (!hasTooMany && this.unreadBytes <= unreadBytesMax) return;
+    if (!hasTooMany && this.unreadBytes <= unreadBytesMax) return this.recharge();
     const amount = hasTooMany ? `${unreadLinesMax} lines` : `${unreadBytesMax} bytes`;
     this.disconnect('CLOSED', `the client has left over ${amount} unread`, 'read faster');
+  }
+
+  /** A client may always hold one request or event of the largest size. */
+  private recharge(): void {
+    const bytes = this.unreadBytes + this.unfinishedBytes;
+    this.charge.set(0, bytes);
+    if (bytes > this.server.limits.requestBytesMax && this.charge.share.isOverfull())
+      this.disconnect('CLOSED', "the peer's memory for clients is full", 'read faster');
   }
 
   /** @param fields are added to the last line, which has the error. */

@@ -3,7 +3,6 @@
  * of the agent. docs/reference/protocol-extensions.md describes it.
  */
 
-import { isUtf8 } from 'node:buffer';
 import type { Gap, MapChange, Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
 import { type Fields, isObject } from '@hearsay/common/json';
@@ -144,24 +143,6 @@ interface JsonMessage extends Omit<Message, 'text' | 'data'> {
 export type JsonEvent =
   | Exclude<AgentEvent, { event: 'message' }>
   | { readonly event: 'message'; readonly message: JsonMessage };
-
-/** JSON needs six bytes for each of these characters, so Base64 is shorter. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
-const binaryPattern = /[\0-\x08\x0b\x0e-\x1f]/;
-
-export function eventToJson(event: AgentEvent): JsonEvent {
-  if (event.event === 'query' && event.query.data !== undefined) {
-    const query = { ...event.query, data: undefined, base64: base64Of(event.query.data) };
-    return { event: 'query', query };
-  }
-  if (event.event !== 'message' || event.message.data === undefined) return event;
-  // A spread would read `text`, which decodes the bytes and is slow for binary ones.
-  const { data, author, receivedFrom, sentAt, id, signer, topic } = event.message;
-  const rest = { author, receivedFrom, sentAt, id, signer, ...(topic !== undefined && { topic }) };
-  const isText = isUtf8(data) && !binaryPattern.test(event.message.text);
-  const content = isText ? { text: event.message.text } : { base64: base64Of(data) };
-  return { event: 'message', message: { ...rest, bytes: data.length, ...content } };
-}
 
 export function eventFromJson(event: JsonEvent): AgentEvent {
   if (event.event !== 'message') return event;

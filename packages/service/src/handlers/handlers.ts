@@ -5,44 +5,43 @@
  * Entries that a peer restores from its data file do not trigger a handler for `change`.
  */
 
-import type { NamedMember, Query, Tags } from '@hearsay/common/api';
+import type { NamedMember, Query } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { HostContext } from '@hearsay/common/node/service';
-import type { OutputStream, Shell, ShellCommand } from '@hearsay/common/node/shell';
+import type { OutputStream, Shell } from '@hearsay/common/node/shell';
 import type { Handler } from '@hearsay/common/options/handler';
 import { messageIdOf } from '@hearsay/common/protocol/message';
+import { memoryOfText } from '@hearsay/common/text-memory';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
-import { type ChangeEvent, changeToJson, eventToJson, valueText } from '../control/protocol.js';
-import type { AgentEvent, Reply } from '../types.js';
+import { changeToJson } from '../control/protocol.js';
+import { type Content, Unread, type UnreadQueue } from '../memory/unread.js';
+import type { Reply } from '../types.js';
+import { commandFor, type HandledEvent } from './handler-command.js';
 
 export const HANDLER_LIMITS = {
   /** Events that wait for one handler: a `join` for each member of the largest network. */
   waitingEventsMax: 4_096,
-  /** Bytes of the messages that wait for one handler: two of the largest. */
-  waitingBytesMax: 33_554_432,
-  /** Bytes of a variable. Windows allows 32,767 characters, and Linux 128 kB. */
-  variableBytesMax: 16_384,
   /** What is logged of one run, for each of its two streams. */
   outputBytesMax: 65_536,
   outputLinesMax: 200,
   lineCharactersMax: 1_000,
 } as const;
 
-type HandledEvent = AgentEvent | ChangeEvent;
+/** An event's objects take about this much memory besides its texts. */
+const eventBytes = 500;
 
 interface Job {
   readonly event: HandledEvent;
-  readonly bytes: number;
+  readonly content: Content;
   readonly arrivedMs: number;
   readonly reply: ((reply: Reply) => void) | undefined;
 }
 
 /** Each handler has its own queue, so that one that hangs costs the others no event. */
-interface Queue {
+interface Queue extends UnreadQueue {
   readonly handler: Handler;
   readonly jobs: Job[];
-  bytes: number;
   /** This counts the events that were dropped since the last record about one. */
   unlogged: number;
 }
@@ -53,6 +52,7 @@ export class Handlers {
   /** The function that abandons each running command, with the queue of that command. */
   private readonly runs = new Map<() => void, Queue>();
   private readonly dropRecords = new TokenBucket(20, 1);
+  private readonly unread: Unread;
   private lastNumber = 0;
   private isStopped = false;
 
@@ -63,7 +63,13 @@ export class Handlers {
   ) {
     const handlers = context.settings.on;
     this.self = agent.self;
-    this.queues = handlers.map((handler) => ({ handler, jobs: [], bytes: 0, unlogged: 0 }));
+    this.unread = new Unread(agent.memory.shares.unread);
+    this.queues = handlers.map((handler) => {
+      const reason = 'not run: too many events wait for this handler';
+      const dropOldest = () => this.drop(queue, this.takeOldest(queue), reason);
+      const queue: Queue = { handler, jobs: [], unlogged: 0, dropOldest };
+      return queue;
+    });
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply) => this.answer(query, reply));
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
@@ -115,20 +121,24 @@ export class Handlers {
   /** A full queue drops its oldest event, because the newest configuration is what counts. */
   private add(queue: Queue, event: HandledEvent, reply?: Job['reply']): void {
     if (this.isStopped) return;
-    const content = event.event === 'message' ? (event.message.data ?? event.message.text) : '';
-    const bytes = Buffer.byteLength(event.event === 'change' ? JSON.stringify(event) : content);
-    queue.jobs.push({ event, bytes, arrivedMs: this.context.runtime.monotonicMs(), reply });
-    queue.bytes += bytes;
-    const { waitingEventsMax, waitingBytesMax } = HANDLER_LIMITS;
-    while (queue.jobs.length > waitingEventsMax || queue.bytes > waitingBytesMax) {
-      this.drop(queue, takeOldest(queue), 'not run: too many events wait for this handler');
-    }
+    if (queue.jobs.length >= HANDLER_LIMITS.waitingEventsMax) queue.dropOldest();
+    const content =
+      event.event === 'message'
+        ? this.unread.addMessage(queue, event.message)
+        : this.unread.addEvent(queue, event, eventBytes + memoryOfText(JSON.stringify(event)));
+    queue.jobs.push({ event, content, arrivedMs: this.context.runtime.monotonicMs(), reply });
     this.startWaiting();
+  }
+
+  private takeOldest(queue: Queue): Job {
+    const job = queue.jobs.shift() as Job;
+    this.unread.remove(queue, job.content);
+    return job;
   }
 
   private startWaiting(): void {
     for (let queue = this.nextQueue(); queue !== undefined; queue = this.nextQueue()) {
-      const job = takeOldest(queue);
+      const job = this.takeOldest(queue);
       const waitedMs = this.context.runtime.monotonicMs() - job.arrivedMs;
       if (job.event.event === 'query' && waitedMs >= job.event.query.timeoutMs) {
         this.drop(queue, job, 'not run: the query has expired while other handlers ran');
@@ -271,48 +281,6 @@ class HandlerOutput {
     this.isCut = true;
     this.log('(further output is not logged: redirect it to a file)');
   }
-}
-
-/**
- * A handler gets the event as `hearsay monitor` prints it in JSON, and each of its fields in a
- * variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
- */
-function commandFor(text: string, event: HandledEvent, self: NamedMember): ShellCommand {
-  const json = event.event === 'change' ? event : eventToJson(event);
-  const { event: name, ...subjects } = json;
-  // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.
-  const all = { event: name, peer: self.address, peerName: self.name, ...subjects };
-  const message = event.event === 'message' ? event.message : undefined;
-  const content = message && (message.data ?? Buffer.from(message.text));
-  return {
-    text,
-    variables: Object.fromEntries(variablesOf('HEARSAY', all)),
-    input: `${JSON.stringify(json)}\n`,
-    file: content && { variable: 'HEARSAY_MESSAGE_FILE', content },
-  };
-}
-
-/** `{ member: { rttMs, tags: { role } } }` gives …_MEMBER_RTT_MS and …_MEMBER_TAG_ROLE. */
-function variablesOf(prefix: string, fields: object): [string, string][] {
-  return Object.entries(fields).flatMap(([key, value]): [string, string][] => {
-    if (key === 'tags') {
-      const nameOf = (tag: string) => `${prefix}_TAG_${tag.replace(/\W/g, '_').toUpperCase()}`;
-      return Object.entries(value as Tags).map(([tag, text]) => [nameOf(tag), text]);
-    }
-    if (key === 'topics') return [[`${prefix}_TOPICS`, JSON.stringify(value)]];
-    const name = `${prefix}_${key.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
-    if (typeof value === 'object' && key !== 'value') return variablesOf(name, value);
-    // A value that does not fit is left out, since half a text would be worse than none.
-    const text = key === 'value' ? valueText(value) : `${value}`;
-    const fits = Buffer.byteLength(text) <= HANDLER_LIMITS.variableBytesMax && !text.includes('\0');
-    return value !== undefined && fits ? [[name, text]] : [];
-  });
-}
-
-function takeOldest(queue: Queue): Job {
-  const job = queue.jobs.shift() as Job;
-  queue.bytes -= job.bytes;
-  return job;
 }
 
 function subjectOf(event: HandledEvent): string {

@@ -31,10 +31,10 @@ export class Inflow {
   private readonly rates: BoundedMap<string, Debts['rates']>;
   private readonly rateTimer: Timer;
 
-  /** @param isPaused whether the reader has paused in a batch. */
+  /** @param mustWait whether a neighbor's messages must wait for the reader, or for memory. */
   constructor(
     private readonly context: HostContext,
-    private readonly isPaused: () => boolean,
+    private readonly mustWait: (link: Link) => boolean,
   ) {
     this.rates = new BoundedMap(context.limits.countedNeighborsMax);
     this.rateTimer = context.timers.create(() => this.retry());
@@ -114,7 +114,7 @@ export class Inflow {
     const { runtime, limits } = this.context;
     if (this.isBusy[lane]) return false;
     const isJudging = this.unjudgedBytes > limits.streamWindowBytes;
-    if (lane === 'messages' && (isJudging || this.isPaused())) return false;
+    if (lane === 'messages' && (isJudging || this.mustWait(link))) return false;
     const readyMs = (link.neighbor.isUnlisted ? this.ratesOf('') : rates)[lane].paidUntilMs;
     if (readyMs <= runtime.monotonicMs()) return true;
     this.rateTimer.set(Math.min(readyMs, this.rateTimer.atMs ?? Infinity));

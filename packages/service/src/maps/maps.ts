@@ -9,17 +9,19 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import { JournalWriter } from '@hearsay/common/node/journal';
 import { failure, success } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
+import { detached } from '@hearsay/common/text-memory';
 import { ended, refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Links } from '../link/links.js';
 import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
+import { Charge } from '../memory/budget.js';
 import type { Done, MapWrite } from '../types.js';
 import * as deltas from '../wire/map-delta.js';
 import type { CatchUp } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
-import { type Entry, Replica } from './replica.js';
+import { type Entry, memoryOfWrite, Replica } from './replica.js';
 import { Replication, type ReplicationHost } from './replication.js';
 
 /** The data file is not rewritten for fewer outdated characters than this. */
@@ -45,6 +47,8 @@ export class Maps implements ReplicationHost {
   private readonly writing: { done: Done<undefined>; isLasting: boolean }[] = [];
   /** The ephemeral entries of these members must be fetched if they turn out to live. */
   private readonly absent: BoundedMap<NodeId, true>;
+  /** The writes of other members are charged too, but cannot be refused. */
+  private readonly charge: Charge;
 
   constructor(
     private readonly context: ServiceContext,
@@ -56,6 +60,8 @@ export class Maps implements ReplicationHost {
     const { peer } = context;
     const replica = store?.data ?? new Replica(peer.limits);
     this.replica = replica;
+    this.charge = new Charge(context.memory.shares.maps);
+    this.charge.set(replica.memoryBytes);
     this.isRestored = replica.count > 0;
     replica.useClock(() => Math.floor(1_000 * members.clocks.latestMs));
     this.confirmations = new Confirmations(context, members, links, replica);
@@ -180,7 +186,7 @@ export class Maps implements ReplicationHost {
     const stamp = Math.max(seen + 1, Math.floor(1_000 * runtime.wallMs()));
     if (!Number.isSafeInteger(stamp))
       return refusal('INVALID_ENTRY', 'a member has forged the time of this key: use another key');
-    const write = deltas.writeOf(last + 1, stamp, map, key, value);
+    const write = deltas.writeOf(last + 1, stamp, detached(map), detached(key), value);
     const old = rivals.find((one) => one.writer.holder === writer.holder && !one.write.isDeletion);
     const addedBytes = write.bytes - (old?.write.bytes ?? 0);
     const isFull =
@@ -190,6 +196,11 @@ export class Maps implements ReplicationHost {
       const room = `${limits.mapEntriesMax} entries and ${exactBytesText(limits.mapBytesMax)}`;
       return refusal('MAPS_FULL', `all maps together may have ${room}: delete some keys first`);
     }
+    const growth = memoryOfWrite(write) - (old ? memoryOfWrite(old.write) : 0);
+    if (growth > 0 && !write.isDeletion && !this.charge.share.fits(growth)) {
+      const remedy = 'delete some keys first, or give each member more memory';
+      return refusal('MAPS_FULL', `this peer's memory for maps is full: ${remedy}`);
+    }
     if (this.unsent?.part.writer !== writer) this.seal();
     const part = { ...deltas.emptyPart(writer, last, last + 1), writes: [write] };
     this.own.set(isEphemeral, part);
@@ -197,6 +208,7 @@ export class Maps implements ReplicationHost {
     this.unsent.part.writes.push(write);
     this.unsent.bytes += write.bytes;
     replica.merge({ parts: [part] });
+    this.charge.set(replica.memoryBytes);
     if (this.unsent.bytes >= limits.framePartBytesMax) this.seal();
     return undefined;
   }
@@ -234,6 +246,7 @@ export class Maps implements ReplicationHost {
 
   merge(delta: deltas.Delta): void {
     this.replica.merge(delta);
+    this.charge.set(this.replica.memoryBytes);
     this.save(delta);
     this.replication.flushSoon();
   }
@@ -257,6 +270,7 @@ export class Maps implements ReplicationHost {
     for (const writer of this.replica.writers.values()) {
       if (this.accepts(writer)) continue;
       this.replica.drop(writer);
+      this.charge.set(this.replica.memoryBytes);
       this.replication.changed();
     }
   }

@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { Limits } from '@hearsay/common/limits';
+import { memoryOfText } from '@hearsay/common/text-memory';
 import {
   type Delta,
   emptyPart,
@@ -36,6 +37,13 @@ export interface Change extends Entry {
 /** A forged horizon must leave room for later stamps. */
 const horizonMax = 2 ** 52;
 
+const writerBytes = 600;
+
+/** The key is also kept by itself, and in the name of its slot. */
+export function memoryOfWrite({ line, key }: Write): number {
+  return 400 + memoryOfText(line) + 2 * memoryOfText(key);
+}
+
 export class Replica {
   readonly writers = new Map<string, Writer>();
   /** What users see: the newest value of each key, by map. */
@@ -45,6 +53,8 @@ export class Replica {
   count = 0;
   bytes = 0;
   removedBytes = 0;
+  /** An estimate of the memory of all entries, tombstones and writers. */
+  memoryBytes = 0;
   onChanges: ((changes: Change[]) => void) | undefined;
   onEvicted: ((writer: Writer, count: number) => void) | undefined;
   /** A key has at most one lasting entry, and one of each holder. */
@@ -105,7 +115,7 @@ export class Replica {
   drop(writer: Writer): void {
     for (const entry of writer.entries) this.remove(entry);
     this.setLast(writer, 0);
-    this.writers.delete(writer.id);
+    if (this.writers.delete(writer.id)) this.memoryBytes -= writerBytes;
     this.show();
   }
 
@@ -141,6 +151,7 @@ export class Replica {
     const entries = new Set<Entry>();
     const writer = { ...name, salt, entries, last: 0, forgotten: 0, count: 0, bytes: 0 };
     this.writers.set(name.id, writer);
+    this.memoryBytes += writerBytes;
     return writer;
   }
 
@@ -161,6 +172,7 @@ export class Replica {
     this.slots.set(slot, this.slots.get(slot)?.concat(entry) ?? [entry]);
     this.touched.set(slot, entry);
     entry.writer.entries.add(entry);
+    this.memoryBytes += memoryOfWrite(entry.write);
     if (!entry.write.isDeletion) return this.countValue(entry, 1);
     this.tombstonesLike(entry).add(entry);
     this.deletedStamp = entry.write.stamp;
@@ -174,6 +186,7 @@ export class Replica {
     this.touched.set(slot, entry);
     this.removedBytes += entry.write.bytes;
     entry.writer.entries.delete(entry);
+    this.memoryBytes -= memoryOfWrite(entry.write);
     if (!entry.write.isDeletion) this.countValue(entry, -1);
     else if (!this.tombstonesLike(entry).delete(entry)) this.futureTombstones.delete(entry);
   }

@@ -25,7 +25,8 @@
  *    dead neighbor, or when another run answers at its address. Users still see a suspect for
  *    `refuteMs`, since after a partition each side calls the other dead.
  *    With `trustsOwnConnections`, that lasts for as long as the member answers this peer.
- * 6. A member that leaves floods `left`. Former members are kept for `formerMemberMs` at most.
+ * 6. A member that leaves floods `left`. Former members are kept for `formerMemberMs` at most,
+ *    and of those that have left only the latest thousand.
  * 7. If a member joins under the name of one other, both are contested, and are probed. An answer
  *    or a new record ends a member's contest. If it is suspected or ends first, its namesake has
  *    replaced it: it is dead at once, and users see an update instead of a death.
@@ -58,6 +59,9 @@ import {
   NameIndex,
 } from './member-entry.js';
 import { OwnRecord } from './own-record.js';
+
+/** The memory of an entry with the longest record. */
+const entryBytes = 4_000;
 
 export class MemberList {
   /** This peer comes first. */
@@ -267,6 +271,8 @@ export class MemberList {
       timer,
     };
     this.entries.set(claim.address, entry);
+    this.context.memory.shares.members.add(entryBytes);
+    this.forgetLeft();
     return entry;
   }
 
@@ -281,7 +287,16 @@ export class MemberList {
     this.former.delete(entry);
     this.names.delete(entry);
     this.entries.delete(entry.claim.address);
+    this.context.memory.shares.members.add(-entryBytes);
     this.revision += 1;
+  }
+
+  /** The streams have the other half of this memory. A dead member may return, so it stays. */
+  private forgetLeft(): void {
+    for (const entry of this.former) {
+      if (this.former.size * entryBytes <= this.context.peer.limits.endedBytesMax / 2) return;
+      if (entry.status === 'left') this.forget(entry);
+    }
   }
 
   private isStillAnswering(address: NodeId): boolean {

@@ -18,6 +18,7 @@ import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
+import { Charge, type Share } from '../memory/budget.js';
 import type { Reply } from '../types.js';
 import { type DirectMessage, encodeAgentMessage, withBase64 } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
@@ -48,7 +49,10 @@ interface Wait {
 }
 
 /** The lines that wait for the connection to one peer, and their messages without a detour. */
-type Parcel = { text: string; messages: DirectMessage[]; isLate: boolean };
+type Parcel = { text: string; messages: DirectMessage[]; isLate: boolean; charge: Charge };
+
+/** A parcel has each message as a text and as an object. */
+const parcelFactor = 4;
 
 /** A topic list is too long for a frame, and any other neighbor can supply it. */
 const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
@@ -59,6 +63,7 @@ export class Answers {
   /** Most waits end early, so they get timers only when the first of them has reached its end. */
   private readonly firstTimer: Timer;
   private firstEndMs = Infinity;
+  private readonly share: Share;
   private readonly parcels = new Map<NodeId, Parcel>();
   private readonly beginnings = new WeakMap<Connection, string>();
   private readonly listBeginnings = new BoundedMap<Connection, string>(64);
@@ -69,6 +74,7 @@ export class Answers {
     private readonly detours: Detours,
   ) {
     this.links = new DirectLinks(context, detours, (to, message) => this.sendMessage(to, message));
+    this.share = context.memory.shares.responding;
     this.firstTimer = context.peer.timers.create(() => this.setTimers());
     members.listeners.add((change, { address }) => {
       // A member that is dead or has left will not answer.
@@ -187,11 +193,11 @@ export class Answers {
     const neighbor = this.context.neighbors.get(peer);
     // A member that has said goodbye waits for no answer.
     if (neighbor === undefined && this.members.entries.get(peer)?.status === 'left') return true;
+    // A request has been charged by its call.
+    if (message.type === 'Answer' && this.isBacklogged) return false;
     const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
-    if (partner && mayDetour(message)) {
-      if (this.links.waitingBytes >= this.context.peer.limits.directQueueBytesMax) return false;
-      if (this.links.send(this.detours.links.open.get(partner), message)) return true;
-    }
+    const link = partner && mayDetour(message) ? this.detours.links.open.get(partner) : undefined;
+    if (this.links.send(link, message)) return true;
     const text = this.linesOf(withBase64(message)).join('\n');
     if (partner?.send(text)) return true;
     const isInParcel = this.addToParcel(peer, message, text);
@@ -201,17 +207,25 @@ export class Answers {
     return isInParcel || (mayDetour(message) && this.detours.send(peer, [message]));
   }
 
+  /** Requests that a responder holds must not keep the answers to other requests from leaving. */
+  private get isBacklogged(): boolean {
+    const { share, context } = this;
+    return share.isOverfull(share.objects + context.peer.limits.linkQueueBytesMax);
+  }
+
   private addToParcel(peer: NodeId, message: DirectMessage, text: string): boolean {
     const { limits, settings } = this.context.peer;
     const parcel = this.parcels.get(peer);
     if (parcel === undefined) {
       if (this.parcels.size >= limits.answerLinksMax) return false;
       // In a mesh, the link to a member that is not connected has failed already.
-      this.dial(peer, { text, messages: [message], isLate: settings.overlay === 'mesh' }, 1);
+      const [isLate, charge] = [settings.overlay === 'mesh', new Charge(this.share)];
+      this.dial(peer, { text, messages: [message], isLate, charge }, 1);
     } else {
-      if (parcel.text.length >= limits.linkQueueBytesMax) return false;
+      if (parcel.text.length >= limits.linkQueueBytesMax || this.share.isOverfull()) return false;
       parcel.text += `\n${text}`;
       parcel.messages.push(message);
+      parcel.charge.set(parcelFactor * parcel.text.length);
     }
     return true;
   }
@@ -231,7 +245,7 @@ export class Answers {
     const isCut = 3 * text.length > answerBytesMax && Buffer.byteLength(text) > answerBytesMax;
     const problem = error ?? (isCut ? `cut off after ${answerBytesMax} bytes` : undefined);
     const kept = isCut
-      ? Buffer.from(text)
+      ? Buffer.from(text.slice(0, answerBytesMax + 1))
           .toString('utf8', 0, answerBytesMax)
           .replace(/\ufffd$/, '')
       : text;
@@ -255,6 +269,7 @@ export class Answers {
 
   private dial(peer: NodeId, parcel: Parcel, attempt: number): void {
     this.parcels.set(peer, parcel);
+    parcel.charge.set(parcelFactor * parcel.text.length);
     const request = {
       to: addressOf(peer),
       // The text is read when the connection opens.
@@ -269,6 +284,7 @@ export class Answers {
     new OneShotRequest(this.context.peer, request, (outcome) => {
       lateTimer.clear();
       this.parcels.delete(peer);
+      parcel.charge.set(0);
       if (outcome.kind !== 'failed') return;
       if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
       const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;

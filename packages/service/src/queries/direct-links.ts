@@ -14,6 +14,7 @@ import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
 import type { Pacer } from '../link/pacer.js';
 import { type Producer, ranks } from '../link/producer.js';
+import type { Share } from '../memory/budget.js';
 import type { DirectMessage } from '../wire/agent-message.js';
 import { type Direct, DirectWriter, decodeDirectFrame } from '../wire/direct-frame.js';
 import { decodeStreamMessage, type Frame } from '../wire/stream-message.js';
@@ -22,11 +23,12 @@ import type { Detours } from './detours.js';
 /** Frames that share one confirmation, which has come when the neighbor has read `pieces`. */
 type Flight = { readonly frames: Frame[]; bytes: number; pieces: number; askedMs: number };
 
+/** A frame that waits for the window is charged as a part of this peer's answers or requests. */
+type Waiting = { readonly frame: Frame; readonly endMs: number; readonly share: Share };
+
 const newFlight = (): Flight => ({ frames: [], bytes: 0, pieces: 0, askedMs: 0 });
 
 export class DirectLinks {
-  /** The bytes of all frames that wait for a window. */
-  waitingBytes = 0;
   /** This peer ends, so only the connections' buffers can deliver what waits. */
   isReleased = false;
   private readonly byLink = new Map<Link, DirectLink>();
@@ -68,7 +70,7 @@ class DirectLink implements Producer {
   private writer: DirectWriter | undefined;
   /** The longest time for which a message of the writer is of use. */
   private lifeMs = 0;
-  private readonly waiting = new Fifo<{ readonly frame: Frame; readonly endMs: number }>();
+  private readonly waiting = new Fifo<Waiting>();
   /** The frames that were sent since the peer last asked for a confirmation. */
   private unasked = newFlight();
   private readonly flights = new Fifo<Flight>();
@@ -149,8 +151,16 @@ class DirectLink implements Producer {
       link.forward(frame);
       return this.askSoon();
     }
-    this.waiting.push({ frame, endMs: nowMs + this.lifeMs });
-    all.waitingBytes += frame.bytes.length;
+    const { responding, requests } = all.context.memory.shares;
+    const share = this.hasAnswers ? responding : requests;
+    this.waiting.push({ frame, endMs: nowMs + this.lifeMs, share });
+    share.add(0, frame.bytes.length);
+  }
+
+  private shift(): Frame | undefined {
+    const oldest = this.waiting.shift();
+    oldest?.share.add(0, -oldest.frame.bytes.length);
+    return oldest?.frame;
   }
 
   /** The next frame, if the window has room. A detour counts too, to spare the relays. */
@@ -162,9 +172,8 @@ class DirectLink implements Producer {
     this.dropExpired();
     this.askSoon();
     const isFull = this.bytesInFlight >= directWindowBytes;
-    const frame = isFull && !all.isReleased ? undefined : waiting.shift()?.frame;
+    const frame = isFull && !all.isReleased ? undefined : this.shift();
     const bytes = frame?.bytes.length ?? 0;
-    all.waitingBytes -= bytes;
     this.unasked.bytes += bytes;
     this.bytesInFlight += bytes;
     return frame;
@@ -174,8 +183,7 @@ class DirectLink implements Producer {
   private dropExpired(): void {
     const { all, waiting } = this;
     const nowMs = all.context.peer.runtime.monotonicMs();
-    while ((waiting.at(0)?.endMs ?? Infinity) < nowMs)
-      all.waitingBytes -= waiting.shift()?.frame.bytes.length ?? 0;
+    while ((waiting.at(0)?.endMs ?? Infinity) < nowMs) this.shift();
   }
 
   /** The link asks for no frames while its connection is full or closed, so they go another way. */

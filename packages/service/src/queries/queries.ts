@@ -12,6 +12,7 @@ import { closedBy } from '@hearsay/common/options/node-options';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { success } from '@hearsay/common/result';
+import { memoryOfText } from '@hearsay/common/text-memory';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import { refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
@@ -47,11 +48,22 @@ export class Queries {
     const { queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax } = context.peer.limits;
     this.seen = new SeenRequests(context.peer.limits);
     this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax);
-    this.unanswered = new Unanswered(context.peer.limits);
+    this.unanswered = new Unanswered(context.peer, context.memory.shares.responding);
     const { settings } = context.peer;
     const rate = settings.messageRate;
     if (closedBy(settings) === undefined)
       this.requestRates = new RateLimiter(2 * rate, rate, countedMakersMax);
+  }
+
+  /** This check is quick, and `ask` makes the exact one. */
+  lengthRefusal(text: string) {
+    return text.length > this.context.peer.limits.messageBytesMax ? this.tooLong : undefined;
+  }
+
+  private get tooLong() {
+    const { messageBytesMax } = this.context.peer.limits;
+    const cause = `a query and its tags must fit into a message of ${messageBytesMax} bytes`;
+    return refusal('TEXT_TOO_LONG', `${cause}: shorten it, and publish long texts as messages`);
   }
 
   ask(
@@ -63,12 +75,7 @@ export class Queries {
     const body = { type: 'Query', text, tags, ms: timeoutMs } as const;
     const direct = this.reachesAll() && this.broadcasts.write({ ...body, direct: true });
     const line = direct || this.broadcasts.write(body);
-    if (line === undefined) {
-      const message =
-        `a query and its tags must fit into a message of ${limits.messageBytesMax} bytes: ` +
-        'shorten it, and publish long texts as messages';
-      return done(refusal('TEXT_TOO_LONG', message));
-    }
+    if (line === undefined) return done(this.tooLong);
     if (this.refusalOf(selfId) !== undefined) {
       const rate = limits.queryRequestsPerSecondMax;
       return done(
@@ -176,8 +183,8 @@ export class Queries {
     if (this.context.logsMessages) log.writeRequired(record);
     this.context.emit({ event: 'query', query });
     const nowMs = runtime.monotonicMs();
-    const bytes = overheadBytes + text.length + (data?.length ?? 0);
-    let cohort = this.unanswered.add(bytes, nowMs, nowMs + timeoutMs);
+    const bytes = overheadBytes + memoryOfText(text) + (data?.length ?? 0);
+    let cohort = this.unanswered.add(bytes, nowMs + timeoutMs);
     if (cohort === undefined)
       return this.answers.send({ id, author }, { text: '', error: 'too many requests at once' });
     const reply = (answer: Reply) => {

@@ -24,7 +24,6 @@ const idEnds = Array.from({ length: 256 }, (_, n) => n.toString(16).padStart(2, 
 export class Requests {
   private readonly rate: TokenBucket | undefined;
   private count = 0;
-  private openCount = 0;
   private idStart = '';
   /** The member that each name or address has found, until the member list changes. */
   private readonly receivers = new Map<string, MemberEntry>();
@@ -42,9 +41,9 @@ export class Requests {
   }
 
   send(member: string, content: string | Buffer, ms: number, done: Done<Answer>): void {
-    const found = this.lengthRefusal(content) ?? this.find(member);
+    const found = this.find(member);
     if (!found.ok) return done(found);
-    const overload = this.loadRefusal();
+    const overload = this.rateRefusal();
     if (overload !== undefined) return done(overload);
     const { selfId: from } = this.context.peer;
     const { own } = this.members.list;
@@ -53,9 +52,7 @@ export class Requests {
       this.idStart = messageIdOf(hash('sha256', `${from} ${own.run} ${this.count}`)).slice(0, -2);
     const id = this.idStart + idEnds[this.count % idEnds.length];
     this.count += 1;
-    this.openCount += 1;
     this.answers.expect(id, address, ms, (answer) => {
-      this.openCount -= 1;
       if (answer !== undefined) return done(success(answer));
       const { error } = this.members.list.liveAt(address)
         ? refusal('TIMEOUT', `${member} has not answered within ${ms} ms`)
@@ -71,7 +68,7 @@ export class Requests {
     else this.queries.receiveRequest(request, from, this.context.signer?.fingerprint);
   }
 
-  private lengthRefusal(content: string | Buffer) {
+  lengthRefusal(content: string | Uint8Array) {
     const { answerBytesMax } = this.context.peer.limits;
     // A character takes up to three bytes.
     const bytes = 3 * content.length > answerBytesMax ? Buffer.byteLength(content) : 0;
@@ -80,14 +77,8 @@ export class Requests {
     return refusal('TEXT_TOO_LONG', `${cause}: shorten it, or publish it as a message`);
   }
 
-  private loadRefusal() {
-    const { runtime, settings, limits } = this.context.peer;
-    // Answers need room in the queues too.
-    const isBacklogged = 2 * this.answers.links.waitingBytes >= limits.directQueueBytesMax;
-    if (isBacklogged || this.openCount >= limits.openRequestsMax) {
-      const cause = `${this.openCount} requests wait for their answers`;
-      return refusal('TOO_MANY_MESSAGES', `${cause}: await some of them before you send more`);
-    }
+  private rateRefusal() {
+    const { runtime, settings } = this.context.peer;
     if (this.rate?.take(runtime.monotonicMs()) !== false) return undefined;
     const cause = `more than ${settings.messageRate} requests a second`;
     return refusal('TOO_MANY_MESSAGES', `${cause}: raise --message-rate on all peers`);

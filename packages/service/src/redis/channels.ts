@@ -23,7 +23,6 @@ const heads = {
 /** The subscribers of a message with more bytes than these share one copy of them. */
 const copiedBytesMax = 32_768;
 const authorsMax = 128;
-const lineEnd = Buffer.from('\r\n');
 
 export const isShardTopic = (topic: string): boolean => topic.startsWith(shardPrefix);
 
@@ -40,8 +39,20 @@ export function channelOf(kind: Kind, name: string): ByteString {
   return bytesOfName(name).slice(kind === 'shard' ? shardPrefix.length : 0);
 }
 
+/** How each message of a run begins for one subscription. */
+export interface Start {
+  readonly text: ByteString;
+  readonly serial: number;
+}
+
+export interface Content {
+  readonly content: ByteString;
+  /** The bytes of a long message, which its clients share. Its line end is not among them. */
+  readonly rest?: Uint8Array;
+}
+
 /** The clients that get the same run share its encoded messages. */
-const sharedContents = new WeakMap<Run, ReturnType<typeof contentOf>[]>();
+const sharedContents = new WeakMap<Run, Content[]>();
 
 export class Channels implements Sink<Kind> {
   readonly id = Symbol();
@@ -55,7 +66,7 @@ export class Channels implements Sink<Kind> {
   constructor(
     private readonly agent: Agent,
     private readonly client: {
-      deliver(text: ByteString, rest: Uint8Array | undefined, serial: number): void;
+      deliver(contents: readonly Content[], starts: readonly Start[]): void;
       lost(gap: Gap): void;
     },
   ) {}
@@ -68,7 +79,13 @@ export class Channels implements Sink<Kind> {
       this,
       kind,
     );
-    return added.ok ? void this[kind].set(name, added.value) : added.error.message;
+    if (!added.ok) return added.error.message;
+    // All subscribers of a name share the table's copy of it.
+    const { selector } = added.value;
+    return void this[kind].set(
+      typeof selector === 'string' ? selector : selector.pattern,
+      added.value,
+    );
   }
 
   markLeaving(kind: Kind, name: string): void {
@@ -89,7 +106,7 @@ export class Channels implements Sink<Kind> {
 
   receive(run: Run, subscriptions: readonly Subscription<Kind>[]): void {
     const { topic = '', messages, origin, owed } = run;
-    const starts: { text: ByteString; serial: number }[] = [];
+    const starts: Start[] = [];
     if (origin === 'member') this.authors.set(messages[0]?.author ?? '', true);
     for (const { selector, detail: kind, isLeaving, serial } of subscriptions) {
       // A client that is leaving gets only what other members may have published before.
@@ -98,10 +115,15 @@ export class Channels implements Sink<Kind> {
       const pattern = typeof selector === 'string' ? '' : bulk(bytesOfName(selector.pattern));
       starts.push({ text: heads[kind] + pattern + bulk(channelOf(kind, topic)), serial });
     }
-    const contents = sharedContents.get(run) ?? messages.map(contentOf);
+    if (starts.length === 0) return;
+    const contents = sharedContents.get(run) ?? this.contentsOf(run);
     if (owed.length > subscriptions.length) sharedContents.set(run, contents);
-    for (const { content, rest } of contents)
-      for (const { text, serial } of starts) this.client.deliver(text + content, rest, serial);
+    this.client.deliver(contents, starts);
+  }
+
+  private contentsOf({ messages, owed }: Run): Content[] {
+    const isForProgram = owed.some(this.agent.table.isOfProgram);
+    return messages.map((message) => contentOf(message, isForProgram));
   }
 
   gap(gap: Gap): void {
@@ -111,10 +133,10 @@ export class Channels implements Sink<Kind> {
   }
 }
 
-/** The program may change the bytes of a message, so they are copied. */
-function contentOf(message: Message): { content: ByteString; rest?: Uint8Array } {
+/** A program may change the bytes of a message that it gets, so those are copied. */
+function contentOf(message: Message, isForProgram: boolean): Content {
   const data = message.data as Buffer | undefined;
   if (data === undefined) return { content: bulk(utf8Of(message.text)) };
   if (data.length <= copiedBytesMax) return { content: bulk(data.toString('latin1')) };
-  return { content: `$${data.length}\r\n`, rest: Buffer.concat([data, lineEnd]) };
+  return { content: `$${data.length}\r\n`, rest: isForProgram ? Buffer.from(data) : data };
 }

@@ -9,11 +9,12 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Agent } from '../agent.js';
 import { gapText } from '../control/protocol.js';
-import { Channels } from './channels.js';
+import { Charge } from '../memory/budget.js';
+import { Channels, type Content, type Start } from './channels.js';
 import type { RedisLimits } from './limits.js';
-import { type ClientMemory, Outbox, type Part, type Slot } from './outbox.js';
+import { Outbox, type Part, type SharedBuffers, type Slot } from './outbox.js';
 import { error, type Protocol, pushMark } from './replies.js';
-import { type Malformed, RequestParser, type Words } from './request-parser.js';
+import { type Malformed, type Phase, RequestParser, type Words } from './request-parser.js';
 
 export interface ClientSocket {
   readonly remote: Address;
@@ -41,12 +42,14 @@ export interface Port {
   /** This is undefined if the port has no password. */
   readonly isPassword: ((given: ByteString) => boolean) | undefined;
   readonly limits: RedisLimits;
-  readonly memory: ClientMemory;
+  readonly buffers: SharedBuffers;
   monotonicMs(): number;
   execute(client: Client, words: Words): void;
   loginFailed(client: Client, cause: Cause): void;
   /** Calls `proceed` of the client soon, outside of the peer's own calls. */
   schedule(client: Client): void;
+  /** The client has been given messages of so many bytes. */
+  delivered(client: Client, bytes: number): void;
   /** The buffers of the client have grown. */
   checkBuffers(client: Client): void;
   removed(client: Client, cause: Cause | undefined): void;
@@ -58,6 +61,11 @@ export interface Transaction {
   bytes: number;
   hasFailed: boolean;
 }
+
+/** A connection takes about this much memory. */
+export const connectionBytes = 4_500;
+/** A request in a transaction takes this much besides its words. */
+const requestBytes = 64;
 
 export class Client {
   protocol: Protocol = 2;
@@ -82,9 +90,11 @@ export class Client {
   mayLackMessages = false;
   isScheduled = false;
   isClosed = false;
-  private readonly parser: RequestParser;
+  private parser: RequestParser;
+  private readonly charge: Charge;
   /** The requests of the transaction that is being executed. */
-  private readonly committed = new Fifo<Words>();
+  private committed = new Fifo<Words>();
+  private committedBytes = 0;
   /** The place of the present reply, if it needs one. */
   private slot: Slot | undefined;
   private postponed: Words | undefined;
@@ -106,12 +116,19 @@ export class Client {
     this.heardMs = this.openedMs;
     this.subscribed = new Channels(port.agent, this);
     this.parser = new RequestParser(port.limits);
-    this.outbox = new Outbox((parts) => socket.write(parts), port.memory);
+    this.outbox = new Outbox((parts) => socket.write(parts), port.buffers);
+    this.charge = new Charge(port.buffers.share);
+    this.charge.set(connectionBytes);
   }
 
   get isSubscriber(): boolean {
     const { channel, pattern, shard } = this.subscribed;
     return channel.size + pattern.size + shard.size > 0;
+  }
+
+  /** The memory that it holds besides that of its connection. */
+  get heldBytes(): number {
+    return this.inputBytes + this.outbox.bytes + this.outbox.writtenBytes;
   }
 
   // The socket
@@ -129,7 +146,7 @@ export class Client {
 
   drained(): void {
     this.drainCount += 1;
-    this.outbox.isFull = false;
+    this.outbox.drained();
     this.flush();
   }
 
@@ -142,7 +159,7 @@ export class Client {
   /** Executes the requests that have arrived, and writes what is due. */
   proceed(): void {
     while (!this.isWaiting && !this.isClosed && this.input !== 'quit') {
-      const request = this.postponed ?? this.committed.shift() ?? this.parser.next(this.isStranger);
+      const request = this.postponed ?? this.committed.shift() ?? this.parser.next(this.phase);
       this.postponed = undefined;
       if (request === undefined) break;
       if ('problem' in request) return this.refuse(request);
@@ -154,12 +171,17 @@ export class Client {
     if (this.input === 'ended' && !this.isWaiting) this.quit();
     if (this.isClosed) return;
     this.socket.setReading(!this.isWaiting);
-    this.countInput(this.parser.bytes + (this.transaction?.bytes ?? 0));
+    this.countInput();
     this.flush();
     if (!this.isClosed) this.port.checkBuffers(this);
   }
 
-  private flush(): void {
+  private get phase(): Phase {
+    if (this.isStranger) return 'stranger';
+    return this.transaction === undefined ? 'runs-requests' : 'keeps-requests';
+  }
+
+  flush(): void {
     this.outbox.flush();
     if (this.input === 'quit' && this.outbox.bytes === 0 && !this.outbox.isFull) this.close();
   }
@@ -246,21 +268,31 @@ export class Client {
   }
 
   /** Executes these requests next. Their replies belong to that of the present one. */
-  commit(requests: readonly Words[]): void {
+  commit({ requests, bytes }: Transaction): void {
+    this.committedBytes = bytes;
     for (const request of requests) this.committed.push(request);
   }
 
-  /**
-   * @param rest the long content of the message, which other clients may share.
-   * @param serial that of the subscription, whose confirmation must come first.
-   */
-  deliver(text: ByteString, rest: Uint8Array | undefined, serial: number): void {
+  /** Each message goes to each subscription, whose confirmation must come first. */
+  deliver(contents: readonly Content[], starts: readonly Start[]): void {
     if (this.isClosed || this.input === 'quit') return;
-    if (serial > this.confirmedSerial) this.outbox.anchor();
-    this.outbox.add(pushMark(this.protocol) + text);
-    if (rest !== undefined) this.outbox.addShared(rest);
-    this.port.schedule(this);
-    this.port.checkBuffers(this);
+    const { outbox } = this;
+    const mark = pushMark(this.protocol);
+    let bytes = 0;
+    for (const { content, rest } of contents) {
+      for (const { text, serial } of starts) {
+        if (serial > this.confirmedSerial) outbox.anchor();
+        outbox.add(mark + text + content);
+        bytes += text.length + content.length;
+        if (rest === undefined) continue;
+        outbox.addShared(rest);
+        outbox.add('\r\n');
+      }
+      // Many patterns can multiply a run beyond all memory.
+      if (starts.length > 1) this.port.checkBuffers(this);
+      if (this.isClosed) return;
+    }
+    this.port.delivered(this, bytes);
   }
 
   // The end
@@ -292,13 +324,23 @@ export class Client {
 
   private release(cause: Cause | undefined): Part[] {
     this.isClosed = true;
-    this.countInput(0);
+    // The socket keeps this object until the end of the turn, in which others may take the memory.
+    [this.transaction, this.postponed, this.committed] = [undefined, undefined, new Fifo()];
+    this.parser = new RequestParser(this.port.limits);
+    this.charge.set(0);
     this.port.removed(this, cause);
     return this.outbox.takeAll();
   }
 
-  private countInput(bytes: number): void {
-    this.port.memory.bytes += bytes - this.inputBytes;
-    this.inputBytes = bytes;
+  /** The words of requests are on the heap, and the bytes that are still unparsed are not. */
+  private countInput(): void {
+    const { parser, transaction, name, software } = this;
+    if (this.committed.length === 0) this.committedBytes = 0;
+    const wordBytes = parser.wordBytes + (transaction?.bytes ?? 0) + this.committedBytes;
+    const labelBytes = name.length + software['lib-name'].length + software['lib-ver'].length;
+    this.inputBytes = wordBytes + parser.unreadBytes;
+    const requestCount = (transaction?.requests.length ?? 0) + this.committed.length;
+    const otherBytes = connectionBytes + labelBytes + requestCount * requestBytes;
+    this.charge.set(otherBytes + wordBytes, parser.unreadBytes);
   }
 }

@@ -106,17 +106,22 @@ function select(client: Client, [, text = '']: Words): ByteString {
   return ok;
 }
 
-function reset(client: Client): ByteString {
+/** socket.io would otherwise count the client at another peer, and wait for its answer. */
+function unsubscribeAll(client: Client): void {
   const wasSubscriber = client.isSubscriber;
   client.subscribed.removeAll();
   if (wasSubscriber) client.replyWhenKnown();
+}
+
+function reset(client: Client): ByteString {
+  unsubscribeAll(client);
   [client.protocol, client.name, client.database, client.unansweredCount] = [2, '', 0, 0];
   [client.transaction, client.isStranger] = [undefined, client.port.isPassword !== undefined];
   return '+RESET\r\n';
 }
 
 function quit(client: Client): ByteString {
-  client.subscribed.removeAll();
+  unsubscribeAll(client);
   client.quit();
   return ok;
 }

@@ -36,7 +36,7 @@ function commit(client: Client): ByteString {
   if (transaction.hasFailed)
     return error('Transaction discarded because of previous errors.', 'EXECABORT');
   client.keepPlace();
-  client.commit(transaction.requests);
+  client.commit(transaction);
   return `*${transaction.requests.length}\r\n`;
 }
 
@@ -87,7 +87,8 @@ export function execute(client: Client, words: Words): void {
   if (refusal !== undefined) return refuse(client, name, refusal);
   const { transaction } = client;
   if (transaction !== undefined && !command.isImmediate) {
-    transaction.requests.push(words);
+    // The parser's array has room for many more words.
+    transaction.requests.push(words.slice());
     for (const word of words) transaction.bytes += word.length + wordOverheadBytes;
     return client.reply('+QUEUED\r\n');
   }

@@ -1,4 +1,7 @@
-/** The limits of the Redis port. docs/guides/production.md states the main ones for users. */
+/**
+ * The limits for one client of the Redis port. All clients together have the share `clients` of the
+ * memory budget. docs/guides/production.md states the main limits for users.
+ */
 
 import { LIMITS } from '@hearsay/common/limits';
 
@@ -13,6 +16,8 @@ export const REDIS_LIMITS = {
   /** The same before the client has given the password, as in Redis. */
   strangerWordsMax: 10,
   strangerWordBytesMax: 16_384,
+  /** Bytes that such a client may leave unread, as in Redis. */
+  strangerBytesMax: 1_024,
   /** Bytes of a request that is typed as one line. */
   lineBytesMax: 65_536,
   /** Bytes of an unfinished request and of the requests that wait in a transaction. */
@@ -26,10 +31,6 @@ export const REDIS_LIMITS = {
    */
   stallBytes: 32 * mebibyte,
   stallMs: 1_000,
-  /** Unread bytes at which a client is disconnected in any case. An author retains as many. */
-  unreadBytesMax: 128 * mebibyte,
-  /** Bytes in the buffers of all clients. Beyond this, the one with the most is disconnected. */
-  totalBytesMax: 256 * mebibyte,
 } as const;
 
 export type RedisLimits = Readonly<Record<keyof typeof REDIS_LIMITS, number>>;

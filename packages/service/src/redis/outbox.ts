@@ -6,6 +6,7 @@
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
+import type { Share } from '../memory/budget.js';
 
 export interface Slot {
   text: ByteString;
@@ -17,14 +18,15 @@ export interface Slot {
 /** A text costs the garbage collector less than a buffer, but a backlog must be off the heap. */
 export type Part = ByteString | Uint8Array;
 
-/** The memory of all clients. A long message counts once, however many clients share its bytes. */
-export class ClientMemory {
-  bytes = 0;
+/** Charges the buffers of all clients. A long message counts once, however many share its bytes. */
+export class SharedBuffers {
   private readonly holders = new Map<Uint8Array, number>();
+
+  constructor(readonly share: Share) {}
 
   count(buffer: Uint8Array, change: 1 | -1): void {
     const before = this.holders.get(buffer) ?? 0;
-    if (before === 0 || before + change === 0) this.bytes += change * buffer.length;
+    if (before === 0 || before + change === 0) this.share.add(0, change * buffer.length);
     if (before + change === 0) this.holders.delete(buffer);
     else this.holders.set(buffer, before + change);
   }
@@ -36,8 +38,9 @@ const writtenBytesMax = 262_144;
 
 export class Outbox {
   bytes = 0;
-  /** Whether the socket takes no more for now. */
-  isFull = false;
+  /** The bytes of the write that has filled the socket, which holds them until it has drained. */
+  writtenBytes = 0;
+  private written: readonly Part[] | undefined;
   private readonly items = new Fifo<Uint8Array | Slot>();
   private tail: ByteString = '';
   /** These slots follow the tail. */
@@ -46,8 +49,19 @@ export class Outbox {
   /** @param write returns false if the socket is full. */
   constructor(
     private readonly write: (parts: readonly Part[]) => boolean,
-    private readonly memory: ClientMemory,
+    private readonly buffers: SharedBuffers,
   ) {}
+
+  /** Whether the socket takes no more for now. */
+  get isFull(): boolean {
+    return this.written !== undefined;
+  }
+
+  drained(): void {
+    for (const part of this.written ?? []) this.charge(part, -1);
+    this.written = undefined;
+    this.writtenBytes = 0;
+  }
 
   /** Without a slot, the text goes ahead of the floating ones. */
   add(text: ByteString, slot?: Slot): void {
@@ -55,7 +69,7 @@ export class Outbox {
     if (slot === undefined) this.tail += text;
     else {
       slot.text += text;
-      this.memory.bytes += text.length;
+      this.charge(text, 1);
     }
     if (this.tail.length >= joinedBytesMax) this.flush();
   }
@@ -64,7 +78,9 @@ export class Outbox {
   addShared(buffer: Uint8Array): void {
     this.seal();
     this.bytes += buffer.length;
-    this.enqueue(buffer);
+    // A backlog must not keep whole frames alive for the small parts that it needs.
+    const isSmallPart = 2 * buffer.length < buffer.buffer.byteLength;
+    this.enqueue(this.isFull && isSmallPart ? Buffer.from(buffer) : buffer);
   }
 
   /** The new slot floats until `anchor` is called. */
@@ -91,18 +107,33 @@ export class Outbox {
       const { tail } = this;
       this.tail = '';
       this.bytes -= tail.length;
-      this.isFull = !this.write([tail]);
+      this.send([tail]);
     }
     this.seal();
     while (!this.isFull) {
       const parts = this.take(writtenBytesMax, false);
       if (parts.length === 0) return;
-      this.isFull = !this.write(parts);
+      this.send(parts);
     }
+  }
+
+  private send(parts: readonly Part[]): void {
+    if (this.write(parts)) return;
+    this.written = parts;
+    for (const part of parts) {
+      this.charge(part, 1);
+      this.writtenBytes += part.length;
+    }
+  }
+
+  private charge(part: Part, sign: 1 | -1): void {
+    if (typeof part === 'string') this.buffers.share.add(sign * part.length);
+    else this.buffers.count(part, sign);
   }
 
   /** Empties the outbox for a connection that ends. */
   takeAll(): Part[] {
+    this.drained();
     this.anchor();
     this.seal();
     return this.take(Number.POSITIVE_INFINITY, true);
@@ -110,12 +141,11 @@ export class Outbox {
 
   private take(bytesMax: number, ignoresHolds: boolean): Part[] {
     const parts: Part[] = [];
-    const { bytes: before, items, memory } = this;
+    const { bytes: before, items } = this;
     for (let item = items.at(0); item && before - this.bytes < bytesMax; item = items.at(0)) {
       if ('holds' in item && item.holds > 0 && !ignoresHolds) break;
       const part = 'holds' in item ? item.text : item;
-      if ('holds' in item) memory.bytes -= part.length;
-      else memory.count(item, -1);
+      this.charge(part, -1);
       items.shift();
       this.bytes -= part.length;
       parts.push(part);
@@ -131,6 +161,6 @@ export class Outbox {
 
   private enqueue(buffer: Uint8Array): void {
     this.items.push(buffer);
-    this.memory.count(buffer, 1);
+    this.charge(buffer, 1);
   }
 }

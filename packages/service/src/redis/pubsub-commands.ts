@@ -85,7 +85,7 @@ const publish = (kind: Kind): Command => ({
     if (client.isSubscriber) client.keepPlace();
     client.wait();
     const options = { topic, receipts: false, waitsForTurn: true, isOfClient: true };
-    agent.publish(contentOf(words[2] as ByteString), options, (result) => {
+    agent.publish(words.content ?? contentOf(words[2] as ByteString), options, (result) => {
       if (result.ok) {
         const matches = isShardTopic(topic) ? 0 : counts.byPattern(topic);
         client.reply(integer(counts.byName(topic) + matches));

@@ -12,10 +12,10 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import { bytesText } from '@hearsay/common/sizes';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
-import { type Cause, Client, type ClientSocket, type Port } from './client.js';
+import { type Cause, Client, type ClientSocket, connectionBytes, type Port } from './client.js';
 import { execute } from './execute.js';
 import { REDIS_LIMITS, type RedisLimits } from './limits.js';
-import { ClientMemory } from './outbox.js';
+import { SharedBuffers } from './outbox.js';
 import { error } from './replies.js';
 
 export interface RedisHost {
@@ -36,13 +36,17 @@ interface Lag {
 }
 
 const lagCheckMs = 250;
+/** Messages wait for the end of a turn, to share a write, until all clients have this many. */
+const joinedBytesMax = 2_097_152;
+/** Beyond this many bytes of all clients, one without the password may hold next to nothing. */
+const roomyBytes = 8_388_608;
 const readFaster = 'let it read faster, or give its work to more subscribers';
 
 export class RedisServer implements Port {
   readonly agent: Agent;
   readonly version: string;
   readonly clients = new Set<Client>();
-  readonly memory = new ClientMemory();
+  readonly buffers: SharedBuffers;
   readonly isPassword: Port['isPassword'];
   readonly execute = execute;
   readonly monotonicMs = () => this.host.monotonicMs();
@@ -50,6 +54,7 @@ export class RedisServer implements Port {
   private disconnectCount = 0;
   private failedLoginCount = 0;
   private scheduled: Client[] = [];
+  private joinedBytes = 0;
   private readonly lags = new Map<Client, Lag>();
   private isWatchingLags = false;
   /** A client that tries again in a loop must not fill the log, or hide the other event. */
@@ -64,6 +69,7 @@ export class RedisServer implements Port {
   ) {
     const { agent, password } = host;
     [this.agent, this.version] = [agent, host.version];
+    this.buffers = new SharedBuffers(agent.memory.shares.clients);
     // The time of a comparison of hashes says nothing about the password.
     const expected = password === undefined ? undefined : hash('sha256', password);
     if (expected !== undefined)
@@ -84,19 +90,21 @@ export class RedisServer implements Port {
   }
 
   accept(socket: ClientSocket): Client {
+    const { clientsMax } = this.limits;
+    const hasMemory = this.buffers.share.fits(connectionBytes);
     this.lastId += 1;
     const client = new Client(this.lastId, socket, this);
     client.isStranger = this.isPassword !== undefined;
     this.clients.add(client);
-    if (this.clients.size > this.limits.clientsMax) this.makeRoom(client);
+    if (this.clients.size > clientsMax) this.makeRoom(client, `the port has ${clientsMax} clients`);
+    else if (!hasMemory) this.makeRoom(client, "the peer's memory for clients is full");
     return client;
   }
 
   /** Connections without the password must not keep the others out. */
-  private makeRoom(newest: Client): void {
+  private makeRoom(newest: Client, reason: string): void {
     const leaving = [...this.clients].find(({ isStranger }) => isStranger) ?? newest;
     leaving.reply(error('max number of clients reached'));
-    const reason = `the port has ${this.limits.clientsMax} clients`;
     leaving.close({ reason, remedy: 'close unused connections, or spread them over more peers' });
   }
 
@@ -112,7 +120,15 @@ export class RedisServer implements Port {
     if (this.scheduled.push(client) === 1) this.host.after(0, () => this.proceedAll());
   }
 
+  delivered(client: Client, bytes: number): void {
+    this.schedule(client);
+    this.joinedBytes += bytes;
+    if (this.joinedBytes > joinedBytesMax) client.flush();
+    this.checkBuffers(client);
+  }
+
   private proceedAll(): void {
+    this.joinedBytes = 0;
     const clients = this.scheduled;
     this.scheduled = [];
     for (const client of clients) {
@@ -143,18 +159,32 @@ export class RedisServer implements Port {
   }
 
   checkBuffers(client: Client): void {
-    const { inputBytesMax, unreadBytesMax, lagBytes, totalBytesMax } = this.limits;
-    if (client.inputBytes > inputBytesMax) {
+    const { inputBytesMax, lagBytes, strangerBytesMax, wordBytesMax, lineBytesMax } = this.limits;
+    const { share } = this.buffers;
+    const isBarred = client.isStranger && (client.outbox.isFull || share.bytes > roomyBytes);
+    if (isBarred && client.heldBytes > strangerBytesMax) {
+      const reason = `it holds ${bytesText(client.heldBytes)} without having given the password`;
+      client.drop({ reason, remedy: 'let it send AUTH first, or keep it away from the port' });
+    } else if (client.inputBytes > inputBytesMax) {
       const reason = `its unfinished requests have over ${bytesText(inputBytesMax)}`;
       client.drop({ reason, remedy: 'send shorter requests and transactions' });
-    } else if (client.outbox.bytes > unreadBytesMax) this.dropSlow(client);
-    else if (client.outbox.bytes > lagBytes && !this.lags.has(client)) this.watchLag(client);
-    while (this.memory.bytes > totalBytesMax && this.clients.size > 0) {
-      const bytesOf = (one: Client) => one.inputBytes + one.outbox.bytes;
-      const largest = [...this.clients].reduce((a, b) => (bytesOf(b) > bytesOf(a) ? b : a));
-      const reason = `it has the most of the ${bytesText(totalBytesMax)} for all clients' buffers`;
-      largest.drop({ reason, remedy: readFaster });
-    }
+    } else if (client.outbox.bytes > lagBytes && !this.lags.has(client)) this.watchLag(client);
+    // One message of the largest size can always pass.
+    const allowance = this.clients.size * connectionBytes + wordBytesMax + 4 * lineBytesMax;
+    while (share.isOverfull(allowance) && this.dropLargest());
+  }
+
+  /** @returns false if no client holds anything. */
+  private dropLargest(): boolean {
+    const holders = [...this.clients].filter(({ heldBytes }) => heldBytes > 0);
+    const strangers = holders.filter(({ isStranger }) => isStranger);
+    if (holders.length === 0) return false;
+    const largest = (strangers.length > 0 ? strangers : holders).reduce((a, b) =>
+      b.heldBytes > a.heldBytes ? b : a,
+    );
+    const reason = `it holds ${bytesText(largest.heldBytes)}, and the memory for clients is full`;
+    largest.drop({ reason, remedy: readFaster });
+    return true;
   }
 
   private watchLag(client: Client): void {

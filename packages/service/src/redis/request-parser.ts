@@ -4,6 +4,7 @@
  */
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
+import { detached } from '@hearsay/common/text-memory';
 import type { RedisLimits } from './limits.js';
 
 /** After such a problem, the connection must be closed. */
@@ -13,13 +14,22 @@ export interface Malformed {
   readonly isForeign?: true;
 }
 
-export type Words = readonly ByteString[];
+export type Words = readonly ByteString[] & {
+  /** The long content of a `PUBLISH`, whose word is then empty. The next read overwrites it. */
+  readonly content?: Buffer;
+};
+
+/** What the client may send at present. Only a request that runs at once can borrow its bytes. */
+export type Phase = 'stranger' | 'keeps-requests' | 'runs-requests';
 
 const code = { newline: 10, return: 13, tlsHandshake: 22, dollar: 36, star: 42, zero: 48 };
 const noBytes: Buffer = Buffer.alloc(0);
 /** A line with a length has at most so many bytes. */
 const headerBytesMax = 24;
 const repeatedBytesMax = 64;
+/** A longer content travels as bytes in any case, so a text would only be a further copy. */
+const textBytesMax = 4_096;
+const publishPattern = /^s?publish$/i;
 /** What a word takes in memory beside its bytes. */
 export const wordOverheadBytes = 24;
 
@@ -35,28 +45,45 @@ export class RequestParser {
   private at = 0;
   private isBorrowed = false;
   private store = noBytes;
+  /** The caller's bytes behind the word that the store completes. */
+  private following = noBytes;
+  /** The bytes that the buffer lacks of its last word, if that is known. */
+  private missingBytes = 0;
   private words: ByteString[] = [];
   /** The first two words of an earlier request. */
   private readonly repeated: ByteString[] = ['', ''];
   private missingWords = 0;
-  private wordBytes = 0;
+  /** The memory of the words of the unfinished request. */
+  wordBytes = 0;
   /** The position after the last header that was read. */
   private headerEnd = 0;
 
   constructor(private readonly limits: RedisLimits) {}
 
-  /** The memory of the requests that are unread or unfinished. */
-  get bytes(): number {
-    return this.buffer.length - this.at + this.wordBytes;
+  get unreadBytes(): number {
+    return this.buffer.length - this.at + this.following.length;
   }
 
   /** The chunk must not change before `keepRest` is called. */
   push(chunk: Buffer): void {
-    if (this.at < this.buffer.length) this.append(chunk);
-    else [this.buffer, this.at, this.isBorrowed] = [chunk, 0, true];
+    const { missingBytes } = this;
+    this.missingBytes = 0;
+    if (this.following.length > 0) this.keepRest();
+    if (this.at === this.buffer.length) this.borrow(chunk);
+    else if (missingBytes === 0) this.append(chunk);
+    else {
+      this.append(chunk.subarray(0, missingBytes));
+      this.following = chunk.subarray(missingBytes);
+    }
+  }
+
+  private borrow(chunk: Buffer): void {
+    [this.buffer, this.at, this.isBorrowed, this.following] = [chunk, 0, true, noBytes];
   }
 
   keepRest(): void {
+    if (this.following.length > 0) this.append(this.following);
+    this.following = noBytes;
     if (this.at === this.buffer.length) [this.buffer, this.store, this.at] = [noBytes, noBytes, 0];
     else if (this.isBorrowed) this.append(noBytes);
   }
@@ -72,18 +99,21 @@ export class RequestParser {
   }
 
   /** @returns undefined if more bytes are needed. */
-  next(isStranger: boolean): Words | Malformed | undefined {
-    while (this.at < this.buffer.length) {
+  next(phase: Phase): Words | Malformed | undefined {
+    while (this.unreadBytes > 0) {
+      if (this.at === this.buffer.length) this.borrow(this.following);
       const isLine = this.missingWords === 0 && this.buffer[this.at] !== code.star;
-      const result = isLine ? this.readLine() : this.readArray(isStranger);
+      const result = isLine ? this.readLine() : this.readArray(phase);
+      if (result === undefined && this.following.length > 0) continue;
       if (!Array.isArray(result) || result.length > 0) return result;
     }
     this.keepRest();
     return undefined;
   }
 
-  private readArray(isStranger: boolean): Words | Malformed | undefined {
+  private readArray(phase: Phase): Words | Malformed | undefined {
     const { buffer, limits } = this;
+    const isStranger = phase === 'stranger';
     if (this.missingWords === 0) {
       const count = this.readHeader();
       if (count === undefined) return undefined;
@@ -106,8 +136,11 @@ export class RequestParser {
       if (length > limits.wordBytesMax)
         return { problem: `invalid bulk length, since the limit is ${limits.wordBytesMax} bytes` };
       const end = this.headerEnd + length;
-      if (end + 2 > buffer.length) return undefined;
-      this.words.push(this.wordAt(this.headerEnd, end));
+      this.missingBytes = Math.max(0, end + 2 - buffer.length);
+      if (this.missingBytes > 0) return undefined;
+      if (length > textBytesMax && phase === 'runs-requests' && this.isAtContent)
+        Object.assign(this.words, { 2: '', content: buffer.subarray(this.headerEnd, end) });
+      else this.words.push(this.wordAt(this.headerEnd, end));
       this.wordBytes += length + wordOverheadBytes;
       this.at = end + 2;
     }
@@ -115,6 +148,11 @@ export class RequestParser {
     this.words = [];
     this.wordBytes = 0;
     return words;
+  }
+
+  private get isAtContent(): boolean {
+    const { words, missingWords } = this;
+    return words.length === 2 && missingWords === 1 && publishPattern.test(words[0] as ByteString);
   }
 
   /** A command and its channel often repeat, and comparing them is faster than decoding them. */
@@ -174,7 +212,7 @@ function wordsIn(line: ByteString): Words | undefined {
     const unescaped = double.replace(/\\(?:x([\da-fA-F]{2})|(.))/gs, (_, hex, other) =>
       hex ? String.fromCharCode(Number.parseInt(hex, 16)) : (escapes[other] ?? other),
     );
-    words.push(bare + unescaped + single.replaceAll("\\'", "'"));
+    words.push(detached(bare + unescaped + single.replaceAll("\\'", "'")));
   }
   return words;
 }

@@ -46,8 +46,8 @@ export class Backlog {
   }
 
   private weigh(): void {
-    const { runtime, limits, settings } = this.context;
-    const { bufferBytes } = this;
+    const { runtime, limits } = this.context;
+    const { bufferBytes, stream } = this;
     const nowMs = runtime.monotonicMs();
     const behind: Sender[] = [];
     const farBehind: Sender[] = [];
@@ -62,7 +62,7 @@ export class Backlog {
       if (bytes === undefined) continue;
       if (bytes <= bufferBytes) lag.state = 'keeping-up';
       else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
-      if (lag.state === 'keeping-up' && bytes > settings.retentionBytes / 4) farBehind.push(sender);
+      if (lag.state === 'keeping-up' && bytes > stream.retentionBytes / 4) farBehind.push(sender);
       // A neighbor that has wanted no message so far loses nothing while the publisher waits. After
       // a long wait it counts as a reader, since a waiting message may be on one of its topics.
       const interest = sender.selection?.interest ?? 'shown';

@@ -78,19 +78,19 @@ export class LateMembers {
   }
 
   private get isCalm(): boolean {
-    const { retentionBytes } = this.context.settings;
-    return this.stream.log.offset - this.checked.offset < retentionBytes / 64;
+    const { log, retentionBytes } = this.stream;
+    return log.offset - this.checked.offset < retentionBytes / 64;
   }
 
   /** @returns whether the keepers have all that the members may need. */
   private demandCopies(late: ReadonlyMap<NodeId, Debt>): boolean {
     const { stream, copies, demand, isCalm } = this;
-    const { log } = stream;
-    const { limits, settings } = this.context;
+    const { log, retentionBytes } = stream;
+    const { limits } = this.context;
     if (late.size === 0 && demand.holders === 0) return true;
     for (const one of copies.keepersOf(demand)) {
       const bytes = isCalm ? 0 : log.bytesFrom(one.unsentIn(stream) ?? log.next);
-      if (late.has(one.link.neighbor.id) || bytes > settings.retentionBytes / 4) this.slow.add(one);
+      if (late.has(one.link.neighbor.id) || bytes > retentionBytes / 4) this.slow.add(one);
     }
     const able = this.senders.staying.filter(
       ({ link }) => link.can.select && !late.has(link.neighbor.id),
@@ -101,7 +101,7 @@ export class LateMembers {
       Math.min(log.next, ...[...late.values()].map((one) => one.from)),
     );
     // A keeper gets nothing new while it fetches, and eviction could overtake it under heavy load.
-    demand.from = isCalm || log.bytesFrom(from) < settings.retentionBytes / 8 ? from : log.next;
+    demand.from = isCalm || log.bytesFrom(from) < retentionBytes / 8 ? from : log.next;
     demand.holders = late.size === 0 ? 0 : limits.keepersMax;
     const behind = [...late.keys()].slice(0, limits.absentHoldersMax);
     const among = fast.length > 0 || !isCalm ? fast : able;

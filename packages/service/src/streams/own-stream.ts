@@ -84,14 +84,14 @@ export class OwnStream {
   /** Other topics bring a slow neighbor's messages closer to eviction, so they have a bound. */
   mustWait(topic = ''): boolean {
     if (!this.isFull) return false;
-    const isMuch = this.excessBytes > this.context.settings.retentionBytes / 4;
+    const isMuch = this.excessBytes > this.stream.retentionBytes / 4;
     if (isMuch || this.turnBytes >= this.bufferBytes / 8) return true;
     return this.backlog.awaited.some(({ selection }) => selection?.mayWant(topic) !== false);
   }
 
   /** Whether `add` may be called although the message must wait, to save it a copy. */
   takesExcess(bytes: number): boolean {
-    const bytesMax = this.context.settings.retentionBytes / 8;
+    const bytesMax = this.stream.retentionBytes / 8;
     return this.turnBytes < Infinity && this.excessBytes + bytes <= bytesMax;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Holds the batches of all streams, and bounds them together by their bytes and by their age. Each
- * shelf releases its batches in the order of their arrival.
+ * Holds the batches of all streams, and bounds them together by their age and by the share
+ * `retained` of the memory budget. Each shelf releases its batches in the order of their arrival.
  *
  * - `own` has this peer's messages, which are written straight into its memory.
  * - `spare` is small. An author in a mesh retains its messages itself, so its subscribers hold only
@@ -15,8 +15,9 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
+import type { MemoryBudget } from '../memory/budget.js';
 import type { Step } from '../turn.js';
-import { Ring } from './ring.js';
+import { pagesFor, Ring } from './ring.js';
 import type { Stored } from './stream-log.js';
 
 /** The objects that describe a batch take about this much memory, and each of its topics more. */
@@ -47,6 +48,7 @@ export class Retention {
   /** The size of the largest batch since the shelves were last empty. */
   private largestBytes = 0;
   private readonly context: HostContext;
+  private readonly memory: MemoryBudget;
   private readonly step: Step;
   private readonly timer: Timer;
 
@@ -57,6 +59,10 @@ export class Retention {
   ) {
     this.context = service.peer;
     this.step = service.turn.step('retention', () => this.evict());
+    this.memory = service.memory;
+    this.memory.onGrowth = () => {
+      if (this.bytes > 0 && !service.isStopped) service.turn.request(this.step);
+    };
     this.timer = this.context.timers.create(() => {
       this.evict();
       this.pages.length = 0;
@@ -84,7 +90,7 @@ export class Retention {
     stored.cost = size + header.length + batchOverheadBytes + topicCount * topicOverheadBytes;
     shelf.batches.push(stored);
     shelf.bytes += stored.cost;
-    this.bytes += stored.cost;
+    this.charge(stored, 1);
     this.largestBytes = Math.max(this.largestBytes, size);
     const { bytesMax } = this;
     const isSpareFull =
@@ -99,14 +105,32 @@ export class Retention {
       this.service.turn.request(this.step);
   }
 
-  /** Some of the memory is left for the messages that are on their way, and for their garbage. */
+  private charge({ cost, size }: Stored, sign: 1 | -1): void {
+    this.bytes += sign * cost;
+    this.memory.shares.retained.add(sign * (cost - size), sign * size);
+  }
+
+  /** This is `--retention-size`, unless the rest of the peer's memory leaves less. */
+  get sizeBytes(): number {
+    const { retained } = this.memory.shares;
+    // The share also has the contents that wait for old nodes.
+    const leftBytes = this.memory.retainableBytes - (retained.bytes - this.bytes);
+    return Math.min(retained.bytesMax, Math.max(retained.reserve, leftBytes));
+  }
+
+  /** The budget knows of the waiting messages already, but the option covers them too. */
   private get bytesMax(): number {
     const { retentionBytes } = this.context.settings;
+    return Math.min(this.partOf(retentionBytes, this.waitingBytes), this.partOf(this.sizeBytes, 0));
+  }
+
+  /** Some of the memory is left for the messages that are on their way, and for their garbage. */
+  private partOf(sizeBytes: number, waitingBytes: number): number {
     const { sendBufferBytes, roomyRetentionBytes } = this.context.limits;
-    const framesBytes = Math.min(retentionBytes / 8, sendBufferBytes);
-    const otherBytes = this.waitingBytes + 3 * this.largestBytes;
-    const roomBytes = Math.max(0, retentionBytes - roomyRetentionBytes);
-    return retentionBytes - framesBytes - Math.min(roomBytes, otherBytes + 8 * sendBufferBytes);
+    const framesBytes = Math.min(sizeBytes / 8, sendBufferBytes);
+    const otherBytes = waitingBytes + 3 * this.largestBytes;
+    const roomBytes = Math.max(0, sizeBytes - roomyRetentionBytes);
+    return sizeBytes - framesBytes - Math.min(roomBytes, otherBytes + 8 * sendBufferBytes);
   }
 
   /** The newest batch stays for its time even if it is larger than the whole retention. */
@@ -117,6 +141,9 @@ export class Retention {
       this.trim([spare], spareBytesMax),
       this.trim(large, bytesMax - Math.min(spare.bytes, spareBytesMax)),
     );
+    // Free pages are memory too, which the other shares may need.
+    if (this.sizeBytes < this.context.settings.retentionBytes)
+      this.pages.splice(pagesFor(this.context.limits.sendBufferBytes + this.largestBytes));
     if (endMs === Number.POSITIVE_INFINITY) this.largestBytes = 0;
     else if (!this.timer.isSet) this.timer.set(endMs + stepMs);
   }
@@ -157,7 +184,7 @@ export class Retention {
     shelf.bytes -= cost;
     if (isEarly && !this.isSpare(oldest)) this.moveToKept(oldest);
     else {
-      this.bytes -= cost;
+      this.charge(oldest, -1);
       // A transfer that has begun is finished.
       if (oldest.readers > 0) oldest.rescued = bytesOf(oldest);
       oldest.log.evict(oldest, isEarly ? 'passed' : 'evicted');

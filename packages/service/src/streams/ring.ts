@@ -8,6 +8,8 @@ import { Fifo } from '@hearsay/common/fifo';
 
 const pageBytes = 262_144;
 
+export const pagesFor = (bytes: number): number => Math.ceil(bytes / pageBytes);
+
 interface Page {
   readonly bytes: Buffer;
   pins: number;

@@ -157,7 +157,7 @@ export class Selection {
   get isDue(): boolean {
     const { untold, isTick } = this;
     if (untold === undefined) return isTick && this.isOpen;
-    const isLong = untold.last.offset - untold.offset > this.context.settings.retentionBytes / 16;
+    const isLong = untold.last.offset - untold.offset > this.stream.retentionBytes / 16;
     // After a crash of this peer, the others must still know the topics that the neighbor lacks.
     const isVaried = untold.uncountedTopics > recentTopicsMax / 2 && this.interest !== 'none';
     return isTick || this.isUrgent || isLong || isVaried;

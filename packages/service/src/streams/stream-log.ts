@@ -254,6 +254,21 @@ export class StreamLog {
     this.pastTopics.condense();
   }
 
+  /** The entries about single topics. The spans share the names of theirs, and so count less. */
+  get counterCount(): number {
+    const { totals, open, pastTopics, spans } = this;
+    const inSpans = spans.reduce((sum, span) => sum + 4 + (span.totals?.size ?? 0), 0);
+    return (totals?.size ?? 0) + (open?.arrived.size ?? 0) + pastTopics.size + (inSpans >> 2);
+  }
+
+  /** Saves memory. Gaps are not exact until a neighbor tells the totals again. */
+  dropCounters(): void {
+    this.condense();
+    this.totals = undefined;
+    this.open?.arrived.clear();
+    for (const span of this.spans) span.totals = undefined;
+  }
+
   get isEmpty(): boolean {
     return this.batches.length === 0;
   }

@@ -2,6 +2,8 @@
  * The streams of other processes. Each short-lived publisher leaves one behind, so the table is
  * bounded, and it makes sure that what it forgets is no silent loss:
  * - Only the streams that fell silent last keep the times of their evicted messages.
+ * - A retired stream is forgotten when newer ones have taken the memory for ended processes.
+ * - If the share `members` is full, streams lose their counters, and then the oldest is forgotten.
  * - A forgotten stream leaves its position behind for a while, and goes on from there.
  * - The latest forgotten streams are named to each neighbor, as samples of all earlier ones. A
  *   neighbor that has missed a sample reports a gap of unknown size, and passes the samples on.
@@ -11,6 +13,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
+import { Charge, type Share } from '../memory/budget.js';
 import {
   parseStreamKey,
   type Sample,
@@ -36,6 +39,8 @@ interface Forgotten {
   readonly activeMs: number;
   /** A peer has this only if it has read the stream itself. */
   readonly position?: SavedPosition | undefined;
+  /** No member lacked anything of it, so no neighbor is told of it. */
+  readonly wasRetired?: boolean;
 }
 
 /** The history waits, so that a program can still subscribe when its peer has joined. */
@@ -43,8 +48,10 @@ const historyDelayMs = 1_000;
 const samplesMax = 256;
 /** No known member lacks a retired stream, so a few samples of them are enough. */
 const retiredSamplesMax = 4;
-/** The new streams of this many milliseconds cause one pass over the table. */
-const condenseDelayMs = 10_000;
+/** While streams change, one pass over the table weighs them after this many milliseconds. */
+const weighMs = 2_000;
+/** The memory of a stream without its counters, of a forgotten one, and of its counter. */
+const overheadBytes = { known: 3_500, forgotten: 600, counter: 200 };
 
 export class StreamTable {
   /** The stream that changed longest ago comes first. */
@@ -66,13 +73,15 @@ export class StreamTable {
   private newest: Stream | undefined;
   private readsFromMs: number | undefined;
   private readonly timer: Timer;
-  private readonly condenseTimer: Timer;
+  private readonly weighTimer: Timer;
+  private readonly charge: Charge;
 
   constructor(
     private readonly host: StreamHost,
     private readonly senders: Senders,
     private readonly transfers: Transfers,
     private readonly absent: AbsentMembers,
+    share: Share,
   ) {
     const { limits, timers } = host.context;
     this.known = new BoundedMap(limits.streamsMax, (one) => this.forget(one));
@@ -80,7 +89,8 @@ export class StreamTable {
       this.doubt = widest(this.doubt, position?.doubt ?? noDoubt);
     });
     this.timer = timers.create(() => this.giveUp());
-    this.condenseTimer = timers.create(() => this.condense());
+    this.weighTimer = timers.create(() => this.weigh());
+    this.charge = new Charge(share);
   }
 
   values(): KnownStream[] {
@@ -95,6 +105,7 @@ export class StreamTable {
     this.unretired.delete(known);
     known.source.retire();
     if (this.newest === known.stream) this.newest = undefined;
+    this.weighSoon();
   }
 
   find(key: StreamKey): KnownStream | undefined {
@@ -111,7 +122,7 @@ export class StreamTable {
     const key = streamKeyOf(author, run);
     const found = this.known.get(key);
     if (found !== undefined) return found;
-    const { settings, limits } = this.host.context;
+    const { settings } = this.host.context;
     const position = this.forgotten.get(key)?.position;
     this.forgotten.delete(key);
     const stream = new Stream(this.host, author, run, position?.isGapExact ? noDoubt : this.doubt);
@@ -120,14 +131,14 @@ export class StreamTable {
     const known = { stream, source };
     this.known.set(key, known);
     this.unretired.add(known);
-    if (this.known.size > limits.detailedStreamsMax && !this.condenseTimer.isSet)
-      this.condenseTimer.after(condenseDelayMs);
+    this.weighSoon();
     if (position !== undefined) stream.restore(position);
     return known;
   }
 
   changed(known: KnownStream): void {
     const { stream } = known;
+    this.weighSoon();
     if (stream === this.newest) return;
     this.newest = stream;
     this.known.setNewest(stream.key, known);
@@ -159,7 +170,8 @@ export class StreamTable {
     // A neighbor that is too young for the other streams may meet a peer that is not.
     const omitted = all.filter((stream) => !isOwed(stream)).slice(-samplesMax);
     omitted.push(...oldestFirst(retired).slice(-retiredSamplesMax));
-    this.tell(sender, [...this.forgotten, ...omitted.map(sampleOf)]);
+    const forgotten = [...this.forgotten].filter(([, { wasRetired }]) => !wasRetired);
+    this.tell(sender, [...forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
   }
 
@@ -196,27 +208,74 @@ export class StreamTable {
 
   // Forgetting
 
+  private weighSoon(): void {
+    if (!this.weighTimer.isSet) this.weighTimer.after(weighMs);
+  }
+
+  /** A log that has batches changes without notice when they are evicted. */
+  private weigh(): void {
+    if (this.values().some(({ stream }) => !stream.log.isEmpty)) this.weighSoon();
+    this.condense();
+    this.forgetRetired();
+    this.makeRoom();
+  }
+
+  /** The member list has the other half of the memory for ended processes. */
+  private forgetRetired(): void {
+    const retired = this.values().filter((one) => !this.unretired.has(one));
+    let roomBytes = this.host.context.limits.endedBytesMax / 2;
+    for (const known of retired.reverse()) {
+      // The counters of retained messages must not cost a newcomer the history of other authors.
+      roomBytes -= known.stream.log.isEmpty ? memoryOf(known) : overheadBytes.known;
+      if (roomBytes < 0) this.forget(known);
+    }
+  }
+
+  private makeRoom(): void {
+    const { charge, senders } = this;
+    let bytes = this.values().reduce((sum, one) => sum + memoryOf(one), 0);
+    for (const { position } of this.forgotten.values())
+      bytes += overheadBytes.forgotten + overheadBytes.counter * (position?.past.totals?.size ?? 0);
+    charge.set(bytes);
+    const shrink = (change: (known: KnownStream) => void, keptCount: number) => {
+      for (const known of this.values().slice(0, Math.max(0, this.known.size - keptCount))) {
+        if (!charge.share.isOverfull()) return;
+        bytes -= memoryOf(known);
+        change(known);
+        bytes += this.known.has(known.stream.key) ? memoryOf(known) : overheadBytes.forgotten;
+        charge.set(bytes);
+      }
+    };
+    shrink(({ stream }) => stream.log.dropCounters(), 0);
+    shrink((known) => this.forget(known), senders.all.length);
+  }
+
   private condense(): void {
-    const silent = oldestFirst(this.values()).filter(({ log }) => log.isEmpty);
+    if (this.known.size <= this.host.context.limits.detailedStreamsMax) return;
+    const silent = oldestFirst(this.values().filter(({ stream }) => stream.log.isEmpty));
     for (const { log } of silent.slice(0, -this.host.context.limits.detailedStreamsMax))
       log.condense();
   }
 
   private forget(known: KnownStream): void {
     const { stream, source } = known;
-    this.unretired.delete(known);
+    const wasRetired = !this.unretired.delete(known);
     const { key, log, activeMs } = stream;
+    this.known.delete(key);
     const { next } = log;
     // The neighbor that has named the last messages may have left since.
     const last = Math.max(source.knownLast, stream.acknowledged, stream.position.next - 1);
     if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
     source.release();
     stream.stop();
-    const entry = { last: next - 1, activeMs, position: stream.save() };
+    if (wasRetired || log.counterCount > this.host.context.limits.passedTopicsMax)
+      log.dropCounters();
+    const entry = { last: next - 1, activeMs, position: stream.save(), wasRetired };
     if (next > 0) this.forgotten.setNewest(key, entry);
     for (const sender of this.senders.all) {
       sender.forget(stream);
-      if ((sender.held.get(stream)?.last ?? 0) < entry.last) this.tell(sender, [[key, entry]]);
+      if (!wasRetired && (sender.held.get(stream)?.last ?? 0) < entry.last)
+        this.tell(sender, [[key, entry]]);
     }
   }
 
@@ -267,6 +326,10 @@ export class StreamTable {
   private get nowMs(): number {
     return this.host.context.runtime.monotonicMs();
   }
+}
+
+function memoryOf({ stream }: KnownStream): number {
+  return overheadBytes.known + overheadBytes.counter * stream.log.counterCount;
 }
 
 function oldestFirst(all: readonly KnownStream[]): Stream[] {

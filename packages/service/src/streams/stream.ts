@@ -179,6 +179,11 @@ export class Stream {
     this.ages = new Ages(host.context, this.key);
   }
 
+  /** The memory that the batches of all streams may take at present. */
+  get retentionBytes(): number {
+    return this.host.retention.sizeBytes;
+  }
+
   /** The first message that the reader has not passed. */
   get nextToRead(): number {
     return this.unread ? this.unread.arrived.batch.first + this.unread.start : this.log.next;

@@ -148,8 +148,10 @@ export class Streams {
     });
     this.frames = new DataFrames(context);
     this.absent = new AbsentMembers(context, this.members, this.links);
-    this.transfers = new Transfers(signer === undefined || closedBy(settings) !== undefined);
-    this.table = new StreamTable(this, this.senders, this.transfers, this.absent);
+    const mayMix = signer === undefined || closedBy(settings) !== undefined;
+    this.transfers = new Transfers(service, mayMix, () => this.inflow.retry());
+    const { members: share } = service.memory.shares;
+    this.table = new StreamTable(this, this.senders, this.transfers, this.absent, share);
     this.schedule = new Schedule(context, this.senders, this.table);
     this.retirement = new Retirement(service, this.senders, this.table);
     this.links.listeners.push({
@@ -313,6 +315,7 @@ export class Streams {
     this.senders.get(link.neighbor)?.endTransfer();
     this.senders.delete(link.neighbor);
     this.startTime.linkClosed();
+    this.transfers.release(link);
     for (const { source } of this.table.values()) source.removed(link);
     this.lateMembers?.watch();
     this.retirement.checkSoon();

@@ -52,14 +52,19 @@ export function outlineOf(entries: Iterable<string>, countMax: number, bytesMax 
 /** A peer remembers at least this many of a stream's latest topics by their keys. */
 export const recentTopicsMax = 2_048;
 const olderEntriesMax = 32;
+const noTopics: ReadonlyMap<string, number> = new Map();
 
 /** The last message on each topic, among the messages of a stream that a peer does not hold. */
 export class PastTopics {
   private newest = new Map<string, number>();
-  private previous: ReadonlyMap<string, number> = new Map();
+  private previous = noTopics;
   private older = { outline: [] as Outline, last: 0 };
   /** The last message whose topic is unknown. In `older`, it would hide all that is known. */
   lastUnknown = 0;
+
+  get size(): number {
+    return this.newest.size + this.previous.size + this.older.outline.length;
+  }
 
   add(entry: string, last: number): void {
     if (entry === '*') this.lastUnknown = last;

@@ -1,11 +1,15 @@
 /**
  * Joins the frames of large batches. The beginning of a batch outlasts its connection, so that the
- * transfer resumes where it broke.
+ * transfer resumes where it broke. The parts are charged to the share `incoming`. While that is
+ * full, the neighbors finish their transfers one at a time.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
+import { Charge } from '../memory/budget.js';
 import type { Data, StreamKey, Want } from '../wire/stream-message.js';
 
 export interface Transfer {
@@ -24,12 +28,62 @@ const resumableMax = 8;
 export class Transfers {
   /** This is false until a batch comes in several frames. */
   hasBeenUsed = false;
-  private readonly running = new WeakMap<Link, Transfer>();
+  private readonly running = new Map<Link, Transfer>();
   /** The unfinished transfer of each stream that has come furthest. */
   private readonly furthest = new BoundedMap<StreamKey, Transfer>(resumableMax);
+  private readonly charge: Charge;
+  /** While the share is full, only this link goes on, for as long as it keeps sending. */
+  private leader: { readonly link: Link; readonly heardMs: number } | undefined;
+  private readonly timer: Timer;
 
-  /** @param mayMix false if one neighbor could get another banned by a forged beginning. */
-  constructor(private readonly mayMix: boolean) {}
+  /**
+   * @param mayMix false if one neighbor could get another banned by a forged beginning.
+   * @param onRoom is called when a link that had to wait may go on.
+   */
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly mayMix: boolean,
+    private readonly onRoom: () => void,
+  ) {
+    this.charge = new Charge(context.memory.shares.incoming);
+    this.timer = context.peer.timers.create(onRoom);
+  }
+
+  /** Whether the neighbor may send more, now that it has used its window. */
+  admits(link: Link): boolean {
+    if (!this.running.has(link) || !this.charge.share.isOverfull()) return true;
+    const { runtime, limits } = this.context.peer;
+    const { leader } = this;
+    const nowMs = runtime.monotonicMs();
+    const endMs = (leader?.heardMs ?? -Infinity) + limits.stallMs;
+    if (leader?.link === link || nowMs >= endMs) this.leader = { link, heardMs: nowMs };
+    else if (!this.timer.isSet) this.timer.set(endMs);
+    return this.leader?.link === link;
+  }
+
+  /** The link has closed, or its transfer has ended. */
+  release(link: Link): void {
+    if (!this.hasBeenUsed) return;
+    this.running.delete(link);
+    this.recharge();
+    if (this.leader?.link !== link) return;
+    this.leader = undefined;
+    this.onRoom();
+  }
+
+  /** A beginning whose connection is gone only saves time, so it gives way first. */
+  private recharge(): void {
+    const running = new Set(this.running.values());
+    const broken = [...this.furthest.values()].filter((one) => !running.has(one));
+    let bytes = [...running, ...broken].reduce((sum, one) => sum + one.bytes, 0);
+    this.charge.set(0, bytes);
+    for (const one of broken.slice(0, -1)) {
+      if (!this.charge.share.isOverfull()) return;
+      this.furthest.delete(one.stream);
+      bytes -= one.bytes;
+      this.charge.set(0, bytes);
+    }
+  }
 
   /** Adds a frame. A transfer whose beginning is gone ends as a malformed batch. */
   add(link: Link, data: Data, part: Buffer): Transfer {
@@ -47,13 +101,16 @@ export class Transfers {
       this.running.set(link, transfer);
       if (rival?.last !== last || rival.bytes <= transfer.bytes)
         this.furthest.setNewest(stream, transfer);
+      this.recharge();
     }
     return transfer;
   }
 
   end(link: Link, { stream, last }: Pick<Transfer, 'stream' | 'last'>): void {
-    this.running.delete(link);
-    if ((this.furthest.get(stream)?.last ?? Infinity) <= last) this.furthest.delete(stream);
+    const isPassed = (this.furthest.get(stream)?.last ?? Infinity) <= last;
+    if (!isPassed && !this.running.has(link)) return;
+    if (isPassed) this.furthest.delete(stream);
+    this.release(link);
   }
 
   /** The part of a batch from the message `next` on that this neighbor need not send. */

@@ -92,7 +92,7 @@ export class Gaps implements GapReader {
 }
 
 /** What one sink has lost. */
-class Share {
+class SinkLoss {
   private readonly counts: Totals = new Map();
   private otherCount = 0;
   private isExact = true;
@@ -118,11 +118,11 @@ class Share {
 /** The gap of each sink that is concerned. `all` has the gap of all sinks together. */
 function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
   const { counts, others, begun, first, last, version = Infinity } = lost;
-  const shares = new Map<Sink | 'all', Share>();
+  const losses = new Map<Sink | 'all', SinkLoss>();
   const add = (sink: Sink, topic: string | undefined, isExact: boolean) => {
     for (const one of [sink, 'all'] as const) {
-      if (!shares.has(one)) shares.set(one, new Share(lost));
-      shares.get(one)?.add(topic, isExact);
+      if (!losses.has(one)) losses.set(one, new SinkLoss(lost));
+      losses.get(one)?.add(topic, isExact);
     }
   };
   const starts = new Map<string | undefined, (subscription: Subscription) => Moment>();
@@ -153,5 +153,5 @@ function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
       if (!isCounted && hasBegunBy(last, one, topic)) add(one.sink, undefined, false);
     }
   }
-  return new Map([...shares].map(([sink, { gap }]) => [sink, gap]));
+  return new Map([...losses].map(([sink, { gap }]) => [sink, gap]));
 }

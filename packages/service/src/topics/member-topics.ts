@@ -68,11 +68,11 @@ export class MemberTopics {
     if (page.number !== log?.next) return false;
     this.add(page.add);
     this.remove(page.remove);
-    this.index.bytes -= log.bytes;
+    const bytesBefore = log.bytes;
     log.append(text);
     const isComplete = page.first !== undefined && page.first >= this.firstRead;
     if (isComplete) log.dropBefore(page.first);
-    this.index.bytes += log.bytes;
+    this.index.share.add(log.bytes - bytesBefore);
     this.version = isComplete ? page.version : undefined;
     this.loggedVersion = this.version ?? this.loggedVersion;
     this.lastPage = { version: page.version, size: page.size, programVersion: page.programVersion };
@@ -94,7 +94,7 @@ export class MemberTopics {
       this.remove(log.pageAt(number).add);
     // A log that breaks the rules may have dropped the page of a topic.
     if (this.size > 0) this.remove(this.index.topics());
-    this.index.bytes -= log?.bytes ?? 0;
+    if (log !== undefined) this.index.share.add(-log.bytes);
     [this.log, this.recorded, this.version, this.loggedVersion] = [undefined, [], undefined, -1];
   }
 

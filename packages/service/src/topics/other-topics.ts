@@ -1,6 +1,6 @@
 /**
- * Keeps a list of topics for each other member, in step with the member list and within a bound on
- * memory. It tells users of a changed list as an update of the member.
+ * Keeps a list of topics for each other member, in step with the member list and within the share
+ * `topics` of the memory budget. It tells users of a changed list as an update of the member.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -192,36 +192,38 @@ export class OtherTopics {
 
   // Memory
 
-  hasRoomFor({ refusedBytesPerTopic }: MemberTopics, size: number): boolean {
-    return roomFactor * size * (refusedBytesPerTopic ?? 0) <= this.freeBytes;
+  get bytesMax(): number {
+    const { share } = this.index;
+    return share.bytes + share.roomIn();
   }
 
-  private get freeBytes(): number {
-    return this.context.peer.limits.topicListsBytesMax - this.index.bytes;
+  hasRoomFor({ refusedBytesPerTopic }: MemberTopics, size: number): boolean {
+    return roomFactor * size * (refusedBytesPerTopic ?? 0) <= this.index.share.roomIn();
   }
 
   /** The lists of dead members give way first, and then the longest. */
   private changed(list: MemberTopics): void {
     if (list.size === 0) this.exchange.askSoon();
-    if (this.freeBytes >= 0) return;
+    const { share } = this.index;
+    if (!share.isOverfull()) return;
     const weightOf = (one: MemberTopics) => (one.log?.bytes ?? 0) + 64 * one.size;
     const lists = [...this.lists.values()].filter((one) => weightOf(one) > 0);
     lists.sort((a, b) => Number(isDead(b)) - Number(isDead(a)) || weightOf(b) - weightOf(a));
     for (const one of lists) {
-      if (this.freeBytes >= 0) return;
+      if (!share.isOverfull()) return;
       if (isDead(one)) this.drop(one);
       else this.refuse(one);
     }
   }
 
   private refuse(list: MemberTopics): void {
-    const [{ member, run, size, lastPage }, { freeBytes }] = [list, this];
+    const [{ member, run, size, lastPage }, { bytes }] = [list, this.index.share];
     list.clear();
-    list.refusedBytesPerTopic = (this.freeBytes - freeBytes) / Math.max(1, size);
+    list.refusedBytesPerTopic = (bytes - this.index.share.bytes) / Math.max(1, size);
     if (run !== undefined && lastPage !== undefined)
       this.exchange.keepOffer(list, [member, run, lastPage.version, lastPage.size]);
     const remedy = 'use fewer topics, since recipients, receipts and limits leave this member out';
-    this.context.peer.log.write({ event: 'topics-unknown', peer: member, remedy });
+    this.context.peer.log.writeRequired({ event: 'topics-unknown', peer: member, remedy });
     this.endJoining(list);
   }
 }

@@ -7,12 +7,10 @@
  * regular expressions that backtrack.
  */
 
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import { type ByteString, bytesOfName } from '@hearsay/common/protocol/topic-name';
+import { NameCache } from '@hearsay/common/text-memory';
 
 const code = { star: 42, dash: 45, any: 63, open: 91, escape: 92, close: 93, not: 94 };
-/** The results for so many topics are kept. */
-const recentTopicsMax = 1_024;
 
 /** The text between two stars, or between a star and an end. It matches `length` bytes. */
 interface Part {
@@ -209,7 +207,7 @@ export class PatternMap<V> {
   /** The bytes of patterns that searches have read since `MatchingBudget` has reset this. */
   steps = 0;
   private root: TreeNode<V> | undefined;
-  private readonly recent = new BoundedMap<string, readonly V[]>(recentTopicsMax);
+  private readonly recent = new NameCache<readonly V[]>();
 
   get(pattern: string): V | undefined {
     const path = bytesOfName(pattern);
@@ -244,8 +242,7 @@ export class PatternMap<V> {
     const search = new Search<V>(bytesOfName(topic));
     search.follow(root, 0, 0);
     this.steps += search.steps;
-    this.recent.set(topic, search.found);
-    return search.found;
+    return this.recent.add(topic, search.found);
   }
 
   private change(pattern: string, value: V | undefined, growth: number): void {

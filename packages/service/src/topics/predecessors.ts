@@ -18,8 +18,11 @@ interface Predecessor extends Moment {
   until: number;
 }
 
-/** This bounds their number and the weight of their patterns together. */
+/** This bounds their number, the weight of their patterns and their long names together. */
 const predecessorsMax = 2_048;
+
+const weightOfName = (selector: TopicSelector) =>
+  Math.floor((typeof selector === 'string' ? selector : selector.pattern).length / 512);
 
 export class Predecessors {
   /** These subscriptions have ended in the present turn. */
@@ -31,6 +34,7 @@ export class Predecessors {
   /** Subscriptions up to this serial may have a forgotten predecessor, so they are owed all. */
   private forgottenUntil = 0;
   private newestUntil = 0;
+  private nameWeight = 0;
 
   endTurn(live: SelectorMap<Subscription>, until: number): void {
     const { bySelector, oldestFirst } = this;
@@ -51,9 +55,11 @@ export class Predecessors {
       const predecessor = { selector, sinkId: sink.id, serial, monotonicMs, wallMs, until };
       bySelector.add(predecessor);
       oldestFirst.push(predecessor);
-      while (oldestFirst.length + bySelector.patterns.weight > predecessorsMax) {
+      this.nameWeight += weightOfName(selector);
+      while (oldestFirst.length + bySelector.patterns.weight + this.nameWeight > predecessorsMax) {
         const oldest = oldestFirst.shift() as Predecessor;
         bySelector.delete(oldest);
+        this.nameWeight -= weightOfName(oldest.selector);
         this.forgottenUntil = Math.max(this.forgottenUntil, oldest.until);
       }
     }

@@ -9,9 +9,11 @@ import { Fifo } from '@hearsay/common/fifo';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import { failure } from '@hearsay/common/result';
+import { detached, memoryOfText } from '@hearsay/common/text-memory';
 import { refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Members } from '../members/members.js';
+import type { Share } from '../memory/budget.js';
 import type { Streams } from '../streams/streams.js';
 import type { AgentError, Checked } from '../types.js';
 import type { Allowance } from './publish-rate.js';
@@ -34,6 +36,7 @@ export class PublishQueue {
   private holdsAll = false;
   /** The calls whose messages are in the stream already end when that has room for their topics. */
   private heldResults: { readonly topic: string | undefined; release(): void }[] = [];
+  private readonly share: Share;
   private readonly timer: Timer;
   private sentCount = 0;
   private isSending = false;
@@ -45,6 +48,7 @@ export class PublishQueue {
     private readonly streams: Streams,
     private readonly publisher: Publisher,
   ) {
+    this.share = context.memory.shares.outgoing;
     this.timer = context.peer.timers.create(this.sendWaiting);
   }
 
@@ -56,16 +60,7 @@ export class PublishQueue {
   }
 
   add(message: Checked): void {
-    const { retention } = this.streams;
     const { waitsForTurn, isOfClient } = message.options;
-    const bytes = retention.waitingBytes + message.bytes + overheadBytes;
-    if (bytes > Math.max(this.context.peer.settings.retentionBytes, LIMITS.heldContentBytesMax)) {
-      const count = [...this.callers].reduce((sum, { length }) => sum + length, 0);
-      const remedy = 'await publish() before the next call';
-      return message.done(
-        refusal('TOO_MANY_MESSAGES', `${count} messages wait to be sent: ${remedy}`),
-      );
-    }
     if (!waitsForTurn && !this.takeTurn()) {
       const cause = `this peer may publish ${this.allowance()?.perSecond} messages a second`;
       const remedy = 'wait, or publish several lines as one message';
@@ -80,17 +75,34 @@ export class PublishQueue {
     else this.enqueue(message, isFirst);
   }
 
-  private enqueue(message: Checked, isFirst: boolean): void {
-    const { retention } = this.streams;
-    const waiting = message.options.isOfClient ? new Fifo<Checked>() : this.ofProgram;
-    retention.waitingBytes += message.bytes + overheadBytes;
-    // A text cannot change, so it is copied only to keep a long queue off the heap.
-    const isKept =
-      typeof message.content === 'string' && retention.waitingBytes <= LIMITS.sendBufferBytes;
-    if (isKept || !message.isLarge) waiting.push(message);
-    else waiting.push({ ...message, content: Buffer.from(message.content), isCopy: true });
+  private enqueue(given: Checked, isFirst: boolean): void {
+    const { content, isLarge, options } = given;
+    // A text cannot change, so it moves to a buffer only to keep a long queue off the heap.
+    const isShort = this.streams.retention.waitingBytes + given.bytes <= LIMITS.sendBufferBytes;
+    const text = typeof content === 'string' && (isShort || !isLarge) ? content : undefined;
+    const objects = overheadBytes + memoryOfText(text ?? '');
+    if (!this.share.fits(objects, text === undefined ? given.bytes : 0)) {
+      const count = [...this.callers].reduce((sum, { length }) => sum + length, 0);
+      const cause = `${count} messages wait to be sent, and fill their memory`;
+      return given.done(
+        refusal('TOO_MANY_MESSAGES', `${cause}: await publish() before the next call`),
+      );
+    }
+    const waiting = options.isOfClient ? new Fifo<Checked>() : this.ofProgram;
+    const message =
+      text === undefined
+        ? { ...given, content: Buffer.from(content), isCopy: true }
+        : { ...given, content: detached(text) };
+    this.charge(message, 1);
+    waiting.push(message);
     this.callers.add(waiting);
     if (isFirst && this.closing !== undefined) this.sendWaiting();
+  }
+
+  private charge({ content, bytes }: Checked, sign: 1 | -1): void {
+    this.streams.retention.waitingBytes += sign * (bytes + overheadBytes);
+    if (typeof content === 'string') this.share.add(sign * (overheadBytes + memoryOfText(content)));
+    else this.share.add(sign * overheadBytes, sign * bytes);
   }
 
   /** A long message that waits only for room would have to be copied. Its caller waits instead. */
@@ -132,12 +144,14 @@ export class PublishQueue {
 
   /** Ends the calls whose messages still wait. */
   refuseAll(error: AgentError): void {
-    this.streams.retention.waitingBytes = 0;
     this.holdsAll = false;
     for (const { release } of this.heldResults.splice(0)) release();
     for (const waiting of this.callers) {
       this.callers.delete(waiting);
-      while (waiting.length > 0) waiting.shift()?.done(failure(error));
+      for (let message = waiting.shift(); message !== undefined; message = waiting.shift()) {
+        this.charge(message, -1);
+        message.done(failure(error));
+      }
     }
   }
 
@@ -160,7 +174,7 @@ export class PublishQueue {
       callers.delete(waiting);
       if (waiting.length > 0) callers.add(waiting);
       if (waiting === this.ofProgram) this.sentCount += 1;
-      streams.retention.waitingBytes -= message.bytes + overheadBytes;
+      this.charge(message, -1);
       this.publisher.send(message);
     }
     this.isSending = false;

@@ -11,7 +11,8 @@ import type { PublishResult } from '@hearsay/common/api';
 import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { failure, success } from '@hearsay/common/result';
-import { bytesOf, ended, namesAuthor, publishRefusal, refusal } from '../checks.js';
+import { detached } from '@hearsay/common/text-memory';
+import { bytesOf, ended, namesAuthor, publishRefusal, refusal, tooManyCalls } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { Streams } from '../streams/streams.js';
@@ -38,6 +39,8 @@ const usualOptions = { waitsForTurn: true };
 
 export class Publisher {
   private headerBytes: number | undefined;
+  /** The stream keeps the names of its topics, and consecutive messages share one copy. */
+  private lastName: string | undefined;
   /** At the usual message rate, each topic has a limit. */
   private readonly limitsAllTopics: boolean;
 
@@ -76,7 +79,9 @@ export class Publisher {
     const givenBytes = bytesOf(given);
     const invalid = publishRefusal(given, options, limits, givenBytes);
     if (invalid !== undefined) return void done(invalid);
-    const { topic: name, receipts = settings.awaitsLargeReceipts && 'large' } = options;
+    const { topic: givenName, receipts = settings.awaitsLargeReceipts && 'large' } = options;
+    if (givenName !== this.lastName) this.lastName = givenName && detached(givenName);
+    const name = this.lastName;
     const topic = name === undefined || isPlainName(name) ? name : keyOf(name);
     const content =
       name === undefined || topic === name ? given : packed(topic as string, name, given);
@@ -147,6 +152,7 @@ export class Publisher {
       isBridged || message.bytes === 0 || this.limitsAllTopics || subscriptions.index.hasTerms;
     const problem = mayBeRefused ? this.refusalOf(message, isBridged) : undefined;
     if (problem !== undefined) return done(problem);
+    if (message.wantsReceipt && !this.receipts.hasRoom) return done(tooManyCalls);
     const receipts = message.wantsReceipt ? this.receipts.expect(message, isBridged) : undefined;
     let sent: Sent | string;
     if (isGossip) sent = this.lines.send(message.content as string);
@@ -207,7 +213,11 @@ export class Publisher {
     const author = context.peer.selfId;
     const { id, sentAt } = sent;
     const own = { author, receivedFrom: author, sentAt, id, signer: context.signer?.fingerprint };
-    const message = messageOf(own, topic, isLarge ? Buffer.from(content) : (content as string));
+    const message = messageOf(
+      own,
+      topic,
+      isLarge ? Buffer.from(content) : detached(content as string),
+    );
     run.messages.push(message);
     table.deliver(run);
   }

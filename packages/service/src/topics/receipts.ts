@@ -11,6 +11,9 @@ import type { Answers } from '../queries/answers.js';
 import type { Checked, Sent } from '../types.js';
 import type { TopicIndex } from './topic-index.js';
 
+/** The wait for a message's receipts takes about this much memory, and more for each recipient. */
+const waitBytes = { message: 1_500, recipient: 150 };
+
 export class Receipts {
   /** The live members in each array of subscribers, while the member list stays the same. */
   private readonly recipients: BoundedMap<object | undefined, NamedMember[]>;
@@ -23,6 +26,10 @@ export class Receipts {
     private readonly answers: Answers,
   ) {
     this.recipients = new BoundedMap(context.peer.limits.countedTopicsMax);
+  }
+
+  get hasRoom(): boolean {
+    return this.context.memory.shares.requests.fits(waitBytes.message);
   }
 
   /** Call `collect` when the message is sent. The call of its user ends with the last receipt. */
@@ -46,6 +53,9 @@ export class Receipts {
       report();
     };
     const collect = (sent: Sent) => {
+      const { requests: share } = context.memory.shares;
+      const heldBytes = waitBytes.message + expected.length * waitBytes.recipient;
+      share.add(heldBytes);
       report();
       answers.collect(sent, {
         expected,
@@ -58,6 +68,7 @@ export class Receipts {
         },
         onEnd: ({ answers: given, silent }) => {
           isOver = true;
+          share.add(-heldBytes);
           sent.release?.(true);
           const missing = [
             ...given.flatMap(({ address, name, error }) =>

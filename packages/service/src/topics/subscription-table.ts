@@ -18,8 +18,10 @@ import type { Gap, TopicSelector } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
+import { detached, memoryOfText } from '@hearsay/common/text-memory';
+import { headroom, type Share } from '../memory/budget.js';
 import { isPrefix, type Outline, outlineOf } from '../streams/topic-outline.js';
-import { keyOf, nameOf, nameStartsOf, spellingOf } from '../wire/topic-key.js';
+import { isPlainName, keyOf, nameOf, nameStartsOf, spellingOf } from '../wire/topic-key.js';
 import { laterBy, type Moment, precedes } from './moment.js';
 import type { OwnTopics } from './own-topics.js';
 import { mayMatchStarts } from './patterns.js';
@@ -56,6 +58,7 @@ export class SubscriptionTable {
   constructor(
     private readonly context: HostContext,
     private readonly own: OwnTopics,
+    private readonly share: Share,
     private readonly onChanged: (key: string) => void,
   ) {
     const untilMs = context.runtime.monotonicMs() + historySubscriptionMs;
@@ -69,21 +72,22 @@ export class SubscriptionTable {
    * @param limits replace the program's limits for the topic.
    */
   subscribe<Detail>(
-    selector: TopicSelector,
+    given: TopicSelector,
     sink: Sink<Detail>,
     detail: Detail,
     limits?: TopicLimits,
     moment = this.nextMoment(),
   ): Subscription<Detail> {
-    const all = this.live.get(selector);
-    const isSame = (one: Subscription) => one.sink === sink && one.detail === detail;
-    const known = detail === undefined ? all.find(isSame) : undefined;
+    const all = this.live.get(given);
+    const known = sameIn(all, sink, detail);
     if (known !== undefined) {
       this.changed(known, 0, limits);
       return known as Subscription<Detail>;
     }
+    const selector = all[0]?.selector ?? copyOf(given);
     const { key = keyOf(selector), version = this.own.version + 1 } = all[0] ?? {};
     const one = { selector, key, sink, detail, version, isLeaving: false, ...moment };
+    this.share.add(memoryOf(one, all.length === 0));
     const growth = this.addsSubscriber(one) ? 1 : 0;
     this.live.add(one);
     this.predecessors.newestSerials.set(sink, moment.serial);
@@ -93,6 +97,16 @@ export class SubscriptionTable {
     return one;
   }
 
+  /** Says why a new subscription does not fit, if so. Clients leave some room to the program. */
+  memoryProblem(selector: TopicSelector, sink: Sink, detail: unknown): string | undefined {
+    const all = this.live.get(selector);
+    const bytes = memoryOf({ selector, detail }, all.length === 0);
+    if (this.share.fits(bytes + (sink === this.program ? 0 : headroom))) return undefined;
+    if (sameIn(all, sink, detail) !== undefined) return undefined;
+    const remedy = 'use fewer or shorter names, or give the peer more memory';
+    return `this peer's memory for subscriptions is full: ${remedy}`;
+  }
+
   markLeaving(subscription: Subscription): void {
     if (!subscription.isLeaving) this.changed(subscription, -1);
     subscription.isLeaving = true;
@@ -100,6 +114,7 @@ export class SubscriptionTable {
 
   end(subscription: Subscription): void {
     if (!this.live.delete(subscription)) return;
+    this.share.add(-memoryOf(subscription, this.live.get(subscription.selector).length === 0));
     this.predecessors.ended.push(subscription);
     this.changed(subscription, this.addsSubscriber(subscription) ? -1 : 0);
   }
@@ -278,6 +293,30 @@ export class SubscriptionTable {
     if (topic === undefined) return true;
     return follows === 'all' ? owed.length > 0 : owed.some(this.isOfProgram);
   }
+}
+
+function sameIn(all: readonly Subscription[], sink: Sink, detail: unknown) {
+  if (detail !== undefined) return undefined;
+  return all.find((one) => one.sink === sink && one.detail === undefined);
+}
+
+function copyOf(selector: TopicSelector): TopicSelector {
+  if (typeof selector === 'string') return detached(selector);
+  return { pattern: detached(selector.pattern) };
+}
+
+/** The only subscription of a selector also pays for its name, and its place on the topic list. */
+function memoryOf(
+  { selector, detail }: Pick<Subscription, 'selector' | 'detail'>,
+  isOnly: boolean,
+) {
+  const ownBytes = detail === undefined ? 150 : 400;
+  if (!isOnly) return ownBytes;
+  // The list's log repeats a name, and any name but a plain one is also kept in Base64.
+  if (isPlainName(selector)) return ownBytes + 250 + Math.ceil(2.5 * `${selector}`.length);
+  const [name, placeBytes] =
+    typeof selector === 'string' ? [selector, 250] : [selector.pattern, 450];
+  return ownBytes + placeBytes + memoryOfText(name) + 4 * Buffer.byteLength(name);
 }
 
 /** Tells by the entries' beginnings alone whether a selector may match a topic of an outline. */

@@ -28,7 +28,7 @@ export class Subscriptions {
   readonly own: OwnTopics;
   readonly budget: MatchingBudget;
   readonly counts: SubscriberCounts;
-  readonly index = new TopicIndex();
+  readonly index: TopicIndex;
   readonly others: OtherTopics;
   /** The members of a closed network trust each other, so their pages need no signature. */
   private readonly signsPages: boolean;
@@ -43,6 +43,8 @@ export class Subscriptions {
   ) {
     const { peer } = context;
     const { run } = members.own;
+    const { shares } = context.memory;
+    this.index = new TopicIndex(shares.topics, peer.selfId);
     this.signsPages = closedBy(peer.settings) === undefined;
     const own = new OwnTopics(peer, run, (text) => (this.signsPages ? context.signed(text) : text));
     this.own = own;
@@ -55,7 +57,7 @@ export class Subscriptions {
     const { topics = {} } = members.profile;
     // The options' subscriptions are made before the peer's start.
     let hasOptions = false;
-    const table = new SubscriptionTable(peer, own, (key) => {
+    const table = new SubscriptionTable(peer, own, shares.subscriptions, (key) => {
       this.index.setTerms(peer.selfId, key, { ...own.termsOf(key), count: undefined });
       if (hasOptions) flushSoon();
     });

@@ -302,6 +302,8 @@ export class TopicExchange {
       else if (source?.asked && nowMs < source.heardMs + limits.stallMs) this.retryLater();
       else if (this.known.hasRoomFor(list, size))
         wanted.set(list, [member, run, list.log?.next ?? 0]);
+      // Any other share of the memory may make room.
+      else this.retryLater();
     }
     if (exchange.offers.size === 0) this.offering.delete(exchange);
     if (wanted.size === 0) return;

@@ -7,6 +7,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
+import type { Share } from '../memory/budget.js';
 import { isPatternKey, nameOf } from '../wire/topic-key.js';
 import { subscriptionOf, type Terms } from '../wire/topics-frame.js';
 import type { MatchingBudget } from './matching-budget.js';
@@ -25,8 +26,6 @@ const noSubscribers: readonly NodeId[] = [];
 const overheadBytes = { topic: 72, array: 48, subscriber: 8, terms: 200, pattern: 400 };
 
 export class TopicIndex {
-  /** An estimate of the memory that the index takes. `MemberTopics` adds that of its log. */
-  bytes = 0;
   /** This number grows with each change of the subscribers. */
   revision = 0;
   /** The key of each pattern. */
@@ -37,6 +36,12 @@ export class TopicIndex {
   /** The number of patterns of each member that has any. */
   private readonly patternCounts = new Map<NodeId, number>();
   private readonly audiences = new BoundedMap<string, readonly NodeId[]>(LIMITS.countedTopicsMax);
+
+  /** @param share is charged for the index. `MemberTopics` also charges it for its log. */
+  constructor(
+    readonly share: Share,
+    private readonly selfId: NodeId,
+  ) {}
 
   topics(): Iterable<string> {
     return this.subscribers.keys();
@@ -99,7 +104,8 @@ export class TopicIndex {
     if (before === undefined && typeof stated !== 'object') return;
     const others = before?.filter((one) => one.member !== member) ?? [];
     const after = others.concat(typeof stated === 'object' ? [{ member, ...stated[1] }] : []);
-    this.bytes += bytesOfTerms(after) - bytesOfTerms(before);
+    // The terms of this peer are part of its subscriptions.
+    if (member !== this.selfId) this.share.add(bytesOfTerms(after) - bytesOfTerms(before));
     if (after.length === 0) this.terms.delete(key);
     else this.terms.set(key, after);
     this.hasTerms = this.terms.size > 0;
@@ -108,7 +114,7 @@ export class TopicIndex {
   private replace(member: NodeId, key: string, after: readonly NodeId[]): void {
     const before = this.subscribersOf(key);
     this.revision += 1;
-    this.bytes += bytesOf(key, after.length) - bytesOf(key, before.length);
+    this.share.add(bytesOf(key, after.length) - bytesOf(key, before.length));
     if (after.length === 0) this.subscribers.delete(key);
     else this.subscribers.set(key, after);
     if (!isPatternKey(key)) return void this.audiences.delete(key);
@@ -122,8 +128,8 @@ export class TopicIndex {
     if (after.length === 0) this.patterns.delete(pattern);
     else if (before.length === 0) this.patterns.set(pattern, key);
     // Patterns count by their weight, so that the bound on memory also bounds the time of a search.
-    this.bytes += overheadBytes.pattern * (this.patterns.weight - weight);
-    this.bytes += Buffer.byteLength(pattern) * (this.patterns.size - size);
+    this.share.add(overheadBytes.pattern * (this.patterns.weight - weight));
+    this.share.add(Buffer.byteLength(pattern) * (this.patterns.size - size));
   }
 }
 

@@ -89,7 +89,7 @@ export function valueIn({ line }: Pick<Write, 'line'>): unknown {
 }
 
 export function isMapKey(key: unknown): key is string {
-  if (typeof key !== 'string' || key === '') return false;
+  if (typeof key !== 'string' || key === '' || key.length > LIMITS.mapKeyBytesMax) return false;
   // JSON writes at most six bytes for a character, so most keys need not be measured.
   return 6 * key.length <= LIMITS.mapKeyBytesMax || bytesIn(key) - 2 <= LIMITS.mapKeyBytesMax;
 }
@@ -98,8 +98,16 @@ export function bytesIn(value: unknown): number {
   return value instanceof Uint8Array ? value.length : Buffer.byteLength(JSON.stringify(value));
 }
 
-/** Names the first thing in a value that JSON would lose or change, if there is one. */
-export function notJsonIn(value: unknown, depth = 0): string | undefined {
+/**
+ * Names the first thing in a value that JSON would lose or change, if there is one.
+ * @param room loses the least bytes that JSON needs for each part. Below 0, the search ends.
+ */
+export function notJsonIn(
+  value: unknown,
+  room = { bytes: Infinity },
+  depth = 0,
+): string | undefined {
+  room.bytes -= typeof value === 'string' ? value.length + 2 : 1;
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return undefined;
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
   if (typeof value !== 'object') return `the type ${typeof value}`;
@@ -107,10 +115,12 @@ export function notJsonIn(value: unknown, depth = 0): string | undefined {
   // Test runners have their own `Object`, so the prototype is not compared with ours.
   const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
   if (!isPlain && !Array.isArray(value)) return `the class ${value.constructor?.name}`;
-  const items = isPlain ? Object.values(value).filter((one) => one !== undefined) : (value as []);
-  for (const item of items) {
-    const found = notJsonIn(item, depth + 1);
-    if (found !== undefined) return found;
+  for (const key of isPlain ? Object.keys(value) : (value as []).keys()) {
+    const item = Reflect.get(value, key);
+    if (isPlain && item === undefined) continue;
+    if (typeof key === 'string') room.bytes -= key.length;
+    const found = notJsonIn(item, room, depth + 1);
+    if (found !== undefined || room.bytes < 0) return found;
   }
   return undefined;
 }

@@ -12,9 +12,9 @@
 
 import { hash } from 'node:crypto';
 import type { TopicSelector } from '@hearsay/common/api';
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
+import { NameCache } from '@hearsay/common/text-memory';
 
 type Content = string | Buffer;
 
@@ -24,8 +24,8 @@ const codedPattern = /^hearsay:[tTpP]:[\w-]*$/;
 const heldCharactersMax = 128 - headLength;
 
 /** Coding a name takes longer than publishing a message. */
-const recentKeys = new BoundedMap<string, string>(1_024);
-const recentNames = new BoundedMap<string, string>(1_024);
+const recentKeys = new NameCache<string>();
+const recentNames = new NameCache<string>();
 
 let lastPlainName = 'a';
 
@@ -52,7 +52,7 @@ export function isPlainName(name: unknown): boolean {
 export function keyOf(selector: TopicSelector): string {
   if (typeof selector !== 'string') return codedKeyOf('p', selector.pattern);
   if (isPlainName(selector)) return selector;
-  return recentKeys.getOrCreate(selector, () => codedKeyOf('t', selector));
+  return recentKeys.get(selector) ?? recentKeys.add(selector, codedKeyOf('t', selector));
 }
 
 export function isPatternKey(key: string): boolean {
@@ -72,7 +72,7 @@ export function spellingOf(key: string, name: string): string | undefined {
 export function nameOf(key: string, spelling?: string): string | undefined {
   if (!isCoded(key)) return key;
   if (isHashed(key)) return spelling === undefined ? undefined : decode(spelling);
-  return recentNames.getOrCreate(key, () => decode(key.slice(headLength)));
+  return recentNames.get(key) ?? recentNames.add(key, decode(key.slice(headLength)));
 }
 
 /** The bytes with which each name begins whose key begins with this text. */

@@ -63,8 +63,9 @@ describe('the list of an old node', () => {
   test.each([
     ['malformed topic list', '{"a b":{}}'],
     ['too many topic lists', JSON.stringify(topicsOf(namesOf(2)))],
-  ])('topicListsBytesMax: is dropped with the reason "%s"', (reason, text) => {
-    const cluster = new TopicCluster({ limits: { topicListsBytesMax: 200 } }).line({ name: 'a' });
+  ])('is dropped with the reason "%s"', (reason, text) => {
+    const cluster = new TopicCluster().line({ name: 'a' });
+    cluster.sharesAt(1).topics.bytesMax = 200;
     const { claim, list } = scripted(cluster, 9, text);
     cluster.script(9, 1).sendLine(`${claim}\n${list}`);
     expect(recordsOf(cluster.wait(50).peerAt(1), 'dropped')).toMatchObject([{ reason }]);

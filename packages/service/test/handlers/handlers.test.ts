@@ -149,16 +149,16 @@ test('4,096 events wait for a handler; of more, the oldest are dropped and count
   expect(reasons().at(-1)).toBe(`not run: the peer has ended; nor were ${80 + 4_094} before it`);
 });
 
-test('32 MB of messages wait for a handler; of more, the oldest is dropped', {
+test('64 MB of messages wait for handlers; of more, the oldest is dropped', {
   tags: 'slow',
 }, () => {
   const { run, server, started, reasons } = network(['message=deploy']);
-  for (const byte of [1, 2, 3, 4]) {
+  for (const byte of [1, 2, 3, 4, 5, 6, 7]) {
     server.node.agent.publish(Buffer.alloc(11 * 2 ** 20, 64 + byte), {}, () => {});
   }
   run(1_000);
   for (const one of started) one.ended(undefined);
-  expect(started.map(({ file }) => file?.content[0])).toEqual([65, 67, 68]);
+  expect(started.map(({ file }) => file?.content[0])).toEqual([65, 67, 68, 69, 70, 71]);
   expect(reasons()).toHaveLength(1);
 });
 
@@ -227,7 +227,7 @@ test('member handlers get the member as JSON and in variables', () => {
   client.kill();
   run(20_000);
   expect(started.map(({ text }) => text)).toEqual(['add', 'restart']);
-  expect(JSON.parse(started[1]?.input ?? '')).toMatchObject({
+  expect(JSON.parse(`${started[1]?.input}`)).toMatchObject({
     event: 'dead',
     member: { name: 'client', status: 'dead' },
   });

@@ -53,6 +53,10 @@ export class AgentCluster extends TestCluster {
     return Reflect.get(this.agent(port), 'service');
   }
 
+  sharesAt(port: number) {
+    return this.serviceAt(port).context.memory.shares;
+  }
+
   memberListAt(port: number): MemberList {
     return this.serviceAt(port).members.list;
   }

@@ -135,7 +135,9 @@ describe('a burst of long requests', () => {
     cluster.simulator.heal();
     cluster.wait(3_000);
     expect(asked).toHaveLength(texts.length);
-    expect(cluster.serviceAt(1).answers.links.waitingBytes).toBe(0);
+    expect([cluster.sharesAt(1).requests.bytes, cluster.sharesAt(2).responding.bytes]).toEqual([
+      0, 0,
+    ]);
   });
 
   test('is answered completely if its connection breaks and there is no detour', () => {
@@ -155,8 +157,9 @@ describe('a burst of long requests', () => {
     expect(asked.length * 16_000).toBeLessThan(LIMITS.directWindowBytes + LIMITS.frameBytesMax);
   });
 
-  test('directQueueBytesMax: is refused where it exceeds the queue', () => {
-    const { cluster, send, exchange } = mesh(2, { directQueueBytesMax: 2_000_000 });
+  test('is refused where it exceeds its share of the memory', () => {
+    const { cluster, send, exchange } = mesh(2);
+    cluster.sharesAt(1).requests.bytesMax = 2_500_000;
     const outcomes = send(texts);
     expect(errorOf(outcomes.at(-1) as Outcome)?.message).toMatch(/await some of them/);
     cluster.wait(1_000);
@@ -167,15 +170,17 @@ describe('a burst of long requests', () => {
   });
 });
 
-test('openRequestsMax: further requests are refused until others have ended', () => {
-  const { exchange } = mesh(2, { openRequestsMax: 2 });
+test('beyond their share, requests are refused until others have ended', () => {
+  const { cluster, exchange } = mesh(2);
+  cluster.sharesAt(1).requests.bytesMax = 2_500;
   for (const _ of [1, 2])
     expect(exchange(['a', 'b', 'c'])).toEqual(['a', 'b', 'TOO_MANY_MESSAGES']);
 });
 
-test('unansweredBytesMax: a full responder refuses, until it answers or the time is over', () => {
+test('a full responder refuses, until it answers or the time is over', () => {
   const held: ((reply: Reply) => void)[] = [];
-  const { cluster, send, exchange } = mesh(2, { unansweredBytesMax: 25_000 }, held);
+  const { cluster, send, exchange } = mesh(2, {}, held);
+  cluster.sharesAt(2).responding.bytesMax = 50_000;
   const text = 'x'.repeat(10_000);
   send([text, text]);
   expect(exchange([text])).toEqual(['too many requests at once']);
@@ -185,6 +190,14 @@ test('unansweredBytesMax: a full responder refuses, until it answers or the time
   expect(exchange(['short'], 100)).toEqual(['TIMEOUT']);
   for (const reply of held) reply({ text: 'late' });
   expect(exchange([text, text, text])).toEqual(['TIMEOUT', 'TIMEOUT', 'too many requests at once']);
+});
+
+test('a responder whose budget is used up still tells the asker that it is full', () => {
+  const { cluster, send, exchange } = mesh(2, {}, []);
+  cluster.sharesAt(2).maps.add(LIMITS.memoryBudgetBytes);
+  send(Array(100).fill('x'.repeat(16_000)), 20_000);
+  cluster.wait(1_000);
+  expect(exchange(['one more'])).toEqual(['too many requests at once']);
 });
 
 const id = '0'.repeat(16);

@@ -1,6 +1,8 @@
 /** What Redis clients can rely on across members. test/e2e/redis.test.ts checks the replies. */
 import { LIMITS } from '@hearsay/common/limits';
+import { headroom } from '@hearsay/service/memory/budget';
 import { nameFor } from '@hearsay/service/redis/channels';
+import { connectionBytes } from '@hearsay/service/redis/client';
 import type { AgentEvent } from '@hearsay/service/types';
 import { describe, expect, test } from 'vitest';
 import { RedisCluster, type TestClient } from '../helpers/redis-cluster.js';
@@ -78,6 +80,13 @@ describe('across members', () => {
     expect(cluster.client(2).send('publish n a').take()).toEqual(['0']);
     cluster.wait(100);
     expect(subscriber.take()).toEqual(['unsubscribe n 0']);
+  });
+
+  test.each(['quit', 'reset'])('a subscriber counts nowhere once %s is answered', (command) => {
+    const cluster = new RedisCluster(['']);
+    const counter = cluster.client(1, 'pubsub numsub n');
+    cluster.client(2, 'subscribe n', command);
+    expect(counter.send('pubsub numsub n').take()).toEqual(['n 0']);
   });
 
   test('a silent member hardly delays a subscription, which still gets its messages', () => {
@@ -237,12 +246,13 @@ describe('a client', () => {
 });
 
 describe('the limits', () => {
-  const limits = { lagBytes: 100_000, stallBytes: 300_000, unreadBytesMax: 1_000_000 };
+  const limits = { lagBytes: 100_000, stallBytes: 300_000 };
 
   /** One of two subscribers has stopped reading when so many kB are published. */
-  function backlogOf(kilobytes: number, more = {}) {
+  function backlogOf(kilobytes: number, shareBytes = 1_000_000) {
     const cluster = new RedisCluster(['']);
-    const server = cluster.serve(2, { ...limits, ...more });
+    const server = cluster.serve(2, limits);
+    cluster.sharesAt(2).clients.bytesMax = shareBytes;
     const [slow, fast] = [1, 2].map(() => cluster.client(2, 'subscribe n')) as [
       TestClient,
       TestClient,
@@ -267,7 +277,10 @@ describe('the limits', () => {
       cluster.wait(endMs - openMs);
       expect(slow.state).toBe('destroyed');
       expect(cluster.records).toMatchObject([{ reason: expect.stringContaining('unread') }]);
-      expect([server.stats.redisDisconnects, server.memory.bytes]).toEqual([1, 0]);
+      expect([server.stats.redisDisconnects, server.buffers.share.bytes]).toEqual([
+        1,
+        connectionBytes,
+      ]);
     },
   );
 
@@ -278,24 +291,26 @@ describe('the limits', () => {
       slow.session.drained();
     }
     expect(slow.take()).toEqual(messages('n', texts));
-    expect([slow.state, server.memory.bytes]).toEqual(['open', 0]);
+    slow.reads = true;
+    slow.session.drained();
+    expect([slow.state, server.buffers.share.bytes]).toEqual(['open', 2 * connectionBytes]);
   });
 
-  test('unreadBytesMax, totalBytesMax: too large a backlog ends at once', { tags: 'slow' }, () => {
+  test('a backlog that exceeds the share of the clients ends at once', { tags: 'slow' }, () => {
     expect(backlogOf(1_200).slow.state).toBe('destroyed');
-    expect(backlogOf(400, { totalBytesMax: 200_000 }).slow.state).toBe('destroyed');
+    expect(backlogOf(400, 200_000).slow.state).toBe('destroyed');
   });
 
-  test('totalBytesMax: a long message counts once for all its subscribers', () => {
+  test('a long message counts once for all its subscribers', () => {
     const cluster = new RedisCluster([]);
-    cluster.serve(1, { totalBytesMax: 300_000 });
+    cluster.sharesAt(1).clients.bytesMax = 300_000;
     const clients = numbered(1, 10).map(() => cluster.client(1, 'subscribe n'));
     expect(cluster.client(1).call(`publish n ${'x'.repeat(200_000)}`)).toEqual(['10']);
     cluster.wait(10);
     expect(clients.map((one) => one.take()[0]?.length)).toEqual(clients.map(() => 200_010));
   });
 
-  test('topicListsBytesMax: PUBSUB fails instead of counting too few, and messages still arrive', {
+  test('if the topics exceed their share, PUBSUB fails instead of counting too few, and messages still arrive', {
     tags: 'slow',
   }, () => {
     const cluster = new RedisCluster(['', '', '', '', '', '', '']);
@@ -341,6 +356,46 @@ describe('the limits', () => {
     const client = cluster.client(1, 'multi').send(...publishes('n', numbered(1, 5, 1_000)));
     expect(client.state).toBe('open');
     expect(client.send(...publishes('n', numbered(1, 5, 1_000))).state).toBe('destroyed');
+  });
+
+  test('strangerBytesMax: a client without the password keeps no backlog', () => {
+    const cluster = new RedisCluster([]);
+    cluster.serve(1, {}, 'right');
+    const clients = [cluster.client(1), cluster.client(1, 'auth right')];
+    for (const client of clients) {
+      client.reads = false;
+      client.send(...Array(100).fill('get a'));
+    }
+    expect(clients.map(({ state }) => state)).toEqual(['destroyed', 'open']);
+  });
+
+  test('in a full share, a client without the password gives way to one that holds more', () => {
+    const cluster = new RedisCluster([]);
+    cluster.serve(1, {}, 'right');
+    cluster.sharesAt(1).clients.bytesMax = 100_000;
+    const [stranger, known] = [cluster.client(1), cluster.client(1, 'auth right', 'multi')];
+    stranger.session.received(Buffer.alloc(20_000, 'x'));
+    known.send(`publish n ${'x'.repeat(80_000)}`);
+    expect([stranger.state, known.state]).toEqual(['destroyed', 'open']);
+  });
+
+  test('a new connection is refused if the share of the clients is full', () => {
+    const cluster = new RedisCluster([]);
+    cluster.sharesAt(1).clients.bytesMax = 2 * connectionBytes;
+    expect([1, 2, 3].map(() => cluster.client(1).state)).toEqual(['open', 'open', 'ended']);
+  });
+
+  test('channels that exceed the memory are refused, and the program can still subscribe', () => {
+    const cluster = new RedisCluster([]);
+    const { subscriptions } = cluster.sharesAt(1);
+    subscriptions.bytesMax = headroom + 100_000;
+    const client = cluster.client(1);
+    const replies = numbered(1, 10, 4_000).flatMap((name) => client.call(`subscribe ${name}`));
+    expect(replies.filter((one) => /^-ERR .* memory/.test(one))).toHaveLength(6);
+    expect(cluster.agent(1).subscribe('x'.repeat(4_000)).ok).toBe(true);
+    cluster.agent(1).unsubscribe('x'.repeat(4_000));
+    client.session.drop();
+    expect([cluster.wait(10).sharesAt(1).clients.bytes, subscriptions.bytes]).toEqual([0, 0]);
   });
 
   test('clientsMax: a client without the password gives way, and otherwise the new one does', () => {

@@ -10,8 +10,9 @@ function parsed(chunks: readonly Buffer[], { isStranger = false, readsMax = Infi
   const results: unknown[] = [];
   const read = (count: number) => {
     for (let left = count; left > 0; left -= 1) {
-      const result = parser.next(isStranger);
-      if (result !== undefined) results.push(result);
+      const result = parser.next(isStranger ? 'stranger' : 'runs-requests');
+      const lent = result && 'content' in result && result.content?.toString('latin1');
+      if (result !== undefined) results.push(lent ? (result as string[]).with(2, lent) : result);
       if (!Array.isArray(result)) return result !== undefined;
     }
     return false;
@@ -44,6 +45,27 @@ test('requests with any bytes arrive whole and in order, however they are cut an
     expect(parsed(chunks, { readsMax })).toEqual(all);
   });
   fc.assert(property, { seed: 67, numRuns: 500 });
+});
+
+test('long contents arrive whole, although they are lent, and a transaction gets copies', () => {
+  const contents = fc.array(fc.integer({ min: 4_000, max: 9_000 }), { maxLength: 6 });
+  const property = fc.property(
+    contents,
+    fc.integer({ min: 7, max: 20_000 }),
+    fc.nat(2),
+    (lengths, size, readsMax) => {
+      const all = lengths.map((length, n) => ['PUBLISH', 'n', `${n}\xff`.repeat(length / 2)]);
+      const bytes = Buffer.concat(all.map((one) => request(...one)));
+      const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, n) =>
+        bytes.subarray(n * size, (n + 1) * size),
+      );
+      expect(JSON.stringify(parsed(chunks, { readsMax })) === JSON.stringify(all)).toBe(true);
+    },
+  );
+  fc.assert(property, { seed: 86, numRuns: 100 });
+  const parser = new RequestParser(REDIS_LIMITS);
+  parser.push(request('publish', 'n', 'x'.repeat(5_000)));
+  expect(parser.next('keeps-requests')).toEqual(['publish', 'n', 'x'.repeat(5_000)]);
 });
 
 test('a typed line has words, which may be quoted, and empty requests are skipped', () => {

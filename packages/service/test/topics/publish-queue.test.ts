@@ -35,7 +35,7 @@ test('a burst of large messages waits in the stream itself, and so is copied onl
     agent.publish(Buffer.alloc(128_000, n), { topic: 't', receipts: false }, (result) =>
       outcomes.push(errorOf(result)?.code ?? 'sent'),
     );
-  expect(agent.waitingBytes).toBe(0);
+  expect(cluster.sharesAt(1).outgoing.bytes).toBe(0);
   expect(outcomes.length).toBeLessThan(100);
   cluster.until(() => outcomes.length === 100);
   expect(new Set(outcomes)).toEqual(new Set(['sent']));

@@ -148,8 +148,9 @@ describe('in a mesh', () => {
     expect(subscriptions.index.audienceOf('a:1')).toEqual([]);
   });
 
-  test('topicListsBytesMax: the longest list is dropped with a warning, until it fits again', () => {
-    const cluster = new TopicCluster({ limits: { topicListsBytesMax: 200_000 } }).form(3);
+  test('if the share is full, the longest list is dropped with a warning, until it fits again', () => {
+    const cluster = new TopicCluster().form(3);
+    cluster.sharesAt(1).topics.bytesMax = 200_000;
     cluster.subscribe(2, many.slice(0, 500)).wait(500).subscribe(3, namesOf(200, 'b:'));
     const traffic = cluster.wait(500).tapTopics();
     expect([cluster.versionAt(1, 2), cluster.versionAt(1, 3)]).toEqual([undefined, 200]);

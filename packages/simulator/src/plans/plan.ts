@@ -387,7 +387,13 @@ type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
 export const faultKinds = Object.keys(faultSchemas) as Fault['kind'][];
 
 /** Stored plans may name limits that no longer exist. */
-const formerLimitNames = ['idleStreamMs'];
+const formerLimitNames = [
+  'idleStreamMs',
+  'topicListsBytesMax',
+  'directQueueBytesMax',
+  'openRequestsMax',
+  'unansweredBytesMax',
+];
 const limitNames = [...Object.keys(LIMITS), ...formerLimitNames] as (keyof Limits)[];
 
 /** Maximum length of a plan: a thousand peers that come and go for an hour, with every fault. */

@@ -22,6 +22,7 @@ import type { Reply } from '@hearsay/service/types';
 import { type Plan, type PlanInput, parsePlan, peerLies } from '@hearsay/simulator/plans/plan';
 import { randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
+import { GapExcuses } from '@hearsay/simulator/properties/gap-excuses';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
 import { runOutcomeOf } from '@hearsay/simulator/run-outcome';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';
@@ -174,7 +175,14 @@ test.each<[string, () => void]>([
         exact ? { missed: missed + 1, topics: { ...topics, '': (topics[''] ?? 0) + 1 } } : {},
       ),
   ],
-  ['counts too few messages in an inexact gap', () => changeGaps(() => inexact(1))],
+  [
+    'counts too few messages in an inexact gap',
+    () => {
+      // Otherwise the timing decides whether the gap is first found to be needlessly vague.
+      replace(GapExcuses.prototype, 'mayBeVague', () => true);
+      changeGaps(() => inexact(1));
+    },
+  ],
   [
     'counts messages that were never published',
     () => changeGaps(({ missed }) => inexact(missed + 1_000)),

@@ -261,6 +261,10 @@ export class StreamLog {
     return (totals?.size ?? 0) + (open?.arrived.size ?? 0) + pastTopics.size + (inSpans >> 2);
   }
 
+  dropBatches(): void {
+    this.evictUpTo(this.next);
+  }
+
   /** Saves memory. Gaps are not exact until a neighbor tells the totals again. */
   dropCounters(): void {
     this.condense();

@@ -268,6 +268,9 @@ export class StreamTable {
     if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
     source.release();
     stream.stop();
+    // The batches would keep the whole log in memory until they expire.
+    if (wasRetired) log.dropBatches();
+    this.host.retention.dropped();
     if (wasRetired || log.counterCount > this.host.context.limits.passedTopicsMax)
       log.dropCounters();
     const entry = { last: next - 1, activeMs, position: stream.save(), wasRetired };

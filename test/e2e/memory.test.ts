@@ -28,7 +28,9 @@ async function startMember(options: PeerOptions) {
   const execArgv = ['--expose-gc', ...containerFlags];
   const child = fork(join(import.meta.dirname, 'memory-member.js'), words, { execArgv });
   onTestFinished(() => void child.kill('SIGKILL'));
-  const ended = once(child, 'exit').then((how) => Promise.reject(`the member has ended: ${how}`));
+  const ended = once(child, 'exit').then((how) =>
+    Promise.reject(new Error(`the member has ended: ${how}`)),
+  );
   ended.catch(() => {});
   const waiting = new Map<number, (result: never) => void>();
   child.on('message', ({ id, result }: { id: number; result: never }) => waiting.get(id)?.(result));

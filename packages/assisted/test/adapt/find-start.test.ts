@@ -5,6 +5,7 @@ import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-super
 import { readProject } from '@hearsay/grader/program/submission/project-text';
 import { expect, test as sequential, vi } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
+import { freePort } from '../../../../test/kit/ports.js';
 import { findStart, type StartKeys, withOwnIps } from '../../src/adapt/find-start.js';
 
 // The tests mostly wait for programs, and a refused start takes the longest wait.
@@ -59,14 +60,15 @@ test('options are found in the README, and prompts when they are asked', async (
 });
 
 test('a port in the source is replaced, and one that differs each time is the program’s choice', async () => {
+  const line = `const PORT = ${await freePort()};`;
   const start = await startOf({
     ...config,
-    'seed.js': `const PORT = 45671;\n${listen}(PORT, '127.0.0.1');`,
+    'seed.js': `${line}\n${listen}(PORT, '127.0.0.1');`,
     'peer.js': `${register()}${listen}(0, '127.0.0.1');`,
   });
   expect(start).toMatchObject({
     'chooses-ports': true,
-    replace: [{ in: 'seed.js', find: 'const PORT = 45671;', with: 'const PORT = {port};' }],
+    replace: [{ in: 'seed.js', find: line, with: 'const PORT = {port};' }],
   });
 });
 
@@ -80,15 +82,16 @@ test('a seed whose variable lets the system choose its port is told a port', asy
 });
 
 test('a program that runs a peer for each row of a file gets one row', async () => {
+  const rows = `a,${await freePort()}\nb,${await freePort()}\nc,${await freePort()}`;
   const start = await startOf({
     ...config,
     'seed.js': `${listen}(Number(process.argv[2]), '127.0.0.1');`,
-    'peers.csv': 'name,port\na,45681\nb,45682\nc,45683\n',
+    'peers.csv': `name,port\n${rows}\n`,
     'peer.js': `const rows = require('fs').readFileSync('peers.csv', 'utf8').match(/\\d+/g);
       for (const port of rows) ${listen}(Number(port), '127.0.0.1');${register()}`,
   });
   expect(start).toMatchObject({
-    replace: [{ in: 'peers.csv', find: 'a,45681\nb,45682\nc,45683', with: 'a,{port}' }],
+    replace: [{ in: 'peers.csv', find: rows, with: 'a,{port}' }],
   });
 });
 
@@ -153,17 +156,18 @@ test('one process runs all seeds of a JSON file, even if it opens them one by on
 });
 
 test('a seed takes its row from 0, and a peer its port from a file', async () => {
+  const setting = `"port": ${await freePort()}`;
   const start = await startOf({
     ...config,
     'seed.js': `const index = process.argv[2];
       const rows = require('fs').readFileSync('config.txt', 'utf8').split('\\n');
       ${listen}(Number(rows[index].split(':')[1]), '127.0.0.1');`,
-    'peer_config.json': '{\n"port": 45672\n}',
+    'peer_config.json': `{\n${setting}\n}`,
     'peer.js': `${register()}${listen}(require('./peer_config.json').port, '127.0.0.1');`,
   });
   expect(start).toMatchObject({
     seed: { run: 'node seed.js {index}' },
-    replace: [{ in: 'peer_config.json', find: '"port": 45672', with: '"port": {port}' }],
+    replace: [{ in: 'peer_config.json', find: setting, with: '"port": {port}' }],
   });
 });
 
@@ -248,7 +252,7 @@ test.each([
 
 test('the port of the only seed is replaced in a file that seeds and peers share', async () => {
   const start = await startOf({
-    'common.js': 'exports.SEED_PORT = 45691;',
+    'common.js': `exports.SEED_PORT = ${await freePort()};`,
     'seed.js': `${listen}(require('./common.js').SEED_PORT);`,
     'peer.js': told + dial("require('./common.js').SEED_PORT"),
   });
@@ -259,13 +263,15 @@ test('a start with which the peers reach no seed is refused', async () => {
   const start = await startOf({
     ...toldSeed,
     'config.txt': '10.0.0.1\n10.0.0.2\n',
-    'peer.js': `${listen}(0);${dial('45692')}`,
+    'peer.js': `${listen}(0);${dial(`${await freePort()}`)}`,
   });
   expect(start).toContain("node peer.js\n  connects to none of the lab's seeds");
 });
 
+const listedPorts = [await freePort(), await freePort(), await freePort()];
+
 test.each([
-  ['a list', 'const ports = [45701, 45702, 45703];', 'const ports = [{port}];'],
+  ['a list', `const ports = [${listedPorts.join(', ')}];`, 'const ports = [{port}];'],
   [
     'a count',
     'const numPeers = 3;\nconst ports = Array.from({ length: numPeers }, () => 0);',

@@ -23,6 +23,7 @@ import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { Agent } from '@hearsay/service/agent';
 import { publishRefusal, queryRefusal } from '@hearsay/service/checks';
 import { ControlServer } from '@hearsay/service/control/control-server';
+import { MemoryBudget } from '@hearsay/service/memory/budget';
 import { REDIS_LIMITS } from '@hearsay/service/redis/limits';
 import { RequestParser } from '@hearsay/service/redis/request-parser';
 import { matchesBytes } from '@hearsay/service/topics/patterns';
@@ -219,6 +220,7 @@ function acceptsRequests(text: string): boolean {
     listen: () => () => {},
     subscribeSink: (() => accept()) as unknown as Agent['subscribeSink'],
     table: { selectors: [], end: accept } as unknown as Agent['table'],
+    memory: new MemoryBudget(LIMITS.memoryBudgetBytes, 0),
   };
   const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };
   const session = new ControlServer(peer).accept({ write: () => true, end: () => {} });

@@ -5,6 +5,7 @@
  */
 import type { Loss } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
+import { contactsOf } from '@hearsay/peer/with-service/expected-peers';
 import type { MessagingService } from '@hearsay/service/service';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
@@ -46,7 +47,9 @@ export class HandoverMonitor {
     cluster.onClosing.push(({ instance }) =>
       this.closes.set(instance, {
         sinceMs: cluster.simulator.nowMs,
-        neighbors: this.processes.filter((one) => stays(one) && areNeighbors(one, instance)),
+        neighbors: this.processes.filter(
+          (one) => stays(one) && areNeighbors(one, instance) && this.canFind(instance, one),
+        ),
         ended: this.processes.filter((one) => one?.isDead && !areNeighbors(instance, one)),
         values: valuesOf(instance),
       }),
@@ -87,6 +90,15 @@ export class HandoverMonitor {
     const members = this.cluster.peers.filter((one) => isRunning(one) && one.instance?.isClosing);
     if (members.length === 0) return [];
     return [{ property: 'closes-in-time', members, found: 'it has not exited' }];
+  }
+
+  /**
+   * The other may still list the former process at this address as its neighbor. The new process
+   * cannot know of it if the name server does not have its IP yet.
+   */
+  private canFind(process: Process, other: Process): boolean {
+    if (!this.cluster.lan || !process || areNeighbors(process, other)) return true;
+    return contactsOf(process.node).includes(other?.id ?? '');
   }
 
   private checkDuration(peer: PeerMember, { sinceMs, neighbors, told }: Close): void {

@@ -27,6 +27,24 @@ const cut = { kind: 'cut' as const, atMs, forMs: 8_000, from: [node], to: others
 
 const plans = {
   'a job ends': { agent, faults: [job] },
+  'a neighbor has moved, and the name server is behind': {
+    peers: 2,
+    seeds: 0,
+    lan: { dnsDelayMs: [3_000, 3_000] },
+    faults: [
+      { kind: 'close', atMs: 8_000, forMs: 0, nodes: ['peer 2'], moves: true },
+      { kind: 'close', atMs: 10_000, forMs: null, nodes: [node] },
+    ],
+  },
+  'a peer is closed again before it has connected': {
+    seeds: 0,
+    lan: { dnsDelayMs: [0, 0] },
+    network: { latencyMs: [100, 100] },
+    faults: [
+      { kind: 'close', atMs, forMs: 0, nodes: [node] },
+      { kind: 'close', atMs: atMs + 50, forMs: null, nodes: [node] },
+    ],
+  },
   'a job ends while its readers are blocked': {
     agent,
     faults: [
@@ -72,6 +90,14 @@ test.each(Object.entries(plans))('all properties hold if %s', (_, plan) => {
 
 const exitAtOnce = () => replace(Handover.prototype, 'close', (_, __, done: () => void) => done());
 
+function reportLossFromSecondClose(): void {
+  let closeCount = 0;
+  replace(Handover.prototype, 'closed', (real, loss: unknown) => {
+    closeCount += 1;
+    real(closeCount > 1 ? { messages: 1, entries: 0 } : loss);
+  });
+}
+
 test.each<[Property, string, keyof typeof plans, () => void]>([
   ['handed-over', 'exits at once', 'a job ends while its readers are blocked', exitAtOnce],
   [
@@ -106,6 +132,18 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
     'reports a false loss',
     'a job ends',
     () => replace(Handover.prototype, 'closed', (real) => real({ messages: 1, entries: 0 })),
+  ],
+  [
+    'closes-in-time',
+    'reports a false loss',
+    'a neighbor has moved, and the name server is behind',
+    reportLossFromSecondClose,
+  ],
+  [
+    'closes-in-time',
+    'reports a false loss',
+    'a peer is closed again before it has connected',
+    reportLossFromSecondClose,
   ],
   [
     'gaps-true',

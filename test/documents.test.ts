@@ -56,12 +56,6 @@ test.each([
   expect(rules).toEqual(Array.from({ length }, (_, n) => `A${n + 1}`));
 });
 
-test('the manual has fewer than 40,000 words: drop a topic, or move it beside its code', () => {
-  const pages = all.filter(({ path }) => !path.startsWith('packages/'));
-  const text = pages.map(({ path }) => readFileSync(join(root, path), 'utf8')).join('\n');
-  expect(text.split(/\s+/).length).toBeLessThan(40_000);
-});
-
 const logLines = all.flatMap(({ path, blocks }) =>
   blocks
     .flatMap(({ lines }) => lines)

@@ -159,8 +159,7 @@ export class Extensions {
     if (message.kind === 'connect-refused') {
       if (message.reason === 'leaving') this.service?.neighborChanged(neighbor, 'left');
       this.parts.neighbors.remove(neighbor, `refused: ${message.reason}`);
-      if (message.reason === 'leaving')
-        this.parts.discovery.peerLeft?.(neighbor.id, neighbor.rejoins);
+      if (message.reason === 'leaving') this.parts.discovery.peerLeft?.(neighbor.id);
     } else if (message.kind === 'extensions') {
       for (const one of [...this.offered, this.service]) {
         // An extension can remove the neighbor.

@@ -107,7 +107,7 @@ export abstract class WiredPeer extends BaseNode {
       neighborIds: () => this.neighbors.ids(),
       verifyAddress: (id) => this.verifier.verify(id),
       foundAfterPartition: (peers) => this.neighbors.dialer.foundAfterPartition(peers),
-      ended: (id) => this.neighbors.dialer.retryRarely(id),
+      ended: (id, stayedMs) => this.neighbors.dialer.retryRarely(id, stayedMs),
       namedByNeighbor: (peers) => this.neighbors.dialer.namedByNeighbor(peers),
       majorityOffered: () => this.liveness.suspicions?.turnOn(this.neighbors.list()),
     };

@@ -89,7 +89,7 @@ test('a member whose link is cut still counts as a subscriber', () => {
   }
 });
 
-test('a member that has said goodbye is not dialed, not even with a late answer', () => {
+test('a member that has said goodbye is dialed only rarely, and not for a late answer', () => {
   const cluster = new LanCluster().form(4);
   const replies: (() => void)[] = [];
   cluster.agent(2).respond((_, reply) => replies.push(() => reply({ text: 'late' })) > 0);
@@ -98,9 +98,13 @@ test('a member that has said goodbye is not dialed, not even with a late answer'
   cluster.wait(100).agent(3).leave();
   cluster.wait(2_000);
   expect(replies).toHaveLength(1);
+  const counts = () => dials.map(({ calls }) => calls.filter(([{ port }]) => port === 3).length);
+  const before = counts();
   replies[0]?.();
-  cluster.wait(30_000);
-  expect(dials.flatMap(({ calls }) => calls).filter(([{ port }]) => port === 3)).toEqual([]);
+  cluster.wait(100);
+  expect(counts()).toEqual(before);
+  cluster.wait(27_000);
+  expect(Math.max(...counts())).toBeLessThanOrEqual(3);
 });
 
 test('a member without a running contact is still found when it starts again', () => {

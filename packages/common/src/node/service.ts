@@ -95,8 +95,6 @@ export interface Neighbor {
   readonly rttMs: number | undefined;
   readonly hasAnswered: boolean;
   readonly answeredMs: number;
-  /** The service sets this if the neighbor's next process will find the network by itself. */
-  rejoins: boolean;
   offer(extensions: readonly string[]): void;
   send(line: string): boolean;
   forward(line: string): boolean;

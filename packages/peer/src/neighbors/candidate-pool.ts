@@ -180,20 +180,53 @@ export function recordRefusedBy({ log, selfId }: PeerContext, by: string, reason
   log.write({ event: 'neighbor-refused', neighbor: by, reason, by, ...remedy });
 }
 
-/** Lost neighbors with the time of their loss. They are tried in turn, which heals partitions. */
+/**
+ * Lost neighbors with the time of their loss. They are tried in turn, which heals partitions.
+ *
+ * Short jobs can fill the queue of a mesh, and they seldom return. So the long-lived members, which
+ * stayed more than twice as long as the median, get turns of their own, and are not evicted.
+ */
 export class ReconnectQueue extends BoundedMap<NodeId, number> {
+  /** How long each member that has ended was a neighbor. */
+  private readonly staysMs = new Map<NodeId, number>();
+
   constructor(private readonly limits: Limits) {
     super(limits.lostNeighborsMax);
   }
 
   /** The next eligible peer. Peers that were lost too long ago are forgotten. */
-  next(nowMs: number, isEligible: (id: NodeId) => boolean): NodeId | undefined {
-    for (const [id, atMs] of [...this]) {
+  next(nowMs: number, isEligible: (id: NodeId) => boolean, among = [...this]): NodeId | undefined {
+    for (const [id, atMs] of among) {
       this.delete(id);
       if (nowMs - atMs > this.limits.lostNeighborMs) continue;
       this.set(id, atMs); // This moves it to the end of the queue.
       if (isEligible(id)) return id;
     }
     return undefined;
+  }
+
+  nextLongLived(nowMs: number, isEligible: (id: NodeId) => boolean): NodeId | undefined {
+    const longLived = this.longLived();
+    const among = [...this].filter(([id]) => longLived.has(id));
+    return this.next(nowMs, isEligible, among);
+  }
+
+  addEnded(id: NodeId, nowMs: number, stayedMs: number): void {
+    this.delete(id);
+    for (const other of this.staysMs.keys()) if (!this.has(other)) this.staysMs.delete(other);
+    if (this.size >= this.limits.lostNeighborsMax) {
+      const longLived = this.longLived();
+      const evicted = [...this.keys()].find((other) => !longLived.has(other));
+      if (evicted !== undefined) this.delete(evicted);
+    }
+    this.staysMs.set(id, stayedMs);
+    this.set(id, nowMs);
+  }
+
+  private longLived(): Set<NodeId> {
+    const stays = [...this.staysMs].filter(([id]) => this.has(id));
+    const sortedMs = stays.map(([, stayedMs]) => stayedMs).sort((a, b) => a - b);
+    const medianMs = sortedMs[Math.floor(sortedMs.length / 2)] ?? 0;
+    return new Set(stays.filter(([, stayedMs]) => stayedMs > 2 * medianMs).map(([id]) => id));
   }
 }

@@ -120,13 +120,16 @@ export class Dialer {
     if (settings.overlay === 'mesh' && this.retryCount % limits.endedMemberIntervals !== 0) return;
     if (this.table.hasLeft || this.table.ownCapacity() <= this.table.pendingCount()) return;
     const nowMs = runtime.monotonicMs();
-    const id = this.candidates.lost.next(nowMs, (lost) => !this.table.isNeighborOrPending(lost));
-    if (id !== undefined) this.dial(id);
+    const isEligible = (id: NodeId) => !this.table.isNeighborOrPending(id);
+    const next = this.candidates.lost.next(nowMs, isEligible);
+    if (next !== undefined) this.dial(next);
+    const longLived = this.candidates.lost.nextLongLived(nowMs, isEligible);
+    if (longLived !== undefined) this.dial(longLived);
   }
 
   /** A mesh no longer needs this peer. It may start again, and know no address to join through. */
-  retryRarely(id: NodeId): void {
-    this.candidates.lost.setNewest(id, this.context.runtime.monotonicMs());
+  retryRarely(id: NodeId, stayedMs: number): void {
+    this.candidates.lost.addEnded(id, this.context.runtime.monotonicMs(), stayedMs);
   }
 
   /** Tries some of these peers in turn, as if they were neighbors that a partition cut off. */

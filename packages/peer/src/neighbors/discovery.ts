@@ -53,7 +53,7 @@ export interface Discovery {
   /** A peer that connected can be reached at its address. */
   addressVerified?(id: NodeId): void;
   /** A neighbor has said goodbye. */
-  peerLeft?(id: NodeId, rejoins: boolean): void;
+  peerLeft?(id: NodeId): void;
   /** The member list names these peers as alive. */
   introduce?(ids: readonly NodeId[]): void;
   /** The peer moved to another address. */
@@ -70,8 +70,11 @@ export interface DiscoveryEvents {
   verifyAddress(id: NodeId): void;
   /** These peers became known when most seeds answered again: a partition may have hidden them. */
   foundAfterPartition(peers: readonly NodeId[]): void;
-  /** The process at this address has ended, and the address is no longer a known peer. */
-  ended(id: NodeId): void;
+  /**
+   * The process at this address has ended, and the address is no longer a known peer.
+   * @param stayedMs how long the process was a neighbor.
+   */
+  ended(id: NodeId, stayedMs: number): void;
   /** These peers are neighbors of a neighbor, so they are alive. */
   namedByNeighbor(peers: readonly NodeId[]): void;
   /** A seed has said that the seeds decide by majority (A16). */

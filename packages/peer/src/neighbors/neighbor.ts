@@ -29,6 +29,7 @@ export interface GossipText {
 
 export class Neighbor {
   readonly id: NodeId;
+  readonly addedAtMs: number;
   /** Undefined for a classic neighbor, and while the connection is broken. */
   connection: Connection | undefined;
   /** Fingerprint of its key; undefined without TLS. */
@@ -47,8 +48,6 @@ export class Neighbor {
   isAdjacent = false;
   /** Whether it has answered the last request, and gets the next one only for a reason. */
   isResting = false;
-  /** Whether it has said that its next process needs no dial to find the network. */
-  rejoins = false;
   /** Whether it answered over a connection that was open for an interval. */
   isProven = false;
   /** Whether it connected to this peer and no seed has ever listed it. */
@@ -69,8 +68,9 @@ export class Neighbor {
   ) {
     this.id = formatAddress(address);
     this.classicSender = kind === 'classic' ? new ClassicSender(context, address) : undefined;
-    this.connectedAtMs = context.runtime.monotonicMs();
-    this.lastSeenMs = this.connectedAtMs;
+    this.addedAtMs = context.runtime.monotonicMs();
+    this.connectedAtMs = this.addedAtMs;
+    this.lastSeenMs = this.addedAtMs;
   }
 
   /** Whether it is in the ring, but other members watch it and pass on news to it. */

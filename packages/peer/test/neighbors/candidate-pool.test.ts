@@ -151,3 +151,31 @@ describe('lost neighbors', () => {
     ]);
   });
 });
+
+describe('a member that stayed much longer than the others', () => {
+  function queueAfterJobs(count: number) {
+    const queue = queueOf([], 4);
+    queue.addEnded('server', 0, 60_000);
+    for (let job = 1; job <= count; job += 1) queue.addEnded(`job ${job}`, 0, 100 + job);
+    return queue;
+  }
+
+  test('is not evicted by them', () => {
+    expect([...queueAfterJobs(9).keys()]).toEqual(['server', 'job 7', 'job 8', 'job 9']);
+  });
+
+  test('gets turns of its own, which take none from them', () => {
+    const queue = queueAfterJobs(2);
+    const turns = [1, 2, 3].flatMap(() => [
+      queue.nextLongLived(1, anyPeer),
+      queue.next(1, anyPeer),
+    ]);
+    expect(turns).toEqual(['server', 'job 1', 'server', 'job 2', 'server', 'job 1']);
+  });
+
+  test('is forgotten after the same time', () => {
+    const queue = queueAfterJobs(2);
+    expect(queue.nextLongLived(LIMITS.lostNeighborMs + 1, anyPeer)).toBeUndefined();
+    expect(queue.has('server')).toBe(false);
+  });
+});

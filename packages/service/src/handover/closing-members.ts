@@ -21,7 +21,6 @@ export class ClosingMembers {
     const told = this.told.get(link);
     if (told !== undefined) told.hasAnswered = true;
     if (intent.type === 'staying') return;
-    link.neighbor.rejoins = intent.rejoins === true;
     const isNews = !context.closing.has(link.neighbor);
     context.closing.add(link.neighbor);
     if (!context.isClosing) return void (isNews && link.send({ type: 'staying' }));
@@ -32,15 +31,13 @@ export class ClosingMembers {
   tell(links: readonly Link[]): void {
     const { context, addresses } = this;
     for (const { neighbor } of links) if (context.closing.has(neighbor)) addresses.add(neighbor.id);
-    const stays = (id: NodeId) => context.isAnswering(id) && !addresses.has(id);
-    const rejoins = context.neighbors.contacts().some(stays) || undefined;
     for (const link of links.filter((one) => one.can.announceClosing)) {
       const told = this.told.get(link);
       // A neighbor that stays would not keep the addresses.
       const count = context.closing.has(link.neighbor) ? addresses.size : 0;
       if (told?.count === count) continue;
       const others = [...addresses].slice(told?.count, count);
-      link.send({ type: 'closing', others, rejoins });
+      link.send({ type: 'closing', others });
       this.told.set(link, { hasAnswered: false, ...told, count });
     }
   }

@@ -140,11 +140,7 @@ const frames = {
   /** The author leaves, and its last message is the one before `next`. */
   end: { ...position, skipped },
   /** The sender is about to leave, and so are the members in `others`. */
-  closing: {
-    others: is.optional(is.listOf(isName)),
-    /** A contact of the sender stays, so its next process will join without being dialed. */
-    rejoins: is.mark,
-  },
+  closing: { others: is.optional(is.listOf(isName)) },
   /** A neighbor that is not about to leave answers `closing` with this frame. */
   staying: {},
   /** The receiver should fetch the messages that it lacks, since the sender may end. */

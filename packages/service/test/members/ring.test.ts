@@ -159,7 +159,7 @@ test('a first member that returns much later, and knows no other, is found again
 
 test('the member that finds a returned one keeps all its other links', { tags: 'slow' }, () => {
   const cluster = new LanCluster().form(8);
-  cluster.peerAt(2).kill('ended');
+  cluster.peerAt(2).interrupt();
   cluster.wait(60_000).join(2, 'm2', []).wait(20_000);
   const losses = cluster.ports.flatMap((port) => recordsOf(cluster.peerAt(port), 'neighbor-lost'));
   expect(losses.filter(({ neighbor }) => neighbor !== idAt(2))).toEqual([]);

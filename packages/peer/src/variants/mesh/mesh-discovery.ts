@@ -30,6 +30,8 @@ interface KnownMember {
   /** Whether it was a neighbor, or the user named it. */
   isPermanent: boolean;
   namedAtMs: number;
+  /** How long it was a neighbor, not counting a present connection. */
+  stayedMs: number;
 }
 
 interface PeerListRates {
@@ -131,9 +133,12 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     this.events.namedByNeighbor(ids);
   }
 
-  peerLeft(id: NodeId, rejoins = false): void {
+  /** Any member may start again after all of its contacts have ended, so none is left out. */
+  peerLeft(id: NodeId): void {
     if (!this.context.settings.forgetsFormerNeighbors || this.contacts.ids.includes(id)) return;
-    if (this.known.delete(id) && !rejoins) this.events.ended(id);
+    const member = this.known.get(id);
+    this.known.delete(id);
+    if (member !== undefined) this.events.ended(id, member.stayedMs);
   }
 
   forgetAddress(id: NodeId): void {
@@ -170,6 +175,9 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   neighborRemoved(neighbor: Neighbor): void {
     this.listRates.delete(neighbor);
     this.missing.add(neighbor.id);
+    const member = this.known.get(neighbor.id);
+    if (member !== undefined)
+      member.stayedMs += this.context.runtime.monotonicMs() - neighbor.addedAtMs;
   }
 
   private requestPeers(neighbor: Neighbor): void {
@@ -210,7 +218,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     }
     if (id === selfId || (this.known.size >= limits.namedPeersMax && !this.evictMember()))
       return false;
-    this.known.set(id, { isPermanent, namedAtMs });
+    this.known.set(id, { isPermanent, namedAtMs, stayedMs: 0 });
     this.missing.add(id);
     return true;
   }

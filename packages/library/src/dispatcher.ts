@@ -1,6 +1,9 @@
 /**
  * Takes each message from the inbox to the program: to its handlers, its listeners and its
  * `for await` loops. It holds the neighbors back while too much waits in the inbox.
+ *
+ * The author may have a receipt for a message in the inbox. So the listeners and loops get that
+ * message even if its subscription has ended meanwhile. Only a removed handler is not called.
  */
 import type { EventEmitter } from 'node:events';
 import { quote } from '@hearsay/common/control-characters';
@@ -10,7 +13,7 @@ import { Unread } from '@hearsay/service/memory/unread';
 import type { Run, Subscription } from '@hearsay/service/topics/sink';
 import type { Environment } from './environment.js';
 import type { Inbox, Received, Sequel, Task } from './inbox.js';
-import { MessageQueue, type Queued, type QueueHost } from './message-queue.js';
+import { MessageQueue, type QueueHost } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
 import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -26,8 +29,8 @@ interface Waiting extends Received {
   /** What it adds to the backlog, until its last message is taken. */
   readonly bytes: number;
   readonly wasValidated: boolean;
-  /** The handlers that it is for at one revision of the table, unless no subscription is left. */
-  handlers: readonly Handler[] | undefined;
+  /** The handlers that it is for at one revision of the table. */
+  handlers: readonly Handler[];
   revision: number;
 }
 
@@ -93,7 +96,7 @@ export class Dispatcher implements QueueHost {
       next: 0,
       bytes,
       wasValidated,
-      handlers: undefined,
+      handlers: noHandlers,
       revision: -1,
     };
     this.addBacklog(bytes, 'messages');
@@ -140,17 +143,16 @@ export class Dispatcher implements QueueHost {
     return 'waits';
   }
 
-  private handlersOf(waiting: Waiting): readonly Handler[] | undefined {
+  private handlersOf(waiting: Waiting): readonly Handler[] {
     const { table } = this.agent;
     const { run } = waiting;
     if (waiting.revision === table.revision) return waiting.handlers;
     const owed = table.stillOwed(run);
-    let handlers = run.topic === undefined ? noHandlers : undefined;
+    let handlers = noHandlers;
     for (let at = 0; at < owed.length; at += 1) {
       const { sink, detail } = owed[at] as Subscription<Handler | undefined>;
-      if (sink !== table.program) continue;
-      if (detail === undefined) handlers ??= noHandlers;
-      else if (handlers?.length) handlers.push(detail);
+      if (sink !== table.program || detail === undefined) continue;
+      if (handlers.length > 0) handlers.push(detail);
       else handlers = [detail];
     }
     waiting.revision = table.revision;
@@ -160,17 +162,15 @@ export class Dispatcher implements QueueHost {
 
   private deliver(message: api.Message, waiting: Waiting): Sequel {
     const { queue, host } = this;
-    const { run } = waiting;
     const handlers = this.handlersOf(waiting);
-    if (handlers === undefined) return 'follows';
     // A program that only listens for events needs no queue.
     const isQueued =
       queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
-    let isReaderAtWork = isQueued && queue.push(message, run.begun);
+    let isReaderAtWork = isQueued && queue.push(message);
     for (let at = 0; at < handlers.length; at += 1) {
       const handler = handlers[at] as Handler;
       // An earlier handler of the same message may have ended this one.
-      if (!handler.hasEnded) isReaderAtWork = handler.deliver(message, run.begun) || isReaderAtWork;
+      if (!handler.hasEnded) isReaderAtWork = handler.deliver(message) || isReaderAtWork;
     }
     const listenerCount = host.peer.listenerCount('message');
     if (listenerCount > 0) host.peer.emit('message', message);
@@ -194,15 +194,9 @@ export class Dispatcher implements QueueHost {
     const isJudged = this.validators.has(received.run.topic ?? '');
     if (isJudged || this.host.peer.listenerCount('message') > 0) return false;
     const handlers = this.handlersOf(received as Waiting);
-    if (handlers === undefined) return false;
     if (queue === this.queue) return handlers.length === 0;
     return !this.queue.hasReaders && handlers.length === 1 && handlers[0]?.queue === queue;
   };
-
-  isOwed({ message: { topic }, begun }: Queued): boolean {
-    const { table } = this.agent;
-    return topic === undefined || table.owedOn(topic, begun).some(table.isOfProgram);
-  }
 
   gap(gap: api.Gap): void {
     this.host.gap(gap);

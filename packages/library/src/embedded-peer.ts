@@ -9,6 +9,7 @@ import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
+import { pluralize } from '@hearsay/common/pluralize';
 import { success } from '@hearsay/common/result';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { behaviorOf } from '@hearsay/peer/settings/behavior';
@@ -185,13 +186,21 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const subscription: Subscription = orThrow(result);
     return () => {
       agent.table.end(subscription);
-      this.#handlers.end(handler);
+      this.#removeHandler(handler);
     };
   }
 
   unsubscribe(topic: api.TopicSelector): void {
     for (const { detail } of this.node.agent.unsubscribe(topic))
-      if (detail !== undefined) this.#handlers.end(detail as Handler);
+      if (detail !== undefined) this.#removeHandler(detail as Handler);
+  }
+
+  #removeHandler(handler: Handler): void {
+    const count = this.#handlers.end(handler);
+    if (count === 0 || !this.mayWarn('discarded')) return;
+    const problem = `a handler was removed, and its queue of ${pluralize(count, 'message')} is discarded`;
+    const fix = 'to let a handler finish its queue, call close() without removing the handler';
+    this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
 
   members(): api.MemberInfo[] {

@@ -21,15 +21,11 @@ export interface QueueHost {
   droppedCount: number;
   /** Takes the next message out of the inbox, if it is due and only this queue would get it. */
   takeFor(queue: MessageQueue): Message | undefined;
-  /** Whether the program still has a subscription that is owed the message. */
-  isOwed(item: Queued): boolean;
   gap(gap: Gap): void;
 }
 
-/** A message with the `begun` of its run. The run itself would keep its other sinks alive. */
-export interface Queued {
+interface Queued {
   readonly message: Message;
-  readonly begun: number;
   readonly content: Content;
 }
 
@@ -60,13 +56,13 @@ export class MessageQueue {
   }
 
   /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
-  push(message: Message, begun: number): boolean {
+  push(message: Message): boolean {
     const { host } = this;
     const { unread, inbox } = host;
     this.isSlow &&= this.items.length > 0;
     if (this.room === 0) this.dropOldest();
     const content = unread.addMessage(this, message);
-    this.items.push({ message, begun, content });
+    this.items.push({ message, content });
     host.queuedCount += 1;
     const wake = this.waitingReaders.shift();
     wake?.();
@@ -81,7 +77,6 @@ export class MessageQueue {
 
   dropOldest(): void {
     const item = this.takeOldest();
-    if (!this.host.isOwed(item)) return;
     if (this.losses === undefined) this.host.inbox.add(() => this.reportLosses());
     this.losses ??= new Losses(this.host.lossMemory);
     this.losses.add(item.message);
@@ -91,17 +86,18 @@ export class MessageQueue {
   /** Returns the next message, if there is one, after the gaps that precede it. */
   take(): Message | undefined {
     this.reportLosses();
-    while (this.items.length > 0) {
-      const item = this.takeOldest();
-      if (this.host.isOwed(item)) return item.message;
-    }
-    return this.host.takeFor(this);
+    return this.items.length > 0 ? this.takeOldest().message : this.host.takeFor(this);
   }
 
-  clear(): void {
+  /** @returns the number of messages that it has discarded. */
+  clear(): number {
+    const { length } = this.items;
     while (this.items.length > 0) this.takeOldest();
-    this.losses?.take();
+    this.host.droppedCount += length;
+    // The gaps of earlier losses follow outside of the program's call.
+    for (const gap of this.losses?.take() ?? []) this.host.inbox.add(() => this.host.gap(gap));
     this.losses = undefined;
+    return length;
   }
 
   /** A program that never iterates misses nothing, so the losses wait for a reader. */

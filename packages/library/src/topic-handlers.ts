@@ -22,8 +22,9 @@ export interface Handler {
    * Call this in a callback of the inbox.
    * @returns whether the handler has just become busy, and so needs its promises to run.
    */
-  deliver(message: Message, begun: number): boolean;
-  stop?(): void;
+  deliver(message: Message): boolean;
+  /** @returns the number of messages that it has not been called for. */
+  stop?(): number;
 }
 
 type Failed = (error: unknown) => void;
@@ -58,9 +59,10 @@ export class TopicHandlers {
     return concurrency === undefined ? { deliver } : this.queued(handler, failed, concurrency);
   }
 
-  end(handler: Handler): void {
+  /** @returns the number of messages that were discarded with its queue. */
+  end(handler: Handler): number {
     handler.hasEnded = true;
-    handler.stop?.();
+    return handler.stop?.() ?? 0;
   }
 
   /**
@@ -113,15 +115,15 @@ export class TopicHandlers {
     };
     return {
       queue,
-      deliver: (message, begun) => {
-        if (running >= concurrency || queue.length > 0) return queue.push(message, begun);
+      deliver: (message) => {
+        if (running >= concurrency || queue.length > 0) return queue.push(message);
         withoutContext(() => start(message));
         return running >= concurrency;
       },
       stop: () => {
         if (this.queues.delete(queue)) this.share?.add(-queueBytes);
         void reader.return?.();
-        queue.clear();
+        return queue.clear();
       },
     };
   }

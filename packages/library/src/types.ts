@@ -334,10 +334,13 @@ export interface Peer
    * Also calls the handler for each message on the topic. The returned function removes the
    * handler. The subscription ends with its last handler, unless it was also made without one.
    * In that case, a new handler also gets the earlier messages that are still on their way.
-   * Removing a handler that has a `concurrency` discards its queue.
+   * Removing a handler that has a `concurrency` discards its queue, with a warning.
    */
   subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
-  /** Ends the subscription and removes its handlers. Its waiting messages are discarded. */
+  /**
+   * Ends the subscription and removes its handlers. Loops and `message` listeners still get the
+   * messages that the peer has already received.
+   */
   unsubscribe(topic: api.TopicSelector): void;
   /**
    * Checks each message of another peer on a topic before it is delivered or forwarded. The message

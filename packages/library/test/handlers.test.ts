@@ -1,7 +1,7 @@
 /** How messages reach the program: handlers of topics, listeners, loops, and their gaps. */
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import type { Gap, PeerOptions } from '../src/index.js';
+import type { Gap, Peer, PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { warningOf } from '../src/warnings.js';
 import { numbers, pair, real, textsOf } from './nodes.js';
@@ -19,6 +19,14 @@ async function setUp(options: PeerOptions = {}) {
     return results.at(-1)?.recipients;
   };
   return { network, sender, receiver, warnings, send };
+}
+
+/** Closes the peer, and reads what is left for a loop. */
+async function readAll(peer: Peer): Promise<string[]> {
+  const texts: string[] = [];
+  await peer.close();
+  for await (const { text } of peer) texts.push(text);
+  return texts;
 }
 
 test('a handler gets its topic only, and the subscription ends with its last handler', async () => {
@@ -142,7 +150,7 @@ test('a program hears that an older version slows its publishing down', () => {
   expect(warningOf(record, () => '')?.text).toMatch(/at most 50 messages a second: upgrade it$/);
 });
 
-test('nothing is called or queued for a subscription after its end', async () => {
+test('no handler is called after its removal, and a loop can read what it has left', async () => {
   const { receiver, send } = await setUp();
   const calls: string[] = [];
   receiver.subscribe('t', ({ text }) => {
@@ -153,21 +161,43 @@ test('nothing is called or queued for a subscription after its end', async () =>
   await send('t', 'a', 'b', 'c');
   await send(undefined, 'plain');
   expect(calls).toEqual(['first a']);
-  expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('plain');
+  expect(await readAll(receiver)).toEqual(['b', 'c', 'plain']);
 });
 
-test('a loop gets no queued message of a subscription that has ended, and no gap', async () => {
-  const { receiver, send } = await setUp({ topics: ['t', 'u'], queueSize: 4 });
-  const gaps: unknown[] = [];
-  receiver.on('gap', (gap) => gaps.push(gap));
-  await send('t', 'a', 'b', 'c', 'd');
-  receiver.unsubscribe('t');
-  await send('u', 'e');
-  receiver.subscribe('t');
-  await send('t', 'f');
-  const loop = receiver[Symbol.asyncIterator]();
-  expect([await loop.next(), await loop.next()].map(({ value }) => value.text)).toEqual(['e', 'f']);
-  expect([gaps, receiver.droppedMessages]).toEqual([[], 0]);
+test.each(['t', { pattern: 't*' }])(
+  'a loop that unsubscribes from %j and closes handles all confirmed messages',
+  async (selector) => {
+    const { sender, receiver, send } = await setUp();
+    receiver.subscribe(selector);
+    await send(undefined, 'first');
+    const loop = receiver[Symbol.asyncIterator]();
+    await loop.next();
+    for (const text of numbers(5))
+      expect((await sender.publish(text, { topic: 't', receipts: true })).deliveredTo).toBe(1);
+    receiver.unsubscribe(selector);
+    await send('t', 'late');
+    expect([await readAll(receiver), receiver.droppedMessages]).toEqual([numbers(5), 0]);
+  },
+);
+
+test('a listener gets the messages that the peer had received before unsubscribe', async () => {
+  const { receiver, send } = await setUp({ topics: ['t'] });
+  const texts = textsOf(receiver);
+  receiver.on('message', () => receiver.unsubscribe('t'));
+  await send('t', 'a', 'b', 'c');
+  await send('t', 'late');
+  expect(texts).toEqual(['a', 'b', 'c']);
+});
+
+test.each(['unsubscribe', 'its remover'])('%s warns if it discards a queue', async (way) => {
+  const { receiver, warnings, send } = await setUp();
+  const remove = receiver.subscribe('t', () => new Promise(() => {}), { concurrency: 1 });
+  await send('t', 'a', 'b', 'c');
+  if (way === 'unsubscribe') receiver.unsubscribe('t');
+  else remove();
+  await send('t', 'late');
+  expect(warnings).toEqual([expect.stringContaining('its queue of 2 messages is discarded')]);
+  expect(receiver.droppedMessages).toBe(2);
 });
 
 test('a loop keeps the queued messages of a subscription that another has replaced', async () => {

@@ -8,8 +8,8 @@
  * - It begins at the first matching message that may have been published after its call. Older
  *   subscriptions begin no later, so one serial for each stream says which have begun. That serial
  *   only grows, so no clock can cause a hole after the first message.
- * - It ends at the last message that its sink has taken. The messages on their way are dropped,
- *   unless another subscription replaces it (`Predecessors`).
+ * - It ends at the last message that its sink has been given, and takes none of these back. The
+ *   messages on their way are dropped, unless another subscription replaces it (`Predecessors`).
  * - A pattern can begin earlier on the topics that its sink had covered before than on its others.
  *   The sink would otherwise lose messages, or get old ones.
  */
@@ -246,7 +246,7 @@ export class SubscriptionTable {
     return run;
   }
 
-  /** A sink that has queued a run asks this when it takes a message, so none follows an end. */
+  /** The subscriptions that are owed a queued run by now. Handlers may have come and gone. */
   stillOwed(run: Run): readonly Subscription[] {
     if (run.revision === this.revision || run.topic === undefined) return run.owed;
     run.revision = this.revision;
@@ -255,7 +255,7 @@ export class SubscriptionTable {
   }
 
   /** The present subscriptions that are owed a run with this topic and this `begun`. */
-  owedOn(topic: string, begun: number): readonly Subscription[] {
+  private owedOn(topic: string, begun: number): readonly Subscription[] {
     const all = this.live.matching(topic);
     if (all.every(({ serial }) => serial <= begun)) return all;
     const startOf = this.startsOn(topic);

@@ -32,7 +32,6 @@ case $call in
   'npm test') echo edited >> "\${EDITED:-/dev/null}" ;;
   node*vitest*) printf %s "$SKIPPED_TEST" >> "$SKIPPED_TESTS_FILE" ;;
   'git rev-parse --is-shallow-repository') echo true ;;
-  'git rev-parse HEAD') echo "$COMMIT" ;;
   git*ls-files*) PATH=\${PATH#*:} exec git "$@" ;;
 esac
 `;
@@ -77,7 +76,7 @@ class Machine {
     // Each program inherits the fourth pipe, so the call returns when the last of them has ended.
     const { status, stdout, error } = spawnSync('bash', command.split(' '), {
       cwd: this.clone,
-      env: { PATH, HOME, FAILURES: '99', COMMIT: '0000001', ...variables },
+      env: { PATH, HOME, FAILURES: '99', ...variables },
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       timeout: 50_000,
@@ -135,15 +134,30 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     },
   );
 
-  test('takes the seed of the long fuzzing from the commit and shows it, but not in the gate', () => {
-    const machine = new Machine();
-    const seedsIn = (text: string) => new Set(text.match(/(?<=--rng )\d+/g));
-    const COMMIT = '0000100abcdef';
-    const { calls, stdout } = machine.run({ COMMIT }, '.ci/run fuzz');
-    expect([seedsIn(calls), seedsIn(stdout)]).toEqual([new Set(['256']), new Set(['256'])]);
-    const gate = machine.run({ COMMIT }, '.ci/run gate').calls;
-    expect(seedsIn(gate)).toEqual(new Set(['1']));
-    for (const text of [calls, gate]) expect(text).toMatch(/black-box\.js .*--rng/);
+  test('gives a fixed seed to every fuzzer and to the black box, and asks for no commit', () => {
+    const { calls } = run();
+    const random = calls.match(/^.*(run fuzz|black-box).*/gm) ?? [];
+    expect(random).toHaveLength(13);
+    expect(random.filter((call) => !/--rng [12]\b/.test(call))).toEqual([]);
+    expect(calls).not.toMatch(/HEAD|search/);
+  });
+
+  test('leaves fresh seeds to a search, which shows its seed and continues after a failure', () => {
+    const seedsIn = (text: string) => [...new Set(text.match(/(?<=--rng )\d+/g))];
+    const [first, second] = [run({}, '.ci/search'), run({ FAILING: 'lan' }, '.ci/search')];
+    expect([first.status, second.status]).toEqual([0, 1]);
+    expect(second.steps.map(({ result }) => result).join()).toMatch(/FAILED(,passed){4}$/);
+    const [seed, ...others] = seedsIn(first.calls);
+    expect([seedsIn(first.stdout), others]).toEqual([[seed], []]);
+    expect(seedsIn(second.calls)).not.toContain(seed);
+    expect(run({}, `.ci/search ${seed}`).calls).toBe(first.calls);
+    expect(run({}, '.ci/search soon')).toMatchObject({ status: 1, calls: '' });
+  });
+
+  test('runs the memory tests with Node 24, unless that version is skipped', () => {
+    const call = /^node .*vitest.* test\/e2e\/memory$/m;
+    expect(run({}, '.ci/run platforms').calls).toMatch(call);
+    expect(run({ CI_SKIP: 'node-24' }, '.ci/run platforms').calls).not.toMatch(call);
   });
 
   test('runs only a named suite with its tools, and does not say "all good" then', () => {
@@ -158,7 +172,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   test('leaves out and names the suites that have passed, unless it is asked for them', () => {
     const machine = new Machine();
     machine.run();
-    const { ran, calls, lastLine } = machine.run({ COMMIT: '0000002' });
+    const { ran, calls, lastLine } = machine.run();
     expect(ran).toEqual(['gate']);
     expect(calls).toContain('\nnpm test\n');
     for (const suite of suites.slice(1)) expect(lastLine).toContain(suite);
@@ -173,6 +187,8 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['docs/guides/library.md', ['gate', 'tools', 'platforms', 'manual', 'benchmarks']],
     ['test/browser/pages.test.ts', ['gate', 'browser']],
     ['test/e2e/package.test.ts', ['gate', 'platforms']],
+    ['test/e2e/memory.test.ts', ['gate', 'platforms']],
+    ['test/e2e/memory-limits.test.ts', ['gate', 'platforms']],
     ['packages/peer/test/network.test.ts', ['gate']],
   ])('runs the suites that depend on %s after its change and its removal', (path, expected) => {
     const machine = new Machine();
@@ -241,6 +257,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['json-lines', 'assisted'],
     ['no-forwarding', 'assisted'],
     ['e2e/package read-buffer', 'platforms'],
+    ['test/e2e/memory', 'platforms'],
     ['wine /', 'platforms'],
     ['test/benchmarks/', 'benchmarks'],
   ])('fails if the call with "%s" fails, and marks a step of %s in the table', (FAILING, suite) => {

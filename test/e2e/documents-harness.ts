@@ -95,7 +95,9 @@ export class Session {
     if (command.includes('example:datagram')) env.HEARSAY_PORT = String(this.ports.get('5000'));
     const cleanUp = (end: () => unknown) => this.programEnds.push(end);
     const options = { cwd: folder, env, input: '', isGroup: true, cleanUp };
-    const running = new Program(this.localize(command), options);
+    // The course's tester would draw its seed at random.
+    const seeded = command.replace(/ course test\b(?!.*--rng)/, '$& --rng 1');
+    const running = new Program(this.localize(seeded), options);
     // Simulations must not delay the nodes of tests beside them.
     if (/ (fuzz|sim|study)\b/.test(command))
       setPriority(running.child.pid as number, constants.priority.PRIORITY_BELOW_NORMAL);

@@ -155,7 +155,7 @@ test("a course's starter passes stage 1, and shows what stage 2 is missing", asy
   mkdirSync('mine/node_modules/tiny', { recursive: true });
   writeFileSync('mine/node_modules/tiny/index.js', '');
   writeFileSync('mine/seed.mjs', "import 'tiny';\n", { flag: 'a' });
-  const tester = hearsay('course test mine');
+  const tester = hearsay('course test mine --rng 1');
   assert.deepEqual(await tester.closed, [1, null], tester.printed);
   assert.match(tester.printed, /^✓ 1 .*\n✗ 2 (.*\n)+.*← missing/);
 });

@@ -68,7 +68,7 @@ function shiftTime(history: RunHistory, ms: number): RunHistory {
 }
 
 // Each run judges thousands of events by all checks.
-fc.configureGlobal({ numRuns: 40 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 40 });
 
 describe('a network of correct programs', () => {
   test('no random run has a failure', () => {

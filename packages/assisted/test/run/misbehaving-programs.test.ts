@@ -78,7 +78,7 @@ test.concurrent('a program that does not listen on its port is told which port i
 
 test('a program with endless binary output is judged normally', async () => {
   const report = await runSeed(`${listenScript}
-    const bytes = require('node:crypto').randomBytes(65536);
+    const bytes = require('node:crypto').createHash('shake256', { outputLength: 65536 }).digest();
     const print = () => process.stdout.write(bytes, () => setImmediate(print));
     print();`);
   expect(outcomeOf(report, 'keeps-running').saw).not.toContain('ended before');

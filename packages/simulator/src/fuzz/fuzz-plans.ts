@@ -2,7 +2,7 @@
  * Runs random simulations, and shrinks the plan of each that fails to the least that still fails.
  */
 
-import { writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Shard } from '@hearsay/runtime/cli/shard';
@@ -16,6 +16,9 @@ import type { WorkerPool } from '../threads/worker-pool.js';
 
 /** Maximum runs to shrink a plan; most need a few dozen. */
 const shrinkRunsMax = 300;
+
+/** The folder within the corpus for plans whose defects are not fixed yet. */
+export const knownFailuresFolder = 'known-failures';
 
 /** A run that broke a property. */
 export interface FailedRun {
@@ -52,6 +55,8 @@ export interface FuzzOptions {
 export interface FuzzResult {
   readonly runs: number;
   readonly failures: readonly FailedRun[];
+  /** The number of further runs that failed as the corpus expects. */
+  readonly knownFailures?: number;
 }
 
 /** Runs the simulations. Plans are saved as soon as they fail, since shrinking can be stopped. */
@@ -60,7 +65,7 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
   const { number, count } = options.shard ?? { number: 1, count: 1 };
   const planOf = options.isMajority ? randomMajorityPlan : randomPlans[options.profile ?? 'course'];
   const failures: FailedRun[] = [];
-  let [next, done] = [number - 1, 0];
+  let [next, done, knownFailures] = [number - 1, 0, 0];
 
   /** A run that breaks its thread, for example by using all memory, has also failed. */
   const breachOf = async (plan: Plan): Promise<Breach | undefined> => {
@@ -92,7 +97,9 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
       const breach = await breachOf(planOf(rng));
       done += 1;
       options.onRun(done, failures.length);
-      if (breach !== undefined) await fail({ rng, breach });
+      if (breach === undefined) continue;
+      if (isKnown({ rng, breach }, corpus)) knownFailures += 1;
+      else await fail({ rng, breach });
     }
   };
 
@@ -101,7 +108,11 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  return { runs: done, failures: sortFailures(failures) };
+  return {
+    runs: done,
+    failures: sortFailures(failures),
+    ...(knownFailures > 0 && { knownFailures }),
+  };
 }
 
 /** In the order of their random seeds, whichever run ended first. */
@@ -114,18 +125,33 @@ export function planFileOf({ rng, breach }: FailedRun): string {
   return `${breach.property}-${rng}.yaml`;
 }
 
+/** Reads the name of a known failure, in which `+` joins the properties that the plan breaks. */
+export function readPlanFileName(name: string): { properties: string[]; rng: number } {
+  const [, properties = '', rng] = /^(.+)-(\d+)\.yaml$/.exec(name) ?? [];
+  return { properties: properties.split('+'), rng: Number(rng) };
+}
+
+function isKnown({ rng, breach }: FailedRun, corpus: string): boolean {
+  const folder = join(corpus, knownFailuresFolder);
+  const known = existsSync(folder) ? readdirSync(folder).map(readPlanFileName) : [];
+  return known.some((one) => one.rng === rng && one.properties.includes(breach.property));
+}
+
 /** The result as `--json` prints it, and the line for the terminal. */
 export function fuzzSummary(
-  { runs, failures }: FuzzResult,
+  { runs, failures, knownFailures }: FuzzResult,
   { rng, tookMs, corpus }: { rng: number; tookMs: number; corpus: string },
 ): { readonly line: string; readonly json: object } {
   const failed = failures.length === 0 ? 'none failed' : `${failures.length} failed`;
+  const seconds = (tookMs / 1_000).toFixed(0);
+  const known = knownFailures ? `, apart from ${pluralize(knownFailures, 'known failure')}` : '';
   return {
-    line: `${pluralize(runs, 'run')} from ${rng} on in ${(tookMs / 1_000).toFixed(0)} s: ${failed}`,
+    line: `${pluralize(runs, 'run')} from ${rng} on in ${seconds} s: ${failed}${known}`,
     json: {
       runs,
       tookMs,
       failures: failures.map((one) => ({ ...one, again: commandFor(one, corpus) })),
+      ...(knownFailures && { knownFailures }),
     },
   };
 }

@@ -102,6 +102,15 @@ test('monitor reports what publish, ask, setTags and leave do', async () => {
   await monitor.received({ event: 'left', member: { ...member, status: 'left' } });
 });
 
+test('the socket publishes a short text with control characters and without a topic', async () => {
+  const { web, client, clientOf } = await startTwo();
+  const monitor = clientOf(web);
+  await monitor.request('monitor');
+  for (const text of ['two\nlines', 'a zero\0']) await client.request('publish', { text });
+  await monitor.received({ event: 'message', message: { text: 'two\nlines', bytes: 9 } });
+  await monitor.received({ event: 'message', message: { base64: btoa('a zero\0'), bytes: 7 } });
+});
+
 test('the socket answers request and forget, and gives receipts', async () => {
   const { client } = await startTwo();
   const requests: [method: string, params: object, result: object][] = [

@@ -19,7 +19,7 @@ import {
  * The trace hash covers every log line, so it holds only until a line is added or reworded. Take a
  * release off this list only for such a change, never to let moved code pass.
  */
-const sameTrace = ['e2d085bd', '29134f90', 'fcae024f'];
+const sameTrace = ['e2d085bd', '29134f90', 'fcae024f', 'edbd10c8'];
 
 describe.each(releases)('the plans of %s', (release) => {
   const released = (name: string) => readJson(files, release, 'plans', name);
@@ -47,6 +47,17 @@ describe.each(releases)('the plans of %s', (release) => {
     expect(readJson(folder, 'long.json').forMs).toBe(120_000);
   });
 });
+
+test.each(releasesWith('plans/streams.json'))(
+  'the plan with streams of %s has the same settings, and all properties hold',
+  async (release) => {
+    const folder = copyOf(release, 'plans');
+    for (const plan of ['streams.yaml', 'streams.json']) {
+      await run(`lab sim ${plan} --save again.json`, folder);
+      expect(readJson(folder, 'again.json')).toMatchObject(readJson(folder, 'streams.json'));
+    }
+  },
+);
 
 test.each(releases)('every scenario and adapter that came with %s is accepted', async (release) => {
   const folder = emptyFolder();

@@ -1,6 +1,6 @@
 /**
- * Real nodes of 29134f90 and fcae024f share a network with today's, as during a rolling upgrade. In
- * every test, no node may drop a frame or ban another node.
+ * Real nodes of 29134f90, fcae024f and edbd10c8 share a network with today's, as during a rolling
+ * upgrade. In every test, no node may drop a frame or ban another node.
  */
 import { chmodSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -12,7 +12,8 @@ import { type Peer, releasedLibrary, todaysLibrary, watchedLog } from './librari
 const release = '29134f90';
 const libraries = {
   old: releasedLibrary(release),
-  last: releasedLibrary('fcae024f'),
+  '0.2.0': releasedLibrary('fcae024f'),
+  '0.3.0': releasedLibrary('edbd10c8'),
   new: todaysLibrary,
 };
 type Version = keyof typeof libraries;
@@ -63,10 +64,14 @@ describe.each<[Version, Security, Version]>([
   ['new', 'open TLS', 'old'],
   ['old', 'plain TCP', 'new'],
   ['new', 'plain TCP', 'old'],
-  ['last', 'a secret', 'new'],
-  ['new', 'a secret', 'last'],
-  ['last', 'plain TCP', 'new'],
-  ['new', 'open TLS', 'last'],
+  ['0.2.0', 'a secret', 'new'],
+  ['new', 'a secret', '0.2.0'],
+  ['0.2.0', 'plain TCP', 'new'],
+  ['new', 'open TLS', '0.2.0'],
+  ['0.3.0', 'a secret', 'new'],
+  ['new', 'a secret', '0.3.0'],
+  ['0.3.0', 'open TLS', 'new'],
+  ['new', 'plain TCP', '0.3.0'],
 ])('%s nodes with %s, joined by one %s peer,', (ours, security, theirs) => {
   const start = startPeer.bind(undefined, security);
 
@@ -97,8 +102,8 @@ describe.each<[Version, Security, Version]>([
       500,
       'large'.repeat(40_000),
     );
-    // Older versions refuse to publish such a text without a topic, but they can receive it.
-    if (ours === 'new') texts[300] = 'two\r\nlines\0';
+    // Versions before 0.3.0 refuse to publish such a text without a topic, but they can receive it.
+    if (ours === 'new' || ours === '0.3.0') texts[300] = 'two\r\nlines\0';
     await Promise.all(
       texts.map((text, index) => first.publish(text, index % 3 ? { topic: 'news' } : {})),
     );
@@ -139,7 +144,7 @@ describe.each<[Version, Security, Version]>([
     },
   );
 
-  test.for([ours, theirs].includes('last') ? ['user:é', 'x'.repeat(300)] : [])(
+  test.for([ours, theirs].includes('old') ? [] : ['user:é', 'x'.repeat(300)])(
     'send it any topic of its patterns and of its Redis clients, and flush to it (%#)',
     async (topic) => {
       const first = await start(ours, 'first');
@@ -240,7 +245,7 @@ describe.each<[Version, Security, Version]>([
   });
 });
 
-test.each(['old', 'last'] as const)(
+test.each(['old', '0.2.0', '0.3.0'] as const)(
   'the %s release cannot open a data file that is in use, and reads it after a rollback',
   async (version) => {
     const options = { noSeeds: true, dataDir: join(copyOf(release, 'closed'), 'other-data') };

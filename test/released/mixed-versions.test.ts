@@ -12,7 +12,8 @@ import { type Peer, releasedLibrary, todaysLibrary, watchedLog } from './librari
 const libraries = {
   old: releasedLibrary('e2d085bd'),
   recent: releasedLibrary('29134f90'),
-  last: releasedLibrary('fcae024f'),
+  '0.2.0': releasedLibrary('fcae024f'),
+  '0.3.0': releasedLibrary('edbd10c8'),
   new: todaysLibrary,
 };
 
@@ -119,8 +120,10 @@ const networks: readonly (Setup & { versions: string })[] = [
   { shape: 'line', versions: 'recent new new recent', transport: 'tls', profile: 'course' },
   { shape: 'line', versions: 'old new recent new', transport: 'tcp', profile: 'lan' },
   { shape: 'mesh', versions: 'recent new old new', transport: 'tls', profile: 'lan' },
-  { shape: 'line', versions: 'last new last new', transport: 'tcp', profile: 'course' },
-  { shape: 'mesh', versions: 'last new recent last old', transport: 'tls', profile: 'lan' },
+  { shape: 'line', versions: '0.2.0 new 0.2.0 new', transport: 'tcp', profile: 'course' },
+  { shape: 'mesh', versions: '0.2.0 new recent 0.2.0 old', transport: 'tls', profile: 'lan' },
+  { shape: 'line', versions: '0.3.0 new 0.3.0 new', transport: 'tls', profile: 'course' },
+  { shape: 'mesh', versions: '0.3.0 new 0.2.0 0.3.0 recent', transport: 'tcp', profile: 'lan' },
 ];
 
 test.concurrent.for(networks)(

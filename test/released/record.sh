@@ -149,6 +149,8 @@ record_edition() { run lab grade-all class || [ $? = 1 ]; }
 record_plans() {
   run lab sim written.yaml --trace "$work/unused/trace" --save saved.json --json > result.json
   run lab sim --for 1s --save defaults.json
+  # Any change to the timing of streams changes this plan's trace, so its result is not kept.
+  if [ -f streams.yaml ]; then run lab sim streams.yaml --save streams.json; fi
   awk '{ print $4 }' "$work"/unused/trace/*log_* | sort -u > logged.txt
 }
 

@@ -44,8 +44,18 @@ function labWithStages(change: (code: string) => string): string[] {
 const passingStage = 'export default () => {};';
 const lenientLab = () => labWithStages(() => passingStage);
 
+/** The class of 0.3.0 adds a staff item of 10 points, and deducts 2 of the second student's 4. */
+const staffPoints: Readonly<Record<string, { first: number; second: number; max: number }>> = {
+  fcae024f: { first: 0, second: 0, max: 0 },
+  edbd10c8: { first: 7, second: 4 - 2, max: 10 },
+};
+
 describe.each(releasesWith('stages'))('the class that %s graded by stages', (release) => {
   const released = join(files, release, 'stages');
+  const staff = staffPoints[release] ?? expect.unreachable(`staffPoints lacks ${release}`);
+  /** The totals of the three students, if the stages give the first two these points. */
+  const totals = (first: number, second: number) =>
+    [first + staff.first, second + staff.second, 0].map((earned) => ({ earned }));
   const gradeAll = (folder: string, lab = ['lab'], ...flags: string[]) =>
     run([...lab, 'grade-all', 'class', '--json', ...flags], folder, someWithoutGrade);
   /** The columns of the stages and the total, without the note. */
@@ -83,11 +93,14 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     expect(await expectSameMarks(folder, strict)).toContain(notice);
 
     const { json } = await gradeAll(folder, strict, '--again', 'all');
-    expect(json()).toMatchObject([{ earned: 2 }, { earned: 3.5 }, { earned: 0 }]);
+    expect(json()).toMatchObject(totals(2, 3.5));
     expect((await gradeAll(folder, strict)).stderr).not.toContain('another version');
   });
 
   describe('if staff has edited its own stage before the upgrade', () => {
+    /** Later releases store a hash of the submission alone, and need no file times or reports. */
+    const needsFileTimes = release === 'fcae024f';
+
     /** A copy has arbitrary file times, so this writes the files in their real order. */
     async function withEditedStage(folder = copyOf(release, 'stages'), code = passingStage) {
       const timeOfWriting = (path: string, text = read(folder, path)) => {
@@ -110,22 +123,23 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
       expect(await expectSameMarks(folder)).toContain(notice);
     });
 
-    test('names the marks that rest on file times, until they are graded again', async () => {
-      const folder = await withEditedStage();
-      const lab = lenientLab();
-      const namedIn = (said: string) =>
-        /file times.*\n((?: {2}.*\n)+)/.exec(said)?.[1]?.match(/\S+/g);
-      expect(namedIn(await expectSameMarks(folder, lab))).toEqual(['student-a', 'student-b']);
-      const { stderr } = await gradeAll(folder, lab, '--again', 'student-b');
-      expect(namedIn(stderr)).toEqual(['student-a']);
-    });
+    if (needsFileTimes)
+      test('names the marks that rest on file times, until they are graded again', async () => {
+        const folder = await withEditedStage();
+        const lab = lenientLab();
+        const namedIn = (said: string) =>
+          /file times.*\n((?: {2}.*\n)+)/.exec(said)?.[1]?.match(/\S+/g);
+        expect(namedIn(await expectSameMarks(folder, lab))).toEqual(['student-a', 'student-b']);
+        const { stderr } = await gradeAll(folder, lab, '--again', 'student-b');
+        expect(namedIn(stderr)).toEqual(['student-a']);
+      });
 
     test('gets new marks from the stored results if the points have changed too', async () => {
       const folder = await withEditedStage();
       const course = read(folder, 'course.yaml').replace('seed-listens: 3', 'seed-listens: 5');
       writeFileSync(join(folder, 'course.yaml'), course);
       const { json } = await gradeAll(folder);
-      expect(json()).toMatchObject([{ earned: 106 }, { earned: 20.5 }, { earned: 0 }]);
+      expect(json()).toMatchObject(totals(106, 20.5));
       expect(studentsRunAgain(folder)).toEqual([]);
     });
 
@@ -165,17 +179,19 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
       expect(studentsRunAgain(folder)).toEqual(['student-b']);
     });
 
-    test('runs a submission again if its report is damaged', async () => {
-      const folder = await withEditedStage();
-      writeFileSync(join(folder, out, 'reports/student-b/results.json'), '{"score":');
-      await gradeAll(folder, lenientLab());
-      expect(studentsRunAgain(folder)).toEqual(['student-b']);
-    });
+    if (needsFileTimes)
+      test('runs a submission again if its report is damaged', async () => {
+        const folder = await withEditedStage();
+        writeFileSync(join(folder, out, 'reports/student-b/results.json'), '{"score":');
+        await gradeAll(folder, lenientLab());
+        expect(studentsRunAgain(folder)).toEqual(['student-b']);
+      });
 
     test('runs again for a further stage', async () => {
       const folder = await withEditedStage();
       const stage = '  - { id: more, file: emoji.mjs, points: 1, title: More, about: More. }\n';
-      appendFileSync(join(folder, 'course.yaml'), stage);
+      const course = read(folder, 'course.yaml').replace(/^.*id: emoji.*\n/m, `$&${stage}`);
+      writeFileSync(join(folder, 'course.yaml'), course);
       await gradeAll(folder, lenientLab());
       expect(studentsRunAgain(folder)).toEqual(['student-a', 'student-b']);
     });
@@ -190,14 +206,16 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
 
   test('gets files for Moodle and Canvas from the stored results', async () => {
     const folder = copyOf(release, 'stages');
-    writeFileSync(join(folder, 'm.csv'), 'ID,Name,Grade,Maximum,Feedback\nP1,student-b,,104,\n');
-    const gradebook = 'Student,ID,Section,Lab (1)\nPoints Possible,,,52\nstudent-b,1,One,\n';
+    const [earned, max] = [18.5 + staff.second, 104 + staff.max];
+    writeFileSync(join(folder, 'm.csv'), `ID,Name,Grade,Maximum,Feedback\nP1,student-b,,${max},\n`);
+    const columns = 'Student,ID,Section,Lab (1)';
+    const gradebook = `${columns}\nPoints Possible,,,${max / 2}\nstudent-b,1,One,\n`;
     writeFileSync(join(folder, 'c.csv'), gradebook);
     await gradeAll(folder, lenientLab(), '--moodle', 'm.csv', '--canvas', 'c.csv');
-    expect(read(folder, out, 'canvas.csv')).toContain('student-b,1,One,9.25');
+    expect(read(folder, out, 'canvas.csv')).toContain(`student-b,1,One,${earned / 2}`);
     const moodle = read(folder, out, 'moodle.csv');
-    expect(moodle).toMatch(/,18.5,104,.*The grader saw: .*Decided by staff: /);
-    expect(moodle + read(folder, out, 'reports/student-b/report.html')).not.toContain('own work');
+    expect(moodle).toMatch(new RegExp(`,${earned},${max},.*The grader saw: .*Decided by staff: `));
+    expect(moodle).not.toContain('own work');
     expect(studentsRunAgain(folder)).toEqual([]);
   });
 
@@ -215,7 +233,8 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     edit('course.yaml', 'seed-listens: 3', 'seed-listens: 5');
     edit('corrections.yaml', '1.5', '4');
     const { json } = await gradeAll(folder);
-    expect(json()).toMatchObject([{ earned: 106 }, { earned: 23 }, { earned: 0 }]);
+    expect(json()).toMatchObject(totals(106, 23));
+    expect(read(folder, out, 'reports/student-b/report.html')).not.toContain('own work');
     expect(studentsRunAgain(folder)).toEqual([]);
   });
 
@@ -247,7 +266,16 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     writeFileSync(program, read(program).replace(/\.py$/gm, '.py --votes'));
     const passing = lenientLab();
     const hearsay = passing.map((word) => word.replace(/lab\.js$/, 'hearsay.js'));
-    const words = [...hearsay, 'course', 'test', 'class/student-a', '--all', '--json'];
+    const words = [
+      ...hearsay,
+      'course',
+      'test',
+      'class/student-a',
+      '--all',
+      '--json',
+      '--rng',
+      '1',
+    ];
     const passed = (await run(words, folder))
       .json()
       .stages.filter(({ verdict }: { verdict: string }) => verdict === 'pass');
@@ -256,4 +284,19 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     );
     expect(stages).toHaveLength(19);
   });
+});
+
+test("the class of edbd10c8 gets new marks and reports when staff's item and deduction change", async () => {
+  const folder = copyOf('edbd10c8', 'stages');
+  const corrections = read(folder, 'corrections.yaml')
+    .replace('deduct: 2', 'deduct: 5')
+    .replace('points: 7', 'points: 9');
+  writeFileSync(join(folder, 'corrections.yaml'), corrections);
+  const { json, stderr } = await run('lab grade-all class --json', folder, someWithoutGrade);
+  expect(stderr).toContain('graded before: 2');
+  expect(json()).toMatchObject([{ earned: 113 }, { earned: 17.5 }, { earned: 0 }]);
+  expect(read(folder, out, 'marks.csv')).toContain(',Written question (10),deducted,total,');
+  const report = read(folder, out, 'reports/student-b/report.html');
+  for (const reason of ['The answer names one of three causes.', 'One day late.'])
+    expect(report).toContain(reason);
 });

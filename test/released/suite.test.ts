@@ -10,6 +10,7 @@ const checksums: Readonly<Record<string, string>> = {
   e2d085bd: '08de9815c04d67b744a270ac945ab8f2d37f816e48804a95fc727da579902ace',
   '29134f90': 'd9d7a421423263e1449b3faca4a4cd9b866247cf1c5e2b96d24dd8665e6f41d3',
   fcae024f: 'a62809e19267380fb180fdd62863047e0ef62af809a48ac2283b321984c5d2e8',
+  edbd10c8: 'ec5a8d2d2d7ff45168a47929af2c276002a7e22e9d119eed8c4dbca035db9a1a',
 };
 
 test('the files of each release are complete and unchanged', () => {

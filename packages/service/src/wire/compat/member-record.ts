@@ -1,7 +1,7 @@
 /**
  * Member records for nodes of 0.1.1, which report a change of any field as an update of the
  * member. So the newer fields are the value of a first key `version`, which the real one replaces
- * in a parser: `{"version":[0,12],"version":"0.3.0"}`. The array has these items:
+ * in a parser: `{"version":[0,12],"version":"0.4.0"}`. The array has these items:
  *
  * 1. 1 if the member has a neighbor that offers `agent` without `streams`, and otherwise 0.
  * 2. The hash of the topic list, only if the record lacks topics and an older node needs them.

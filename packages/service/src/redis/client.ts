@@ -15,6 +15,7 @@ import type { RedisLimits } from './limits.js';
 import { Outbox, type Part, type SharedBuffers, type Slot } from './outbox.js';
 import { error, type Protocol, pushMark } from './replies.js';
 import { type Malformed, type Phase, RequestParser, type Words } from './request-parser.js';
+import { Topology } from './topology.js';
 
 export interface ClientSocket {
   readonly remote: Address;
@@ -71,6 +72,7 @@ export class Client {
   protocol: Protocol = 2;
   name: ByteString = '';
   readonly software = { 'lib-name': '', 'lib-ver': '' };
+  readonly topology: Topology = new Topology(this);
   database = 0;
   lastCommand = 'NULL';
   readonly openedMs: number;

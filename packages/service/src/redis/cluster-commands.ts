@@ -1,12 +1,14 @@
 /**
  * Each peer serves all channels, so to a client for Redis Cluster it is a cluster of one node that
  * has every slot. Such a client learns that from one of `SLOTS`, `NODES` and `SHARDS`.
+ * `Topology` decides which clients get these answers.
  */
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Client } from './client.js';
-import type { Commands } from './command.js';
-import { array, bulk, infoLines, integer, map, ok, verbatim } from './replies.js';
+import type { Command, Commands } from './command.js';
+import { array, bulk, error, infoLines, integer, map, ok, verbatim } from './replies.js';
+import type { TopologyQuestion } from './topology.js';
 
 const nodeId = '0'.repeat(40);
 const slotCount = 16_384;
@@ -36,6 +38,22 @@ function shards({ socket: { local }, protocol }: Client): ByteString {
   return array([map(protocol, { slots: array(allSlots), nodes: array([node]) })]);
 }
 
+/** rueidis looks for the word "cluster", and shows this text if it has several addresses. */
+const refusal = error(
+  'This instance has cluster support disabled for this client, so give it a single address',
+);
+
+const descriptions = { slots, nodes, shards };
+
+function topologyCommand(question: TopologyQuestion): Command {
+  const run = (client: Client): ByteString => {
+    const answer = client.topology.answer(question);
+    if (answer === 'refusal') return refusal;
+    return answer === 'empty' ? array([]) : descriptions[question](client);
+  };
+  return { words: [2, 2], run };
+}
+
 const state = infoLines({
   cluster_state: 'ok',
   cluster_slots_assigned: slotCount,
@@ -49,9 +67,9 @@ const state = infoLines({
 });
 
 export const clusterCommands: Commands = {
-  'cluster|slots': { words: [2, 2], run: slots },
-  'cluster|nodes': { words: [2, 2], run: nodes },
-  'cluster|shards': { words: [2, 2], run: shards },
+  'cluster|slots': topologyCommand('slots'),
+  'cluster|nodes': topologyCommand('nodes'),
+  'cluster|shards': topologyCommand('shards'),
   'cluster|myid': { words: [2, 2], run: () => bulk(nodeId) },
   'cluster|info': { words: [2, 2], run: ({ protocol }) => verbatim(protocol, state) },
   // These choose between a node and its replicas, of which there are none.

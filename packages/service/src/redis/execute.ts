@@ -81,6 +81,7 @@ function nameIn(words: Words): string {
 export function execute(client: Client, words: Words): void {
   const name = nameIn(words);
   const command = commands.get(name);
+  client.topology.notice(name, words);
   if (command === undefined) return refuse(client, name, unknown(name, words));
   client.lastCommand = name;
   const refusal = refusalOf(client, name, command, words);

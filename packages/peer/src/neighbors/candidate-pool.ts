@@ -183,8 +183,8 @@ export function recordRefusedBy({ log, selfId }: PeerContext, by: string, reason
 /**
  * Lost neighbors with the time of their loss. They are tried in turn, which heals partitions.
  *
- * Short jobs can fill the queue of a mesh, and they seldom return. So the long-lived members, which
- * stayed more than twice as long as the median, get turns of their own, and are not evicted.
+ * Short jobs can fill the queue of a mesh, and they seldom return. So the members that stayed much
+ * longer than most get turns of their own, and are not evicted.
  */
 export class ReconnectQueue extends BoundedMap<NodeId, number> {
   /** How long each member that has ended was a neighbor. */
@@ -227,6 +227,8 @@ export class ReconnectQueue extends BoundedMap<NodeId, number> {
     const stays = [...this.staysMs].filter(([id]) => this.has(id));
     const sortedMs = stays.map(([, stayedMs]) => stayedMs).sort((a, b) => a - b);
     const medianMs = sortedMs[Math.floor(sortedMs.length / 2)] ?? 0;
-    return new Set(stays.filter(([, stayedMs]) => stayedMs > 2 * medianMs).map(([id]) => id));
+    // The geometric mean of the median and the longest stay also leaves out the slower jobs.
+    const thresholdMs = Math.max(2 * medianMs, Math.sqrt(medianMs * (sortedMs.at(-1) ?? 0)));
+    return new Set(stays.filter(([, stayedMs]) => stayedMs > thresholdMs).map(([id]) => id));
   }
 }

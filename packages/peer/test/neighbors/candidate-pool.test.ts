@@ -173,6 +173,13 @@ describe('a member that stayed much longer than the others', () => {
     expect(turns).toEqual(['server', 'job 1', 'server', 'job 2', 'server', 'job 1']);
   });
 
+  test('does not share these turns with a job that was only slower than most', () => {
+    const queue = queueOf([]);
+    const staysMs = { server: 60_000, slow: 500, a: 100, b: 100, c: 100 };
+    for (const [id, stayedMs] of Object.entries(staysMs)) queue.addEnded(id, 0, stayedMs);
+    expect([1, 2].map(() => queue.nextLongLived(1, anyPeer))).toEqual(['server', 'server']);
+  });
+
   test('is forgotten after the same time', () => {
     const queue = queueAfterJobs(2);
     expect(queue.nextLongLived(LIMITS.lostNeighborMs + 1, anyPeer)).toBeUndefined();

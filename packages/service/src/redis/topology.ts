@@ -8,9 +8,16 @@
  * their names, or by their handshakes, since old versions send no name and users can change it.
  */
 
-import { addressOf, isLoopbackIp } from '@hearsay/common/address';
-import type { Client } from './client.js';
+import { type Address, addressOf, isLoopbackIp } from '@hearsay/common/address';
+import type { Agent } from '../agent.js';
 import type { Words } from './request-parser.js';
+
+/** What this file needs of a client. */
+interface Asker {
+  readonly software: { readonly 'lib-name': string };
+  readonly socket: { readonly local: Address };
+  readonly port: { readonly agent: Agent };
+}
 
 type AskingLibrary = 'StackExchange.Redis' | 'rueidis';
 
@@ -34,7 +41,7 @@ export class Topology {
   private previous = '';
   private wasEmpty = false;
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: Asker) {}
 
   /** Sees each request, including those with a command that the port lacks. */
   notice(name: string, words: Words): void {

@@ -23,7 +23,7 @@ type AskingLibrary = 'StackExchange.Redis' | 'rueidis';
 
 export type TopologyQuestion = 'slots' | 'nodes' | 'shards';
 
-/** `address` names this port, `empty` names no node, and `refusal` is a standalone server's error. */
+/** `address` names this port, `empty` names no node, and `refusal` is an error. */
 type TopologyAnswer = 'address' | 'empty' | 'refusal';
 
 const revealingCommands = new Set(['config', 'info', 'client|tracking']);

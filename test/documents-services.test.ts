@@ -56,11 +56,10 @@ test('the table of memory has each share of the code with its maximum', () => {
   const rows = new Map(
     table?.rows.map(([name, ...cells]) => [name?.replaceAll('`', ''), cells.join(' ')]),
   );
-  // With the smallest retention, `outgoing` has the maximum that the option does not decide.
   const { retained: _, ...others } = shareTermsFor(0);
   expect([...rows.keys()]).toEqual(['retained', ...Object.keys(others)]);
   for (const [name, { bytesMax }] of Object.entries(others))
-    expect(rows.get(name)).toContain(` ${mb(bytesMax)}`);
+    expect(rows.get(name)).toContain(bytesMax ? ` ${mb(bytesMax)}` : ' none ');
   // retention.ts leaves nine send buffers to the messages in transit.
   expect(rows.get('retained')).toContain(
     `${mb(retentionBytes)}, including ${mb(9 * LIMITS.sendBufferBytes)}`,

@@ -59,6 +59,22 @@ const steps = {
     for (const remove of removers.splice(0)) remove();
     await Promise.all([...map.keys()].map((key) => map.delete(key)));
   },
+  /** Subscribes until the peer refuses. */
+  subscribeToAll() {
+    try {
+      for (;;) removers.push(peer.subscribe(longName(), never));
+    } catch {}
+  },
+  unsubscribeFromAll() {
+    for (const remove of removers.splice(0)) remove();
+  },
+  /** Writes until the peer refuses. */
+  async fillMap() {
+    const write = () =>
+      map.set(randomUUID(), 'x'.repeat(2_000)).catch(({ code }) => seen.add(code));
+    while (!seen.has('MAPS_FULL')) await Promise.all(Array.from({ length: 500 }, write));
+  },
+  entries: () => map.size,
   /** Each request names the topic for its reply in its first line. */
   reply() {
     peer.subscribe('service', ({ text }) => peer.publish('ok', { topic: text.split('\n')[0] }));

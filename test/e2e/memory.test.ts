@@ -142,6 +142,20 @@ test('a member whose shares are all full keeps running, and gives the memory bac
   expect(memoryBytes).toMatchObject({ outgoing: 0, requests: 0, incoming: 0, topics: 0 });
 });
 
+test('a member that cannot hold a map says so, and catches up when it has room', {
+  timeout: 300_000,
+}, async () => {
+  const writer = await startMember({});
+  const gateway = await startMember({ connect: [writer.address] });
+  await gateway.run('subscribeToAll');
+  await writer.run('fillMap');
+  await expect.poll(async () => (await gateway.state()).seen, patiently).toContain('MAPS_OUTDATED');
+  const entries = await writer.run<number>('entries');
+  expect(await gateway.run<number>('entries')).toBeLessThan(entries);
+  await gateway.run('unsubscribeFromAll');
+  await expect.poll(() => gateway.run('entries'), patiently).toBe(entries);
+});
+
 test('the heap levels off while topics come and go', { timeout: 900_000 }, async () => {
   const count = Number(process.env.MEMORY_TOPICS ?? 100_000);
   const service = await startMember({ retentionTime: '1s' });

@@ -1,4 +1,10 @@
-/** Averages and quantiles. */
+/** Sums, averages and quantiles. */
+
+export function sumOf<T>(items: Iterable<T>, numberOf: (item: T) => number): number {
+  let sum = 0;
+  for (const item of items) sum += numberOf(item);
+  return sum;
+}
 
 /** The median; null if there are no numbers. */
 export function medianOf(numbers: readonly number[]): number | null {

@@ -10,6 +10,10 @@ export class Fifo<T> {
     return index < 0 ? undefined : this.items[this.taken + index];
   }
 
+  *[Symbol.iterator](): Iterator<T> {
+    for (let index = 0; index < this.length; index += 1) yield this.at(index) as T;
+  }
+
   push(item: T): void {
     this.items.push(item);
     this.length += 1;

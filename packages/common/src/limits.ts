@@ -544,10 +544,12 @@ export const LIMITS = {
   // Memory
 
   /**
-   * Bytes of the budget whose shares service/src/memory/budget.ts lists. A real peer lowers it to
-   * the limit of its heap, or to half of its container.
+   * Bytes of the budget whose shares service/src/memory/budget.ts lists. A real peer takes the
+   * limit of its heap instead, or half of its machine or container.
    */
   memoryBudgetBytes: 4_294_967_296,
+  /** Bytes of the heap in which objects can stay. A real peer takes its old generation instead. */
+  heapBytes: 4_294_967_296,
   /** Bytes for what a peer remembers of processes that have ended, and that no member waits for. */
   endedBytesMax: 8_388_608,
 

@@ -7,6 +7,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import { quote } from '@hearsay/common/control-characters';
+import type { Timers } from '@hearsay/common/node/timers';
 import type { Agent } from '@hearsay/service/agent';
 import type { Lane } from '@hearsay/service/link/windows';
 import { Unread } from '@hearsay/service/memory/unread';
@@ -14,6 +15,7 @@ import type { Run, Subscription } from '@hearsay/service/topics/sink';
 import type { Environment } from './environment.js';
 import type { Inbox, Received, Sequel, Task } from './inbox.js';
 import { MessageQueue, type QueueHost } from './message-queue.js';
+import { usualQueueSize } from './node-options.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
 import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -21,6 +23,8 @@ import type * as api from './types.js';
 /** Above this many bytes of undelivered messages, the neighbors wait. */
 const backlogBytesMax = 8_000_000;
 const messageOverheadBytes = 1_000;
+/** While the inbox waits for a reader, it looks this often whether that reader still keeps up. */
+const roomCheckMs = 100;
 
 const noHandlers: Handler[] = [];
 
@@ -71,9 +75,11 @@ export class Dispatcher implements QueueHost {
     inbox.onMessage = (received) => this.handle(received as Waiting);
   }
 
-  start(agent: Agent): void {
+  start(agent: Agent, timers: Timers): void {
     this.agent = agent;
-    this.unread = new Unread(agent.memory.shares.unread);
+    this.unread = new Unread(agent.memory, timers);
+    // A program that asks for longer queues wants them to be limited only by the budget.
+    if (this.host.queueSize > usualQueueSize) this.unread.share.bytesMax = Infinity;
     this.handlers.share = agent.memory.shares.subscriptions;
   }
 
@@ -110,10 +116,10 @@ export class Dispatcher implements QueueHost {
     return data.buffer.byteLength - data.length;
   }
 
-  addBacklog(bytes: number, lane: Lane): void {
+  addBacklog(bytes: number, lane: Lane, chargedBytes = bytes): void {
     const wasBusy = this.isBusy[lane];
     this.backlogBytes[lane] += bytes;
-    this.agent.memory.shares.incoming.add(0, bytes);
+    this.agent.memory.shares.incoming.add(0, chargedBytes);
     if (this.backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1) === wasBusy) return;
     this.isBusy[lane] = !wasBusy;
     this.agent.setBusy(!wasBusy, lane);
@@ -123,6 +129,9 @@ export class Dispatcher implements QueueHost {
   holdsUp(isOfMaps: boolean): boolean {
     if (this.isBusy.maps || (this.isBusy.messages && !isOfMaps)) return true;
     const { queue, inbox } = this;
+    if (!queue.hasReaders && this.handlers.queues.size === 0) return false;
+    // The inbox would wait for a reader that itself may wait for the result.
+    if (this.backlogBytes.messages >= this.unread.share.room) return true;
     if (queue.hasReaders && inbox.size >= queue.room) return true;
     // The queues of the handlers count as one, since there may be thousands.
     const room = this.host.queueSize - (this.queuedCount - queue.length);
@@ -172,6 +181,7 @@ export class Dispatcher implements QueueHost {
       // An earlier handler of the same message may have ended this one.
       if (!handler.hasEnded) isReaderAtWork = handler.deliver(message) || isReaderAtWork;
     }
+    if (!this.unread.makeRoom()) this.inbox.pause = Promise.all([this.inbox.pause, this.room()]);
     const listenerCount = host.peer.listenerCount('message');
     if (listenerCount > 0) host.peer.emit('message', message);
     // A program that waits with `once` needs its turn.
@@ -181,6 +191,13 @@ export class Dispatcher implements QueueHost {
   }
 
   // The queues
+
+  /** Meanwhile the inbox fills, which holds the neighbors back. A closed peer has none. */
+  private async room(): Promise<void> {
+    const { unread, environment, host } = this;
+    while (!host.peer.closed && !unread.makeRoom())
+      await environment.waitUntil(unread.hasRoom, roomCheckMs);
+  }
 
   takeFor(queue: MessageQueue): api.Message | undefined {
     const waiting = this.inbox.read(this.isOnlyFor, queue) as Waiting | undefined;

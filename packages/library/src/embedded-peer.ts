@@ -18,10 +18,10 @@ import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
-import type { Maps } from '@hearsay/service/maps/maps';
+import { changeOf, type Maps } from '@hearsay/service/maps/maps';
+import type { Change } from '@hearsay/service/maps/replica';
 import type { Subscription } from '@hearsay/service/topics/sink';
 import type { AgentEvent } from '@hearsay/service/types';
-import { bytesIn } from '@hearsay/service/wire/map-delta';
 import {
   errorOf,
   orThrow,
@@ -58,6 +58,8 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
+/** The memory of a change that waits for its event. The maps are charged for its value. */
+const changeBytes = 250;
 
 const overtaking: CallKind = { mayOvertake: true };
 const requesting: CallKind = { mayOvertake: true, isEndedByPeer: true };
@@ -198,7 +200,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   #removeHandler(handler: Handler): void {
     const count = this.#handlers.end(handler);
     if (count === 0 || !this.mayWarn('discarded')) return;
-    const problem = `a handler was removed, and its queue of ${pluralize(count, 'message')} is discarded`;
+    const messages = pluralize(count, 'message');
+    const problem = `a handler was removed, and its queue of ${messages} is discarded`;
     const fix = 'to let a handler finish its queue, call close() without removing the handler';
     this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
@@ -272,7 +275,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       const maps = orThrow(this.#openAgent.useMaps(name));
       const isWatched = (one: string) =>
         Boolean(this.#sharedMaps.get(one)?.listenerCount('change'));
-      if (this.#maps === undefined) maps.watch(isWatched, (changes) => this.#emitChanges(changes));
+      if (this.#maps === undefined)
+        maps.watchEntries(isWatched, (changes) => this.#emitChanges(changes));
       this.#maps = maps;
       const call: MapCall = (start) =>
         this.#calls.start<undefined>((done) => start(this.#openAgent, done), {
@@ -284,15 +288,15 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     return this.#sharedMaps.get(name) as api.SharedMap<T>;
   }
 
-  #emitChanges(changes: readonly api.MapChange[]): void {
+  /** A value is parsed only when its event is due, since all of them would double the maps. */
+  #emitChanges(changes: readonly Change[]): void {
     if (this.closed) return;
     for (const change of changes) {
-      const { value = '' } = change;
-      const bytes = 1_000 + (typeof value === 'string' ? value.length : bytesIn(value));
-      this.#dispatcher.addBacklog(bytes, 'maps');
+      const bytes = 1_000 + change.write.bytes;
+      this.#dispatcher.addBacklog(bytes, 'maps', changeBytes);
       this.inbox.add(() => {
-        this.#dispatcher.addBacklog(-bytes, 'maps');
-        this.#sharedMaps.get(change.map)?.emit('change', change);
+        this.#dispatcher.addBacklog(-bytes, 'maps', -changeBytes);
+        this.#sharedMaps.get(change.write.map)?.emit('change', changeOf(change));
       }, true);
     }
   }
@@ -389,9 +393,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     if (event.startsWith('member-') && !this.closed) this.node.agent.watchMembers();
   }
 
-  #listen(agent: ServicePeer['agent']): void {
+  #listen({ agent, context }: ServicePeer): void {
     const { receive } = this.#dispatcher;
-    this.#dispatcher.start(agent);
+    this.#dispatcher.start(agent, context.timers);
     agent.listen((event) => this.#handleEvent(event), { echo: this.#values.echo, receive });
   }
 
@@ -439,7 +443,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   protected override async onStarted(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent, discovery } = running.node;
-    this.#listen(agent);
+    this.#listen(running.node);
     const { control, connect, neighbors, http } = this.#values;
     this.#worker?.keepEntranceOpen({
       peer: running.node,

@@ -10,6 +10,12 @@ import { Losses, type LossMemory } from './losses.js';
 /** If the queue is full, the readers get the time to read a batch before anything is dropped. */
 const batchMax = 512;
 const msPerMessage = 0.5;
+/** If memory is short, the senders wait for readers that take one such step in each second. */
+const step = { messages: 32, bytes: 524_288 };
+/** This stands for the progress of readers that have emptied their queue. */
+const idle = -1;
+/** A program may never iterate, so even a long queue keeps only this much data without a loop. */
+const unclaimedDataBytesMax = 268_435_456;
 
 /** What the queues of one peer share. */
 export interface QueueHost {
@@ -37,6 +43,9 @@ export class MessageQueue {
   /** The readers have not kept up, and have not emptied the queue since. */
   private isSlow = false;
   private losses: Losses | undefined;
+  /** The part of their next step that the readers have taken, and when the step is due. */
+  private progress = idle;
+  private dueTick = 0;
 
   constructor(
     private readonly sizeMax: number,
@@ -55,15 +64,26 @@ export class MessageQueue {
     return this.sizeMax - this.items.length;
   }
 
+  get keepsUp(): boolean {
+    return this.hasReaders && !this.isSlow && !this.host.unread.isOverdue(this.dueTick);
+  }
+
   /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
   push(message: Message): boolean {
     const { host } = this;
     const { unread, inbox } = host;
-    this.isSlow &&= this.items.length > 0;
     if (this.room === 0) this.dropOldest();
+    const { share } = unread;
+    while (
+      !this.hasReaders &&
+      this.length > 0 &&
+      share.bytes - share.objects > unclaimedDataBytesMax
+    )
+      this.dropOldest();
     const content = unread.addMessage(this, message);
     this.items.push({ message, content });
     host.queuedCount += 1;
+    if (this.progress === idle) this.beginStep();
     const wake = this.waitingReaders.shift();
     wake?.();
     if (wake || this.room > 0 || !this.hasReaders || this.isSlow) return wake !== undefined;
@@ -86,7 +106,19 @@ export class MessageQueue {
   /** Returns the next message, if there is one, after the gaps that precede it. */
   take(): Message | undefined {
     this.reportLosses();
-    return this.items.length > 0 ? this.takeOldest().message : this.host.takeFor(this);
+    if (this.items.length === 0) return this.host.takeFor(this);
+    const { message } = this.takeOldest();
+    this.progress += Math.max(1 / step.messages, (message.data?.length ?? 0) / step.bytes);
+    if (this.items.length === 0) {
+      this.isSlow = false;
+      this.progress = idle;
+    } else if (this.progress >= 1) this.beginStep();
+    return message;
+  }
+
+  private beginStep(): void {
+    this.progress = 0;
+    this.dueTick = this.host.unread.nextDueTick();
   }
 
   /** @returns the number of messages that it has discarded. */
@@ -134,6 +166,7 @@ export class MessageQueue {
         return { done: true, value: undefined };
       },
     };
+    if (!this.hasReaders && this.length > 0) this.beginStep();
     this.readers.add(reader);
     return reader;
   }

@@ -32,6 +32,8 @@ export interface EmbeddedPeerValues extends PeerValues, SeedSource {
 }
 
 export const seedOptionNames = optionNames(seedOptions);
+export const usualQueueSize = 1_024;
+
 export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate', 'echo'];
 
 function optionNames(options: Options): string[] {
@@ -94,7 +96,7 @@ export function readPeerOptions(
     gossipIntervalMs: isAutomatic ? values.gossipIntervalMs : Number.POSITIVE_INFINITY,
     // With a count, automatic messages are also sent with `udp` and in a mesh.
     gossipCount: completeSettings(values).gossipCount,
-    queueSize: readValue('queueSize', options.queueSize ?? 1_024, queueSizes),
+    queueSize: readValue('queueSize', options.queueSize ?? usualQueueSize, queueSizes),
   };
 }
 

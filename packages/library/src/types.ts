@@ -132,10 +132,13 @@ interface PeerSettings extends NodeSettings {
   logLiveness: 'on' | 'off';
   /**
    * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Default:
-   * 1,024. Beyond this number, the oldest is dropped, with a `gap` event. The same happens if all
-   * unread messages take more than 64 MiB together, or more than the memory budget leaves them.
+   * 1,024. Beyond this number, the oldest is dropped, with a `gap` event. A full queue drops
+   * nothing while the program reads at least 2,000 messages per second.
    *
-   * A full queue drops nothing while the program reads at least 2,000 messages per second.
+   * All queues together hold 64 MiB, or with a larger `queueSize` as much as the memory budget
+   * allows. Beyond that, the senders wait for a reader that takes 32 messages or 512 KiB per
+   * second, and a slower reader loses its oldest messages. While no loop runs, the loops' queue
+   * keeps at most 256 MiB of large messages and bytes.
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */

@@ -108,6 +108,11 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `not ready, because ${record.reason}` };
     case 'maps-incomplete':
       return { text: `${record.reason}, and waits no longer: the maps may lack entries` };
+    case 'maps-outdated': {
+      const problem = `this peer's memory cannot hold the map entries of ${record.peer}`;
+      const effect = `so its maps are outdated at ${record.entries} entries, and it is not ready`;
+      return { text: `${problem}, ${effect}: ${record.remedy}` };
+    }
     case 'maps-unsupported':
       return { text: `not all members share the maps: ${record.remedy}` };
     case 'topics-unknown':

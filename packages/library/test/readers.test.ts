@@ -1,7 +1,7 @@
 /** Readers take a burst quickly and in order, and unread messages take a bounded memory. */
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import type { Gap, Message, PeerOptions } from '../src/index.js';
+import type { Message, PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { numbers, pair } from './nodes.js';
 
@@ -15,7 +15,7 @@ async function setUp(options: PeerOptions = {}) {
     await Promise.all(calls);
     await network.run('2s');
   };
-  return { sender, receiver, send };
+  return { network, sender, receiver, send };
 }
 
 test('a program that leaves its loop in a burst gets the next message with once', async () => {
@@ -72,18 +72,65 @@ test('stuck handlers share 64 MiB, in which a message for two of them counts onc
 });
 
 test('unread texts count too, and the oldest are dropped with an exact gap', async () => {
-  const { receiver, send } = await setUp({ queueSize: 100_000 });
-  const gaps: Gap[] = [];
-  receiver.on('gap', (gap) => gaps.push(gap));
-  const reader = receiver[Symbol.asyncIterator]();
-  const count = 48_000;
-  await send('a'.repeat(count), (text) => text.padEnd(900, '.'));
+  const { sender, receiver, send } = await setUp();
+  let missed = 0;
+  receiver.on('gap', (gap) => (missed += gap.topics['0'] ?? 0));
+  const releases: (() => void)[] = [];
+  const texts: string[] = [];
+  const hang = ({ text }: Message) => {
+    texts.push(text);
+    return new Promise<void>((release) => releases.push(release));
+  };
+  for (const topic of numbers(50)) receiver.subscribe(topic, hang, { concurrency: 1 });
+  await send('a');
+  for (const text of numbers(1_000))
+    await Promise.all(numbers(50).map((topic) => sender.publish(text.padEnd(900, '.'), { topic })));
+  await send('a');
   const { memoryBytes } = receiver.stats();
   expect(memoryBytes.unread).toBeGreaterThan(63 * 2 ** 20);
   expect(memoryBytes.unread).toBeLessThanOrEqual(64 * 2 ** 20);
-  const missed = gaps.reduce((sum, gap) => sum + (gap.topics.a ?? 0), 0);
   expect(missed).toBeGreaterThan(0);
-  expect(Number.parseInt(`${(await reader.next()).value?.text}`, 10)).toBe(missed);
+  releases[0]?.();
+  await send('');
+  expect(Number.parseInt(`${texts.at(-1)}`, 10)).toBe(1 + missed);
+});
+
+test('a large queueSize holds more than 64 MiB, and gives all of it back', async () => {
+  const { receiver, send } = await setUp({ queueSize: 100_000 });
+  const reader = receiver[Symbol.asyncIterator]();
+  await send('a'.repeat(100), () => Buffer.alloc(1_000_000));
+  expect(receiver.stats().memoryBytes.unread).toBeGreaterThanOrEqual(100_000_000);
+  for (const _ of numbers(100)) await reader.next();
+  expect(receiver.droppedMessages).toBe(0);
+  expect(receiver.stats().memoryBytes).toMatchObject({ unread: 0, incoming: 0 });
+});
+
+test('without a loop, even a large queueSize keeps only 256 MiB of data', async () => {
+  const { receiver, send } = await setUp({ queueSize: 100_000 });
+  const large = Buffer.alloc(15_000_000);
+  for (const _ of numbers(5)) await send('aaaa', () => large);
+  expect(receiver.droppedMessages).toBe(2);
+});
+
+test.each(['loop', 'handler'])('a %s that keeps up loses no large message', async (kind) => {
+  const { network, sender, receiver, send } = await setUp();
+  let [count, peakBytes] = [0, 0];
+  const handle = async () => {
+    peakBytes = Math.max(peakBytes, receiver.stats().memoryBytes.unread);
+    await network.run('100ms');
+    // The result must not wait behind the messages, which wait for this reader.
+    await receiver.request(sender.address, 'ping');
+    count += 1;
+  };
+  sender.respond(() => 'pong');
+  if (kind === 'handler') receiver.subscribe('a', handle, { concurrency: 1 });
+  else
+    void (async () => {
+      for await (const _ of receiver) await handle();
+    })();
+  await send('a'.repeat(25), () => Buffer.alloc(4_000_000));
+  await network.runUntil(() => count + receiver.droppedMessages === 25);
+  expect([count, Math.round(peakBytes / 10_000_000)]).toEqual([25, 6]);
 });
 
 test('losses that wait for a reader name only so many topics, but all are counted', async () => {

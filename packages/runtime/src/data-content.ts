@@ -1,6 +1,6 @@
 /** Reads the data file of a seed or a peer, and tells damage from the traces of a crash. */
 import { statSync } from 'node:fs';
-import type { ParsedJournal } from '@hearsay/common/node/journal';
+import type { Lines, ParsedJournal } from '@hearsay/common/node/journal';
 import type { LineProblem, Result } from '@hearsay/common/result';
 import { numberedLines, savedCountIn, verify } from './files/checksums.js';
 import { describeProblem, readJournal } from './files/journal-file.js';
@@ -17,7 +17,7 @@ export interface DataFormat<Data> {
   readonly isEditable: boolean;
   parse(text: Buffer): Result<ParsedJournal<Data>, LineProblem>;
   /** The lines with which the file is written anew. */
-  textOf(data: Data): string;
+  textOf(data: Data): Lines;
   /** Whether the data has all that the other data has. */
   includes(data: Data, other: Data): boolean;
   /** Adds what the node needs for its start. @returns whether that has changed the data. */

@@ -14,7 +14,7 @@ import { attempt } from '@hearsay/common/result';
 import { codeOf } from './files/system-error.js';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
-import { memoryBudgetBytes } from './memory-limit.js';
+import { memoryLimits } from './memory-limit.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';
 import { ipsInHosts } from './sockets/name-servers.js';
 import { socketIp } from './sockets/socket-address.js';
@@ -61,7 +61,7 @@ export function realMachine(
   return {
     warn,
     resolveOptions,
-    limitsFor: (role) => ({ ...limitsOrWarn(role, warn), memoryBudgetBytes: memoryBudgetBytes() }),
+    limitsFor: (role) => ({ ...limitsOrWarn(role, warn), ...memoryLimits() }),
     makeCredentials,
     hasSockets: true,
     ownIps,

@@ -52,7 +52,7 @@ export class ServiceContext {
     this.turn = new Turn(host);
     this.life = new Lifecycle(host, this.turn);
     const { limits, settings } = this.peer;
-    this.memory = new MemoryBudget(limits.memoryBudgetBytes, settings.retentionBytes);
+    this.memory = new MemoryBudget(limits, settings.retentionBytes);
     this.logsMessages = settings.logEvents === 'all';
     this.signer = options.signer;
     this.readSigned = options.readSigned ?? readSigned;

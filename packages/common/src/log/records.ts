@@ -401,6 +401,8 @@ export const RECORDS = {
   'not-ready': warning({ reason: 'text' }),
   /** The peer has stopped waiting for a member that may have maps. */
   'maps-incomplete': warning({ reason: 'text' }),
+  /** The peer lacks the memory for the map entries of a neighbor, so it is not ready. */
+  'maps-outdated': warning({ peer: 'text', entries: 'number', remedy: 'text' }),
   /** Maps are in use, but an older version or a classic program is in the network. */
   'maps-unsupported': warning({ remedy: 'text' }),
   /** The topics of all members exceed their memory, so the peer has dropped the longest list. */

@@ -3,14 +3,17 @@ import type { NodeRole } from '../address.js';
 import type { NodeContext } from './base-node.js';
 import type { Timer } from './timers.js';
 
+/** Many lines come as bytes, since the heap may have no room for a copy of all its data. */
+export type Lines = string | Buffer;
+
 /** The methods return false if the file cannot be written, and never throw. */
 export interface Journal {
   /** The lines survive the end of the process. After a failure, they can be appended again. */
-  append(lines: string): boolean;
+  append(lines: Lines): boolean;
   /** All appended lines survive a power failure. */
   sync(): boolean;
   /** Replaces all lines after the header, or leaves the file as it is. Includes a sync. */
-  replace(lines: string): boolean;
+  replace(lines: Lines): boolean;
 }
 
 export interface ParsedJournal<Data> {
@@ -30,7 +33,7 @@ export function formatProblem(line: string, role: NodeRole, known: number): stri
 
 interface JournalContent {
   /** All lines of a new file. */
-  text(): string;
+  text(): Lines;
   /** @param appended the characters since the file was last written anew. */
   isWorthRewriting(appended: number): boolean;
   /** This follows each sync, and each error. */
@@ -58,7 +61,7 @@ export class JournalWriter {
     this.retryTimer = context.timers.create(() => this.retry());
   }
 
-  append(lines: string): void {
+  append(lines: Lines): void {
     this.appended += lines.length;
     if (!this.isFailing && this.file.append(lines)) {
       this.needsSync = true;
@@ -67,7 +70,7 @@ export class JournalWriter {
     }
     if (this.unsaved !== undefined) {
       const fits = this.unsaved.length + lines.length <= this.context.limits.unsavedCharactersMax;
-      this.unsaved = fits ? this.unsaved + lines : undefined;
+      this.unsaved = fits ? this.unsaved + lines.toString() : undefined;
     }
     if (!this.isFailing) this.finish(false);
   }

@@ -220,7 +220,7 @@ function acceptsRequests(text: string): boolean {
     listen: () => () => {},
     subscribeSink: (() => accept()) as unknown as Agent['subscribeSink'],
     table: { selectors: [], end: accept } as unknown as Agent['table'],
-    memory: new MemoryBudget(LIMITS.memoryBudgetBytes, 0),
+    memory: new MemoryBudget(LIMITS, 0),
   };
   const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };
   const session = new ControlServer(peer).accept({ write: () => true, end: () => {} });

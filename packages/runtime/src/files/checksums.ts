@@ -30,14 +30,16 @@ export class Checksums {
   }
 
   /** Returns the state after one more change. */
-  after(lines: string): Checksums {
+  after(lines: Buffer): Checksums {
     const next = new Checksums(this.hash.copy(), this.count + 1);
-    for (const [line] of lines.matchAll(/[^\r\n]+/g)) next.add(line.trim());
+    for (const { line } of numberedLines(lines)) next.add(line);
     return next;
   }
 
-  add(line: string): void {
-    if (line !== '' && !line.startsWith('#')) this.hash.update(`${line}\n`);
+  /** A carriage return ends a line too. */
+  add(text: string): void {
+    for (const line of text.split('\r').map((part) => part.trim()))
+      if (line !== '' && !line.startsWith('#')) this.hash.update(`${line}\n`);
   }
 }
 
@@ -62,7 +64,7 @@ export function verify(text: Buffer): { sums: Checksums; wrong?: { from: number;
   const sums = new Checksums();
   let from = 1;
   for (const { line, number } of numberedLines(text)) {
-    for (const part of line.split('\r')) sums.add(part.trim());
+    sums.add(line);
     if (!sumPattern.test(line)) continue;
     if (line !== sums.line) return { sums, wrong: { from, to: number } };
     sums.count += 1;

@@ -2,9 +2,11 @@
  * Writes a data file. Before each write and after each sync, it checks that the lock and the file
  * are as it left them. So a node that has lost either confirms nothing and overwrites nothing.
  */
+
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
-import type { Journal } from '@hearsay/common/node/journal';
+import { sumOf } from '@hearsay/common/averages';
+import type { Journal, Lines } from '@hearsay/common/node/journal';
 import { attempt } from '@hearsay/common/result';
 import { isSameFile, removePath, renamePath, syncFolder } from '../system/files.js';
 import { Checksums, savedCountIn, verify } from './checksums.js';
@@ -29,6 +31,11 @@ interface Tail {
   lacksLineEnd: boolean;
   readonly countAt: number | undefined;
 }
+
+/** Longer lines are not copied to share one write with their checksum. */
+const joinedBytesMax = 1_048_576;
+
+const bytesOf = (lines: Lines) => (typeof lines === 'string' ? Buffer.from(lines) : lines);
 
 export class LockedJournal implements Journal {
   /** The cause of the last failure. */
@@ -59,16 +66,20 @@ export class LockedJournal implements Journal {
     if (this.stats === this.options.stats) this.tail = tailOf(intact, verify(intact).sums);
   }
 
-  append(lines: string): boolean {
+  append(lines: Lines): boolean {
     const isDone = this.run(() => {
       const tail = this.checkedTail();
       const stats = this.stats as fs.Stats;
-      const sums = tail.sums.after(lines);
-      const bytes = Buffer.from(`${tail.lacksLineEnd ? '\n' : ''}${lines}${sums.line}\n`);
-      if (tail.size + bytes.length > this.options.bytesMax) throw new Error('it is too large');
+      const body = bytesOf(lines);
+      const sums = tail.sums.after(body);
+      const parts = [tail.lacksLineEnd ? '\n' : '', body, `${sums.line}\n`].map(bytesOf);
+      const size = tail.size + sumOf(parts, ({ length }) => length);
+      if (size > this.options.bytesMax) throw new Error('it is too large');
       if (stats.size > tail.size) fs.ftruncateSync(this.handle('r+'), tail.size);
-      for (stats.size = tail.size; stats.size < tail.size + bytes.length; )
-        stats.size += fs.writeSync(this.handle('a'), bytes, stats.size - tail.size);
+      stats.size = tail.size;
+      for (const bytes of body.length < joinedBytesMax ? [Buffer.concat(parts)] : parts)
+        for (const start = stats.size; stats.size < start + bytes.length; )
+          stats.size += fs.writeSync(this.handle('a'), bytes, stats.size - start);
       this.tail = { ...tail, size: stats.size, sums, lacksLineEnd: false };
     });
     return isDone || this.report(false);
@@ -87,19 +98,21 @@ export class LockedJournal implements Journal {
     return this.report(isDone);
   }
 
-  replace(lines: string): boolean {
+  replace(lines: Lines): boolean {
     const isDone = this.run(() => {
       this.isUnchanged();
       const { draftPath } = this.lock;
-      const sums = new Checksums().after(lines);
-      const bytes = Buffer.from(`${this.options.header}${sums.heading}${lines}${sums.line}\n`);
+      const body = bytesOf(lines);
+      const sums = new Checksums().after(body);
+      const head = Buffer.from(this.options.header + sums.heading);
+      const parts = [head, body, Buffer.from(`${sums.line}\n`)];
       try {
-        writeSynced(draftPath, bytes);
+        writeSynced(draftPath, parts);
         this.install(draftPath);
       } finally {
         attempt(() => removePath(draftPath));
       }
-      this.tail = tailOf(bytes, sums);
+      this.tail = { ...tailOf(head, sums), size: sumOf(parts, ({ length }) => length) };
     });
     return isDone && this.report(true);
   }
@@ -196,10 +209,10 @@ function tailOf(bytes: Buffer, sums: Checksums): Tail {
   return { size: bytes.length, sums, countAt, lacksLineEnd: bytes.at(-1) !== 0x0a };
 }
 
-function writeSynced(path: string, bytes: Buffer): void {
+function writeSynced(path: string, parts: readonly Buffer[]): void {
   const file = fs.openSync(path, 'wx', 0o600);
   try {
-    fs.writeFileSync(file, bytes);
+    for (const bytes of parts) fs.writeFileSync(file, bytes);
     fs.fsyncSync(file);
   } finally {
     fs.closeSync(file);

@@ -61,6 +61,7 @@ export class Contents {
 
   constructor(private readonly context: ServiceContext) {
     this.charge = new Charge(context.memory.shares.retained);
+    this.charge.share.owners.push(() => this.heldBytes);
     const { largeMessagesMax } = context.peer.limits;
     this.all = new BoundedMap(largeMessagesMax, (one) =>
       this.forget(one, 'too many large messages'),

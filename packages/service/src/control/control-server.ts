@@ -2,8 +2,10 @@
  * The peer's side of the control socket, which translates between JSON and the agent. The peer
  * never waits for a client: a client that exceeds a limit is disconnected.
  */
+
 import { isUtf8 } from 'node:buffer';
 import type { Tags } from '@hearsay/common/api';
+import { sumOf } from '@hearsay/common/averages';
 import { parseObject } from '@hearsay/common/json';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { LogRecord } from '@hearsay/common/log/records';
@@ -51,7 +53,9 @@ export class ControlServer {
   constructor(
     private readonly peer: ControlledPeer,
     readonly limits: ControlLimits = CONTROL_LIMITS,
-  ) {}
+  ) {
+    this.share.owners.push(() => sumOf(this.sessions, ({ charge }) => charge.bytes));
+  }
 
   accept(channel: ControlChannel): ControlListener {
     const session = new ControlSession(channel, this);
@@ -164,7 +168,7 @@ class ControlSession implements ControlListener {
   });
   private unread: Uint8Array[] = [];
   private unreadBytes = 0;
-  private readonly charge: Charge;
+  readonly charge: Charge;
   private requestsInFlight = 0;
   private isFull = false;
   private hasEnded = false;

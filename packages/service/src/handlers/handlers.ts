@@ -22,6 +22,8 @@ import { commandFor, type HandledEvent } from './handler-command.js';
 export const HANDLER_LIMITS = {
   /** Events that wait for one handler: a `join` for each member of the largest network. */
   waitingEventsMax: 4_096,
+  /** Each handler allows this much memory in the share `unread`, as long as the budget has room. */
+  waitingBytesMax: 67_108_864,
   /** What is logged of one run, for each of its two streams. */
   outputBytesMax: 65_536,
   outputLinesMax: 200,
@@ -63,13 +65,17 @@ export class Handlers {
   ) {
     const handlers = context.settings.on;
     this.self = agent.self;
-    this.unread = new Unread(agent.memory.shares.unread);
+    this.unread = new Unread(agent.memory, context.timers);
+    const { share } = this.unread;
+    share.bytesMax = Math.max(share.bytesMax, handlers.length * HANDLER_LIMITS.waitingBytesMax);
     this.queues = handlers.map((handler) => {
       const reason = 'not run: too many events wait for this handler';
       const dropOldest = () => this.drop(queue, this.takeOldest(queue), reason);
       const queue: Queue = { handler, jobs: [], unlogged: 0, dropOldest };
       return queue;
     });
+    const hasJobs = () => this.queues.some(({ jobs }) => jobs.length > 0);
+    share.owners.push(() => (hasJobs() ? Infinity : 0));
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply) => this.answer(query, reply));
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
@@ -95,7 +101,8 @@ export class Handlers {
     for (const abandon of this.runs.keys()) abandon();
     for (const queue of this.queues) {
       queue.unlogged += Math.max(0, queue.jobs.length - 1);
-      const last = queue.jobs.splice(0).at(-1);
+      let last: Job | undefined;
+      while (queue.jobs.length > 0) last = this.takeOldest(queue);
       if (last !== undefined) this.recordDrop(queue, last, 'not run: the peer has ended');
     }
   }
@@ -127,6 +134,7 @@ export class Handlers {
         ? this.unread.addMessage(queue, event.message)
         : this.unread.addEvent(queue, event, eventBytes + memoryOfText(JSON.stringify(event)));
     queue.jobs.push({ event, content, arrivedMs: this.context.runtime.monotonicMs(), reply });
+    this.unread.makeRoom();
     this.startWaiting();
   }
 

@@ -6,8 +6,9 @@
  * an audit. Its answer then tells exactly which of the kept writes it would have sent itself.
  */
 
+import { sumOf } from '@hearsay/common/averages';
 import type { Link } from '../link/link.js';
-import { emptyPart, fitsDelta, type Part } from '../wire/map-delta.js';
+import { emptyPart, fitsDelta, memoryOfUnmerged, type Part } from '../wire/map-delta.js';
 import type { Replica } from './replica.js';
 
 export class BrokenAnswers {
@@ -15,10 +16,23 @@ export class BrokenAnswers {
   /** The sender of all kept writes, unless the next request must be an audit in any case. */
   private source: Link | undefined;
 
+  /** Each answer frame asks for the memory, which would take too long to count each time. */
+  private readonly sizes = new WeakMap<Part, number>();
+
   constructor(private readonly replica: Replica) {}
 
   get isEmpty(): boolean {
     return this.kept.size === 0;
+  }
+
+  get memoryBytes(): number {
+    let bytes = 0;
+    for (const part of this.kept.values()) {
+      const size = this.sizes.get(part) ?? sumOf(part.writes, memoryOfUnmerged);
+      this.sizes.set(part, size);
+      bytes += size;
+    }
+    return bytes;
   }
 
   /** The numbers for the next request. */

@@ -213,6 +213,7 @@ export class CatchUp {
       level: this.maps ? (ofMaps?.level ?? -1) : nowMs >= assumedFromMs ? said : -1,
       hasEntries: Boolean(ofMaps?.said?.sum),
       mayHaveBrought: !this.links.talkOf(link.neighbor).wasWithoutMaps,
+      isLeftOut: ofMaps && this.maps?.replication.shortage.concerns(ofMaps),
     };
   }
 

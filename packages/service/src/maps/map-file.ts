@@ -4,6 +4,7 @@
  * leaves half of one. That line is `["end",HORIZON]`, and wire/map-delta.ts has the others. Lines
  * that begin with `#` hold a running checksum and the number of saved changes.
  */
+import { sumOf } from '@hearsay/common/averages';
 import type { Limits } from '@hearsay/common/limits';
 import { formatProblem, type Journal, type ParsedJournal } from '@hearsay/common/node/journal';
 import { failure, type LineProblem, type Result, success } from '@hearsay/common/result';
@@ -22,12 +23,17 @@ export const mapFileHeader = `# Hearsay peer data, format 1
 const endPattern = /^\["end",(\d{1,16})\]$/;
 const damaged = 'the file is damaged; restore a copy, or move it away to get the maps from others';
 
-export function deltaText({ parts, horizon = 0 }: Delta): string {
+export function deltaText({ parts, horizon = 0 }: Delta): Buffer {
   const lasting = parts.filter(({ writer }) => writer.holder === undefined);
-  return `${[...linesOf(lasting)].join('')}["end",${horizon}]\n`;
+  const end = `["end",${horizon}]\n`;
+  const bytes = Buffer.allocUnsafe(sumOf(linesOf(lasting), Buffer.byteLength) + end.length);
+  let at = 0;
+  for (const line of linesOf(lasting)) at += bytes.write(line, at);
+  bytes.write(end, at);
+  return bytes;
 }
 
-export function replicaText(replica: Replica): string {
+export function replicaText(replica: Replica): Buffer {
   return deltaText(replica.deltaAfter(new Map()));
 }
 

@@ -49,6 +49,8 @@ export class MapLink implements Producer {
   said: { readonly sum: number; readonly level: number; readonly atMs: number } | undefined;
   /** The neighbor's level when this peer last caught up with it, or -1 before that. */
   level = -1;
+  /** Whether the neighbor's last note has said that it is short of memory. */
+  isFull = false;
   nextFetch: NextFetch = { kind: 'none' };
   /** The state of the neighbor's answer to the last fetch or audit. */
   answer: 'awaited' | 'complete' = 'complete';

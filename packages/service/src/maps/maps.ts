@@ -21,7 +21,7 @@ import * as deltas from '../wire/map-delta.js';
 import type { CatchUp } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
-import { type Entry, memoryOfWrite, Replica } from './replica.js';
+import { type Change, type Entry, memoryOfWrite, Replica } from './replica.js';
 import { Replication, type ReplicationHost } from './replication.js';
 
 /** The data file is not rewritten for fewer outdated characters than this. */
@@ -39,7 +39,7 @@ export class Maps implements ReplicationHost {
   readonly replication: Replication;
   readonly confirmations: Confirmations;
   private readonly journal: JournalWriter | undefined;
-  private readonly watchers = new Map<(changes: MapChange[]) => void, (map: string) => boolean>();
+  private readonly watchers = new Map<(changes: Change[]) => void, (map: string) => boolean>();
   /** The last part of each of this peer's two writers, by whether it is ephemeral. */
   private readonly own = new Map<boolean, deltas.Part>();
   /** The writes of this turn travel together. */
@@ -47,7 +47,6 @@ export class Maps implements ReplicationHost {
   private readonly writing: { done: Done<undefined>; isLasting: boolean }[] = [];
   /** The ephemeral entries of these members must be fetched if they turn out to live. */
   private readonly absent: BoundedMap<NodeId, true>;
-  /** The writes of other members are charged too, but cannot be refused. */
   private readonly charge: Charge;
 
   constructor(
@@ -66,6 +65,7 @@ export class Maps implements ReplicationHost {
     replica.useClock(() => Math.floor(1_000 * members.clocks.latestMs));
     this.confirmations = new Confirmations(context, members, links, replica);
     this.replication = new Replication(context, this);
+    this.charge.share.owners.push(() => replica.countMemory() + this.replication.unmergedBytes);
     this.absent = new BoundedMap(peer.limits.memberPeersMax);
     this.journal =
       store &&
@@ -78,7 +78,7 @@ export class Maps implements ReplicationHost {
     replica.onChanges = (changes) => {
       for (const [tell, isWanted] of this.watchers) {
         const own = changes.filter(({ write }) => isWanted(write.map));
-        if (own.length > 0) tell(own.map((one) => changeOf(one, one.isGone)));
+        if (own.length > 0) tell(own);
       }
     };
     members.list.listeners.add((_, { address }) => this.memberChanged(address));
@@ -93,6 +93,11 @@ export class Maps implements ReplicationHost {
 
   /** @returns a function that removes the listener. */
   watch(isWanted: (map: string) => boolean, listener: (changes: MapChange[]) => void): () => void {
+    return this.watchEntries(isWanted, (changes) => listener(changes.map(changeOf)));
+  }
+
+  /** The same, but the values are not parsed yet. */
+  watchEntries(isWanted: (map: string) => boolean, listener: (changes: Change[]) => void) {
     this.watchers.set(listener, isWanted);
     return () => this.watchers.delete(listener);
   }
@@ -102,7 +107,8 @@ export class Maps implements ReplicationHost {
     const { context, catchUp, replication } = this;
     const sinceMs = this.peer.runtime.monotonicMs();
     const mayWrite = () =>
-      catchUp.hasAllLinks && [...replication.links.values()].every(({ level }) => level >= 0);
+      replication.shortage.isOn ||
+      (catchUp.hasAllLinks && [...replication.links.values()].every(({ level }) => level >= 0));
     let problem: string | undefined;
     const isOver = (nowMs: number) => {
       problem = isWrite && mayWrite() ? undefined : catchUp.whyNotReadable();
@@ -280,7 +286,7 @@ export class Maps implements ReplicationHost {
   }
 }
 
-function changeOf({ write, writer }: Entry, isGone = false): MapChange {
+export function changeOf({ write, writer, isGone }: Entry & Partial<Change>): MapChange {
   const value = isGone ? undefined : deltas.valueIn(write);
   const ephemeral = writer.holder !== undefined;
   return { map: write.map, key: write.key, value, author: writer.author, ephemeral };

@@ -9,7 +9,8 @@
  * and warn if they give up on those.
  *
  * The level begins anew with the first use of maps, and whenever the last link closes. For its
- * users the peer stays caught up, unless it is cut off, or meets a network that it has missed.
+ * users the peer stays caught up, unless it is cut off, meets a network that it has missed, or
+ * is short of memory.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -22,6 +23,7 @@ export const readyLevel = 3;
 const fetching = 'this peer is still fetching the maps';
 const awaitingNeighbors = 'this peer waits to hear from a neighbor that has caught up';
 const sourceLost = 'this peer has lost the neighbor with the maps before they arrived';
+const memoryShort = "this peer's memory cannot hold the maps";
 
 export interface LinkFacts {
   readonly id: NodeId;
@@ -31,6 +33,8 @@ export interface LinkFacts {
   readonly hasEntries: boolean;
   /** Whether the neighbor may have had those before it connected, so that this peer missed them. */
   readonly mayHaveBrought: boolean;
+  /** Whether this peer has left out entries of the neighbor, for lack of memory. */
+  readonly isLeftOut?: boolean | undefined;
 }
 
 export interface Facts {
@@ -97,6 +101,11 @@ export function decide(before: Readiness, facts: Facts): Readiness {
     next.level = 0;
   }
   if (facts.maps !== 'unused') noteSources(next, facts);
+  const leftOut = links.filter(({ isLeftOut }) => isLeftOut).map(({ id }) => [id, nowMs] as const);
+  if (leftOut.length > 0) {
+    const sources = new Map([...next.sources, ...leftOut]);
+    return { ...next, state: 'new', level: 0, reason: memoryShort, sources };
+  }
   if (whyNotFirst !== undefined && next.state === 'caught up') next.state = 'cut off';
   if (whyNotFirst !== undefined) next.waitingMs = undefined;
   else if (next.state !== 'caught up') next.waitingMs ??= nowMs;

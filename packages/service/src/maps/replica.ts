@@ -2,7 +2,9 @@
  * This peer's copy of all maps, which keeps the invariants in replication.ts. It forgets tombstones
  * as the optimized observed-remove set of Bieniusa et al. (2012) does.
  */
+
 import { hash } from 'node:crypto';
+import { sumOf } from '@hearsay/common/averages';
 import type { Limits } from '@hearsay/common/limits';
 import { memoryOfText } from '@hearsay/common/text-memory';
 import {
@@ -111,6 +113,31 @@ export class Replica {
     this.show();
   }
 
+  /** What `memoryBytes` should be. */
+  countMemory(): number {
+    const memoryOf = ({ entries }: Writer) => sumOf(entries, ({ write }) => memoryOfWrite(write));
+    return this.writers.size * writerBytes + sumOf(this.writers.values(), memoryOf);
+  }
+
+  /** About how much `memoryBytes` would grow if these parts were merged. */
+  growthBy(parts: readonly Part[]): number {
+    const replaced = new Set<Entry>();
+    let bytes = 0;
+    for (const { writer: name, writes, outdated } of parts) {
+      const writer = this.writers.get(name.id);
+      if (writer && outdated.length > 0)
+        for (const entry of valuesIn(writer, outdated)) replaced.add(entry);
+      for (const write of writes) {
+        if (write.number <= (writer?.last ?? 0)) continue;
+        bytes += memoryOfWrite(write);
+        for (const rival of this.entriesAt(write.map, write.key))
+          if (rival.writer.holder === name.holder) replaced.add(rival);
+      }
+    }
+    for (const { write } of replaced) bytes -= memoryOfWrite(write);
+    return bytes;
+  }
+
   /** Forgets a writer altogether, so that neighbors can send its entries again. */
   drop(writer: Writer): void {
     for (const entry of writer.entries) this.remove(entry);
@@ -200,12 +227,7 @@ export class Replica {
   }
 
   private removeRanges(writer: Writer, ranges: Part['outdated']): void {
-    let index = 0;
-    for (const entry of writer.entries) {
-      const { number, isDeletion } = entry.write;
-      while ((ranges[index]?.[1] ?? Infinity) < number) index += 1;
-      if (!isDeletion && (ranges[index]?.[0] ?? Infinity) <= number) this.remove(entry);
-    }
+    for (const entry of valuesIn(writer, ranges)) this.remove(entry);
   }
 
   /** Users see only the result of a merge, and none of its steps. */
@@ -279,6 +301,15 @@ export class Replica {
     if (this.writers.size <= mapIdleWritersMax) return;
     const idle = [...this.writers.values()].filter(({ entries }) => entries.size === 0);
     for (const writer of highestFirst(idle, 'run').slice(mapIdleWritersMax)) this.drop(writer);
+  }
+}
+
+function* valuesIn(writer: Writer, ranges: Part['outdated']): Generator<Entry> {
+  let index = 0;
+  for (const entry of writer.entries) {
+    const { number, isDeletion } = entry.write;
+    while ((ranges[index]?.[1] ?? Infinity) < number) index += 1;
+    if (!isDeletion && (ranges[index]?.[0] ?? Infinity) <= number) yield entry;
   }
 }
 

@@ -32,7 +32,8 @@
  *
  * Limits: Full maps refuse new writes, but still merge those of others. Beyond `mapOverfillMax`, a
  * replica evicts values, which then count as outdated everywhere. A deleted key can return beyond
- * `mapTombstonesMax` tombstones or `mapIdleWritersMax` writers without entries.
+ * `mapTombstonesMax` tombstones or `mapIdleWritersMax` writers without entries. A peer that is
+ * short of memory leaves deltas out, and fetches them later (`Shortage`).
  *
  * wire/map-delta.ts has the format, and the transcripts `map-*.txt` show these steps.
  */
@@ -60,6 +61,7 @@ import { Fetch } from './fetch.js';
 import { byTurn, MapLink, mapFrameOf } from './map-link.js';
 import { readyLevel } from './readiness.js';
 import type { Replica, Writer } from './replica.js';
+import { Shortage } from './shortage.js';
 
 export interface ReplicationHost {
   readonly replica: Replica;
@@ -77,6 +79,7 @@ const notedWritersMax = 512;
 
 export class Replication {
   readonly links = new Map<Link, MapLink>();
+  readonly shortage: Shortage;
   private readonly context: HostContext;
   private readonly replica: Replica;
   /** The level in the last note to all neighbors. */
@@ -109,6 +112,7 @@ export class Replication {
     this.step = service.turn.step('maps', () => host.flush());
     this.replica = host.replica;
     this.broken = new BrokenAnswers(host.replica);
+    this.shortage = new Shortage(service, host.replica, () => this.changed([], 0));
     this.patience = new Backoff(this.context.limits.stallMs, this.context.limits.repairWindowMs);
     this.auditedMs = this.nowMs;
     this.timer = this.context.timers.create(() => this.flushSoon());
@@ -127,9 +131,11 @@ export class Replication {
     this.service.turn.request(this.step);
   }
 
-  /** Whether all writes of this peer have been sent to at least one neighbor. */
+  /** Whether all writes of this peer have been sent to at least one neighbor that has room. */
   get isSent(): boolean {
-    return [...this.links.values()].some(({ isIdle, sending }) => isIdle && sending === 'complete');
+    const takers = [...this.links.values()].filter(({ isFull }) => !isFull);
+    if (takers.length === 0) return this.links.size > 0;
+    return takers.some(({ isIdle, sending }) => isIdle && sending === 'complete');
   }
 
   /** Sends writes that this peer has made. */
@@ -199,6 +205,7 @@ export class Replication {
     if (this.noteMs > nowMs) times.push(this.noteMs);
     if (!this.fetch && nowMs - this.brokenMs > this.context.limits.lostSourceMs)
       this.broken.clear();
+    this.shortage.hold(this.unmergedBytes);
     this.lookMs = Number.POSITIVE_INFINITY;
     this.lookAt(Math.min(...times));
   }
@@ -212,6 +219,7 @@ export class Replication {
   }
 
   private linkClosed(link: Link): void {
+    this.shortage.end(this.links.get(link) as MapLink);
     this.links.delete(link);
     for (const writer of this.replica.writers.values())
       if (this.sources.get(writer) === link) this.sources.delete(writer);
@@ -229,7 +237,8 @@ export class Replication {
 
   private noteOf(writers: readonly Writer[]): Frame {
     const head = { kind: 'note', sum: this.replica.sum, level: this.level } as const;
-    return mapFrameOf(head, linesOf(positionsOf(writers)));
+    const isFull = this.shortage.isOn || undefined;
+    return mapFrameOf({ ...head, isFull }, linesOf(positionsOf(writers)));
   }
 
   // Fetching
@@ -237,7 +246,7 @@ export class Replication {
   /** Fetches from a neighbor if that is due. @returns when to compare again. */
   private compare(mapLink: MapLink, nowMs: number): number {
     const { fetch, patience } = this;
-    const dueMs = this.dueMsOf(mapLink);
+    const dueMs = Math.max(this.dueMsOf(mapLink), this.shortage.dueMsOf(mapLink, nowMs));
     // Another neighbor may finish its answer first, unless it has stalled.
     const atMs = fetch ? Math.max(dueMs, fetch.lastProgressMs(nowMs) + patience.pauseMs) : dueMs;
     if (nowMs < atMs) return atMs;
@@ -265,6 +274,24 @@ export class Replication {
     this.broken.keep(mapLink.link, reader.parts);
     this.brokenMs = this.nowMs;
     this.fetch = undefined;
+  }
+
+  /** The memory of the answers that are not whole yet. */
+  get unmergedBytes(): number {
+    return this.broken.memoryBytes + (this.fetch?.reader.memoryBytes ?? 0);
+  }
+
+  /** Leaves out a delta that does not fit into memory. The peer must then catch up anew. */
+  private refuse(mapLink: MapLink): void {
+    this.broken.clear();
+    // The rest of an answer that is arriving is ignored, so it must be asked for again.
+    if (this.fetch) this.fetch.from.nextFetch = { kind: 'urgent' };
+    this.fetch = undefined;
+    this.shortage.hold(0);
+    this.shortage.refuse(mapLink);
+    mapLink.nextFetch = { kind: 'urgent' };
+    for (const one of this.links.values()) one.level = -1;
+    this.lookAt(this.nowMs);
   }
 
   /** Cancels a fetch that has become needless. @returns the time for a fetch or an audit. */
@@ -330,8 +357,10 @@ export class Replication {
     }
   }
 
-  private receiveNote(mapLink: MapLink, { sum = 0, level = 0 }: MapFrame, parts: Part[]): void {
+  private receiveNote(mapLink: MapLink, frame: MapFrame, parts: Part[]): void {
     const { nowMs } = this;
+    const { sum = 0, level = 0, isFull = false } = frame;
+    mapLink.isFull = isFull;
     mapLink.said = { sum, level, atMs: nowMs };
     this.confirm(mapLink, parts);
     if (mapLink.nextFetch.kind === 'urgent') return;
@@ -346,6 +375,10 @@ export class Replication {
   }
 
   private receivePush(mapLink: MapLink, part: Part, body: Buffer): boolean {
+    if (this.isAhead(part) && !this.leavesHole(part) && !this.shortage.admits([part])) {
+      if (!this.shortage.concerns(mapLink)) this.refuse(mapLink);
+      return true;
+    }
     const isNews = this.merge(mapLink, { parts: [part] }).length > 0;
     const writer = this.replica.writers.get(part.writer.id);
     if (writer === undefined || part.last > writer.last) return true;
@@ -400,8 +433,11 @@ export class Replication {
     if (!more) mapLink.answer = 'complete';
     if (fetch?.from !== mapLink) return true;
     const isValid = fetch.read(body, this.nowMs);
-    if (more) this.progressMs = this.nowMs;
-    if (isValid && more) return true;
+    if (more && !this.shortage.isOn) this.progressMs = this.nowMs;
+    if (isValid && more) {
+      if (!this.shortage.hold(this.unmergedBytes)) this.refuse(mapLink);
+      return true;
+    }
     this.fetch = undefined;
     if (!isValid) return false;
     this.patience.reset();
@@ -409,7 +445,15 @@ export class Replication {
     mapLink.said = { sum, level, atMs: this.nowMs };
     if (mapLink.nextFetch.kind !== 'urgent') mapLink.nextFetch = { kind: 'none' };
     const parts = this.broken.complete(mapLink.link, fetch.reader.parts);
-    if (!parts.some(this.leavesHole)) mapLink.level = level;
+    this.shortage.hold(0);
+    if (!this.shortage.admits(parts)) {
+      this.refuse(mapLink);
+      return true;
+    }
+    if (!parts.some(this.leavesHole)) {
+      mapLink.level = level;
+      this.shortage.end(mapLink);
+    }
     const news = this.merge(mapLink, { parts, horizon }, 0);
     this.broken.prune();
     for (const writer of this.writersOf(news)) this.sources.set(writer, mapLink.link);

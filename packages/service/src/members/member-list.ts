@@ -90,6 +90,8 @@ export class MemberList {
     private readonly onContested: (entry: MemberEntry) => void,
   ) {
     const { timers, limits, selfId: address } = context.peer;
+    // The entry of this peer is not charged.
+    context.memory.shares.members.owners.push(() => (this.entries.size - 1) * entryBytes);
     // While the clock was behind, this peer has refused the records of all others.
     const own = new OwnRecord(context, profile, () => {
       for (const neighbor of context.partners) {

@@ -2,18 +2,25 @@
  * The one account for a peer's memory. Whatever grows with input is charged to a share, and the
  * owner of a full share applies the one consequence that the table below states.
  *
- * - A share is full at its own maximum, or when the budget has no room left. So a large machine
- *   lets each share reach its maximum, and in a container the shares compete.
+ * - A share is full when the budget has no room left. In a large budget, no share may take more
+ *   than half, since the program needs memory too. A few shares have a maximum of their own.
  * - Each share has a reserve that no other can take.
- * - The retained messages use whatever is free, and give way at the end of the turn.
+ * - The retained messages use whatever is free, and give way at the end of the turn. Messages that
+ *   no reader is taking give way at once.
  * - Bytes are estimates. *Objects* are on the heap, where the garbage collector needs room beside
  *   them, so they put more *load* on the budget than *buffers* do.
+ * - Each owner of a charge adds itself to the share's `owners`, so that the simulator finds leaks.
  */
 
 import type { MemoryShare } from '@hearsay/common/api';
+import { sumOf } from '@hearsay/common/averages';
+import type { Limits } from '@hearsay/common/limits';
+import { invariant } from '../invariant.js';
 
 const mebibyte = 1_048_576;
-const objectFactor = 1.5;
+const usualObjectFactor = 1.5;
+/** Node and the peer's own code take about this much of the heap. */
+const baseHeapBytes = 16 * mebibyte;
 const usualReserve = 2 * mebibyte;
 /** A backlog and a Redis subscription leave this much, so that a program can still add state. */
 export const headroom = 8 * mebibyte;
@@ -21,7 +28,7 @@ export const headroom = 8 * mebibyte;
 const growthStep = mebibyte;
 
 interface Terms {
-  readonly bytesMax: number;
+  readonly bytesMax?: number;
   readonly reserve?: number;
   /** Whether the share holds work that waits, as opposed to state. */
   readonly isBacklog?: true;
@@ -33,43 +40,53 @@ export function shareTermsFor(retentionBytes: number): Record<MemoryShare, Terms
     /** The oldest batch is evicted, and a subscriber that lacks it gets a gap (`Retention`). */
     retained: { bytesMax: retentionBytes, reserve: 12 * mebibyte },
     /** `publish` is refused (`PublishQueue`). */
-    outgoing: { bytesMax: Math.max(retentionBytes, 64 * mebibyte), isBacklog: true },
-    /** A call that needs answers is refused (`Agent`, `Receipts`). 65,536 short requests fit. */
-    requests: { bytesMax: 72 * mebibyte, isBacklog: true },
+    outgoing: { isBacklog: true },
+    /** A call that needs answers is refused (`Agent`, `Receipts`). */
+    requests: { isBacklog: true },
     /** Large messages arrive one at a time, and their other senders wait (`Transfers`). */
     incoming: { bytesMax: 64 * mebibyte, isBacklog: true },
-    /** The oldest message or event is dropped, with a gap or a log record (`Unread`). */
+    /** The senders wait for a reader that keeps up, and any other loses messages (`Unread`). */
     unread: { bytesMax: 64 * mebibyte, isBacklog: true },
     /** Further requests are refused from half of it on, so that answers have room (`Queries`). */
-    responding: { bytesMax: 64 * mebibyte, isBacklog: true },
+    responding: { isBacklog: true },
     /** The client that holds the most is disconnected (`RedisServer`, `ControlServer`). */
-    clients: { bytesMax: 256 * mebibyte, isBacklog: true },
+    clients: { bytesMax: 512 * mebibyte, isBacklog: true },
     /** A subscription is refused (`SubscriptionTable`). */
-    subscriptions: { bytesMax: 256 * mebibyte },
-    /** The longest list of another member is dropped, with a warning (`OtherTopics`). */
+    subscriptions: {},
+    /**
+     * The longest list of another member is dropped, with a warning (`OtherTopics`). The maximum
+     * also bounds the time of a search through their patterns.
+     */
     topics: { bytesMax: 48 * mebibyte },
     /** Streams lose their counters, and then their positions, so gaps are vague (`StreamTable`). */
-    members: { bytesMax: 128 * mebibyte, reserve: 4 * mebibyte },
-    /** A write is refused (`Maps`). The maps' own limits must be equal at all members. */
-    maps: { bytesMax: 256 * mebibyte },
+    members: { reserve: 4 * mebibyte },
+    /** A write is refused (`Maps`), and later those of other members must wait (`Shortage`). */
+    maps: {},
   };
 }
 
-const loadOf = (objects: number, buffers: number) => objectFactor * objects + buffers;
-
 export class MemoryBudget {
+  readonly bytes: number;
   readonly shares: Readonly<Record<MemoryShare, Share>>;
+  /** The load of each byte of objects. It is a multiple of a quarter, so that sums are exact. */
+  readonly objectFactor: number;
   /** This is called when the retention may have to give way. */
   onGrowth: (() => void) | undefined;
+  /** Each of these drops what no reader is taking, until the condition holds. */
+  readonly reclaimers: ((isEnough: () => boolean) => void)[] = [];
   /** The load of all shares but `retained`, and its lowest value since the last `onGrowth`. */
   private load = 0;
   private lowestLoad = 0;
   private readonly others: readonly Share[];
 
   constructor(
-    readonly bytes: number,
+    { memoryBudgetBytes: bytes, heapBytes }: Pick<Limits, 'memoryBudgetBytes' | 'heapBytes'>,
     retentionBytes: number,
   ) {
+    this.bytes = bytes;
+    // A heap that is smaller than the budget holds fewer objects, but as many buffers.
+    const scarcity = (bytes - baseHeapBytes) / Math.max(4 * mebibyte, heapBytes - baseHeapBytes);
+    this.objectFactor = Math.ceil(4 * usualObjectFactor * Math.max(1, scarcity)) / 4;
     const entries = Object.entries(shareTermsFor(retentionBytes)).map(
       ([name, terms]) => [name, new Share(this, terms)] as const,
     );
@@ -81,9 +98,19 @@ export class MemoryBudget {
   get freeLoad(): number {
     const { objects, reserve } = this.shares.retained;
     // Eviction takes until the end of the turn, and the heap has only so much room meanwhile.
-    let free = this.bytes - Math.max(reserve, loadOf(objects, 0) - this.bytes / 4);
+    let free = this.bytes - Math.max(reserve, this.objectFactor * objects - this.bytes / 4);
     for (const share of this.others) free -= Math.max(share.load, share.reserve);
     return free;
+  }
+
+  /** Whether this much load is free, if need be at the cost of messages that no reader takes. */
+  frees(load: number): boolean {
+    if (load <= this.freeLoad) return true;
+    const { unread } = this.shares;
+    if (unread.load <= unread.reserve) return false;
+    const isEnough = () => load <= this.freeLoad || unread.load <= unread.reserve;
+    for (const reclaim of this.reclaimers) reclaim(isEnough);
+    return load <= this.freeLoad;
   }
 
   /** The bytes that the other shares leave to `retained`. A larger option enlarges the budget. */
@@ -94,7 +121,7 @@ export class MemoryBudget {
 
   /** The bytes of each share, and those at which it would be full as things stand. */
   get stats() {
-    const { shares, freeLoad, retainableBytes } = this;
+    const { shares, retainableBytes } = this;
     const figuresOf = (figureOf: (share: Share) => number) => {
       const entries = Object.entries(shares).map(([name, one]) => [
         name,
@@ -103,11 +130,19 @@ export class MemoryBudget {
       return Object.fromEntries(entries) as Record<MemoryShare, number>;
     };
     const limitOf = (one: Share) =>
-      one === shares.retained ? retainableBytes : one.bytes + one.roomIn(freeLoad);
+      one === shares.retained ? retainableBytes : one.bytes + one.room;
     return {
       memoryBytes: figuresOf(({ bytes }) => bytes),
       memoryLimitBytes: figuresOf((one) => Math.min(one.bytesMax, limitOf(one))),
     };
+  }
+
+  checkInvariants(): void {
+    for (const [name, { bytes, owners }] of Object.entries(this.shares)) {
+      const held = bytes > 0 ? sumOf(owners, (count) => count()) : 0;
+      invariant(bytes >= 0, `the share ${name} releases no more than it was charged`);
+      invariant(bytes <= held, `the share ${name} has ${bytes} bytes, but its owners hold ${held}`);
+    }
   }
 
   changed(share: Share, load: number): void {
@@ -126,23 +161,25 @@ export class Share {
   bytes = 0;
   objects = 0;
   load = 0;
-  /** A test may lower the maximum. */
+  /** An option or a test may change the maximum. */
   bytesMax: number;
   readonly reserve: number;
+  /** Each of these counts anew the most that an owner may be charged for what it holds now. */
+  readonly owners: (() => number)[] = [];
   private readonly headroom: number;
 
   constructor(
     private readonly budget: MemoryBudget,
     { bytesMax, reserve = usualReserve, isBacklog }: Terms,
   ) {
-    this.bytesMax = bytesMax;
+    this.bytesMax = bytesMax ?? Math.max(256 * mebibyte, budget.bytes / 2);
     this.reserve = reserve;
     this.headroom = isBacklog ? headroom : 0;
   }
 
   /** Charges bytes whether they fit or not. Negative numbers release them. */
   add(objects: number, buffers = 0): void {
-    const load = loadOf(objects, buffers);
+    const load = this.budget.objectFactor * objects + buffers;
     this.bytes += objects + buffers;
     this.objects += objects;
     this.load += load;
@@ -150,9 +187,12 @@ export class Share {
   }
 
   /** A share within its reserve takes one item of any size, so that the largest message passes. */
-  fits(objects: number, buffers = 0, spareLoad = this.headroom): boolean {
+  fits(objects: number, buffers = 0): boolean {
+    const { budget } = this;
     if (this.bytes + objects + buffers > this.bytesMax) return false;
-    return this.load < this.reserve || loadOf(objects, buffers) + spareLoad <= this.budget.freeLoad;
+    if (this.load < this.reserve) return true;
+    const load = budget.objectFactor * objects + buffers + this.headroom;
+    return this === budget.shares.unread ? load <= budget.freeLoad : budget.frees(load);
   }
 
   /** @param allowance what it may hold even in a full budget, for an item that comes in parts. */
@@ -160,9 +200,13 @@ export class Share {
     return this.bytes > Math.min(allowance, this.bytesMax) && !this.fits(0);
   }
 
-  /** The bytes of objects that it can still take. */
-  roomIn(freeLoad = this.budget.freeLoad): number {
-    const load = Math.max(0, this.reserve - this.load) + Math.max(0, freeLoad - this.headroom);
+  /** The bytes of objects that it can still take, once the unread messages have given way. */
+  get room(): number {
+    const { shares, freeLoad, objectFactor } = this.budget;
+    const { unread } = shares;
+    const yielding = this === unread ? 0 : Math.max(0, unread.load - unread.reserve);
+    const free = Math.max(0, freeLoad + yielding - this.headroom);
+    const load = Math.max(0, this.reserve - this.load) + free;
     return Math.min(this.bytesMax - this.bytes, load / objectFactor);
   }
 }
@@ -173,6 +217,10 @@ export class Charge {
   private buffers = 0;
 
   constructor(readonly share: Share) {}
+
+  get bytes(): number {
+    return this.objects + this.buffers;
+  }
 
   set(objects: number, buffers = 0): void {
     if (objects === this.objects && buffers === this.buffers) return;

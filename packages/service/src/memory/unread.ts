@@ -1,16 +1,20 @@
 /**
- * Charges the messages and events that wait in the queues of a program or of shell handlers. If the
- * share is full, the queue with the oldest content drops its oldest item.
+ * Charges the messages and events that wait in the queues of a program or of shell handlers.
+ *
+ * A reader that keeps up loses nothing here: while the share is full, its senders must wait. All
+ * other queues lose their oldest items if this share is full, or if another one needs the memory.
  *
  * A message may wait in several queues, and its data may be a view of a whole frame. So the content
  * that items have in common counts once, and in its full size.
  */
 
 import type { Message } from '@hearsay/common/api';
+import type { Timer, Timers } from '@hearsay/common/node/timers';
 import { memoryOfText } from '@hearsay/common/text-memory';
-import type { Share } from './budget.js';
+import type { MemoryBudget, Share } from './budget.js';
 
 export interface UnreadQueue {
+  readonly keepsUp?: boolean;
   /** It must call `remove` for that item, and report the loss. */
   dropOldest(): void;
 }
@@ -33,15 +37,31 @@ export interface Content {
 const overheadBytes = { message: 350, place: 48, content: 130 };
 /** From this size on, only the data counts, so that the share holds four of the largest. */
 const largeBytes = 65_536;
+/** A reader has a second for each step. A block of the whole process counts as only one tick. */
+const patience = { ticks: 10, tickMs: 100 };
+/** While less than this waits, no reader needs to be timed. */
+const untimedBytes = 262_144;
 
 export class Unread {
+  readonly share: Share;
   private oldest: Content | undefined;
   private newest: Content | undefined;
   private readonly byBuffer = new Map<object, Content>();
+  private isDropping = false;
+  private tick = 0;
+  private lastDueTick = 0;
+  private readonly timer: Timer;
 
-  constructor(private readonly share: Share) {}
+  constructor(memory: MemoryBudget, timers: Timers) {
+    this.share = memory.shares.unread;
+    memory.reclaimers.push((isEnough) => this.drop(isEnough));
+    this.timer = timers.create(() => {
+      this.tick += 1;
+      this.keepTime();
+    });
+  }
 
-  /** Makes room and charges the message. The queue takes it after this call. */
+  /** Charges the message. Once all its queues have it, `makeRoom` must follow. */
   addMessage(queue: UnreadQueue, message: Message): Content {
     const { data, topic = '' } = message;
     const messageBytes = overheadBytes.message + memoryOfText(topic);
@@ -51,8 +71,6 @@ export class Unread {
     const itemBytes = length < largeBytes ? messageBytes : 0;
     // A large message counts without the header that precedes it.
     const bytes = length > 0.99 * buffer.byteLength ? length : buffer.byteLength;
-    while (this.oldest && !this.share.fits(itemBytes, this.byBuffer.has(buffer) ? 0 : bytes))
-      this.oldest.queues[0]?.dropOldest();
     const content = this.byBuffer.get(buffer) ?? this.append(buffer, 0, bytes, itemBytes);
     this.byBuffer.set(buffer, content);
     return this.hold(content, queue);
@@ -61,11 +79,6 @@ export class Unread {
   /** @param source is given to all its queues before any other source is. */
   addEvent(queue: UnreadQueue, source: object, bytes: number): Content {
     const { place, content: entry } = overheadBytes;
-    while (
-      this.oldest &&
-      !this.share.fits(this.newest?.source === source ? place : place + entry + bytes)
-    )
-      this.oldest.queues[0]?.dropOldest();
     const known = this.newest?.source === source ? this.newest : undefined;
     return this.hold(known ?? this.append(source, entry + bytes, 0, place), queue);
   }
@@ -84,6 +97,49 @@ export class Unread {
     content.newer = undefined;
   }
 
+  // A full share
+
+  /** The newest content stays in any case, so that the largest message passes. */
+  readonly hasRoom = (): boolean => this.oldest === this.newest || this.share.fits(0);
+
+  /** @returns false if the next message must wait for a reader that keeps up. */
+  makeRoom(): boolean {
+    if (this.hasRoom()) return true;
+    this.drop(this.hasRoom, this.newest);
+    return this.hasRoom();
+  }
+
+  /** A drop can answer a query, for which another share may ask for memory again. */
+  private drop(isEnough: () => boolean, spared?: Content): void {
+    if (this.isDropping) return;
+    this.isDropping = true;
+    let kept: Content | undefined;
+    for (let next = this.oldest; next && next !== spared; next = kept ? kept.newer : this.oldest) {
+      if (next.queues.some(({ keepsUp }) => keepsUp)) kept = next;
+      else if (isEnough()) break;
+      else while (next.queues.length > 0) next.queues[0]?.dropOldest();
+    }
+    this.isDropping = false;
+  }
+
+  // The readers' time
+
+  /** A reader has taken a step, or has got work. @returns what `isOverdue` needs. */
+  nextDueTick(): number {
+    this.lastDueTick = this.tick + patience.ticks;
+    this.keepTime();
+    return this.lastDueTick;
+  }
+
+  isOverdue(dueTick: number): boolean {
+    return this.tick >= dueTick;
+  }
+
+  private keepTime(): void {
+    if (this.share.bytes > untimedBytes && this.tick < this.lastDueTick && !this.timer.isSet)
+      this.timer.after(patience.tickMs);
+  }
+
   private append(source: object, objects: number, buffers: number, itemBytes: number): Content {
     const { newest: older } = this;
     const content = { source, objects, buffers, itemBytes, queues: [], older, newer: undefined };
@@ -99,6 +155,7 @@ export class Unread {
     if (content.queues.length === 0) content.queues = [queue];
     else content.queues.push(queue);
     this.share.add(content.itemBytes);
+    this.keepTime();
     return content;
   }
 }

@@ -10,6 +10,7 @@
 
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
+import { sumOf } from '@hearsay/common/averages';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
@@ -75,6 +76,10 @@ export class Answers {
   ) {
     this.links = new DirectLinks(context, detours, (to, message) => this.sendMessage(to, message));
     this.share = context.memory.shares.responding;
+    this.share.owners.push(() => sumOf(this.parcels.values(), ({ charge }) => charge.bytes));
+    // The callers charge each call while it waits, here or for the member list.
+    const hasCalls = () => !this.waits.isEmpty || context.life.phase === 'joining';
+    context.memory.shares.requests.owners.push(() => (hasCalls() ? Infinity : 0));
     this.firstTimer = context.peer.timers.create(() => this.setTimers());
     members.listeners.add((change, { address }) => {
       // A member that is dead or has left will not answer.

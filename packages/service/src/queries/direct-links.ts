@@ -7,6 +7,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { sumOf } from '@hearsay/common/averages';
 import { Fifo } from '@hearsay/common/fifo';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
@@ -32,6 +33,8 @@ export class DirectLinks {
   /** This peer ends, so only the connections' buffers can deliver what waits. */
   isReleased = false;
   private readonly byLink = new Map<Link, DirectLink>();
+  /** The frames of closed links may still wait for another way. */
+  private closed: DirectLink[] = [];
 
   /** @param resend takes the messages of a connection that has closed. */
   constructor(
@@ -41,10 +44,16 @@ export class DirectLinks {
   ) {
     detours.links.listeners.push({
       closed: (link) => {
-        this.byLink.get(link)?.closed();
+        const direct = this.byLink.get(link);
+        direct?.closed();
+        this.closed = this.closed.concat(direct ?? []).filter(({ hasFrames }) => hasFrames);
         this.byLink.delete(link);
       },
     });
+    for (const share of [context.memory.shares.requests, context.memory.shares.responding])
+      share.owners.push(() =>
+        sumOf([...this.byLink.values(), ...this.closed], (one) => one.bytesIn(share)),
+      );
   }
 
   /** @returns false if the neighbor cannot get frames now, or needs lines. */
@@ -115,12 +124,20 @@ class DirectLink implements Producer {
 
   next(): Frame | undefined {
     if (4 * this.unasked.bytes >= this.all.context.peer.limits.directWindowBytes) this.ask();
-    if (this.writer === undefined && this.waiting.length === 0) return undefined;
+    if (!this.hasFrames) return undefined;
     if (this.all.isReleased || !this.holds()) this.seal();
     const frame = this.take();
     if (frame !== undefined) this.unasked.frames.push(frame);
-    else if (this.writer !== undefined || this.waiting.length > 0) this.link.wakeWhenHeard(this);
+    else if (this.hasFrames) this.link.wakeWhenHeard(this);
     return frame;
+  }
+
+  get hasFrames(): boolean {
+    return this.writer !== undefined || this.waiting.length > 0;
+  }
+
+  bytesIn(share: Share): number {
+    return sumOf(this.waiting, (one) => (one.share === share ? one.frame.bytes.length : 0));
   }
 
   closed(): void {
@@ -189,7 +206,7 @@ class DirectLink implements Producer {
   /** The link asks for no frames while its connection is full or closed, so they go another way. */
   private goOn(): void {
     const { link, all } = this;
-    if (link.hasRoom) return void ((this.writer || this.waiting.length > 0) && link.wake(this));
+    if (link.hasRoom) return void (this.hasFrames && link.wake(this));
     this.seal();
     this.dropExpired();
     if (this.waiting.length > 0) this.askSoon();

@@ -17,6 +17,10 @@ export class IdTable<T> {
   private readonly blocks = new Map<string, Block<T>>();
   private last: Block<T> | undefined;
 
+  get isEmpty(): boolean {
+    return this.blocks.size === 0;
+  }
+
   set(id: MessageId, value: T): void {
     let block = this.blockOf(id);
     if (block === undefined) {

@@ -3,6 +3,7 @@
  * answer, so each request also stops counting in the second after its timeout.
  */
 
+import { sumOf } from '@hearsay/common/averages';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { Share } from '../memory/budget.js';
@@ -19,6 +20,7 @@ export class Unanswered {
     private readonly share: Share,
   ) {
     this.timer = timers.create((nowMs) => this.sweep(Math.floor(nowMs / 1_000)));
+    share.owners.push(() => sumOf(this.cohorts.values(), ({ bytes }) => bytes));
   }
 
   /** @returns what `remove` needs, or undefined if the answers would have no room. */

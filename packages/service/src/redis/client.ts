@@ -93,7 +93,7 @@ export class Client {
   isScheduled = false;
   isClosed = false;
   private parser: RequestParser;
-  private readonly charge: Charge;
+  readonly charge: Charge;
   /** The requests of the transaction that is being executed. */
   private committed = new Fifo<Words>();
   private committedBytes = 0;

@@ -8,6 +8,7 @@
 
 import { hash } from 'node:crypto';
 import { formatAddress } from '@hearsay/common/address';
+import { sumOf } from '@hearsay/common/averages';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { bytesText } from '@hearsay/common/sizes';
 import { TokenBucket } from '@hearsay/common/token-bucket';
@@ -70,6 +71,9 @@ export class RedisServer implements Port {
     const { agent, password } = host;
     [this.agent, this.version] = [agent, host.version];
     this.buffers = new SharedBuffers(agent.memory.shares.clients);
+    this.buffers.share.owners.push(() =>
+      sumOf(this.clients, (one) => one.charge.bytes + one.heldBytes),
+    );
     // The time of a comparison of hashes says nothing about the password.
     const expected = password === undefined ? undefined : hash('sha256', password);
     if (expected !== undefined)

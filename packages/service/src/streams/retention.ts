@@ -11,6 +11,7 @@
  *   publication, so that they push out no newer messages.
  */
 
+import { sumOf } from '@hearsay/common/averages';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -60,6 +61,8 @@ export class Retention {
     this.context = service.peer;
     this.step = service.turn.step('retention', () => this.evict());
     this.memory = service.memory;
+    for (const { batches } of [...this.large, this.spare])
+      this.memory.shares.retained.owners.push(() => sumOf(batches, ({ cost }) => cost));
     this.memory.onGrowth = () => {
       if (this.bytes > 0 && !service.isStopped) service.turn.request(this.step);
     };

@@ -91,6 +91,8 @@ export class StreamTable {
     this.timer = timers.create(() => this.giveUp());
     this.weighTimer = timers.create(() => this.weigh());
     this.charge = new Charge(share);
+    // Each weighing counts all streams anew.
+    share.owners.push(() => this.charge.bytes);
   }
 
   values(): KnownStream[] {

@@ -5,6 +5,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { sumOf } from '@hearsay/common/averages';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
@@ -46,6 +47,8 @@ export class Transfers {
     private readonly onRoom: () => void,
   ) {
     this.charge = new Charge(context.memory.shares.incoming);
+    const all = () => new Set([...this.running.values(), ...this.furthest.values()]);
+    this.charge.share.owners.push(() => sumOf(all(), ({ bytes }) => bytes));
     this.timer = context.peer.timers.create(onRoom);
   }
 

@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { sumOf } from '@hearsay/common/averages';
 import { parseObject } from '@hearsay/common/json';
 import type { Neighbor } from '@hearsay/common/node/service';
 import { TokenBucket } from '@hearsay/common/token-bucket';
@@ -37,6 +38,7 @@ export class OtherTopics {
     flushSoon: () => void,
   ) {
     this.exchange = new TopicExchange(context.peer, own, members.own.run, this, flushSoon);
+    index.share.owners.push(() => sumOf(this.lists.values(), ({ log }) => log?.bytes ?? 0));
     members.listeners.add((change, { address, previousAddress }) => {
       if (change === 'dead') this.follow(address);
       if (previousAddress !== undefined) this.follow(previousAddress);
@@ -194,11 +196,11 @@ export class OtherTopics {
 
   get bytesMax(): number {
     const { share } = this.index;
-    return share.bytes + share.roomIn();
+    return share.bytes + share.room;
   }
 
   hasRoomFor({ refusedBytesPerTopic }: MemberTopics, size: number): boolean {
-    return roomFactor * size * (refusedBytesPerTopic ?? 0) <= this.index.share.roomIn();
+    return roomFactor * size * (refusedBytesPerTopic ?? 0) <= this.index.share.room;
   }
 
   /** The lists of dead members give way first, and then the longest. */

@@ -5,9 +5,11 @@
  * draw on one allowance, and take turns.
  */
 
+import { sumOf } from '@hearsay/common/averages';
 import { Fifo } from '@hearsay/common/fifo';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
+import { serviceOptions } from '@hearsay/common/options/service-options';
 import { failure } from '@hearsay/common/result';
 import { detached, memoryOfText } from '@hearsay/common/text-memory';
 import { refusal } from '../checks.js';
@@ -21,11 +23,16 @@ import type { Publisher } from './publisher.js';
 
 /** A waiting message takes about this much memory besides its content. */
 const overheadBytes = 384;
+/** Four messages of the largest size may always wait. */
+const waitingBytesMin = 4 * LIMITS.contentBytesMax;
 /** No program publishes this many messages a second, so the clock need not be read for each. */
 const unreachablePerSecond = 10_000_000;
 
 /** A message waits for its own subscribers, or for something that concerns all messages. */
 type Hold = 'subscribers' | 'all' | undefined;
+
+const memoryOf = ({ content, bytes }: Checked) =>
+  overheadBytes + (typeof content === 'string' ? memoryOfText(content) : bytes);
 
 export class PublishQueue {
   /** Gives the rate limit that holds at the moment, if there is one. */
@@ -49,6 +56,7 @@ export class PublishQueue {
     private readonly publisher: Publisher,
   ) {
     this.share = context.memory.shares.outgoing;
+    this.share.owners.push(() => sumOf(this.callers, (waiting) => sumOf(waiting, memoryOf)));
     this.timer = context.peer.timers.create(this.sendWaiting);
   }
 
@@ -81,7 +89,8 @@ export class PublishQueue {
     const isShort = this.streams.retention.waitingBytes + given.bytes <= LIMITS.sendBufferBytes;
     const text = typeof content === 'string' && (isShort || !isLarge) ? content : undefined;
     const objects = overheadBytes + memoryOfText(text ?? '');
-    if (!this.share.fits(objects, text === undefined ? given.bytes : 0)) {
+    const isOverOption = this.streams.retention.waitingBytes + given.bytes > this.waitingBytesMax;
+    if (isOverOption || !this.share.fits(objects, text === undefined ? given.bytes : 0)) {
       const count = [...this.callers].reduce((sum, { length }) => sum + length, 0);
       const cause = `${count} messages wait to be sent, and fill their memory`;
       return given.done(
@@ -99,9 +108,17 @@ export class PublishQueue {
     if (isFirst && this.closing !== undefined) this.sendWaiting();
   }
 
-  private charge({ content, bytes }: Checked, sign: 1 | -1): void {
+  /** A user who lowers the retention wants a small process, so that bounds the queue too. */
+  private get waitingBytesMax(): number {
+    const { retentionBytes } = this.context.peer.settings;
+    if (retentionBytes >= serviceOptions.retentionBytes.fallback) return Infinity;
+    return Math.max(retentionBytes, waitingBytesMin);
+  }
+
+  private charge(message: Checked, sign: 1 | -1): void {
+    const { content, bytes } = message;
     this.streams.retention.waitingBytes += sign * (bytes + overheadBytes);
-    if (typeof content === 'string') this.share.add(sign * (overheadBytes + memoryOfText(content)));
+    if (typeof content === 'string') this.share.add(sign * memoryOf(message));
     else this.share.add(sign * overheadBytes, sign * bytes);
   }
 

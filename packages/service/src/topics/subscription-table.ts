@@ -15,6 +15,7 @@
  */
 
 import type { Gap, TopicSelector } from '@hearsay/common/api';
+import { sumOf } from '@hearsay/common/averages';
 import { Fifo } from '@hearsay/common/fifo';
 import type { HostContext } from '@hearsay/common/node/service';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
@@ -63,6 +64,9 @@ export class SubscriptionTable {
   ) {
     const untilMs = context.runtime.monotonicMs() + historySubscriptionMs;
     this.historyUntilMs = context.settings.wantsHistory ? untilMs : -Infinity;
+    const memoryOfAll = (all: readonly Subscription[]) =>
+      sumOf(all, (one) => memoryOf(one, one === all[0]));
+    share.owners.push(() => sumOf(this.live.lists, memoryOfAll));
   }
 
   // Changes

@@ -5,6 +5,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { sumOf } from '@hearsay/common/averages';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Share } from '../memory/budget.js';
@@ -41,7 +42,14 @@ export class TopicIndex {
   constructor(
     readonly share: Share,
     private readonly selfId: NodeId,
-  ) {}
+  ) {
+    share.owners.push(
+      () => sumOf(this.subscribers, ([key, all]) => bytesOf(key, all.length)),
+      () => sumOf(this.terms.values(), bytesOfTerms),
+      () => sumOf(this.patterns.values(), (key) => Buffer.byteLength(this.nameOf(key) ?? '')),
+      () => overheadBytes.pattern * this.patterns.weight,
+    );
+  }
 
   topics(): Iterable<string> {
     return this.subscribers.keys();

@@ -13,6 +13,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { attempt } from '@hearsay/common/result';
+import { memoryOfText } from '@hearsay/common/text-memory';
 
 /** A writer numbers its writes. A process has one for lasting and one for ephemeral entries. */
 export interface WriterName {
@@ -153,12 +154,19 @@ export function fitsDelta(lines: number, bytes: number): boolean {
   return lines <= 4 * mapOverfillMax * mapEntriesMax && bytes <= (mapOverfillMax + 1) * mapBytesMax;
 }
 
+/** The memory of a write that no replica holds yet. */
+export function memoryOfUnmerged({ line, key }: Write): number {
+  return 130 + memoryOfText(line) + memoryOfText(key);
+}
+
 /** Collects the lines of one delta. It accepts no more than full maps can need. */
 export class DeltaReader {
   readonly parts: Part[] = [];
   private readonly ids = new Set<string>();
   private lineCount = 0;
   bytes = 0;
+  /** An estimate of the memory of its writes. */
+  memoryBytes = 0;
 
   /** @returns false if the line is invalid. */
   add(line: string): boolean {
@@ -171,7 +179,11 @@ export class DeltaReader {
     if (row[0] === 'writer') return this.addPart(row as WriterRow);
     const part = this.parts.at(-1);
     if (part === undefined) return false;
-    if (row[0] !== 'outdated') return addWrite(part, row, line, bytes);
+    if (row[0] !== 'outdated') {
+      const isValid = addWrite(part, row, line, bytes);
+      if (isValid) this.memoryBytes += memoryOfUnmerged(part.writes.at(-1) as Write);
+      return isValid;
+    }
     const [, first, last] = row;
     if (!isFrom((part.outdated.at(-1)?.[1] ?? 0) + 1, first) || !isFrom(first, last)) return false;
     part.outdated.push([first, last]);

@@ -225,6 +225,8 @@ const frames = {
     more: is.mark,
     /** The numbers of this request include writes that the sender has not merged yet. */
     resumes: is.mark,
+    /** The sender of this note is short of memory, so no write should wait for it. */
+    isFull: is.mark,
     sum: is.optional(is.count),
     level: is.optional(is.count),
     horizon: is.optional(is.count),

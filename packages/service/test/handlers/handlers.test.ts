@@ -162,6 +162,17 @@ test('64 MB of messages wait for handlers; of more, the oldest is dropped', {
   expect(reasons()).toHaveLength(1);
 });
 
+test('each handler has its own 64 MB while memory lasts', { tags: 'slow' }, () => {
+  const topics = ['a', 'b', 'c'];
+  const { run, server, started, reasons } = network(topics.map((one) => `message:${one}=deploy`));
+  for (const topic of topics) server.node.agent.subscribe(topic);
+  for (const topic of [...topics, ...topics, ...topics])
+    server.node.agent.publish(Buffer.alloc(15_000_000), { topic }, () => {});
+  run(1_000);
+  for (const one of started) one.ended(undefined);
+  expect([started.length, reasons()]).toEqual([9, []]);
+});
+
 test.each([
   ['short lines', 'y\n', 200],
   ['one endless line', 'y', 1],

@@ -6,6 +6,7 @@ import type { Result } from '@hearsay/common/result';
 import type { ServicePeerOptions } from '@hearsay/peer/with-service/service-peer';
 import type { Agent } from '@hearsay/service/agent';
 import type { MemberList } from '@hearsay/service/members/member-list';
+import { Charge } from '@hearsay/service/memory/budget';
 import type { MessagingService } from '@hearsay/service/service';
 import type { AgentError, AgentEvent, PublishOptions, QueryOptions } from '@hearsay/service/types';
 import { addressAt, idAt, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
@@ -51,6 +52,14 @@ export class AgentCluster extends TestCluster {
 
   serviceAt(port: number): MessagingService {
     return Reflect.get(this.agent(port), 'service');
+  }
+
+  /** Takes memory for objects away from a peer. @returns a function that gives it back. */
+  occupy(port: number, bytes: number): () => void {
+    const charge = new Charge(this.sharesAt(port).subscriptions);
+    charge.share.owners.push(() => charge.bytes);
+    charge.set(Math.floor(bytes));
+    return () => charge.set(0);
   }
 
   sharesAt(port: number) {

@@ -133,6 +133,8 @@ test('an audit removes a write that only the neighbor knows to be outdated', () 
 test("an ephemeral entry that arrives before its author's record appears with that record", () => {
   const cluster = new MapCluster().line({}, {}, {}).write(2, ['lasting'], 1).wait(3_000);
   cluster.memberListAt(3).entries.delete(idAt(1));
+  // The entry is removed behind the list's back, so its charge stays.
+  cluster.sharesAt(3).members.owners.push(() => Infinity);
   cluster.agent(1).writeMap({ map: 'm', key: 'held', value: 1, ephemeral: true }, () => {});
   expect(cluster.wait(100).entriesAt(3)).toEqual({ lasting: 1 });
   cluster.agent(1).setTags({ announced: 'again' });

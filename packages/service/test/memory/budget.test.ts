@@ -1,23 +1,40 @@
 /** How the shares of the memory budget compete, and what counts in them. */
 
+import { Timers } from '@hearsay/common/node/timers';
 import { detached, memoryOfText, NameCache } from '@hearsay/common/text-memory';
-import { Charge, MemoryBudget } from '@hearsay/service/memory/budget';
-import { Unread } from '@hearsay/service/memory/unread';
+import { Charge, MemoryBudget, type Share } from '@hearsay/service/memory/budget';
+import { type Content, Unread } from '@hearsay/service/memory/unread';
 import { expect, test } from 'vitest';
 
 const mebibyte = 2 ** 20;
-const container = () => new MemoryBudget(128 * mebibyte, 128 * mebibyte);
+const budgetOf = (megabytes: number, heapMegabytes = megabytes) =>
+  new MemoryBudget(
+    { memoryBudgetBytes: megabytes * mebibyte, heapBytes: heapMegabytes * mebibyte },
+    128 * mebibyte,
+  );
+const container = () => budgetOf(128);
+const timers = new Timers({ monotonicMs: () => 0, wakeAt() {} });
 
 function fill(share: MemoryBudget['shares']['maps'], objects = 10_000, buffers = 0): number {
   while (share.fits(objects, buffers)) share.add(objects, buffers);
   return Math.round(share.bytes / mebibyte);
 }
 
-test('on a large machine, each share reaches its maximum, and the retention keeps its size', () => {
-  const budget = new MemoryBudget(4_096 * mebibyte, 128 * mebibyte);
-  const { retained, ...others } = budget.shares;
-  for (const share of Object.values(others)) expect(fill(share)).toBe(share.bytesMax / mebibyte);
-  expect(budget.stats.memoryLimitBytes.retained).toBe(128 * mebibyte);
+test('on a large machine, a share can take half of the budget, and the retention keeps its size', () => {
+  for (const name of ['outgoing', 'requests', 'responding', 'subscriptions', 'maps'] as const) {
+    const budget = budgetOf(4_096);
+    expect(fill(budget.shares[name])).toBe(2_048);
+    expect(budget.stats.memoryLimitBytes.retained).toBe(128 * mebibyte);
+  }
+});
+
+test('a small heap holds fewer objects, but as many buffers', () => {
+  expect(fill(budgetOf(128, 64).shares.maps)).toBeLessThan(30);
+  const [small, large] = [64, 128].map((heap) => budgetOf(128, heap).shares.outgoing) as [
+    Share,
+    Share,
+  ];
+  expect(fill(small, 0, 10_000)).toBe(fill(large, 0, 10_000));
 });
 
 test('in a container, the objects of all shares fit the heap, whichever share grows first', () => {
@@ -58,8 +75,8 @@ test('a share is full at the limit that the figures show', () => {
 });
 
 test('a small message counts with the whole buffer that it keeps in memory, but only once', () => {
-  const { unread: share } = container().shares;
-  const [unread, queue, chunk] = [new Unread(share), { dropOldest() {} }, Buffer.alloc(1_000_000)];
+  const unread = new Unread(container(), timers);
+  const [{ share }, queue, chunk] = [unread, { dropOldest() {} }, Buffer.alloc(1_000_000)];
   const fields = { author: 'a', receivedFrom: 'a', sentAt: 0, id: '', signer: undefined, text: '' };
   const contents = [0, 1].map((at) =>
     unread.addMessage(queue, { ...fields, data: chunk.subarray(at, at + 1) }),
@@ -68,6 +85,20 @@ test('a small message counts with the whole buffer that it keeps in memory, but 
   expect([...sizes.map((bytes = 0) => Math.round(bytes / 10_000)), share.bytes]).toEqual([
     100, 100, 0,
   ]);
+});
+
+test('messages that no reader takes give way to another share, but those of a reader stay', () => {
+  const budget = container();
+  const unread = new Unread(budget, timers);
+  const queueOf = (keepsUp: boolean, count: number) => {
+    const contents: Content[] = [];
+    const queue = { keepsUp, dropOldest: () => unread.remove(queue, contents.shift() as Content) };
+    while (contents.length < count) contents.push(unread.addEvent(queue, {}, mebibyte));
+    return contents;
+  };
+  const [read, abandoned] = [queueOf(true, 10), queueOf(false, 40)];
+  expect(fill(budget.shares.maps)).toBeGreaterThan(50);
+  expect([read.length, abandoned.length]).toEqual([10, 0]);
 });
 
 test('one wide character doubles the memory of a text, and a detached text is equal', () => {

@@ -2,7 +2,10 @@
  * The consequences of full shares, in the simulator. test/e2e/memory.test.ts measures real heaps.
  * @module-tag slow
  */
+
+import type { MemoryShare } from '@hearsay/common/api';
 import { entryProblem } from '@hearsay/service/checks';
+import { shareTermsFor } from '@hearsay/service/memory/budget';
 import { describe, expect, test } from 'vitest';
 import { errorOf } from '../helpers/agent-cluster.js';
 import { Mesh, on } from '../helpers/mesh-cluster.js';
@@ -13,14 +16,14 @@ const mebibyte = 2 ** 20;
 test('the retention gives way to another share, and takes the memory again afterwards', () => {
   const cluster = new Mesh(['a']);
   const { memory } = cluster.serviceAt(1).context;
-  const { retained, maps } = memory.shares;
+  const { retained } = memory.shares;
   const publish = () => cluster.burst(1, on('a', 40, mebibyte), { topic: 'a' }).wait(2_000);
   publish();
   const taken = (memory.bytes - 16 * mebibyte) / 1.5;
-  maps.add(taken);
+  const release = cluster.occupy(1, taken);
   cluster.wait(1);
   expect(retained.bytes).toBeLessThan(16 * mebibyte);
-  maps.add(-taken);
+  release();
   publish();
   expect(retained.bytes).toBeGreaterThan(50 * mebibyte);
   expect(cluster.wait(400_000).sharesAt(1).retained.bytes).toBe(0);
@@ -81,6 +84,15 @@ test('messages that wait for receipts are refused beyond their share, until othe
   cluster.wait(1_000);
   expect([cluster.acceptedCount, requests.bytes]).toEqual([2, 0]);
 });
+
+test.each(Object.keys(shareTermsFor(0)) as MemoryShare[])(
+  'the simulator finds a charge of the share %s that nothing holds',
+  (name) => {
+    const cluster = new Mesh(['a']);
+    cluster.send('a1').wait(2_000).sharesAt(2)[name].add(1);
+    expect(() => cluster.wait(3_000)).toThrow(`the share ${name} has`);
+  },
+);
 
 test('a value is refused for its size before it is written as JSON', () => {
   let value: unknown = 'x'.repeat(1_000);

@@ -194,7 +194,7 @@ test('a full responder refuses, until it answers or the time is over', () => {
 
 test('a responder whose budget is used up still tells the asker that it is full', () => {
   const { cluster, send, exchange } = mesh(2, {}, []);
-  cluster.sharesAt(2).maps.add(LIMITS.memoryBudgetBytes);
+  cluster.occupy(2, LIMITS.memoryBudgetBytes);
   send(Array(100).fill('x'.repeat(16_000)), 20_000);
   cluster.wait(1_000);
   expect(exchange(['one more'])).toEqual(['too many requests at once']);

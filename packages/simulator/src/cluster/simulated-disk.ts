@@ -1,6 +1,6 @@
 /** The data file of a simulated node. A power failure loses any part of what is not synced. */
 import type { Limits } from '@hearsay/common/limits';
-import type { Journal } from '@hearsay/common/node/journal';
+import type { Journal, Lines } from '@hearsay/common/node/journal';
 import type { Random } from '@hearsay/common/random';
 import type { Result } from '@hearsay/common/result';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
@@ -27,7 +27,7 @@ export class SimulatedDisk implements Journal {
     return this.rewritten(parseMapFile(Buffer.from(this.text), limits), replicaText);
   }
 
-  private rewritten<T>(parsed: Result<{ data: T }, unknown>, textOf: (data: T) => string) {
+  private rewritten<T>(parsed: Result<{ data: T }, unknown>, textOf: (data: T) => Lines) {
     if (!parsed.ok) throw new Error(`the data file is invalid: ${JSON.stringify(parsed.error)}`);
     this.store(textOf(parsed.value.data));
     return { data: parsed.value.data, file: this };
@@ -38,7 +38,8 @@ export class SimulatedDisk implements Journal {
     this.text = this.text.slice(0, this.syncedLength + keptLength);
   }
 
-  append(lines: string): boolean {
+  append(given: Lines): boolean {
+    const lines = given.toString();
     const whole = this.tornLength > 0 ? this.text.slice(0, -this.tornLength) : this.text;
     this.tornLength = this.isFull ? lines.length >> 1 : 0;
     this.text = whole + (this.isFull ? lines.slice(0, this.tornLength) : lines);
@@ -50,13 +51,13 @@ export class SimulatedDisk implements Journal {
     return true;
   }
 
-  replace(lines: string): boolean {
+  replace(lines: Lines): boolean {
     return !this.isFull && !this.isNearlyFull && this.store(lines);
   }
 
-  private store(lines: string): boolean {
+  private store(lines: Lines): boolean {
     this.tornLength = 0;
-    this.text = this.header + lines;
+    this.text = this.header + lines.toString();
     return this.sync();
   }
 }

@@ -30,7 +30,7 @@ export const properties = {
     "the step (version number) of a peer's entry never falls and is never accepted twice, so a " +
     'replay changes nothing',
   'within-bounds': 'no count that a node reports about itself exceeds its limit',
-  // This includes the errors of `checkInvariants` in the streams and links of a peer.
+  // This includes the errors of `checkInvariants` in the streams, links and memory of a peer.
   'never-throws': 'no node throws an error',
   'not-itself': 'no peer has itself as a known peer or as a neighbor',
   'file-as-given': 'a fetched file equals the file of its providers',

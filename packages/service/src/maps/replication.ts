@@ -345,6 +345,7 @@ export class Replication {
   }
 
   private receiveMissed(mapLink: MapLink, parts: Part[]): void {
+    if (parts.length === 0) this.shortage.missed(mapLink);
     if (parts.length === 0 || parts.some(this.isAhead)) mapLink.nextFetch = { kind: 'urgent' };
     else mapLink.send(this.noteOf(this.writersOf(parts)));
   }

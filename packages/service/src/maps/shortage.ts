@@ -27,7 +27,7 @@ export class Shortage {
   private readonly refused = new Map<MapLink, number | undefined>();
   private readonly backoff = new Backoff(retryMs.first, retryMs.max);
   private nextMs = 0;
-  private freeLoad = 0;
+  private spareLoad = 0;
   private readonly unmerged: Charge;
 
   /** @param onChanged is called when a shortage begins or ends. */
@@ -86,7 +86,12 @@ export class Shortage {
     }
     this.refused.set(mapLink, mapLink.said?.sum);
     this.nextMs = peer.runtime.monotonicMs() + this.backoff.pauseMs;
-    this.freeLoad = memory.freeLoad;
+    this.spareLoad = memory.spareLoad;
+  }
+
+  /** The neighbor has left out frames, perhaps also the note with its new checksum. */
+  missed(mapLink: MapLink): void {
+    if (this.refused.has(mapLink)) this.refused.set(mapLink, Number.NaN);
   }
 
   /** The neighbor's answer has been merged, or its link has closed. */
@@ -94,14 +99,14 @@ export class Shortage {
     if (!this.refused.delete(mapLink)) return;
     if (!this.isOn) this.onChanged();
     this.nextMs = 0;
-    this.freeLoad = -Infinity;
+    this.spareLoad = -Infinity;
   }
 
   /** @returns the earliest time for a fetch from the neighbor, or for asking this again. */
   dueMsOf(mapLink: MapLink, nowMs: number): number {
     if (!this.isOn) return -Infinity;
     if (!this.refused.has(mapLink)) return Infinity;
-    const hasRoom = this.context.memory.freeLoad > this.freeLoad + growthMin;
+    const hasRoom = this.context.memory.spareLoad > this.spareLoad + growthMin;
     const mayHelp = hasRoom || mapLink.said?.sum !== this.refused.get(mapLink);
     return mayHelp ? this.nextMs : nowMs + retryMs.first;
   }

@@ -103,6 +103,12 @@ export class MemoryBudget {
     return free;
   }
 
+  /** The load that would be free without the unread messages, which are read or give way. */
+  get spareLoad(): number {
+    const { load, reserve } = this.shares.unread;
+    return this.freeLoad + Math.max(0, load - reserve);
+  }
+
   /** Whether this much load is free, if need be at the cost of messages that no reader takes. */
   frees(load: number): boolean {
     if (load <= this.freeLoad) return true;
@@ -202,12 +208,10 @@ export class Share {
 
   /** The bytes of objects that it can still take, once the unread messages have given way. */
   get room(): number {
-    const { shares, freeLoad, objectFactor } = this.budget;
-    const { unread } = shares;
-    const yielding = this === unread ? 0 : Math.max(0, unread.load - unread.reserve);
-    const free = Math.max(0, freeLoad + yielding - this.headroom);
-    const load = Math.max(0, this.reserve - this.load) + free;
-    return Math.min(this.bytesMax - this.bytes, load / objectFactor);
+    const { budget } = this;
+    const freeLoad = this === budget.shares.unread ? budget.freeLoad : budget.spareLoad;
+    const load = Math.max(0, this.reserve - this.load) + Math.max(0, freeLoad - this.headroom);
+    return Math.min(this.bytesMax - this.bytes, load / budget.objectFactor);
   }
 }
 

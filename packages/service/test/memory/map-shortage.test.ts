@@ -75,6 +75,15 @@ describe.each(['mesh', 'ranked'] as const)('with the overlay %s', (overlay) => {
     expect(whyNotAt(2)).toBeUndefined();
   });
 
+  test('it catches up after a burst of changes in which the notes were left out', () => {
+    const { cluster, whyNotAt } = fill();
+    cluster.wait(60_000).peerAt(2).suspend();
+    for (const given of [value, value, value, undefined]) cluster.write(1, keys, given).wait(10);
+    cluster.wait(2_000);
+    cluster.peerAt(2).resume();
+    expect([cluster.wait(30_000).entriesAt(2), whyNotAt(2)]).toEqual([{}, undefined]);
+  });
+
   test('a newcomer holds no part of an answer that is too large, and fetches it later', () => {
     const { cluster, start, takeMemory, write, countAt, whyNotAt } = setUp([1]);
     write(keys, value);

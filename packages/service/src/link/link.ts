@@ -36,9 +36,10 @@ import { Holdings } from './holdings.js';
 import { Pacer } from './pacer.js';
 import { Pieces } from './pieces.js';
 import { controlRanks, dataRanks, Notices, type Producer, ranks } from './producer.js';
+import { SendLimit, type Uplink } from './send-limit.js';
 import { Windows } from './windows.js';
 
-export interface LinkOwner {
+export interface LinkOwner extends Uplink {
   /** Calls `run` at the end of this turn. */
   runSoon(link: Link): void;
   /** @returns why the frame was dropped, if the neighbor is to blame. */
@@ -108,7 +109,9 @@ export class Link implements FrameHandler {
     this.sendable = sendableFrames(named);
     if (!this.can.pace) return;
     const { context, connection } = this;
-    this.pacer = new Pacer(context, connection, context.runtime.monotonicMs() - this.offeredMs);
+    const roundTripMs = context.runtime.monotonicMs() - this.offeredMs;
+    const limit = new SendLimit(context, this.owner, roundTripMs);
+    this.pacer = new Pacer(context, connection, limit, () => this.drained());
     this.separateWindows();
   }
 
@@ -182,7 +185,7 @@ export class Link implements FrameHandler {
       const rank = ready & -ready;
       this.woken &= ~rank;
       const producer = this.producers[31 - Math.clz32(rank)] as Producer;
-      const isWide = pacer !== undefined && 2 * limits.fastPartBytesMax <= pacer.limitBytes;
+      const isWide = pacer !== undefined && 2 * limits.fastPartBytesMax <= pacer.limit.bytes;
       // An older neighbor joins no pieces, so on a slow link it needs short frames.
       const usualBytes = pacer || this.isKnownAsFast ? limits.framePartBytesMax : bytesPerReply;
       const frame = producer.next(isWide ? limits.fastPartBytesMax : usualBytes);

@@ -83,6 +83,10 @@ export class Links implements LinkOwner {
     return neighbor && this.open.get(neighbor);
   }
 
+  get seemsNarrow(): boolean {
+    return [...this.open.values()].some(({ pacer }) => pacer?.seemsNarrow);
+  }
+
   stateOf(neighbor: Neighbor): LinkState {
     if (neighbor.kind === 'classic') return 'classic';
     if (this.open.has(neighbor)) return 'open';

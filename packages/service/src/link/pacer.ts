@@ -1,40 +1,25 @@
 /**
- * Sends data only as fast as the link carries it. TCP would fill the buffers on the way, and all
+ * Sends data only as fast as a narrow link carries it. TCP would fill the buffers on the way, and all
  * probes, handshakes and requests of this machine would wait for many seconds behind that data.
  *
- * The neighbor confirms each `piece` frame as soon as it has read it. The pacer measures that time,
- * and limits the bytes in flight so that they wait for about `linkDelayMs`. It cuts a frame that is
- * too large for the limit into pieces. On a fast link the limit soon exceeds all frames, which then
- * travel whole, and an empty piece between them measures the time. `PathDelay` says which part of
- * that time no limit can shorten.
+ * The neighbor confirms each `piece` frame as soon as it has read it, and `SendLimit` derives from
+ * these confirmations how many bytes may be in flight. The pacer cuts a frame that is too large for
+ * the limit into pieces. On a fast link the limit soon exceeds all frames, which then travel whole,
+ * with an empty piece between them now and then.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { FrameBytes } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import { invariant } from '../invariant.js';
 import { encodeStreamMessage, type Read } from '../wire/stream-message.js';
-import { PathDelay } from './path-delay.js';
+import { type Flight, limitBytesMin, packetBytes, type SendLimit } from './send-limit.js';
 
-/** A piece that the neighbor has yet to confirm. */
-interface Flight {
-  /** This includes the whole frames since the previous piece. */
-  readonly bytes: number;
-  readonly bytesInFlight: number;
-  readonly isCut: boolean;
-  readonly sentMs: number;
-  /** When the previous piece was sent. */
-  readonly sinceMs: number;
-}
-
-/** With its headers, a piece of this size fits into one packet. */
-const packetBytes = 1_300;
-const firstLimitBytes = 3 * packetBytes;
-const limitBytesMin = 400;
-/** An unused limit expires, but so late that measuring it again costs little. */
-const expiry = { ms: 2_000, roundTrips: 200 };
+/** On trial, a link gets such pieces first, so that a narrow link shows itself in time. */
+const trialPieces = { count: 6, bytes: packetBytes / 2 };
 
 const emptyPiece = encodeStreamMessage({ type: 'piece' });
 
@@ -42,42 +27,46 @@ export class Pacer {
   sentPieces = 0;
   /** This is the sum of `wholeBytes` and the bytes of all flights. */
   private bytesInFlight = 0;
-  /** This never falls below `limitBytesMin`. */
-  limitBytes = firstLimitBytes;
   /** The frame that has yet to be sent. The link adds no other one until it is gone. */
   waiting: FrameBytes | undefined;
   private waitingBytes = 0;
+  /** When the data that waits for a limit on trial has waited long enough. */
+  private liftMs: number | undefined;
   /** Whether `flush` is due when the neighbor confirms a piece, or the connection has room. */
   hasWork = false;
-  private usedMs = 0;
+  private isReleased = false;
   private pieceMs = Number.NEGATIVE_INFINITY;
-  private readonly path: PathDelay;
-  /** The longest trip of the data that was in flight when the current pause began. */
-  private slowestMs = 0;
   private wholeBytes = 0;
   private readonly flights = new Fifo<Flight>();
   /** The place in the waiting frame at which its next piece begins. */
   private offset = binaryHeadBytes;
+  private readonly timer: Timer;
 
-  /** @param roundTripMs the time on a link without a queue, as far as it is known. */
+  /** @param onDue must call `flush`. */
   constructor(
     private readonly context: HostContext,
     private readonly connection: Connection,
-    roundTripMs: number,
+    readonly limit: SendLimit,
+    onDue: () => void,
   ) {
-    this.path = new PathDelay(roundTripMs, context.limits.linkDelayMs);
+    this.timer = context.timers.create(onDue);
   }
 
   get roundTripMs(): number {
-    return this.path.shortestMs;
+    return this.limit.path.shortestMs;
   }
 
   get usualRoundTripMs(): number {
-    return this.path.usualMs;
+    return this.limit.path.usualMs;
   }
 
   get isIdle(): boolean {
     return this.waiting === undefined;
+  }
+
+  /** Whether this link carries data, and seems narrow. */
+  get seemsNarrow(): boolean {
+    return this.limit.seemsNarrow && (!this.isIdle || this.flights.length > 0);
   }
 
   get readPieces(): number {
@@ -85,11 +74,7 @@ export class Pacer {
   }
 
   add(frame: FrameBytes, bytes: number): void {
-    if (this.limitBytes > firstLimitBytes) {
-      const unusedMs = this.context.runtime.monotonicMs() - this.usedMs;
-      if (unusedMs > expiry.ms + expiry.roundTrips * this.path.usualMs)
-        this.limitBytes = firstLimitBytes;
-    }
+    if (this.flights.length === 0) this.liftMs = undefined;
     this.waiting = frame;
     this.waitingBytes = bytes;
     this.flush();
@@ -97,35 +82,62 @@ export class Pacer {
 
   /** This peer ends, so only the system's buffers can still deliver what waits. */
   release(): void {
-    this.limitBytes = Infinity;
-    this.usedMs = Infinity;
+    this.isReleased = true;
     this.flush();
   }
 
   flush(): void {
-    const { limitBytes, connection } = this;
+    const { limit, connection, isReleased } = this;
+    if (this.liftMs !== undefined) this.liftIfDue(this.liftMs);
+    limit.expire();
     this.hasWork = true;
-    if (this.path.isPaused && limitBytes < Infinity) {
+    if (limit.path.isPaused && !isReleased) {
       if (this.flights.length === 0) this.sendPiece();
       return;
     }
+    const limitBytes = isReleased ? Infinity : limit.bytes;
     const pieceBytes = Math.floor(Math.max(limitBytes / 2, Math.min(limitBytes, packetBytes)));
     while (this.wholeBytes < pieceBytes || this.sendPiece()) {
       const { waiting, waitingBytes } = this;
       this.hasWork = waiting !== undefined;
-      if (waiting === undefined || this.bytesInFlight >= limitBytes) return;
+      if (waiting === undefined) return;
+      if (this.bytesInFlight >= limitBytes) {
+        // A confirmation must be able to cover all that is in flight.
+        if (this.wholeBytes > 0) this.sendPiece();
+        return this.hold(Infinity);
+      }
       if (this.offset === binaryHeadBytes && waitingBytes <= pieceBytes) {
         if (!this.context.connections.sendBytes(connection, waiting, true)) return;
         this.wholeBytes += waitingBytes;
         this.bytesInFlight += waitingBytes;
-      } else {
-        const end = this.offset + pieceBytes;
-        const more = end < waitingBytes || undefined;
-        if (!this.sendPiece(sliceOf(waiting, this.offset, end), more)) return;
-        this.offset = more ? end : binaryHeadBytes;
+        this.waiting = undefined;
+        continue;
       }
-      if (this.offset === binaryHeadBytes) this.waiting = undefined;
+      const isTrial = limit.isOnTrial && !isReleased && this.flights.length < trialPieces.count;
+      const end = this.offset + (isTrial ? trialPieces.bytes : pieceBytes);
+      const more = end < waitingBytes || undefined;
+      if (!this.sendPiece(sliceOf(waiting, this.offset, end), more)) return;
+      this.offset = more ? end : binaryHeadBytes;
+      if (!more) this.waiting = undefined;
+      // TLS would join the pieces of one turn in a record, which the neighbor reads all at once.
+      else if (isTrial) return this.hold(0);
     }
+  }
+
+  /** The waiting frame goes on with the next confirmation, or on trial also after some time. */
+  private hold(forMs: number): void {
+    const { runtime, limits } = this.context;
+    if (!this.limit.isOnTrial) return;
+    const nowMs = runtime.monotonicMs();
+    this.liftMs ??= nowMs + limits.linkDelayMs;
+    const dueMs = this.liftMs > nowMs ? this.liftMs : nowMs + limits.linkDelayMs;
+    this.timer.set(Math.min(nowMs + forMs, dueMs));
+  }
+
+  /** A busy process fires its timers late, so a confirmation may come first. */
+  private liftIfDue(liftMs: number): void {
+    if (!this.limit.isOnTrial) this.liftMs = undefined;
+    else if (!this.isIdle && this.context.runtime.monotonicMs() >= liftMs) this.limit.lift();
   }
 
   /** The confirmation of a piece shows that all earlier lines and frames have arrived too. */
@@ -156,68 +168,23 @@ export class Pacer {
   }
 
   confirmed({ pieces }: Read): void {
+    const { flights, isIdle } = this;
+    const landed: Flight[] = [];
+    while (this.readPieces < Math.min(pieces, this.sentPieces))
+      landed.push(flights.shift() as Flight);
+    for (const { bytes } of landed) this.bytesInFlight -= bytes;
+    let at = 0;
+    while (flights.at(at)?.bytes === 0) at += 1;
+    this.limit.confirmed(landed, flights.at(at)?.sentMs, !isIdle);
     this.hasWork = true;
-    while (this.readPieces < Math.min(pieces, this.sentPieces)) {
-      const flight = this.flights.shift() as Flight;
-      if (flight.bytes > 0 || this.path.isPaused) this.adjust(flight);
-      this.bytesInFlight -= flight.bytes;
-    }
+    if (isIdle) this.liftMs = undefined;
   }
 
   checkInvariants(): void {
     let bytes = this.wholeBytes;
     for (let at = 0; at < this.flights.length; at += 1) bytes += this.flights.at(at)?.bytes ?? 0;
     invariant(bytes === this.bytesInFlight, 'the bytes in flight are the unconfirmed ones');
-    invariant(this.limitBytes >= limitBytesMin, 'the limit of a pacer lets data pass');
-  }
-
-  private adjust(flight: Flight): void {
-    const { path } = this;
-    const nowMs = this.context.runtime.monotonicMs();
-    const tookMs = Math.max(1, nowMs - flight.sentMs);
-    path.recordTrip(nowMs - flight.sentMs);
-    if (flight.bytesInFlight >= this.limitBytes / 4) this.usedMs = nowMs;
-    if (flight.bytesInFlight === 0) {
-      path.recordProbe(flight.sentMs, nowMs);
-      if (!path.isPaused) this.shrink(this.slowestMs);
-    } else if (path.isPaused) this.slowestMs = Math.max(this.slowestMs, tookMs);
-    else if (tookMs > path.allowedMs) this.slowDown(tookMs, nowMs);
-    else this.grow(flight, tookMs, nowMs);
-  }
-
-  private slowDown(tookMs: number, nowMs: number): void {
-    this.context.health.recordCongestion();
-    // Light traffic must not wait for a pause, so it keeps a limit that lets it pass.
-    if (this.isIdle) this.shrink(tookMs, firstLimitBytes);
-    else if (this.path.isPauseDue(nowMs, this.limitBytes / packetBytes)) {
-      this.slowestMs = tookMs;
-      this.path.beginPause();
-    } else this.shrink(tookMs);
-  }
-
-  /** The cause may have been a lost packet, so only a very long trip more than halves the limit. */
-  private shrink(tookMs: number, bytesMin = limitBytesMin): void {
-    const headroom = this.path.allowedMs / tookMs;
-    const share = Math.max(headroom, Math.min(0.5, 2 * headroom));
-    this.limitBytes = Math.min(this.limitBytes, Math.max(bytesMin, this.limitBytes * share));
-  }
-
-  private grow(flight: Flight, tookMs: number, nowMs: number): void {
-    const { limits } = this.context;
-    const { limitBytes, path } = this;
-    if (flight.isCut || !this.isIdle) {
-      const headroom = path.allowedMs / tookMs;
-      // Other senders may have paused, and will want their share of a narrow link back.
-      const factor = path.isNarrow(nowMs) ? Math.sqrt(headroom) : headroom;
-      const fittingBytes = flight.bytesInFlight * factor + limitBytesMin / 2;
-      this.limitBytes = Math.max(limitBytes, Math.min(fittingBytes, limitBytes + 2 * flight.bytes));
-    } else {
-      // The link has carried this rate without a queue. A higher limit needs fewer pieces.
-      const carriedBytes =
-        (flight.bytes * limits.linkDelayMs) / Math.max(1, nowMs - flight.sinceMs);
-      const bytesMax = Math.min(limitBytes + 2 * flight.bytes, limits.streamWindowBytes);
-      this.limitBytes = Math.max(limitBytes, Math.min(carriedBytes / 2, bytesMax));
-    }
+    invariant(this.limit.bytes >= limitBytesMin, 'the limit of a pacer lets data pass');
   }
 }
 

@@ -14,8 +14,8 @@
 const probes = { min: 3, max: 12, msForEach: 200 };
 /** Trips that differ by less than this are alike. A queue of paced data is rarely so steady. */
 const steadyMs = 10;
-/** A link counts as narrow for this long after a pause has drained its queue. */
-const narrowMs = 10_000;
+/** A queue is remembered for this long after it has shown itself, or a pause has drained it. */
+const queuedMs = 10_000;
 /** For this long after such a pause, another one would show nothing new. */
 const freshMs = 2_000;
 /** A pause leaves a long path unused, so this many round trips lie between two pauses. */
@@ -47,8 +47,8 @@ export class PathDelay {
     return this.usualMs + Math.min(this.usualMs, jitterMsMax) + this.queueMs;
   }
 
-  isNarrow(nowMs: number): boolean {
-    return nowMs < this.drainedMs + narrowMs;
+  hasQueued(nowMs: number): boolean {
+    return nowMs < this.drainedMs + queuedMs;
   }
 
   /** @param packets the sender's limit. The lower it is, the less a pause can cost. */
@@ -58,9 +58,17 @@ export class PathDelay {
     return packets < 3 || nowMs > this.probedMs + roundTripsPerPause * this.usualMs;
   }
 
+  recordQueue(nowMs: number): void {
+    this.drainedMs = nowMs;
+  }
+
   beginPause(): void {
     this.tripsMs = [];
     this.isPaused = true;
+  }
+
+  cancelPause(): void {
+    this.isPaused = false;
   }
 
   recordTrip(tookMs: number): void {
@@ -93,7 +101,7 @@ export class PathDelay {
   private probesToBelieve(tripsMs: readonly number[], nowMs: number): number {
     const worstMs = Math.max(...tripsMs);
     if (worstMs - Math.min(...tripsMs) < steadyMs) return probes.min;
-    if (this.isNarrow(nowMs)) return probes.max;
+    if (this.hasQueued(nowMs)) return probes.max;
     return Math.min(probes.max, Math.max(probes.min, worstMs / probes.msForEach));
   }
 }

@@ -82,7 +82,10 @@ export class Backlog {
     const { lag } = sender;
     const wanted = sender.unsentIn(this.stream);
     const position = wanted || lag.position;
-    if (position !== lag.position || lag.wasComplete) lag.movedMs = nowMs;
+    // The pacer also sends to a silent neighbor, which is no progress of that neighbor.
+    const hasMoved =
+      position !== lag.position && sender.link.connection.lastActiveMs >= lag.movedMs;
+    if (hasMoved || lag.wasComplete) lag.movedMs = nowMs;
     lag.position = position;
     lag.wasComplete = position >= log.next;
     if (lag.wasComplete) return 0;

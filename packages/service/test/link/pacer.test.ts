@@ -1,19 +1,26 @@
-/** Pacers that know nothing of each other, behind one router that queues their bytes in order. */
+/** Pacers behind one router that queues their bytes in order. */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Connection } from '@hearsay/common/node/connections';
 import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
 import type { HostContext } from '@hearsay/common/node/service';
+import { Timers } from '@hearsay/common/node/timers';
 import { Pacer } from '@hearsay/service/link/pacer';
+import { SendLimit } from '@hearsay/service/link/send-limit';
 import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
 import { expect, test } from 'vitest';
 
 const headerBytes = 50;
+const progressMs = 250;
 const frame = Buffer.alloc(60_000);
 
 class Router {
   readonly clock = new VirtualClock();
   carriedBytes = 0;
+  private readonly limits: SendLimit[] = [];
   private freeAtMs = 0;
+
+  /** Whether the pacers belong to one peer. Otherwise they know nothing of each other. */
+  isOnePeer = true;
 
   constructor(
     public kbits: number,
@@ -27,32 +34,49 @@ class Router {
   /** @param startMs the time from which the sender always has more data. */
   connect(startMs = this.clock.nowMs): Pacer {
     const { clock } = this;
-    const runtime = { monotonicMs: () => clock.nowMs };
+    const wakeAt = (ms?: number) => {
+      if (ms !== undefined) clock.at(Math.ceil(ms), () => timers.fireDue(clock.nowMs));
+    };
+    const runtime = { monotonicMs: () => clock.nowMs, wakeAt };
+    const timers: Timers = new Timers(runtime);
     const refill = () => {
       while (clock.nowMs >= startMs && pacer.isIdle) pacer.add(frame, frame.length);
     };
     let arrivalMs = 0;
-    const sendBytes = (_: Connection, bytes: FrameBytes) => {
-      this.carriedBytes += lengthOf(bytes);
-      const sendingMs = (8 * (lengthOf(bytes) + headerBytes)) / this.kbits;
-      this.freeAtMs = clock.nowMs + this.queueMs + sendingMs;
-      if (bytes === frame || !Buffer.from(bytes as Uint8Array).includes('piece')) return true;
-      const pieces = pacer.sentPieces + 1;
-      arrivalMs = Math.max(arrivalMs, Math.ceil(this.freeAtMs + this.roundTripMs));
+    const report = (pieces: number, passedMs: number) => {
+      arrivalMs = Math.max(arrivalMs, Math.ceil(passedMs + this.roundTripMs));
       clock.at(arrivalMs, () => {
         pacer.confirmed({ type: 'read', pieces, blockedMs: 0 });
         pacer.flush();
         refill();
       });
+    };
+    const sendBytes = (_: Connection, bytes: FrameBytes) => {
+      this.carriedBytes += lengthOf(bytes);
+      const sendingMs = (8 * (lengthOf(bytes) + headerBytes)) / this.kbits;
+      this.freeAtMs = clock.nowMs + this.queueMs + sendingMs;
+      // The neighbor reports its progress while a long frame arrives.
+      for (let ms = progressMs; ms < sendingMs; ms += progressMs)
+        report(pacer.sentPieces, this.freeAtMs - sendingMs + ms);
+      if (bytes === frame || !Buffer.from(bytes as Uint8Array).includes('piece')) return true;
+      report(pacer.sentPieces + 1, this.freeAtMs);
       return true;
     };
     const health = { recordCongestion() {} };
-    const context = { runtime, limits: LIMITS, health, connections: { sendBytes } } as unknown;
-    const pacer: Pacer = new Pacer(
-      context as HostContext,
-      {} as Connection,
-      this.roundTripMs + this.queueMs,
-    );
+    const parts = { runtime, timers, limits: LIMITS, health, connections: { sendBytes } };
+    const context = parts as unknown as HostContext;
+    const known = this.isOnePeer ? this.limits : [];
+    const uplink = {
+      get seemsNarrow() {
+        return known.some(({ seemsNarrow }) => seemsNarrow);
+      },
+    };
+    const limit = new SendLimit(context, uplink, this.roundTripMs + this.queueMs);
+    known.push(limit);
+    const pacer: Pacer = new Pacer(context, {} as Connection, limit, () => {
+      pacer.flush();
+      refill();
+    });
     if (startMs < Infinity) clock.at(startMs, refill);
     return pacer;
   }
@@ -85,6 +109,25 @@ test.each([
     const router = new Router(kbits);
     for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
     router.run(30_000);
+    const { share, queueMs } = router.run(300_000);
+    expect(share).toBeGreaterThan(0.75);
+    expect(queueMs).toBeLessThan(LIMITS.dialMs);
+  },
+);
+
+test.each([
+  [8, 128, 0],
+  [8, 128, 2_000],
+  [5, 2_000, 3_000],
+])(
+  '%i peers that share %i kbit/s and start %i ms apart keep the queue short after a window each',
+  { tags: 'slow' },
+  (count, kbits, ms) => {
+    const router = new Router(kbits);
+    router.isOnePeer = false;
+    for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
+    const windowsMs = (8 * count * 1.5 * LIMITS.streamWindowBytes) / kbits;
+    router.run(30_000 + windowsMs);
     const { share, queueMs } = router.run(300_000);
     expect(share).toBeGreaterThan(0.75);
     expect(queueMs).toBeLessThan(LIMITS.dialMs);
@@ -156,12 +199,13 @@ test('light traffic never waits for a pause', () => {
 });
 
 test('a peer that ends during a pause hands all its data to the system', () => {
-  const router = new Router(10_000);
+  const router = new Router(64);
   const pacer = router.connect(Infinity);
-  router.roundTripMs = 600;
   pacer.add(frame, frame.length);
-  router.run(1_000);
-  expect(router.carriedBytes).toBeLessThan(frame.length / 10);
+  router.run(500);
+  router.roundTripMs = 600;
+  while (!pacer.limit.path.isPaused && !pacer.isIdle) router.run(50);
+  expect(router.carriedBytes).toBeLessThan(frame.length / 3);
   pacer.release();
   expect(router.carriedBytes).toBeGreaterThan(frame.length);
 });

@@ -44,7 +44,7 @@ test('files: peers share files and fetch them', () => {
 });
 
 test('agent: users subscribe, publish and ask', () => {
-  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"bf41373668c08193"`);
+  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"87814174b29bc328"`);
 });
 
 test('faults: a cut, a crash and a suspended process', () => {

@@ -82,7 +82,7 @@ export class Calls {
       resolve(result.value);
     };
     if (!mayOvertake || !this.backlog.holdsUp(isOfMaps)) this.inbox.addResult(settle, isOfMaps);
-    else if (this.overtaking.push(settle) === 1) this.environment.defer(this.overtake);
+    else if (this.overtaking.push(settle) === 1) this.environment.defer(this.overtake, true);
   }
 
   private readonly overtake = (): void => {

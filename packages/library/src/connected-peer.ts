@@ -117,6 +117,6 @@ async function settled<T>(request: Promise<T>): Promise<T> {
   } catch (error) {
     throw error instanceof ControlError ? errorOf(error) : error;
   } finally {
-    await new Promise<void>(defer);
+    await new Promise<void>((done) => defer(done));
   }
 }

@@ -361,7 +361,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     checkFunction('validator', validator);
     // A verdict is due within seconds, so it must not wait in the inbox behind a slow listener.
     const check = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) =>
-      this.environment.defer(() => this.closed || this.#check(message, decide));
+      this.environment.defer(() => this.closed || this.#check(message, decide), true);
     orThrow(this.#openAgent.validate(topic, validator && check));
     const { validators } = this.#dispatcher;
     const before = validators.get(topic);

@@ -29,8 +29,9 @@ export interface Environment {
    * Runs code of the user soon and in order, outside of the node's own calls. So a listener can
    * call the node, and its exception cannot leave the node half updated. The callback does not
    * inherit the caller's asynchronous context.
+   * @param isUrgent whether it needs no turn of the event loop while the node catches up.
    */
-  defer(callback: () => void): void;
+  defer(callback: () => void, isUrgent?: boolean): void;
   /** Runs a callback when no microtask is left, before any deferred one. */
   readonly afterPromises: (callback: () => void) => void;
 }

@@ -101,7 +101,7 @@ export class Inbox {
     return task;
   }
 
-  private readonly deferSlice = () => this.environment.defer(this.startSlice);
+  private readonly deferSlice = () => this.environment.defer(this.startSlice, true);
 
   private readonly startSlice = () => {
     const nowMs = this.environment.monotonicMs();

@@ -5,6 +5,7 @@ import type { Node } from '@hearsay/common/node/runtime';
 import { config } from '@hearsay/common/options/node-options';
 import { ipToward, realMachine } from '@hearsay/runtime/machine';
 import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
+import { afterPromises, EventLoop } from '@hearsay/runtime/sockets/event-loop';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { StartError } from '@hearsay/runtime/start-error';
 import { isClusterWorker } from '@hearsay/runtime/worker-port';
@@ -14,6 +15,8 @@ import type { Environment, NodeListener, RunningNode } from './environment.js';
 
 /** Conditions are polled only while a seed joins or a node leaves. */
 const pollMs = 2;
+
+const eventLoop = new EventLoop();
 
 export const realEnvironment: Environment = {
   machine: (warn, signal) => ({ ...realMachine(warn, { signal }), ipToward }),
@@ -25,9 +28,9 @@ export const realEnvironment: Environment = {
   wallMs: () => Date.now(),
   waitUntil,
   waitForDisk: (work) => work,
-  defer: (callback) => withoutContext(setImmediate, callback),
-  // A tick that a microtask has scheduled runs when no microtask is left.
-  afterPromises: (callback) => void Promise.resolve(callback).then(process.nextTick),
+  defer: (callback, isUrgent) =>
+    withoutContext(isUrgent && eventLoop.isCatchingUp ? afterPromises : setImmediate, callback),
+  afterPromises,
 };
 
 async function start<N extends Node>(
@@ -53,6 +56,7 @@ async function start<N extends Node>(
   const runtime = new SocketRuntime(listening, {
     credentials: setup.credentials,
     limits: setup.limits,
+    eventLoop,
     log: listener,
     makeNode: (own) => {
       node = setup.makeNode(own, listening.ownAddress);

@@ -6,10 +6,12 @@
  * poll the chunks are delivered in slices, in turn, for a limited time. Timers, new connections and
  * small messages come before the next turn.
  *
- * The chunks of long frames are not sliced, and they wait only if the node is busy.
+ * The chunks of long frames are not sliced, and they wait only if the node is busy. While the node
+ * catches up after the work of its program, no chunk waits.
  */
 
 import { LIMITS } from '@hearsay/common/limits';
+import type { EventLoop } from './event-loop.js';
 
 const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
 /** For this part of a turn, the large chunks of long frames are delivered at once. */
@@ -37,11 +39,14 @@ export class FairReader {
   private acceptingSinceMs: number | undefined;
   private turnCallbacks: (() => void)[] = [];
 
+  constructor(private readonly eventLoop?: EventLoop) {}
+
   /**
    * @param chunk may be overwritten after this call.
    * @returns false if the chunk is held: stop reading until `resume` is called.
    */
   take(source: ReadSource, chunk: Uint8Array): boolean {
+    this.eventLoop?.turned();
     const held = this.pending.get(source);
     if (held !== undefined || !this.mayPass(source, chunk)) {
       this.pending.set(source, Buffer.concat(held ? [held, chunk] : [chunk]));
@@ -56,6 +61,7 @@ export class FairReader {
   }
 
   private mayPass({ isBulk = false }: ReadSource, chunk: Uint8Array): boolean {
+    if (this.eventLoop?.isCatchingUp) return true;
     if (chunk.length <= briefBytesMax) return this.spentMs < turnMs;
     return isBulk && this.spentMs < bulkMs && this.pending.size === 0 && !this.hasAccepted;
   }

@@ -16,6 +16,7 @@ import { type Result, success } from '@hearsay/common/result';
 import type { Credentials } from '../keys/credentials.js';
 import type { TrustEvents } from './current-trust.js';
 import type { DatagramSocket } from './datagram-socket.js';
+import { afterPromises, type EventLoop } from './event-loop.js';
 import { FairReader } from './fair-reader.js';
 import { type DatagramPort, type ListenError, type Listening, listen } from './listen.js';
 import { lookUpAll } from './look-up.js';
@@ -46,6 +47,8 @@ export interface SocketRuntimeOptions {
   /** Called from inside the node's `exit`; no more events follow. */
   readonly onExit: () => void;
   readonly limits?: Partial<SocketLimits>;
+  /** A node that shares its process with a program needs this. */
+  readonly eventLoop?: EventLoop;
 }
 
 /**
@@ -76,12 +79,13 @@ export class SocketRuntime implements Runtime {
   private readonly lingering: BoundedMap<TcpConnection, true>;
   /** Connections with unsent bytes of this turn of the event loop. */
   private unflushed: TcpConnection[] = [];
-  private readonly reader = new FairReader();
+  private readonly reader: FairReader;
   private readonly wakeTimer = new WakeTimer(
     (onDelivered) => this.reader.afterTurn(onDelivered),
     () => this.node.wake(),
   );
   private isFlushDue = false;
+  private isImmediateSet = false;
   private isBatchEndRequested = false;
   private isHalted = false;
   private readonly halting = new AbortController();
@@ -91,6 +95,7 @@ export class SocketRuntime implements Runtime {
     listening: Listening,
     private readonly options: SocketRuntimeOptions,
   ) {
+    this.reader = new FairReader(options.eventLoop);
     this.server = listening.server;
     this.datagrams = listening.datagrams;
     this.datagramPort = listening.datagrams?.port;
@@ -200,6 +205,10 @@ export class SocketRuntime implements Runtime {
     if (!this.isFlushDue) this.flushSoon();
   }
 
+  isCatchingUp(): boolean {
+    return this.options.eventLoop?.isCatchingUp === true;
+  }
+
   record(record: LogRecord): void {
     this.options.log.record(record);
   }
@@ -278,13 +287,29 @@ export class SocketRuntime implements Runtime {
   }
 
   private flushSoon(): void {
+    const { eventLoop } = this.options;
     this.isFlushDue = true;
     // `setImmediate` runs once after all events of a poll, unlike a microtask. Messages that thirty
     // neighbors sent at the same time are therefore forwarded in one write.
-    setImmediate(this.endTurn);
+    if (!this.isImmediateSet) {
+      this.isImmediateSet = true;
+      setImmediate(this.endAfterPoll);
+      eventLoop?.turned();
+    }
+    if (this.isCatchingUp()) afterPromises(this.endEarly);
   }
 
-  private readonly endTurn = (): void => {
+  private readonly endAfterPoll = (): void => {
+    this.isImmediateSet = false;
+    this.options.eventLoop?.turned();
+    if (this.isFlushDue) this.endTurn();
+  };
+
+  private readonly endEarly = (): void => {
+    if (this.isFlushDue && this.isCatchingUp()) this.endTurn();
+  };
+
+  private endTurn(): void {
     const { isBatchEndRequested } = this;
     this.isBatchEndRequested = false;
     if (isBatchEndRequested && !this.isHalted) this.node.batchEnded();
@@ -292,7 +317,7 @@ export class SocketRuntime implements Runtime {
     this.flush();
     // The node may have requested another one.
     if (this.isBatchEndRequested && !this.isFlushDue) this.flushSoon();
-  };
+  }
 
   private flush(): void {
     const flushing = this.unflushed;

@@ -150,7 +150,7 @@ class DirectLink implements Producer {
     if (!this.writer || this.hasAnswers || this.link.heardBytes !== this.heardBytes) return false;
     const { runtime, limits } = this.all.context.peer;
     const untilMs = this.requestedMs + limits.requestHoldMs;
-    if (runtime.monotonicMs() >= untilMs) return false;
+    if (runtime.monotonicMs() >= untilMs || runtime.isCatchingUp?.()) return false;
     if (!this.holdTimer.isSet) this.holdTimer.set(untilMs);
     return true;
   }

@@ -3,8 +3,8 @@
  * follow each other closely, a batch stays open while the next turns bring more, so that they share
  * one write.
  *
- * A message waits if its turn has brought much already, or if one of its own subscribers is too far
- * behind (`Backlog`).
+ * A message waits if its turn has brought much or lasted long already, or if one of its own
+ * subscribers is too far behind (`Backlog`).
  */
 import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -29,6 +29,8 @@ const idleTurnsMax = 3;
 const unheldBatchesMax = 256;
 /** After a longer pause, no further message is expected soon. The last writes count towards it. */
 const closeMs = 10;
+/** A long batch reads the clock only once for so many messages. */
+const messagesPerReading = 16;
 
 export class OwnStream {
   /** Whether some messages must wait. `onRoom` follows when that may have changed. */
@@ -49,6 +51,8 @@ export class OwnStream {
   /** So many batches have left at once since the last one has waited, and so many should. */
   private unheld = { count: 0, countMax: 0 };
   private turnBytes = 0;
+  /** When this turn brought its first message. */
+  private turnStartMs: number | undefined;
   /** The bytes that were added since the stream has become full. */
   private excessBytes = 0;
   private readonly bufferBytes: number;
@@ -83,10 +87,19 @@ export class OwnStream {
 
   /** Other topics bring a slow neighbor's messages closer to eviction, so they have a bound. */
   mustWait(topic = ''): boolean {
+    if (this.isTurnOverdue) this.fillTurn();
     if (!this.isFull) return false;
     const isMuch = this.excessBytes > this.stream.retentionBytes / 4;
     if (isMuch || this.turnBytes >= this.bufferBytes / 8) return true;
     return this.backlog.awaited.some(({ selection }) => selection?.mayWant(topic) !== false);
+  }
+
+  /** A loop that computes between its calls of `publish` lets no turn end until a call waits. */
+  private get isTurnOverdue(): boolean {
+    const { turnStartMs, batch, context } = this;
+    const isRead = batch.count < messagesPerReading || batch.count % messagesPerReading === 0;
+    if (turnStartMs === undefined || !isRead) return false;
+    return context.runtime.monotonicMs() > turnStartMs + context.limits.turnMs;
   }
 
   /** Whether `add` may be called although the message must wait, to save it a copy. */
@@ -109,6 +122,7 @@ export class OwnStream {
   private checkRoom(): void {
     const wasFull = this.isFull;
     this.turnBytes = 0;
+    this.turnStartMs = undefined;
     this.backlog.check();
     this.isFull = this.backlog.awaited.length > 0;
     if (!this.isFull) this.excessBytes = 0;
@@ -130,6 +144,7 @@ export class OwnStream {
     if (batch.count === 0) {
       this.sentAt = Math.round(runtime.wallMs());
       this.openedMs = runtime.monotonicMs();
+      this.turnStartMs ??= this.openedMs;
       this.topics = topic;
       this.service.turn.request(this.batchStep);
     } else if (topic !== this.topics) {

@@ -206,7 +206,7 @@ export class PublishQueue {
       turn.until(() => !life.isMeeting(), life.meetingEndMs, this.sendWaiting);
     else if (life.phase === 'joining' && !this.publisher.isGossip(message))
       this.members.whenSettled(this.sendWaiting);
-    else if (own?.isFull === true && own.mustWait(message.topic)) {
+    else if (own?.mustWait(message.topic)) {
       own.onRoom = this.sendWaiting;
       return 'subscribers';
     } else if (!waitsForTurn || this.takeTurn()) return undefined;

@@ -34,6 +34,8 @@ const [closing, closed] = [by('a', { is: 'closing' }), by('a', { is: 'closed' })
 const deletion = by('a', { is: 'delete', key: 'k' });
 const all = got([0, 1, 2, 3]);
 
+const stretches = (count: number, name: string) => by(name, ...Array(count).fill({ is: 'worked' }));
+
 const subscribe = (selector: string, id = 0, sink: 'handler' | 'redis' = 'handler') =>
   by('b', { is: 'subscribing', id, selector, sink }, { is: 'subscribed', id });
 const heard = (numbers: number[], id = 0) =>
@@ -55,6 +57,7 @@ function checkerAfter(history: Line[][]): Checker {
 
 const correct = {
   'all messages in order': [four, all, end()],
+  'a busy subscriber that gets its messages soon': [four, stretches(6, 'b'), all, end()],
   'only the subscribed topics': [start('c', ['red']), four, all, got([0, 3], 'c'), end()],
   'a newcomer without earlier messages': [four, all, start('c'), end()],
   'a true gap': [overflow, gap(red), got([1, 2, 3]), end()],
@@ -81,6 +84,10 @@ const faulty: Record<string, Record<string, Line[][]>> = {
   early: {
     'a post from long before the call': [posts, later(handler), heard([0])],
     'an old post over a new connection': [cut, posts, dead, later(handler), healed, heard([0])],
+  },
+  starved: {
+    'a busy subscriber that gets nothing': [four, stretches(7, 'b')],
+    'a busy author whose messages do not leave': [four, stretches(7, 'a')],
   },
   ended: { 'a call after the end': [handler, posts, stop, heard([0])] },
   order: {

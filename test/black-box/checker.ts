@@ -21,6 +21,8 @@ import { RoomChecker } from './room-checker.js';
 const startSlackMs = 10_000;
 /** For this long, the kernel may still deliver what a process has sent before its end. */
 const lingerMs = 120_000;
+/** A message to or from a busy member needs two of its stretches. A slow machine may add more. */
+const stretchesMax = 6;
 
 type Act = { author: Member; line: number; at: number };
 type Message = Act & { number: number };
@@ -38,6 +40,8 @@ class Member {
   readonly next = new Map<string, number>();
   gaps: Gap[] = [];
   maps: Maps | undefined;
+  /** The lines at which its stretches of work have ended. */
+  readonly workedLines: number[] = [];
 
   constructor(
     readonly name: string,
@@ -144,6 +148,10 @@ export class Checker {
       case 'delivered':
         for (const number of fact.numbers) this.deliver(member, fact.author, number);
         break;
+      case 'worked':
+        member.workedLines.push(this.line);
+        this.report(...this.checkWaiting(member));
+        break;
       case 'gap':
         this.addGap(member, fact);
         break;
@@ -185,6 +193,19 @@ export class Checker {
 
   private isOwed(member: Member, { line }: Message): boolean {
     return line > Math.max(member.startLine, this.roundLine);
+  }
+
+  /** Counts the stretches of a busy member instead of the time, which depends on the machine. */
+  private *checkWaiting(busy: Member): Iterable<Violation> {
+    const sinceLine = busy.workedLines.at(-1 - stretchesMax) ?? 0;
+    for (const member of this.running) {
+      const starved = [...member.lacking.values()]
+        .filter((one) => one.line < sinceLine && this.isOwed(member, one))
+        .filter(({ author }) => member === busy || author === busy);
+      if (starved.length === 0) continue;
+      const text = `${member.name} lacks ${listed(starved)}`;
+      yield { rule: 'starved', text: `${text}, after ${stretchesMax} stretches of ${busy.name}` };
+    }
   }
 
   private deliver(member: Member, name: string, number: number): void {

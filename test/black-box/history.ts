@@ -18,7 +18,7 @@ export const patterns: Readonly<Record<string, readonly string[]>> = {
   '*:b[23]': ['room:b2', 'room:b3'],
 };
 
-type MessageRule = 'order' | 'invented' | 'lost' | 'gap' | 'early' | 'ended';
+type MessageRule = 'order' | 'invented' | 'lost' | 'gap' | 'early' | 'ended' | 'starved';
 
 export interface Violation {
   readonly rule: MessageRule | 'ready' | 'maps' | 'error' | 'too-little';
@@ -53,6 +53,8 @@ export type Fact =
   | { is: 'heard'; id: number; author: string; number: number }
   /** The process has not run for a while, because of a fault or a busy machine. */
   | { is: 'stalled' }
+  /** A busy process has ended one more stretch of its work. */
+  | { is: 'worked' }
   | { is: 'dead'; name: string }
   | ({ is: 'gap' } & Gap)
   | { is: 'set' | 'delete'; key: string; value?: string }

@@ -20,12 +20,14 @@ const deliveries: (Fact & { is: 'delivered' })[] = [];
 const note = (...facts: Fact[]) => append(name, [...deliveries.splice(0), ...facts]);
 const textOf = (author: string, number: number, bytes: number) =>
   `${author} ${number} ${bytes} `.padEnd(bytes, `${number}.`);
+const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
 let published = 0;
 let posted = 0;
 let written = 0;
 let blockMs = 0;
 let isWorking = false;
+let isBusy = false;
 let queue: Promise<unknown> = Promise.resolve();
 
 note({ is: 'starting', address: `${host}:${port}`, topics });
@@ -51,7 +53,7 @@ peer.on('message', ({ text, topic }) => {
   else deliveries.push({ is: 'delivered', author, numbers: [number] });
   if (blockMs === 0) return;
   note({ is: 'blocked', text: `for ${blockMs} ms` });
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockMs);
+  block(blockMs);
   blockMs = 0;
 });
 
@@ -84,6 +86,16 @@ async function burst(count: number): Promise<void> {
   await Promise.all(Array.from({ length: 20 }, write));
 }
 
+/** The event loop turns once between two stretches of work, which take no processor time. */
+async function workWithoutBreak(): Promise<void> {
+  isBusy = true;
+  while (isBusy) {
+    block(200 + dice.below(700));
+    note({ is: 'worked' });
+    await nextTurn();
+  }
+}
+
 function read(is: 'ready' | 'read'): void {
   const entries = Object.fromEntries(peer.map<string>('state'));
   note({ is, entries, ballast: peer.map('ballast').size });
@@ -94,6 +106,8 @@ const commands = {
   read: () => read('read'),
   work: () => (isWorking = true),
   rest: () => (isWorking = false),
+  getBusy: () => void workWithoutBreak(),
+  calmDown: () => (isBusy = false),
   flood: () => publish(60, 100_000),
   burst: () => burst(300),
   smallBurst: () => burst(30),

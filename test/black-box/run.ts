@@ -72,7 +72,7 @@ const { counts, violations } = checker;
 const { rounds } = schedule;
 checker.demand({ job: 2, deployed: 1, killed: 2, frozen: 1, blocked: 1, cut: 3, 'exact-gap': 1 });
 checker.demand({ delivered: 300 * rounds, set: 10 * rounds, delete: rounds });
-checker.demand({ unsubscribed: 3 * rounds });
+checker.demand({ unsubscribed: 3 * rounds, worked: 10 });
 checker.demand({ 'heard-by-handler': 30 * rounds, 'heard-by-redis': 10 * rounds });
 // A product that always warns or rejects would promise nothing.
 checker.demand({

@@ -9,7 +9,17 @@ import { cut, Member } from './cluster.js';
 import { Dice } from './dice.js';
 import { append, type Fact, topics } from './history.js';
 
-const changes = ['job', 'job', 'deploy', 'deploy', 'crash', 'crash', 'stay', 'overflow'] as const;
+const changes = [
+  'job',
+  'job',
+  'deploy',
+  'deploy',
+  'crash',
+  'crash',
+  'stay',
+  'overflow',
+  'busy',
+] as const;
 const faults = ['none', 'block', 'freeze', 'cut', 'cut'] as const;
 type Fault = (typeof faults)[number];
 
@@ -21,6 +31,7 @@ const opening: readonly (readonly [(typeof changes)[number], Fault])[] = [
   ['overflow', 'cut'],
   ['job', 'cut'],
   ['crash', 'none'],
+  ['busy', 'none'],
 ];
 
 export const note = (fact: Fact) => append('schedule', [fact]);
@@ -99,6 +110,14 @@ export class Schedule {
   async stay(fault: Fault, member: Member): Promise<void> {
     this.disturb(fault, member);
     await Promise.all(this.running.map((one) => one.run('burst', 'flush')));
+  }
+
+  /** One member works without a break, while all of them publish and subscribe. */
+  async busy(_: Fault, member: Member): Promise<void> {
+    await member.run('getBusy');
+    await Promise.all(this.running.map((one) => one.run('smallBurst')));
+    await sleep(9_000);
+    await member.run('calmDown');
   }
 
   /** The veteran and a newcomer are cut off while the others publish more than they retain. */

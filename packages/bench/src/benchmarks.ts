@@ -12,6 +12,7 @@
 
 import type { Benchmark } from './benchmark.js';
 import { agent } from './questions/agent.js';
+import { busy } from './questions/busy.js';
 import { datagrams } from './questions/datagrams.js';
 import { detection } from './questions/detection.js';
 import { dissemination } from './questions/dissemination.js';
@@ -28,6 +29,7 @@ import { seeds } from './questions/seeds.js';
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   pubsub,
+  busy,
   redis,
   maps,
   dissemination,

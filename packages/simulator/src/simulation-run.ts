@@ -31,6 +31,7 @@ import { TraceHash } from './trace-hash.js';
 import { AgentWorkload } from './workloads/agent-workload.js';
 import { FileWorkload } from './workloads/file-workload.js';
 import { MapWorkload } from './workloads/map-workload.js';
+import { SteadyWorkload, steadyIntervalMs } from './workloads/steady-workload.js';
 
 /** Observes a run. All methods are optional. */
 export interface RunObserver {
@@ -98,6 +99,7 @@ export class SimulationRun {
   /** Removals of running peers. */
   falseRemovals = 0;
   private readonly maps: MapWorkload | undefined;
+  private readonly steady: SteadyWorkload | undefined;
   private readonly checkMs: number;
   private readonly simulator: Simulator;
   private readonly faultInjector: FaultInjector;
@@ -123,6 +125,7 @@ export class SimulationRun {
     this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
     this.agent = plan.agent && new AgentWorkload(this.cluster, plan.agent, this.safetyChecker);
     this.maps = plan.maps && new MapWorkload(this.cluster, plan.maps, this.safetyChecker);
+    this.steady = plan.steady && new SteadyWorkload(this.cluster, plan.steady, this.safetyChecker);
     this.faultInjector = new FaultInjector(
       this.cluster,
       (text) => this.announce(text),
@@ -210,6 +213,8 @@ export class SimulationRun {
     }
     if (maps !== undefined)
       this.repeat(maps.callIntervalMs, new Random(rng ^ 0x3a9), () => this.maps?.makeRandomCalls());
+    if (this.steady !== undefined)
+      this.repeat(steadyIntervalMs, new Random(rng), () => this.steady?.makeCalls());
   }
 
   /** Repeats an action at random intervals, until the faults end. */

@@ -4,6 +4,7 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as elapsed, setImmediate as nextTurn } from 'node:timers/promises';
+import { Random } from '@hearsay/common/random';
 import type { SharedMap } from '../../../library/src/index.js';
 import { importLibrary, rivalModule } from '../installed.js';
 import { type Content, numberedMessage, Tally } from '../measuring/numbered-messages.js';
@@ -135,13 +136,14 @@ const calls = {
     return { beganMs, published, refused };
   },
   /** Keeps `atOnce` requests in flight, to the other members in turn, and checks each answer. */
-  async request({ atOnce, members }: Shape, forMs: number) {
-    const counts = { answered: 0, lost: 0, disordered: 0 };
+  async request({ atOnce, members }: Shape, forMs: number, isTimed = false) {
+    const counts = { answered: 0, lost: 0, disordered: 0, slowestMs: 0 };
     const endMs = performance.now() + forMs;
     const requestInSeries = async () => {
       do {
         published += 1;
         const text = numberedMessage(node, published, filler) as string;
+        const sentMs = isTimed ? performance.now() : undefined;
         try {
           const answer = await client.request?.(
             (node + 1 + (published % (members - 1))) % members,
@@ -151,6 +153,7 @@ const calls = {
         } catch {
           counts.lost += 1;
         }
+        if (sentMs) counts.slowestMs = Math.max(counts.slowestMs, performance.now() - sentMs);
       } while (performance.now() < endMs);
     };
     await Promise.all(Array.from({ length: atOnce }, requestInSeries));
@@ -168,6 +171,15 @@ const calls = {
       await elapsed(pauseMs);
     }
     return { beganMs, published, refused };
+  },
+  /** From now on, the event loop turns once between two pauses. They take no processor time. */
+  work(minMs: number, maxMs: number) {
+    const [random, never] = [new Random(1), new Int32Array(new SharedArrayBuffer(4))];
+    const pause = () => {
+      Atomics.wait(never, 0, 0, minMs + random.below(maxMs - minMs));
+      setImmediate(pause);
+    };
+    setImmediate(pause);
   },
   /** Waits until this many messages were delivered or reported as missed, or for the timeout. */
   async receive(count: number, timeoutMs: number) {

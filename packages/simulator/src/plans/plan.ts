@@ -199,6 +199,11 @@ const maps = z.strictObject({
   dataDir: z.boolean().default(false).describe('whether peers have a `--data-dir`; not with `lan`'),
 });
 
+const steady = z.strictObject({
+  deadlineMs: positive.describe('time within which each call must have its effect'),
+  largeBytes: z.int().min(0).max(1_000_000).default(0).describe('size of every 250th message'),
+});
+
 const atMs = time.describe('time at which the fault starts');
 const forMs = time.describe('duration of the fault');
 const away = time.nullable().describe('time until the restart; null: never');
@@ -462,6 +467,11 @@ export const planSchema = z
       .default(null)
       .describe('simulated users who subscribe, change tags, publish and send queries at random'),
     maps: maps.optional().describe('simulated users who change shared maps at random'),
+    steady: steady
+      .optional()
+      .describe(
+        'peer 1 sends messages, requests and map changes at a light rate; not with `agent`',
+      ),
     troublesPerMinute: z.number().min(0).default(0).describe('number of random faults per minute'),
     faults: z
       .array(

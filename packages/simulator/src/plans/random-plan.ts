@@ -6,6 +6,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import type { KillMode } from '../network/simulated-process.js';
+import { busyProcessPlan } from './busy-process.js';
 import { withChangingSubscriptions } from './changing-subscriptions.js';
 import { drawsFrom } from './draws.js';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
@@ -22,8 +23,11 @@ import { withServiceFaults } from './service-faults.js';
 
 export const randomLanPlan = (rng: number) =>
   withChangingSubscriptions(withServiceFaults(lanPlan(rng)));
+/** Every sixteenth of these plans has a busy process. */
 export const randomStreamsPlan = (rng: number) =>
-  withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
+  rng % 16 === 9
+    ? busyProcessPlan(rng)
+    : withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
 export const randomMapsPlan = (rng: number) => withServiceFaults(mapsPlan(rng));
 
 /** By the value of `lab fuzz --profile`. */

@@ -65,6 +65,9 @@ export const properties = {
   'closes-in-time': 'a close ends by its timeout, and a healthy one is quick and reports no loss',
   'calls-succeed':
     'requests, queries and receipts succeed in a mesh, even if one of its links is cut',
+  'in-time':
+    'with `steady`, each message, answer and map change arrives by the deadline, even if a ' +
+    'process is busy',
   'deleted-stays-deleted': 'a value that a peer has seen deleted or replaced never returns to it',
   // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret, a narrow link,
   // one cut link of a mesh and a pause of up to five seconds are no exceptions.

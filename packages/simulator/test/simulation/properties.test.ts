@@ -214,7 +214,7 @@ test('every property has a test that violates it', () => {
     ...ofMaps,
     ...['ready-means-caught-up', 'one-owner'],
     // These are in service-faults.test.ts.
-    ...['handed-over', 'closes-in-time', 'gaps-true', 'calls-succeed'],
+    ...['handed-over', 'closes-in-time', 'gaps-true', 'calls-succeed', 'in-time'],
     // These are in subscriptions.test.ts.
     ...['begins-at-call', 'no-needless-resend'],
   ]);

@@ -9,9 +9,11 @@ import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import { Handover } from '@hearsay/service/handover/handover';
 import { StreamHandover } from '@hearsay/service/handover/stream-handover';
 import { Pacer } from '@hearsay/service/link/pacer';
+import { SendLimit } from '@hearsay/service/link/send-limit';
 import { Detours } from '@hearsay/service/queries/detours';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
 import { Gaps } from '@hearsay/service/topics/gaps';
+import { busyProcessPlan } from '@hearsay/simulator/plans/busy-process';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -86,6 +88,14 @@ function breachesOf(input: PlanInput) {
 
 test.each(Object.entries(plans))('all properties hold if %s', (_, plan) => {
   expect(breachesOf(plan).flatMap(breachLines)).toEqual([]);
+});
+
+test('in-time holds beside a busy process, and finds a peer that takes it for a narrow link', () => {
+  const breached = () =>
+    [1, 2, 3, 4].flatMap((rng) => play(busyProcessPlan(rng)).breaches.map((one) => one.property));
+  expect(breached()).toEqual([]);
+  vi.spyOn(SendLimit.prototype, 'isNarrow', 'get').mockReturnValue(true);
+  expect(new Set(breached())).toEqual(new Set(['in-time']));
 });
 
 const exitAtOnce = () => replace(Handover.prototype, 'close', (_, __, done: () => void) => done());

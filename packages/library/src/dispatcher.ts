@@ -36,6 +36,8 @@ interface Waiting extends Received {
   /** The handlers that it is for at one revision of the table. */
   handlers: readonly Handler[];
   revision: number;
+  /** The subscriptions that it was for when it arrived. */
+  readonly owed: readonly Subscription[];
 }
 
 export interface DispatcherHost {
@@ -45,6 +47,8 @@ export interface DispatcherHost {
   readonly failed: FailureListener;
   notify(task: Task): void;
   gap(gap: api.Gap): void;
+  /** The peer closes, and nothing reads a message that had arrived for a removed handler. */
+  leftUnhandled(): void;
 }
 
 export class Dispatcher implements QueueHost {
@@ -104,6 +108,7 @@ export class Dispatcher implements QueueHost {
       wasValidated,
       handlers: noHandlers,
       revision: -1,
+      owed: run.owed,
     };
     this.addBacklog(bytes, 'messages');
     host.notify(waiting);
@@ -175,6 +180,8 @@ export class Dispatcher implements QueueHost {
     // A program that only listens for events needs no queue.
     const isQueued =
       queue.hasReaders || (handlers.length === 0 && host.peer.listenerCount('message') === 0);
+    if (isQueued && !queue.hasReaders && host.peer.closed && waiting.owed.some(this.isHandled))
+      host.leftUnhandled();
     let isReaderAtWork = isQueued && queue.push(message);
     for (let at = 0; at < handlers.length; at += 1) {
       const handler = handlers[at] as Handler;
@@ -189,6 +196,9 @@ export class Dispatcher implements QueueHost {
     if (isAwaited || host.yieldsAfterEachMessage) return 'waits';
     return isReaderAtWork ? 'reads' : 'follows';
   }
+
+  private readonly isHandled = (one: Subscription): boolean =>
+    one.detail !== undefined && this.agent.table.isOfProgram(one);
 
   // The queues
 

@@ -104,6 +104,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
         this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
         this.#emitGap(gap);
       },
+      leftUnhandled: () => this.#warnOfRemoval('it has not got all messages that had arrived'),
     });
     this.#handlers = this.#dispatcher.handlers;
     this.#calls = new Calls(environment, this.inbox, this.#dispatcher);
@@ -199,10 +200,13 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   #removeHandler(handler: Handler): void {
     const count = this.#handlers.end(handler);
-    if (count === 0 || !this.mayWarn('discarded')) return;
-    const messages = pluralize(count, 'message');
-    const problem = `a handler was removed, and its queue of ${messages} is discarded`;
-    const fix = 'to let a handler finish its queue, call close() without removing the handler';
+    if (count > 0) this.#warnOfRemoval(`its queue of ${pluralize(count, 'message')} is discarded`);
+  }
+
+  #warnOfRemoval(effect: string): void {
+    if (!this.mayWarn('removal')) return;
+    const problem = `a handler was removed, and ${effect}`;
+    const fix = 'to let a handler finish, call close() without removing the handler';
     this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
 

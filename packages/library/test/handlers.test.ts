@@ -200,6 +200,16 @@ test.each(['unsubscribe', 'its remover'])('%s warns if it discards a queue', asy
   expect(receiver.droppedMessages).toBe(2);
 });
 
+test('a program that removes its handler and closes hears of the messages that are left', async () => {
+  const { receiver, warnings, send } = await setUp();
+  receiver.subscribe('t', () => {
+    receiver.unsubscribe('t');
+    void receiver.close();
+  });
+  await send('t', 'a', 'b', 'c');
+  expect(warnings).toEqual([expect.stringContaining('it has not got all messages')]);
+});
+
 test('a loop keeps the queued messages of a subscription that another has replaced', async () => {
   const { receiver, send } = await setUp({ topics: ['t'] });
   await send('t', 'a');

@@ -329,8 +329,8 @@ export interface PeerCalls {
    * - Without a topic, the content must not be empty. A text with a line break or another control
    *   character is then a large message, like one beyond about 1 kB.
    * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
-   *   seconds for a neighbor. Up to `retentionSize`, and at least 64 MiB, can wait, if the memory
-   *   budget has room.
+   *   seconds for a neighbor. Messages can wait while the memory budget has room. A
+   *   `retentionSize` below the default limits them too, but at least 64 MiB can wait.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the
    *   address and a counter into the text.
    * - A peer with `diffusion` cannot use topics, large messages or queries, since they name it.

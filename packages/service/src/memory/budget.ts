@@ -147,7 +147,8 @@ export class MemoryBudget {
     for (const [name, { bytes, owners }] of Object.entries(this.shares)) {
       const held = bytes > 0 ? sumOf(owners, (count) => count()) : 0;
       invariant(bytes >= 0, `the share ${name} releases no more than it was charged`);
-      invariant(bytes <= held, `the share ${name} has ${bytes} bytes, but its owners hold ${held}`);
+      const found = `the share ${name} has ${bytes} bytes, and its owners hold ${held}`;
+      invariant(bytes <= held, `every charge is released, but ${found}`);
     }
   }
 

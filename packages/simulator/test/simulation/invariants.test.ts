@@ -2,6 +2,7 @@
 
 import { Inflow } from '@hearsay/service/link/inflow';
 import { Pacer } from '@hearsay/service/link/pacer';
+import { Share } from '@hearsay/service/memory/budget';
 import { Sender } from '@hearsay/service/streams/sender';
 import { Source } from '@hearsay/service/streams/source';
 import { Stream } from '@hearsay/service/streams/stream';
@@ -46,6 +47,10 @@ const defects: Record<string, () => void> = {
     vi.spyOn(Pacer.prototype, 'add').mockImplementation(function (this: Pacer) {
       Object.assign(this, { bytesInFlight: 1 });
     }),
+  'every charge is released': () =>
+    replace(Share.prototype, 'add', (real, objects: number, buffers: number = 0) =>
+      real(Math.max(0, objects), Math.max(0, buffers)),
+    ),
 };
 
 test.each(Object.entries(defects))('a run fails unless %s', (rule, addDefect) => {

@@ -1,4 +1,4 @@
-/** Damages the state of streams and links, and expects that the simulator names the broken rule. */
+/** Damages the state of a peer, and expects that the simulator names the broken rule. */
 
 import { Inflow } from '@hearsay/service/link/inflow';
 import { Pacer } from '@hearsay/service/link/pacer';

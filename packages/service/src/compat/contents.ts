@@ -80,8 +80,13 @@ export class Contents {
       content.data = undefined;
       free += content.size;
     }
-    this.charge.set(0, this.heldBytes);
+    this.recharge();
     return free >= bytes;
+  }
+
+  /** This must follow each change of what is held. */
+  private recharge(): void {
+    this.charge.set(0, this.heldBytes);
   }
 
   private get heldBytes(): number {
@@ -193,7 +198,7 @@ export class Contents {
   private forget(content: Content, reason: string): void {
     const { id, size: bytes, author, state } = content;
     this.all.delete(id);
-    this.charge.set(0, this.heldBytes);
+    this.recharge();
     for (const [neighbor, transfer] of this.transfers) {
       if (transfer.content === content) this.endTransfer(neighbor);
     }
@@ -223,7 +228,7 @@ export class Contents {
 
   private offer(content: Content): void {
     content.state = 'held';
-    this.charge.set(0, this.heldBytes);
+    this.recharge();
     this.keep(content);
     this.context.sendToPartners(lineOf('Held', content), (one) => content.holders.has(one));
   }
@@ -244,6 +249,7 @@ export class Contents {
       const [neighbor] = free.sort((a, b) => failuresOf(a) - failuresOf(b));
       if (neighbor === undefined || !this.makeRoom(content.size)) continue;
       content.state = 'fetching';
+      this.recharge();
       this.hasFetched = true;
       const hasOther = () =>
         [...content.holders].some((one) => one !== neighbor && !failuresOf(one));
@@ -263,6 +269,7 @@ export class Contents {
     if (transfer === undefined) return false;
     transfer.stop();
     transfer.content.state = 'wanted';
+    this.recharge();
     return this.transfers.delete(neighbor);
   }
 
@@ -275,10 +282,12 @@ export class Contents {
     content.askTimer.clear();
     content.state = 'checking';
     content.data = data;
+    this.recharge();
     content.onFetched?.(data, (isAccepted) => {
       if (isAccepted && content.state === 'checking') return this.offer(content);
       content.state = 'over';
       content.data = undefined;
+      this.recharge();
     });
   }
 

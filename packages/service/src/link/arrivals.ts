@@ -9,9 +9,11 @@
 /** Confirmations within this time are one arrival, however many reads they take. */
 const arrivalMs = 4;
 /** Pieces that leave within this time are one burst, and a wide link keeps them as close. */
-const burstMs = 25;
+const burstMs = 40;
 /** A busy process may read only as much as its system has buffered, but that is more than this. */
 const splitBytesMax = 16_384;
+/** Usual jitter stays below this. */
+const lagMsMin = 250;
 const lagsToProve = 2;
 
 interface Arrival {
@@ -21,7 +23,7 @@ interface Arrival {
   bytes: number;
   /** When the oldest data that it leaves behind was sent, if there is any. */
   leftMs: number | undefined;
-  /** So many arrivals in a row have shown data arriving less than half as fast as it was sent. */
+  /** So many arrivals in a row have left ever older data behind. */
   lags: number;
   splitsBurst: boolean;
 }
@@ -51,11 +53,14 @@ export class Arrivals {
     nowMs: number,
     roundTripMs: number,
   ): boolean {
-    const { atMs, leftMs: leftBeforeMs = -Infinity, lags } = this.current;
+    const { atMs, leftMs: leftBeforeMs = atMs, lags } = this.current;
     const isNew = nowMs >= atMs + arrivalMs;
     if (isNew) {
+      const ageMs = nowMs - leftMs;
+      // An older neighbor that is busy confirms one pause late, and so once for each such age.
+      const ageMinMs = Math.max(atMs - leftBeforeMs, 2 * (nowMs - atMs), roundTripMs + lagMsMin);
       this.previous = this.current;
-      this.current = arrivalAt(nowMs, leftMs < leftBeforeMs + (nowMs - atMs) / 2 ? lags + 1 : 0);
+      this.current = arrivalAt(nowMs, ageMs > ageMinMs ? lags + 1 : 0);
     }
     const { current } = this;
     current.pieces += data.length;

@@ -97,7 +97,7 @@ export class Pacer {
     }
     const limitBytes = isReleased ? Infinity : limit.bytes;
     const pieceBytes = Math.floor(Math.max(limitBytes / 2, Math.min(limitBytes, packetBytes)));
-    while (this.wholeBytes < pieceBytes || this.sendPiece()) {
+    while (!this.isPieceDue(pieceBytes) || this.sendPiece()) {
       const { waiting, waitingBytes } = this;
       this.hasWork = waiting !== undefined;
       if (waiting === undefined) return;
@@ -122,6 +122,14 @@ export class Pacer {
       // TLS would join the pieces of one turn in a record, which the neighbor reads all at once.
       else if (isTrial) return this.hold(0);
     }
+  }
+
+  /** Whole frames need a piece behind them now and then, or a growing queue would go unnoticed. */
+  private isPieceDue(pieceBytes: number): boolean {
+    const { wholeBytes, context } = this;
+    if (wholeBytes >= pieceBytes) return true;
+    const dueMs = this.pieceMs + context.limits.linkDelayMs;
+    return wholeBytes >= packetBytes && context.runtime.monotonicMs() >= dueMs;
   }
 
   /** The waiting frame goes on with the next confirmation, or on trial also after some time. */

@@ -2,8 +2,8 @@
  * A light load between two processes, of which one works without a break, as a service does that
  * computes reports. Its event loop turns once between two pauses of random length.
  *
- * The first process publishes 200 bytes every 20 ms, or at each turn if it is the busy one. Then it
- * sends requests one after the other, and with Hearsay it changes a map as it has published. All
+ * The first process publishes 200 bytes every 20 ms, or at each turn if it is the busy one. With
+ * Hearsay, it then changes a map in the same way. At last it sends requests, one after the other. All
  * systems get the same pauses, and each figure is the slowest call of its kind.
  */
 import { randomBytes } from 'node:crypto';
@@ -72,14 +72,15 @@ export const busy: Benchmark<Point> = {
     };
     const { node, minMs, maxMs } = disturbances[busy];
     await group.each(({ call }) => call('useShape', 'busy', shape));
-    // This round trip follows the subscription.
-    await slowestMsOfRequests(author, 0);
     await programs[node]?.call('work', minMs, maxMs);
     const messageMs = await slowestMs();
-    const requestMs = await slowestMsOfRequests(author, phaseMs[size]);
-    if (program === 'nats') return [{ messageMs, requestMs }];
-    await group.each(({ call }) => call('useMap', true));
-    return [{ messageMs, requestMs, changeMs: await slowestMs() }];
+    const hasMaps = program !== 'nats';
+    if (hasMaps) await group.each(({ call }) => call('useMap', true));
+    const changeMs = hasMaps ? await slowestMs() : null;
+    // These come last, since they use up the numbers of the messages.
+    const asked = await author.call('request', { ...shape, atOnce: 1 }, phaseMs[size], true);
+    const requestMs = asked.lost + asked.disordered > 0 ? null : asked.slowestMs;
+    return [{ messageMs, requestMs, changeMs }];
   },
   conclude: (rows) => {
     const worst = namesIn(disturbances).flatMap((busy) => {
@@ -101,12 +102,6 @@ export const busy: Benchmark<Point> = {
     of: (rows) => slowestIn(rows, busy),
   })),
 };
-
-async function slowestMsOfRequests(author: NodeProgram, forMs: number): Promise<number> {
-  const shape = { ...steadyShape, members: 2, atOnce: 1 };
-  const { slowestMs, lost, disordered } = await author.call('request', shape, forMs, true);
-  return lost + disordered > 0 ? Infinity : slowestMs;
-}
 
 /** Hearsay's highest figure of any kind. It is NaN if one is missing. */
 function slowestIn(rows: readonly Row[], busy: string): number {

@@ -23,8 +23,7 @@ export class EventLoop {
   private untilMs: number | undefined;
 
   /** Call this only if the loop has turned since the last call, or catching up would never end. */
-  turned(): void {
-    const nowMs = performance.now();
+  turned(nowMs = performance.now()): void {
     const isAfterGap = nowMs - this.turnMs >= stretchMs;
     this.turnMs = nowMs;
     if (nowMs - this.sample.atMs < sampleMs) return;

@@ -46,14 +46,14 @@ export class FairReader {
    * @returns false if the chunk is held: stop reading until `resume` is called.
    */
   take(source: ReadSource, chunk: Uint8Array): boolean {
-    this.eventLoop?.turned();
+    const startMs = performance.now();
+    this.eventLoop?.turned(startMs);
     const held = this.pending.get(source);
     if (held !== undefined || !this.mayPass(source, chunk)) {
       this.pending.set(source, Buffer.concat(held ? [held, chunk] : [chunk]));
       this.scheduleTurn();
       return false;
     }
-    const startMs = performance.now();
     source.deliver(chunk);
     this.spentMs += performance.now() - startMs;
     if (this.spentMs >= uncountedMs) this.scheduleTurn();

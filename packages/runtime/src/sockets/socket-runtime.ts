@@ -301,7 +301,6 @@ export class SocketRuntime implements Runtime {
 
   private readonly endAfterPoll = (): void => {
     this.isImmediateSet = false;
-    this.options.eventLoop?.turned();
     if (this.isFlushDue) this.endTurn();
   };
 

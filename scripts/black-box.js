@@ -1,11 +1,11 @@
 // Compiles test/black-box into a temporary project that has `hearsay` installed, and runs it in
 // namespaces of its own. No packet leaves them, and no process outlives this one.
 //
-// The test takes real processes through deploys, kills, freezes and partitions, by the public API
-// alone, while handlers and Redis clients change their subscriptions. A checker that shares no code
-// with Hearsay judges their history, which is kept after a failure. The report also shows one
-// member's memory over time. The test has its own helpers, so that a change in test/kit cannot
-// weaken it.
+// The test takes real processes through deploys, kills, freezes, busy spells and partitions, by the
+// public API alone, while handlers and Redis clients change their subscriptions. A checker that
+// shares no code with Hearsay judges their history, which is kept after a failure. The report also
+// shows one member's memory over time. The test has its own helpers, so that a change in test/kit
+// cannot weaken it.
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';

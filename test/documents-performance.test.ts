@@ -10,6 +10,7 @@ import { namesIn } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
 import { roundColumn } from '@hearsay/bench/goals';
 import { shapes, steadyPhases } from '@hearsay/bench/measuring/shapes';
+import { disturbances } from '@hearsay/bench/questions/busy';
 import { highestOf, steadyFigures } from '@hearsay/bench/questions/pubsub';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
 import { formatNumber } from '@hearsay/common/number-format';
@@ -27,7 +28,7 @@ function fileOf(name: string, ending: 'json' | 'svg'): string {
 }
 
 /** The manual shows the benchmarks that help a user to decide something. */
-const shown = ['pubsub', 'redis', 'maps', 'rest'];
+const shown = ['pubsub', 'busy', 'redis', 'maps', 'rest'];
 
 const all = Object.entries(benchmarks)
   .filter(([name]) => shown.includes(name))
@@ -115,6 +116,21 @@ function memoryTable(): Table {
   ];
 }
 
+function busyTable(): Table {
+  const calls = { messageMs: 'message', requestMs: 'request', changeMs: 'map change' };
+  return namesIn(disturbances).flatMap((busy) =>
+    Object.entries(calls).map(([column, call]) => [
+      busy,
+      call,
+      ...['nats', 'hearsay', 'hearsay with secret'].map((system) => {
+        if (system === 'nats' && column === 'changeMs') return '–';
+        const all = rowsWith(rowsOf('busy'), { busy, system }).map((row) => row[column] ?? NaN);
+        return `${formatNumber(Math.max(...all.map(Number)))} ms`;
+      }),
+    ]),
+  );
+}
+
 function redisTable(): Table {
   return (['text', 'burst', 'large', 'delay'] as const).flatMap((shape) =>
     [1, 4].map((subscribers) => [
@@ -162,6 +178,7 @@ const tables = {
   'workload | NATS': natsTable,
   '50 processes': gossipsubTable,
   'memory of a member': memoryTable,
+  'busy side and its pauses': busyTable,
   'workload | subscribers': redisTable,
   operation: mapTable,
   measurement: idleTable,

@@ -1,4 +1,4 @@
-/** A program that blocks its event loop costs each call one stretch of its work, and not several. */
+/** A program that blocks its event loop costs each call only one stretch of its work. */
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';

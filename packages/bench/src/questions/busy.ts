@@ -3,8 +3,8 @@
  * computes reports. Its event loop turns once between two pauses of random length.
  *
  * The first process publishes 200 bytes every 20 ms, or at each turn if it is the busy one. With
- * Hearsay, it then changes a map in the same way. At last it sends requests, one after the other. All
- * systems get the same pauses, and each figure is the slowest call of its kind.
+ * Hearsay, it then changes a map in the same way. At last it sends requests, one after the other.
+ * All systems get the same pauses, and each figure is the slowest call of its kind.
  */
 import { randomBytes } from 'node:crypto';
 import { formatNumber } from '@hearsay/common/number-format';

@@ -61,7 +61,7 @@ export interface Runtime {
   wakeAt(monotonicMs: number | undefined): void;
   /** Requests one `batchEnded`; several calls may share it. */
   requestBatchEnd(): void;
-  /** Whether a program in this process may soon block it, so that nothing should wait for a timer. */
+  /** Whether the program may soon block this process, so that nothing should wait for a timer. */
   isCatchingUp?(): boolean;
   record(record: LogRecord): void;
   /** Prints lines for the user at the terminal, if there is one. They are not logged. */

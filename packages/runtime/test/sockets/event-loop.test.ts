@@ -5,7 +5,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** @returns for how long the node catches up after turns that have followed so much work and rest. */
+/** @returns for how long the node catches up after turns with so much work and rest. */
 function catchUpMsAfter(turns: readonly { workMs?: number; idleMs?: number }[]): number {
   const clock = { nowMs: 0, idleTime: 0 };
   vi.spyOn(performance, 'now').mockImplementation(() => clock.nowMs);

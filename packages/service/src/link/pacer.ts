@@ -1,6 +1,6 @@
 /**
- * Sends data only as fast as a narrow link carries it. TCP would fill the buffers on the way, and all
- * probes, handshakes and requests of this machine would wait for many seconds behind that data.
+ * Sends data only as fast as a narrow link carries it. TCP would fill the buffers on the way, and
+ * all probes, handshakes and requests of this machine would wait for many seconds behind that data.
  *
  * The neighbor confirms each `piece` frame as soon as it has read it, and `SendLimit` derives from
  * these confirmations how many bytes may be in flight. The pacer cuts a frame that is too large for

@@ -83,10 +83,9 @@ export const busy: Benchmark<Point> = {
     return [{ messageMs, requestMs, changeMs }];
   },
   conclude: (rows) => {
-    const worst = namesIn(disturbances).flatMap((busy) => {
-      const ms = slowestIn(rows, busy);
-      return Number.isNaN(ms) ? [] : `${formatNumber(ms)} ms (${busy})`;
-    });
+    const worst = namesIn(disturbances).map(
+      (busy) => `${formatNumber(slowestIn(rows, busy))} ms (${busy})`,
+    );
     return {
       answer: `With Hearsay, the slowest call of any kind took ${worst.join(', ')}.`,
       panels: [{ rows, x: 'busy', y: 'messageMs', series: 'system' }],

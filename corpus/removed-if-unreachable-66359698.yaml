@@ -1,3 +1,4 @@
+# This plan failed with 0.3.0. It passes since the pacer's timing has changed, so its cause may remain.
 # On a narrow link, liveness replies seem to come so late that a running neighbor is taken for dead.
 {
   "rng": 66359698,

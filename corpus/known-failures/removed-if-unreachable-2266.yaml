@@ -1,22 +1,22 @@
-# A gap is needless, and vaguer than it needs to be. The cause is unknown.
+# A link suddenly becomes narrow, and a running neighbor is taken for dead before the link is paced.
 {
-  "rng": 4062,
-  "transport": "tcp",
-  "overlay": "ranked",
-  "graph": "line",
+  "rng": 2266,
+  "transport": "tls",
+  "overlay": "mesh",
+  "isClosed": false,
   "seeds": 0,
-  "peers": 10,
-  "forMs": 19683,
-  "joinMs": 0,
+  "peers": 4,
+  "forMs": 16480,
+  "joinMs": 707,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 4000,
+    "livenessIntervalMs": 1000,
     "strikesMax": 3,
-    "neighborsMin": 4,
-    "neighborsMax": 64,
+    "neighborsMin": 2,
+    "neighborsMax": 512,
     "statusIntervalMs": 10000,
     "alpha": 0.5
   },
@@ -27,7 +27,9 @@
     "probeIntervalMs": 60000,
     "statusIntervalMs": 10000
   },
-  "limits": {},
+  "limits": {
+    "passedTopicsMax": 1
+  },
   "network": {
     "latencyMs": [
       1,
@@ -46,46 +48,42 @@
   "churn": null,
   "files": null,
   "agent": {
-    "topics": 1,
-    "callIntervalMs": [
-      10,
-      9841
+    "topics": 4,
+    "callIntervalMs": 500,
+    "largeBytes": [
+      150000,
+      300000
     ],
-    "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
+    "requests": true,
     "subscriptions": {
       "rooms": 12,
-      "publishIntervalMs": 263,
+      "publishIntervalMs": 42,
       "changeIntervalMs": [
         10,
-        394
+        165
       ],
-      "unused": 0.3,
+      "unused": 0.9,
       "patterns": true,
       "redisClients": 2,
       "history": false
     },
-    "settings": {}
+    "settings": {
+      "retentionMs": 3500,
+      "messageRate": 10000000
+    }
   },
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "disconnect",
-      "atMs": 13214,
-      "node": "peer 6",
-      "other": "peer 7",
-      "isHeardByBoth": true
-    },
-    {
-      "kind": "crash",
-      "atMs": 11023,
-      "forMs": 249,
-      "node": "peer 6",
-      "keepsState": true,
-      "death": "ended"
+      "kind": "narrow",
+      "atMs": 4099,
+      "forMs": 12381,
+      "node": "peer 1",
+      "bytesPerSecond": 8000
     }
   ]
 }

@@ -1,21 +1,21 @@
-# A gap is about messages that are still retained. The cause is unknown.
+# This plan failed with 0.3.0. It passes since the pacer's timing has changed, so its cause may remain.
+# On a narrow link, liveness replies seem to come so late that a running neighbor is taken for dead.
 {
-  "rng": 734000685,
+  "rng": 11000472,
   "transport": "tcp",
   "overlay": "ranked",
-  "graph": "line",
-  "seeds": 0,
+  "seeds": 1,
   "peers": 4,
-  "forMs": 5711,
-  "joinMs": 0,
+  "forMs": 19019,
+  "joinMs": 2242,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 4000,
+    "livenessIntervalMs": 1000,
     "strikesMax": 3,
-    "neighborsMin": 4,
+    "neighborsMin": 3,
     "neighborsMax": 64,
     "statusIntervalMs": 10000,
     "alpha": 0.5
@@ -46,22 +46,23 @@
   "churn": null,
   "files": null,
   "agent": {
-    "topics": 1,
-    "callIntervalMs": [
-      10,
-      1428
+    "topics": 2,
+    "callIntervalMs": 500,
+    "largeBytes": [
+      150000,
+      300000
     ],
-    "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
+    "requests": true,
     "subscriptions": {
       "rooms": 1,
-      "publishIntervalMs": 39,
+      "publishIntervalMs": 48,
       "changeIntervalMs": [
         10,
-        286
+        951
       ],
       "unused": 0.9,
       "patterns": false,
@@ -73,31 +74,11 @@
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "crash",
-      "atMs": 2935,
-      "forMs": 1603,
-      "node": "peer 2",
-      "keepsState": false,
-      "death": "ended"
-    },
-    {
-      "kind": "stop",
-      "atMs": 599,
-      "forMs": 262,
-      "node": "peer 2"
-    },
-    {
-      "kind": "leave",
-      "atMs": 1558,
-      "forMs": 135,
-      "node": "peer 3",
-      "keepsState": true
-    },
-    {
-      "kind": "stop",
-      "atMs": 1666,
-      "forMs": 134,
-      "node": "peer 1"
+      "kind": "narrow",
+      "atMs": 5667,
+      "forMs": 13352,
+      "node": "peer 1",
+      "bytesPerSecond": 8000
     }
   ]
 }

@@ -1,20 +1,21 @@
-# On a narrow link, liveness replies seem to come so late that a running neighbor is taken for dead.
+# A gap is needless, and vaguer than it needs to be. The cause is unknown.
 {
-  "rng": 11000472,
+  "rng": 4084,
   "transport": "tcp",
   "overlay": "ranked",
-  "seeds": 1,
-  "peers": 4,
-  "forMs": 19019,
-  "joinMs": 2242,
+  "graph": "line",
+  "seeds": 0,
+  "peers": 10,
+  "forMs": 19683,
+  "joinMs": 0,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 1000,
+    "livenessIntervalMs": 4000,
     "strikesMax": 3,
-    "neighborsMin": 3,
+    "neighborsMin": 4,
     "neighborsMax": 64,
     "statusIntervalMs": 10000,
     "alpha": 0.5
@@ -45,27 +46,26 @@
   "churn": null,
   "files": null,
   "agent": {
-    "topics": 2,
-    "callIntervalMs": 500,
-    "largeBytes": [
-      150000,
-      300000
+    "topics": 1,
+    "callIntervalMs": [
+      10,
+      9841
     ],
+    "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
-    "requests": true,
     "subscriptions": {
-      "rooms": 1,
-      "publishIntervalMs": 48,
+      "rooms": 12,
+      "publishIntervalMs": 263,
       "changeIntervalMs": [
         10,
-        951
+        394
       ],
-      "unused": 0.9,
-      "patterns": false,
-      "redisClients": 0,
+      "unused": 0.3,
+      "patterns": true,
+      "redisClients": 2,
       "history": false
     },
     "settings": {}
@@ -73,11 +73,19 @@
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "narrow",
-      "atMs": 5667,
-      "forMs": 13352,
-      "node": "peer 1",
-      "bytesPerSecond": 8000
+      "kind": "disconnect",
+      "atMs": 13214,
+      "node": "peer 6",
+      "other": "peer 7",
+      "isHeardByBoth": true
+    },
+    {
+      "kind": "crash",
+      "atMs": 11023,
+      "forMs": 249,
+      "node": "peer 6",
+      "keepsState": true,
+      "death": "ended"
     }
   ]
 }

@@ -1,19 +1,20 @@
-# An old text reaches a newcomer with `history` after later ones, probably because the newcomer
-# takes the start of the stream for a guess.
+# This plan failed with 0.3.0. It passes since the pacer's timing has changed, so its cause may remain.
+# A gap is about messages that are still retained. The cause is unknown.
 {
-  "rng": 734001327,
+  "rng": 734000685,
   "transport": "tcp",
-  "overlay": "mesh",
+  "overlay": "ranked",
+  "graph": "line",
   "seeds": 0,
   "peers": 4,
-  "forMs": 12905,
+  "forMs": 5711,
   "joinMs": 0,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 1000,
+    "livenessIntervalMs": 4000,
     "strikesMax": 3,
     "neighborsMin": 4,
     "neighborsMax": 64,
@@ -27,9 +28,7 @@
     "probeIntervalMs": 60000,
     "statusIntervalMs": 10000
   },
-  "limits": {
-    "passedTopicsMax": 1
-  },
+  "limits": {},
   "network": {
     "latencyMs": [
       1,
@@ -49,60 +48,57 @@
   "files": null,
   "agent": {
     "topics": 1,
-    "callIntervalMs": 400,
+    "callIntervalMs": [
+      10,
+      1428
+    ],
     "largeBytes": 0,
-    "burstMax": 3,
+    "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
-    "requests": true,
     "subscriptions": {
-      "rooms": 2,
-      "publishIntervalMs": 33,
+      "rooms": 1,
+      "publishIntervalMs": 39,
       "changeIntervalMs": [
         10,
-        130
+        286
       ],
-      "unused": 0.3,
-      "patterns": true,
+      "unused": 0.9,
+      "patterns": false,
       "redisClients": 0,
-      "history": true
+      "history": false
     },
-    "settings": {
-      "retentionBytes": 65536
-    }
+    "settings": {}
   },
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "cut",
-      "atMs": 4567,
-      "forMs": 6338,
-      "from": [
-        "peer 2"
-      ],
-      "to": [
-        "peer 1",
-        "peer 3",
-        "peer 4"
-      ],
-      "isOneWay": false
-    },
-    {
       "kind": "crash",
-      "atMs": 6567,
-      "forMs": 100,
-      "node": "peer 3",
+      "atMs": 2935,
+      "forMs": 1603,
+      "node": "peer 2",
       "keepsState": false,
       "death": "ended"
     },
     {
-      "kind": "crash",
-      "atMs": 12395,
-      "forMs": null,
-      "node": "peer 4",
-      "keepsState": false,
-      "death": "silent"
+      "kind": "stop",
+      "atMs": 599,
+      "forMs": 262,
+      "node": "peer 2"
+    },
+    {
+      "kind": "leave",
+      "atMs": 1558,
+      "forMs": 135,
+      "node": "peer 3",
+      "keepsState": true
+    },
+    {
+      "kind": "stop",
+      "atMs": 1666,
+      "forMs": 134,
+      "node": "peer 1"
     }
   ]
 }

@@ -73,6 +73,15 @@ export class Agent {
     return this.service.members.live();
   }
 
+  /** Whether the member list or the contacts name another peer, whether or not it is running. */
+  get knowsOfOthers(): boolean {
+    const known = [
+      ...this.context.neighbors.contacts(),
+      ...this.service.members.list.entries.keys(),
+    ];
+    return known.some((id) => id !== this.context.peer.selfId);
+  }
+
   get self(): api.NamedMember {
     const { selfId: address } = this.context.peer;
     return { address, name: this.profile.name ?? address };

@@ -8,14 +8,12 @@
  * their names, or by their handshakes, since old versions send no name and users can change it.
  */
 
-import { type Address, addressOf, isLoopbackIp } from '@hearsay/common/address';
 import type { Agent } from '../agent.js';
 import type { Words } from './request-parser.js';
 
 /** What this file needs of a client. */
 interface Asker {
   readonly software: { readonly 'lib-name': string };
-  readonly socket: { readonly local: Address };
   readonly port: { readonly agent: Agent };
 }
 
@@ -39,7 +37,7 @@ function libraryNamed(name: string): AskingLibrary | undefined {
 export class Topology {
   private revealed: AskingLibrary | undefined;
   private previous = '';
-  private wasEmpty = false;
+  private lastQuestion: TopologyQuestion | undefined;
 
   constructor(private readonly client: Asker) {}
 
@@ -58,26 +56,17 @@ export class Topology {
   }
 
   /**
-   * rueidis fails at a refusal if it has several addresses. It then gets an empty list, with which
-   * it stays at those addresses, and it asks again when it needs the node of a shard channel.
-   * A refusal is safer, since rueidis also asks again after one of its connections has broken.
+   * rueidis sends the same requests with one address as with several, but with several it can
+   * fail at a refusal. So wherever it may have those of other peers, it gets an empty list, with
+   * which it stays at its addresses. Only a cluster client repeats its question, for example
+   * because it needs the node of a shard channel.
    */
   answer(question: TopologyQuestion): TopologyAnswer {
     const library = libraryNamed(this.client.software['lib-name']) ?? this.revealed;
     if (library === 'StackExchange.Redis') return 'refusal';
-    if (library === undefined || question === 'nodes' || this.wasEmpty) return 'address';
-    if (!this.mayHaveSeveralAddresses()) return 'refusal';
-    this.wasEmpty = true;
-    return 'empty';
-  }
-
-  /** A client that arrives on loopback can have further addresses only of this machine's peers. */
-  private mayHaveSeveralAddresses(): boolean {
-    const { agent } = this.client.port;
-    const self = agent.self.address;
-    const others = agent.members().filter(({ address }) => address !== self);
-    if (!isLoopbackIp(this.client.socket.local.ip)) return others.length > 0;
-    const ips = others.map(({ address }) => addressOf(address).ip);
-    return ips.some((ip) => ip === addressOf(self).ip || isLoopbackIp(ip));
+    if (library === undefined || question === 'nodes') return 'address';
+    if (question === this.lastQuestion) return 'address';
+    this.lastQuestion = question;
+    return this.client.port.agent.knowsOfOthers ? 'empty' : 'refusal';
   }
 }

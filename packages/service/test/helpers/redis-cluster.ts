@@ -18,9 +18,8 @@ export class TestClient {
   constructor(
     server: RedisServer,
     private readonly cluster: RedisCluster,
-    ip = '127.0.0.1',
   ) {
-    const address = { ip, port: 6_379 };
+    const address = { ip: '127.0.0.1', port: 6_379 };
     this.session = server.accept({
       remote: address,
       local: address,

@@ -1,6 +1,6 @@
 /** Which clients are told the port's own address, which is wrong behind a forwarded port. */
-import { describe, expect, test, vi } from 'vitest';
-import { RedisCluster, TestClient } from '../helpers/redis-cluster.js';
+import { describe, expect, test } from 'vitest';
+import { RedisCluster, type TestClient } from '../helpers/redis-cluster.js';
 
 const refusal = /^-ERR This instance has cluster support disabled/;
 const ownAddress = /127\.0\.0\.1[ :]6379|port 6379/;
@@ -43,10 +43,16 @@ test.each([
   expect(atLonePeer(...handshake)).toMatch(refusal);
 });
 
-describe('rueidis, which cannot start with several addresses and a refusal,', () => {
+describe('rueidis, which can fail with several addresses and a refusal,', () => {
   test('is told no address at first beside another peer, and the address when it asks again', () => {
     const client = new RedisCluster(['']).client(1);
     expect(lastReply(client, ...rueidis)).toBe('');
+    expect(lastReply(client, 'CLUSTER SLOTS')).toMatch(ownAddress);
+  });
+
+  test('is told the address if it goes on after a refusal and asks again', () => {
+    const client = new RedisCluster([]).client(1);
+    expect(lastReply(client, ...rueidis)).toMatch(refusal);
     expect(lastReply(client, 'CLUSTER SLOTS')).toMatch(ownAddress);
   });
 
@@ -57,15 +63,11 @@ describe('rueidis, which cannot start with several addresses and a refusal,', ()
     expect(lastReply(cluster.wait(30_000).client(1), ...rueidis)).toBe('');
   });
 
-  test.each([
-    ['is refused on loopback', '127.0.0.1', refusal],
-    ['is not refused from another machine', '10.0.0.1', /^$/],
-  ])('%s if the other members are elsewhere', (_, ip, expected) => {
+  test('is not refused by a peer that has not reached its contact yet', () => {
     const cluster = new RedisCluster([]);
-    const far = { address: '10.0.0.2:6001', name: 'far', tags: {}, status: 'alive' } as const;
-    const server = cluster.serve(1);
-    vi.spyOn(server.agent, 'members').mockReturnValue([...server.agent.members(), far]);
-    expect(lastReply(new TestClient(server, cluster, ip), ...rueidis)).toMatch(expected);
+    cluster.start(3, [2]).wait(5_000);
+    expect(cluster.agent(3).members()).toHaveLength(1);
+    expect(lastReply(cluster.client(3), ...rueidis)).toBe('');
   });
 });
 

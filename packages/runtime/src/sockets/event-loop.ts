@@ -13,8 +13,6 @@ import { performance } from 'node:perf_hooks';
 const stretchMs = 100;
 /** Catching up may take this share of the time for which the program has worked. */
 const catchUp = { share: 0.25, msMin: 10, msMax: 250 };
-/** The loop's idle time is read at most this often, since that costs more than the clock. */
-const sampleMs = 10;
 
 export class EventLoop {
   private turnMs = Number.NEGATIVE_INFINITY;
@@ -26,7 +24,8 @@ export class EventLoop {
   turned(nowMs = performance.now()): void {
     const isAfterGap = nowMs - this.turnMs >= stretchMs;
     this.turnMs = nowMs;
-    if (nowMs - this.sample.atMs < sampleMs) return;
+    // Reading the idle time costs more than reading the clock, so most turns leave it out.
+    if (nowMs - this.sample.atMs < stretchMs) return;
     // Bun and Deno may not count the idle time, and then all time counts as work.
     const idleMs = performance.nodeTiming?.idleTime ?? 0;
     const workedMs = nowMs - this.sample.atMs - (idleMs - this.sample.idleMs);

@@ -75,11 +75,8 @@ export class Agent {
 
   /** Whether the member list or the contacts name another peer, whether or not it is running. */
   get knowsOfOthers(): boolean {
-    const known = [
-      ...this.context.neighbors.contacts(),
-      ...this.service.members.list.entries.keys(),
-    ];
-    return known.some((id) => id !== this.context.peer.selfId);
+    const { neighbors, peer } = this.context;
+    return this.members().length > 1 || neighbors.contacts().some((id) => id !== peer.selfId);
   }
 
   get self(): api.NamedMember {

@@ -106,6 +106,7 @@ const commands = {
   read: () => read('read'),
   work: () => (isWorking = true),
   rest: () => (isWorking = false),
+  leaveRooms: () => rooms.leaveAll(),
   getBusy: () => void workWithoutBreak(),
   calmDown: () => (isBusy = false),
   flood: () => publish(60, 100_000),

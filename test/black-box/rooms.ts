@@ -26,6 +26,10 @@ export class Rooms {
     }
   }
 
+  leaveAll(): void {
+    for (const stop of this.stops.splice(0)) stop();
+  }
+
   private begin(): () => void {
     const { dice } = this;
     const id = this.count++;

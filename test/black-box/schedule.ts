@@ -120,12 +120,18 @@ export class Schedule {
     await member.run('calmDown');
   }
 
-  /** The veteran and a newcomer are cut off while the others publish more than they retain. */
+  /**
+   * Three members are cut off while the others publish more than they retain. A subscription that
+   * begins among the lost messages makes a gap inexact, which can happen to the veteran and to the
+   * newcomer. The witness keeps only its first subscriptions, so its gaps can always be exact.
+   */
   async overflow(_: Fault, old: Member): Promise<void> {
     note({ is: 'overflow' });
-    const far = this.running.slice(1);
+    const witness = this.dice.pick(this.running.slice(1).filter((member) => member !== old));
+    const far = this.running.slice(1).filter((member) => member !== witness);
+    await witness.run('rest', 'leaveRooms');
     const newcomer = this.start();
-    const heal = this.apply('cut', [this.veteran, newcomer], far, 0);
+    const heal = this.apply('cut', [this.veteran, witness, newcomer], far, 0);
     // A command is run only after the start, so the newcomer is owed the flood.
     await newcomer.run('read');
     await this.dice.pick(far).run('burst', 'flood', 'flush');

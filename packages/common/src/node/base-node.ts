@@ -155,7 +155,7 @@ export abstract class BaseNode implements Node {
     this.onStop(reason);
   }
 
-  wake(): void {
+  wake(handledMs?: number): void {
     if (this.isWatched) this.runtime.requestBatchEnd();
     const nowMs = this.runtime.monotonicMs();
     const lateMs = nowMs - (this.timers.nextDueMs() ?? nowMs);
@@ -164,7 +164,7 @@ export abstract class BaseNode implements Node {
       this.runtime.record({ event: 'woke-late', lateMs: Math.round(lateMs) });
       this.resetAfterPause(nowMs);
     }
-    this.timers.fireDue(nowMs);
+    this.timers.fireDue(nowMs, handledMs);
   }
 
   /** All input that had arrived when `requestBatchEnd` was called has been handled. */

@@ -98,8 +98,11 @@ export interface Node {
    * @param unproven the keys that still need this.
    */
   trustReduced(unproven: ReadonlySet<Fingerprint>): void;
-  /** The time requested with `wakeAt` has come. */
-  wake(): void;
+  /**
+   * The time requested with `wakeAt` has come.
+   * @param handledMs all input that arrived before this time has been handled. The default is now.
+   */
+  wake(handledMs?: number): void;
   /**
    * All input that had arrived when `requestBatchEnd` was called has been handled, within the
    * limits of one turn.

@@ -73,8 +73,11 @@ export class Timers {
     return this.dueTimesMs[0];
   }
 
-  /** Handles a wake. A timer that sets itself again for now fires in the next call. */
-  fireDue(nowMs: number): void {
+  /**
+   * Handles a wake. A timer that sets itself again for now fires in the next call.
+   * @param untilMs later timers wait too, since the input that they wait for may still be unread.
+   */
+  fireDue(nowMs: number, untilMs = nowMs): void {
     const last = this.lastOrder;
     this.firingAtMs = nowMs;
     this.requestedMs = undefined;
@@ -82,7 +85,8 @@ export class Timers {
     try {
       for (;;) {
         const due = this.heap[0];
-        if (due === undefined || (this.dueTimesMs[0] as number) > nowMs || due.order > last) return;
+        if (due === undefined || (this.dueTimesMs[0] as number) > untilMs || due.order > last)
+          return;
         this.remove(due);
         due.fire(nowMs);
       }

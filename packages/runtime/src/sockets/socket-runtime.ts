@@ -82,7 +82,7 @@ export class SocketRuntime implements Runtime {
   private readonly reader: FairReader;
   private readonly wakeTimer = new WakeTimer(
     (onDelivered) => this.reader.afterTurn(onDelivered),
-    () => this.node.wake(),
+    (polledSinceMs) => this.node.wake(polledSinceMs),
   );
   private isFlushDue = false;
   private isImmediateSet = false;

@@ -4,7 +4,8 @@
  * In each turn, Node's event loop runs timers first, then polls sockets, then runs immediates.
  * After a pause of the process, a plain timer would run before the poll, and neighbors would seem
  * late although their replies are waiting in the sockets. So the timer only schedules an immediate,
- * which runs after the poll. All times are those of `performance.now()`.
+ * which runs after the poll. The program's own work may come between the two, so the callback gets
+ * the time up to which the input is handled. All times are those of `performance.now()`.
  */
 
 /** `setTimeout` fires at once for longer delays. */
@@ -27,7 +28,7 @@ export class WakeTimer {
   /** @param deliverPending handles the input of the next poll, then calls back. */
   constructor(
     private readonly deliverPending: (onDelivered: () => void) => void,
-    private readonly onWake: () => void,
+    private readonly onWake: (polledSinceMs: number) => void,
   ) {}
 
   /** Replaces the time; undefined clears the timer. A time in the past fires in the next turn. */
@@ -82,6 +83,11 @@ export class WakeTimer {
     }
     this.deadlineMs = undefined;
     this.armedMs = undefined;
-    this.onWake();
+    const wokeMs = performance.now();
+    this.onWake(polledSinceMs);
+    if ((this.armedMs ?? wokeMs) >= wokeMs) return;
+    // This time has passed since the last poll, and the next poll comes before any new immediate.
+    clearImmediate(this.immediate);
+    this.fireAfterPoll();
   }
 }

@@ -17,7 +17,7 @@ import {
   streamKeyOf,
 } from '../wire/stream-message.js';
 import type { Past } from './past.js';
-import type { Supplier } from './source.js';
+import type { Source, Supplier } from './source.js';
 import { clockToleranceMs } from './start-time.js';
 import { type Arrived, refusedOnTheWay, type Stream } from './stream.js';
 import type { Streams } from './streams.js';
@@ -77,15 +77,26 @@ export class Receiver {
     const { entries } = batch;
     const isNext = batch.first <= stream.position.next && batch.last >= stream.position.next;
     if (isNext && data.refused && !older && !source.acceptLoss(link, 'refused')) return undefined;
-    if (!isNext || (this.isSigned && !this.isGenuine(stream, batch, neighbor))) {
-      source.dropped(link, data.last);
-      return undefined;
-    }
+    if (!isNext) return void this.dropEarly(link, stream, source, data.last);
+    if (this.isSigned && !this.isGenuine(stream, batch, neighbor))
+      return void source.dropped(link, data.last);
     source.brought(link, bytes.length);
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = refused && new Map(refused.map((index) => [index, refusedOnTheWay]));
     this.add(link, data.ageMs, { stream, batch, bytes, refusals, isCopy: stream === older });
     return undefined;
+  }
+
+  /**
+   * The frames behind a refused `pass` come again too, and precede any later subscription as well.
+   * A busy process reads many of them at once, and may subscribe again before it reads the answer.
+   */
+  private dropEarly(link: Link, { askedAgain }: Stream, source: Source, last: number): void {
+    const { own, table } = this.streams.subscriptions;
+    const isCurrent = askedAgain.serial === table.serial && askedAgain.version === own.addedVersion;
+    if (isCurrent && link === source.selectingAuthor)
+      askedAgain.last = Math.max(askedAgain.last, last);
+    source.dropped(link, last);
   }
 
   /** An author begins to send unasked. It must stop if this peer was not ready. */
@@ -136,7 +147,7 @@ export class Receiver {
     if (source?.current?.link !== link || source.olderFrom(link)) return undefined;
     if (neighbor.id !== stream.author || from > next) return 'pass without authority';
     if (next < stream.position.next) return undefined;
-    if (from > stream.position.next) return void source.dropped(link, next - 1);
+    if (from > stream.position.next) return void this.dropEarly(link, stream, source, next - 1);
     const isExcerpt = bytes.length > 0;
     const batch = isExcerpt ? decodeBatch(bytes, this.isSigned, 'excerpt') : undefined;
     if (isExcerpt && (batch?.form !== 'Batch' || batch.first !== from || batch.last + 1 !== next))

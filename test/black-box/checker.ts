@@ -21,7 +21,7 @@ import { RoomChecker } from './room-checker.js';
 const startSlackMs = 10_000;
 /** For this long, the kernel may still deliver what a process has sent before its end. */
 const lingerMs = 120_000;
-/** A message to or from a busy member needs two of its stretches. A slow machine may add more. */
+/** A message to or from a busy member may need three stretches, and more on a slow machine. */
 const stretchesMax = 6;
 
 type Act = { author: Member; line: number; at: number };

@@ -74,9 +74,9 @@ export class Arrivals {
     return isNew;
   }
 
-  /** @param isOnTrial whether the pieces were small, so that a split burst counts. */
-  proveNarrow(isOnTrial: boolean): boolean {
-    return this.previous.lags >= lagsToProve || (isOnTrial && this.previous.splitsBurst);
+  /** @param splitCounts whether the pieces were small, and this process has kept reading. */
+  proveNarrow(splitCounts: boolean): boolean {
+    return this.previous.lags >= lagsToProve || (splitCounts && this.previous.splitsBurst);
   }
 
   /** Whether several pieces were confirmed at once, and two arrivals have left nothing behind. */

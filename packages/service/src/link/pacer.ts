@@ -21,6 +21,9 @@ import { type Flight, limitBytesMin, packetBytes, type SendLimit } from './send-
 /** On trial, a link gets such pieces first, so that a narrow link shows itself in time. */
 const trialPieces = { count: 6, bytes: packetBytes / 2 };
 
+/** While data waits for the limit, a timer runs this often, to notice a pause of this process. */
+const watchMs = 60;
+
 const emptyPiece = encodeStreamMessage({ type: 'piece' });
 
 export class Pacer {
@@ -41,6 +44,8 @@ export class Pacer {
   /** The place in the waiting frame at which its next piece begins. */
   private offset = binaryHeadBytes;
   private readonly timer: Timer;
+  /** The time of that timer, until it has fired. */
+  private dueMs = Number.POSITIVE_INFINITY;
 
   /** @param onDue must call `flush`. */
   constructor(
@@ -49,7 +54,11 @@ export class Pacer {
     readonly limit: SendLimit,
     onDue: () => void,
   ) {
-    this.timer = context.timers.create(onDue);
+    this.timer = context.timers.create(() => {
+      this.noticeOwnPause();
+      this.dueMs = Number.POSITIVE_INFINITY;
+      onDue();
+    });
   }
 
   get roundTripMs(): number {
@@ -93,7 +102,7 @@ export class Pacer {
     this.hasWork = true;
     if (limit.path.isPaused && !isReleased) {
       if (this.flights.length === 0) this.sendPiece();
-      return;
+      return this.hold(watchMs);
     }
     const limitBytes = isReleased ? Infinity : limit.bytes;
     const pieceBytes = Math.floor(Math.max(limitBytes / 2, Math.min(limitBytes, packetBytes)));
@@ -104,7 +113,7 @@ export class Pacer {
       if (this.bytesInFlight >= limitBytes) {
         // A confirmation must be able to cover all that is in flight.
         if (this.wholeBytes > 0) this.sendPiece();
-        return this.hold(Infinity);
+        return this.hold(watchMs);
       }
       if (this.offset === binaryHeadBytes && waitingBytes <= pieceBytes) {
         if (!this.context.connections.sendBytes(connection, waiting, true)) return;
@@ -135,11 +144,30 @@ export class Pacer {
   /** The waiting frame goes on with the next confirmation, or on trial also after some time. */
   private hold(forMs: number): void {
     const { runtime, limits } = this.context;
-    if (!this.limit.isOnTrial) return;
+    const { isOnTrial, isNarrow } = this.limit;
+    if (!isOnTrial && !isNarrow) return;
+    this.noticeOwnPause();
     const nowMs = runtime.monotonicMs();
-    this.liftMs ??= nowMs + limits.linkDelayMs;
-    const dueMs = this.liftMs > nowMs ? this.liftMs : nowMs + limits.linkDelayMs;
-    this.timer.set(Math.min(nowMs + forMs, dueMs));
+    this.dueMs = nowMs + forMs;
+    if (isOnTrial) this.liftMs ??= nowMs + limits.linkDelayMs;
+    if (this.liftMs !== undefined && this.liftMs > nowMs)
+      this.dueMs = Math.min(this.dueMs, this.liftMs);
+    this.timer.set(this.dueMs);
+  }
+
+  /**
+   * While the timer was overdue, this process has read nothing, which is no fault of the link. Only
+   * one pause counts for each flight, since a longer wait does show a queue.
+   */
+  private noticeOwnPause(): void {
+    const { flights, dueMs } = this;
+    if (dueMs === Number.POSITIVE_INFINITY) return;
+    const lateMs = this.context.runtime.monotonicMs() - dueMs;
+    if (lateMs <= watchMs) return;
+    for (let at = 0; at < flights.length; at += 1) {
+      const flight = flights.at(at) as Flight;
+      if (flight.sentMs <= dueMs) flight.unreadMs ||= lateMs;
+    }
   }
 
   /** A busy process fires its timers late, so a confirmation may come first. */
@@ -162,6 +190,7 @@ export class Pacer {
       isCut: partBytes > 0,
       sentMs,
       sinceMs: this.pieceMs,
+      unreadMs: 0,
     });
     this.pieceMs = sentMs;
     this.wholeBytes = 0;
@@ -177,6 +206,7 @@ export class Pacer {
 
   confirmed({ pieces }: Read): void {
     const { flights, isIdle } = this;
+    this.noticeOwnPause();
     const landed: Flight[] = [];
     while (this.readPieces < Math.min(pieces, this.sentPieces))
       landed.push(flights.shift() as Flight);

@@ -6,6 +6,7 @@
  *   lifted when data has waited for `linkDelayMs`, unless a link of this peer seems narrow.
  * - If `Arrivals` proves the link *narrow*, the limit follows the delay, so that data queues for
  *   about `linkDelayMs`. `PathDelay` says which part of the delay no limit can shorten.
+ * - A pause of this process is no part of the delay. The `Pacer` notices it by its own timer.
  * - The proof expires soon after the transfer, and a new trial begins.
  */
 
@@ -22,6 +23,8 @@ export interface Flight {
   readonly sentMs: number;
   /** When the previous piece was sent. */
   readonly sinceMs: number;
+  /** For this long, this process was too busy to read a confirmation. */
+  unreadMs: number;
 }
 
 /** The links of a peer may share one narrow way out, on which some hear nothing for a while. */
@@ -95,16 +98,18 @@ export class SendLimit {
     const nowMs = this.context.runtime.monotonicMs();
     const data = flights.filter(({ bytes }) => bytes > 0);
     const isNew = arrivals.add(data, leftMs, nowMs, path.shortestMs);
-    if (isNew && !this.isNarrow && arrivals.proveNarrow(this.isOnTrial)) this.beginPacing(nowMs);
+    // What a split burst has left behind may have arrived just after this process became busy.
+    const splitCounts = this.isOnTrial && data.every(({ unreadMs }) => unreadMs === 0);
+    if (isNew && !this.isNarrow && arrivals.proveNarrow(splitCounts)) this.beginPacing(nowMs);
     const { current } = arrivals;
     for (const flight of path.isPaused ? flights : data) {
-      const tookMs = Math.max(1, nowMs - flight.sentMs);
+      const tookMs = Math.max(1, nowMs - flight.sentMs - flight.unreadMs);
       const isLate = tookMs > path.allowedMs;
       path.recordTrip(nowMs - flight.sentMs);
       if (isHolding && (current.leftMs !== undefined || !isLate || path.isPaused))
         this.narrowUntilMs &&= nowMs + proofMs;
       if (flight.bytesInFlight === 0) {
-        path.recordProbe(flight.sentMs, nowMs);
+        path.recordProbe(flight.sentMs + flight.unreadMs, nowMs);
         if (!path.isPaused) this.shrink(this.slowestMs);
       } else if (path.isPaused) this.slowestMs = Math.max(this.slowestMs, tookMs);
       else if (!isLate) this.grow(flight, tookMs, nowMs, isHolding);

@@ -8,7 +8,8 @@ import { Random } from '@hearsay/common/random';
 import { describe, expect, test } from 'vitest';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { MapCluster } from '../helpers/map-cluster.js';
-import { fast, subscriber } from '../helpers/stream-cluster.js';
+import { Mesh } from '../helpers/mesh-cluster.js';
+import { fast, subscriber, topic } from '../helpers/stream-cluster.js';
 
 type Pauses = readonly [minMs: number, maxMs: number];
 
@@ -99,4 +100,65 @@ describe.each([
     widen();
     expectInTime(delaysOf(cluster.wait(ms), busy, [400, 1_500], 200), [400, 1_500]);
   });
+});
+
+/** Lets a member pause until the condition holds. @returns the number of pauses. */
+function pausesUntil(cluster: MapCluster, busy: number, isDone: () => boolean): number {
+  let pauses = 0;
+  for (; !isDone() && pauses < 50; pauses += 1) {
+    cluster.peerAt(busy).suspend();
+    cluster.wait(300 + 200 * (pauses % 4));
+    cluster.peerAt(busy).resume();
+    cluster.wait(1);
+  }
+  return pauses;
+}
+
+describe('a sender that becomes busy does not take its own pauses for a queue', () => {
+  const limitOf = (cluster: MapCluster) =>
+    [...cluster.serviceAt(sender).streams.links.open.values()][0]?.pacer?.limit;
+  const hasArrived = (cluster: MapCluster) => () => cluster.messagesAt(receiver).length === 2;
+
+  test('if its receiver has just been slow to read the first pieces', () => {
+    const cluster = pair();
+    cluster.peerAt(receiver).slowDown(50);
+    cluster.burst(sender, [patternBytes(100_000)]);
+    while (!limitOf(cluster)?.seemsNarrow && !hasArrived(cluster)()) cluster.wait(1);
+    expect(limitOf(cluster)).toMatchObject({ seemsNarrow: true, isNarrow: false });
+    cluster.peerAt(receiver).slowDown(0);
+    expect(pausesUntil(cluster, sender, hasArrived(cluster))).toBeLessThanOrEqual(2);
+  });
+
+  test('if its link has just been narrow', () => {
+    const cluster = pair();
+    const widen = cluster.simulator.narrow(cluster.peerAt(sender), 4_000);
+    cluster.burst(sender, [patternBytes(50_000)]).wait(3_000);
+    expect(limitOf(cluster)?.isNarrow).toBe(true);
+    widen();
+    expect(pausesUntil(cluster, sender, hasArrived(cluster))).toBeLessThanOrEqual(7);
+  });
+});
+
+test('a busy receiver that subscribes after each pause delays its messages by two pauses', () => {
+  const [cluster, pauseMs] = [new Mesh([topic]).send(topic).wait(1_500), 800];
+  const { simulator } = cluster;
+  const delaysMs: number[] = [];
+  cluster.agent(receiver).listen((event) => {
+    if (event.event === 'message' && event.message.topic === topic)
+      delaysMs.push(simulator.nowMs - Number(event.message.text));
+  });
+  const publish = (n: number) => {
+    cluster.burst(sender, ['post'], { topic: `room:${n % 20}` });
+    cluster.burst(sender, [`${simulator.nowMs}`]);
+  };
+  for (let n = 0; n < 500; n += 1)
+    simulator.at(simulator.nowMs + 20 * n, () => cluster.peerAt(sender).run(() => publish(n)));
+  for (let room = 0; room < 20; room += 1) {
+    cluster.peerAt(receiver).suspend();
+    cluster.wait(pauseMs).agent(receiver).subscribe(`room:${room}`);
+    cluster.peerAt(receiver).resume();
+    cluster.wait(1);
+  }
+  expect(delaysMs).toHaveLength(500);
+  expect(Math.max(...delaysMs)).toBeLessThanOrEqual(2 * pauseMs + 50);
 });

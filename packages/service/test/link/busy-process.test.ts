@@ -127,6 +127,7 @@ describe('a sender that becomes busy does not take its own pauses for a queue', 
     expect(limitOf(cluster)).toMatchObject({ seemsNarrow: true, isNarrow: false });
     cluster.peerAt(receiver).slowDown(0);
     expect(pausesUntil(cluster, sender, hasArrived(cluster))).toBeLessThanOrEqual(2);
+    expect(limitOf(cluster)?.isNarrow).toBe(false);
   });
 
   test('if its link has just been narrow', () => {
@@ -136,6 +137,25 @@ describe('a sender that becomes busy does not take its own pauses for a queue', 
     expect(limitOf(cluster)?.isNarrow).toBe(true);
     widen();
     expect(pausesUntil(cluster, sender, hasArrived(cluster))).toBeLessThanOrEqual(7);
+  });
+
+  test('if it has just stopped its data to probe the path', () => {
+    const cluster = pair();
+    const widen = cluster.simulator.narrow(cluster.peerAt(sender), 64_000);
+    cluster.burst(sender, [patternBytes(200_000)]).wait(1_000);
+    widen();
+    const path = limitOf(cluster)?.path;
+    path?.beginPause();
+    expect(pausesUntil(cluster, sender, () => path?.isPaused === false)).toBeLessThanOrEqual(3);
+  });
+
+  test('but still paces a link that stays narrow', () => {
+    const cluster = pair();
+    cluster.simulator.narrow(cluster.peerAt(sender), 16_000);
+    cluster.burst(sender, [patternBytes(1_000_000)]).wait(3_000);
+    const limitsBytes: number[] = [];
+    pausesUntil(cluster, sender, () => limitsBytes.push(limitOf(cluster)?.bytes ?? Infinity) > 40);
+    expect(Math.max(...limitsBytes)).toBeLessThan(3 * 16_000);
   });
 });
 

@@ -137,6 +137,17 @@ test.each([
   expect(cluster.streamAt(2)).toEqual(['a0', ...on('a', 20)]);
 });
 
+test('a subscription that begins while a rewind is open gets the messages after its call', () => {
+  const cluster = new Mesh(['a']).send('a0').wait(1_500);
+  cluster.simulator.cut([cluster.peerAt(2)], [cluster.peerAt(1)], true);
+  for (const topic of ['x', 'y']) {
+    cluster.agent(2).subscribe(topic);
+    cluster.wait(10).send(`${topic}1`).wait(10).send(`a${topic}`).wait(50);
+  }
+  expect(cluster.streamAt(2)).toEqual(['a0']);
+  expect(cluster.heal().wait(10_000).streamAt(2)).toEqual(['a0', 'x1', 'ax', 'y1', 'ay']);
+});
+
 describe('a gap', () => {
   test('after a crash concerns only the clients whose topics were lost', () => {
     const cluster = new RedisCluster(['', 'a']);

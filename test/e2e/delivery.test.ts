@@ -50,10 +50,17 @@ class Member {
     return `${this.program.child.pid}`;
   }
 
-  get report(): Report {
+  get lastLine(): string {
     const { stdout } = this.program;
     const end = stdout.lastIndexOf('\n');
-    return JSON.parse(stdout.slice(stdout.lastIndexOf('\n', end - 1) + 1, end));
+    return stdout.slice(stdout.lastIndexOf('\n', end - 1) + 1, end);
+  }
+
+  /** A member that was killed would otherwise look like one that hangs. */
+  get report(): Report {
+    const { exit = 0 } = this.program;
+    if (exit !== 0) throw new Error(`member ${this.number} has ended with ${exit}`);
+    return JSON.parse(this.lastLine);
   }
 
   historyOf(author: Member) {
@@ -107,7 +114,7 @@ async function startCluster(context: TestContext, rates: readonly number[], more
 async function started(member: Member): Promise<Member> {
   await member.program.printed();
   const { id, number, program } = member;
-  onTestFailed(() => console.error(number, id, JSON.stringify(member.report), program.stderr));
+  onTestFailed(() => console.error(number, id, member.lastLine, program.stderr));
   return member;
 }
 
@@ -121,8 +128,8 @@ function pairsOf(subscribers: readonly Member[], authors = subscribers): [Member
 }
 
 async function untilTogether(members: readonly Member[]): Promise<void> {
-  for (const member of members)
-    await expect.poll(() => member.report.members, patiently).toBe(members.length);
+  const counts = () => members.map(({ report }) => report.members);
+  await expect.poll(counts, patiently).toEqual(members.map(() => members.length));
   await Promise.all(pairsOf(members).map(([member, author]) => member.untilCurrentWith(author)));
 }
 

@@ -7,6 +7,7 @@ import { folderWith } from '../../../../test/kit/folders.js';
 import { useHome } from '../../../../test/kit/home.js';
 import { commands, Program, runToEnd, runWell } from '../../../../test/kit/programs.js';
 import { until } from '../../../../test/kit/until.js';
+import { processesWithVariable } from '../../../grader/test/program/sandbox/program-runner.js';
 
 const ordinaryUser = ['unshare', '--map-user=1000', '--map-group=1000'];
 const container = ['setpriv', '--bounding-set=-sys_admin,-sys_ptrace'];
@@ -141,5 +142,7 @@ describe.runIf(canImitate)('with and without namespaces', () => {
     await until('the course file is closed', () => state() !== before);
     grader.child.kill('SIGKILL');
     await until('the course file is as it was', () => state() === before);
+    // The compiler that the grader may have started still writes into the temporary folder.
+    await expect.poll(() => processesWithVariable(variables.TMPDIR)).toEqual([]);
   });
 });

@@ -88,10 +88,10 @@ test.runIf(hasProcessTable)('a program that fills the disk is killed', async () 
   const report = await runSeed(
     `${listenScript} const fs = require('node:fs'); let n = 0;
     setInterval(() => fs.writeFileSync('junk' + n++, Buffer.alloc(1048576)), 20)`,
-    // The disk usage is measured once a second.
+    // On a fast machine this program is nearly idle, so its folder is measured only every 5 s.
     {
       adapter: { limits: { disk: 4 } },
-      steps: [{ start: 'seeds' }, { expect: 'keeps-running' }, { wait: '4s' }],
+      steps: [{ start: 'seeds' }, { expect: 'keeps-running' }, { wait: '8s' }],
     },
   );
   expect(outcomeOf(report, 'keeps-running')).toMatchObject({

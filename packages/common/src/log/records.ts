@@ -1,7 +1,7 @@
 /**
  * Every log record, with its meaning, its fields and how it is shown. The types of the records, the
- * log lines and their parser are derived from this table. A test compares the tables of
- * docs/reference/log-events.md with the groups, the fields and the comments here.
+ * log lines and their parser are derived from this table. `npm run cli-docs` generates
+ * docs/reference/log-events.md from its groups, fields and comments.
  *
  * A field is a text, a number or a list of node addresses, and `?` marks an optional one. Fields
  * are in the order of the log line. `from` is the connection or node that caused the record.
@@ -104,7 +104,7 @@ export const RECORDS = {
   'dropped-more': warning({ count: 'number' }),
   /** This many lines were lost because the disk or screen was too slow. */
   'left-out': warning({ count: 'number' }),
-  /** The node removed a connection or entry to stay within a limit. */
+  /** The node closed a connection or removed an entry to stay within the limit `bound`. */
   evicted: warning({ bound: 'text', from: 'text' }),
   /** The TLS handshake of an incoming connection failed. */
   'handshake-failed': info({ reason: oneOf<HandshakeFailure>(), from: 'text' }),
@@ -119,11 +119,13 @@ export const RECORDS = {
   }),
   /** The node's chain of certificates is valid until `expires`. */
   'certificate-read': fileOnly({ expires: 'text' }),
-  /** A certificate of that chain expires soon, or has expired. */
+  /** The node's certificate, or one in its chain, expires soon or has expired. */
   'certificate-expiring': warning({ expires: 'text', reason: 'text', remedy: 'text' }),
   /** The node has read a changed file, and now trusts this many secrets or authorities. */
   'trust-changed': info({ file: 'text', trusted: 'number' }),
-  /** The node closed the connections of nodes that have only a removed secret or authority. */
+  /**
+   * The node disconnected the nodes that still use a secret or authority which it no longer trusts.
+   */
   'trust-ended': warning({ connections: 'number' }),
   /** A host name has new addresses. */
   'name-resolved': info({ name: 'text', addresses: 'list' }),
@@ -131,11 +133,11 @@ export const RECORDS = {
   'name-unresolved': warning({ name: 'text', reason: 'text', remedy: 'text' }),
   /** The machine no longer has the IP on which the node listens. */
   'address-lost': warning({ ip: 'text', remedy: 'text' }),
-  /** The machine has that IP again. */
+  /** The machine again has the IP on which the node listens. */
   'address-restored': info({ ip: 'text' }),
   /** The node serves metrics and health checks at this URL. */
   'http-listening': info({ url: 'text' }),
-  /** The process was paused, and counts no strikes for that time. */
+  /** The process was frozen or busy for `lateMs`. The node counts no strikes for that time. */
   'woke-late': warning({ lateMs: 'number' }),
 
   // Seeds
@@ -149,7 +151,10 @@ export const RECORDS = {
     listed: 'number?',
     from: 'text',
   }),
-  /** The seed refused a registration. `answeredBy` is the TLS key at the peer's address. */
+  /**
+   * The seed refused a registration. `answeredBy` is the TLS key that the seed found at the peer's
+   * address.
+   */
   'register-refused': warning({
     peer: 'text',
     reason: 'text',
@@ -182,7 +187,7 @@ export const RECORDS = {
   'voter-present': info({ seed: 'text', key: 'text', voters: 'number', needed: 'number' }),
   /** Another seed does not take part in voting. */
   'voter-absent': warning({ seed: 'text', reason: 'text', voters: 'number', needed: 'number' }),
-  /** Another node knows this seed by a different key. */
+  /** Another node refuses this seed, because it remembers a different key for it. */
   'own-key-refused': warning({ by: 'text', remedy: 'text' }),
   /** The seed voted that the peer is `alive` or `silent`. */
   voted: info({ peer: 'text', found: 'text', step: 'number', round: 'number' }),
@@ -196,7 +201,10 @@ export const RECORDS = {
     needed: 'number',
     missing: 'list',
   }),
-  /** Most seeds agreed to list the peer (if `step` is odd) or to remove it (if even). */
+  /**
+   * A majority of the seeds agreed to list the peer (if `step` is odd) or to remove it (if `step`
+   * is even).
+   */
   certified: info({ peer: 'text', step: 'number', round: 'number', seeds: 'list' }),
   /** The seed logs its peers and counters at intervals. */
   'seed-status': fileOnly({
@@ -217,7 +225,7 @@ export const RECORDS = {
 
   /** The peer received this list from a seed. */
   list: info({ peers: 'list', from: 'text' }),
-  /** The peer merged its lists, oldest peer first. */
+  /** The peer merged the lists of its seeds. The oldest peer comes first. */
   union: info({ peers: 'list' }),
   /** The peer is registered with a majority of the seeds. */
   'majority-reached': info({ registered: 'number', needed: 'number', seeds: 'list' }),
@@ -236,7 +244,7 @@ export const RECORDS = {
     dialedBy: oneOf<'us' | 'it'>(),
     from: 'text',
   }),
-  /** The peer refused an unexpected key. `mend` gives the remedy. */
+  /** The peer refused a node with an unexpected TLS key. `mend` says what you can do. */
   'key-refused': warning({
     peer: 'text',
     reason: 'text',
@@ -244,11 +252,14 @@ export const RECORDS = {
     known: 'text?',
     fingerprint: 'text',
   }),
-  /** A known key now answers at another address. */
+  /** A peer with a known TLS key now answers at another address. */
   moved: info({ peer: 'text', before: 'text', fingerprint: 'text' }),
   /** A neighbor replied after this round-trip time (with `--period`). */
   ping: info({ neighbor: 'text', ms: 'number' }),
-  /** The peer sent a liveness request or reply, over a neighbor's link or a `separate` one. */
+  /**
+   * The peer sent a liveness request or reply. With `connection=separate`, it did not use a
+   * neighbor's link.
+   */
   'liveness-sent': fileOnly({ message: 'text', connection: 'text?', to: 'text' }),
   /** The peer received a liveness request or reply. */
   'liveness-received': fileOnly({ message: 'text', connection: 'text?', from: 'text' }),
@@ -285,13 +296,19 @@ export const RECORDS = {
     reason: oneOf<GossipRefusal | `${GossipRefusal} (${string})`>(),
     from: 'text',
   }),
-  /** The request with the timestamp `request` got no reply, or no request could be sent. */
+  /**
+   * A neighbor missed a liveness check. Either the request with the timestamp `request` got no
+   * reply, or the peer could not send a request.
+   */
   strike: warning({ neighbor: 'text', strikes: 'number', reason: 'text?', request: 'text?' }),
   /** The peer asked other neighbors to probe a silent neighbor. */
   suspected: info({ neighbor: 'text', witnesses: 'list' }),
-  /** Another neighbor found the suspect `alive` or `silent`. */
+  /** Another neighbor probed the silent neighbor, and found it `alive` or `silent`. */
   'witness-answered': info({ neighbor: 'text', answer: 'text', from: 'text' }),
-  /** The peer sent a dead-node report. A seed received one from `sender`, or another seed. */
+  /**
+   * In a peer's log, the peer sent a dead-node report. In a seed's log, the seed received a report
+   * from the peer `sender` or from another seed.
+   */
   'dead-reported': death({
     peer: 'text',
     message: 'text',
@@ -301,7 +318,10 @@ export const RECORDS = {
     note: 'text?',
     from: 'text?',
   }),
-  /** This row of the Message List names the senders, the recipients and any skipped neighbor. */
+  /**
+   * This is a row of the Message List. It names the neighbors that sent the message, those that got
+   * it, and those that the peer skipped.
+   */
   'ml-entry': info({
     hash: 'text',
     message: 'text',
@@ -314,7 +334,7 @@ export const RECORDS = {
   }),
   /** The peer sent a message of its Message List to a neighbor that had missed it. */
   'ml-requested': fileOnly({ hash: 'text', sentTo: 'text' }),
-  /** This many rows of the Message List were not logged. */
+  /** Messages arrived so fast that the peer did not log this many rows of its Message List. */
   'ml-skipped': fileOnly({ count: 'number' }),
   /** The Message List has this many entries. */
   'ml-size': info({ entries: 'number', shown: 'number', windowMs: 'number' }),
@@ -377,8 +397,8 @@ export const RECORDS = {
   /** The peer received a topic message or a large message. */
   delivered: info({ topic: 'text?', text: 'text?', bytes: 'number', id: 'text', author: 'text' }),
   /**
-   * The peer will never get `missed` messages of an author, or with `atMost` up to that many. With
-   * `unknown`, neither their number nor their authors are known.
+   * The peer will never get `missed` messages of an author. With `atMost`, that number is an upper
+   * bound. With `unknown`, the peer knows neither the number nor the authors of the lost messages.
    */
   gap: warning({
     author: 'text',
@@ -387,25 +407,43 @@ export const RECORDS = {
     unknown: 'text?',
     reason: 'text',
   }),
-  /** A closing peer still waits for a member to acknowledge these messages and map entries. */
+  /**
+   * The peer is closing, and still waits for a member to acknowledge this many messages and map
+   * entries.
+   */
   'handover-waiting': warning({ messages: 'number', entries: 'number' }),
-  /** The peer ends although no member that stays has acknowledged these. */
+  /**
+   * The peer closed before a remaining member had acknowledged this many messages and map entries.
+   */
   'handover-failed': warning({ messages: 'number', entries: 'number', remedy: 'text' }),
-  /** The peer ends while it reaches no member, so these acknowledged ones may be lost. */
+  /**
+   * The peer closed while it reached no remaining member. This many messages and map entries are
+   * lost if the members that acknowledged them have crashed.
+   */
   'handover-doubtful': warning({ messages: 'number', entries: 'number' }),
-  /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
+  /**
+   * A member runs an older version, so the peer publishes at most `perSecond` messages a second.
+   */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */
   'maps-full': warning({ evicted: 'number', author: 'text' }),
-  /** The peer cannot catch up, or its clock is wrong. */
+  /**
+   * The peer is not ready, because it cannot get the current maps from the other members, or its
+   * clock is wrong.
+   */
   'not-ready': warning({ reason: 'text' }),
-  /** The peer has stopped waiting for a member that may have maps. */
+  /**
+   * The peer has stopped waiting for a member, so its maps may lack entries that this member has.
+   */
   'maps-incomplete': warning({ reason: 'text' }),
   /** The peer lacks the memory for the map entries of a neighbor, so it is not ready. */
   'maps-outdated': warning({ peer: 'text', entries: 'number', remedy: 'text' }),
   /** Maps are in use, but an older version or a classic program is in the network. */
   'maps-unsupported': warning({ remedy: 'text' }),
-  /** The topics of all members exceed their memory, so the peer has dropped the longest list. */
+  /**
+   * The peer lacks the memory for the subscriptions of all members. It has dropped those of `peer`,
+   * which has the longest list of topics.
+   */
   'topics-unknown': warning({ peer: 'text', remedy: 'text' }),
   /** The peer refused a query, topic message or large message. */
   'message-refused': warning({
@@ -433,7 +471,7 @@ export const RECORDS = {
     silent: 'list',
     ms: 'number',
   }),
-  /** Connections to a member open, but make no progress. */
+  /** The peer can connect to a member, but the connections repeatedly fail to carry data. */
   'link-stalled': warning({ neighbor: 'text', reason: 'text', remedy: 'text' }),
   /** The peer could not send an answer or a receipt. */
   'answer-failed': warning({ id: 'text', reason: 'text', peer: 'text' }),

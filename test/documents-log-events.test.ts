@@ -7,6 +7,10 @@ import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
 
+const example =
+  '2026-02-02T02:40:00.123Z [peer 127.0.0.1:6001] strike neighbor=127.0.0.1:6003 ' +
+  'strikes=1 reason="no reply" request=1769999987.123';
+
 const introduction = `# Log events
 
 This page lists every event that seeds and peers log. \`npm run cli-docs\` generates it from
@@ -15,15 +19,16 @@ This page lists every event that seeds and peers log. \`npm run cli-docs\` gener
 [glossary](../learn/how-gossip-works.md#glossary) explains terms such as *strike* and *probe*.
 
 \`\`\`
-2026-02-02T02:40:00.123Z [peer 127.0.0.1:6001] strike neighbor=127.0.0.1:6003 strikes=1 reason="no reply" request=1769999987.123
+${example}
 \`\`\`
 
-Each line has the time in UTC, the node, the event and its fields. Commas separate the items of a list. A value that is
-empty, or has spaces or special characters, is in double quotes and uses the escapes \`\\"\`, \`\\\\\` and \`\\u{hex}\`. With
-\`--log-format json\`, each line is an object with \`time\`, \`role\`, \`address\`, \`event\` and the same fields.
+Each line has the time in UTC, the node, the event and its fields. Commas separate the items of a
+list. A value that is empty, or has spaces or special characters, is in double quotes and uses the
+escapes \`\\"\`, \`\\\\\` and \`\\u{hex}\`. With \`--log-format json\`, each line is an object
+with \`time\`, \`role\`, \`address\`, \`event\` and the same fields.
 
-Below, \`?\` marks an optional field. \`from\` names the sender or its socket, and \`remedy\` says what you can do. A \`note\`
-explains an event, and its wording may change.`;
+Below, \`?\` marks an optional field. \`from\` names the sender or its socket, and \`remedy\` says
+what you can do. A \`note\` explains an event, and its wording may change.`;
 
 const reasons: readonly (readonly [EventName, RemovalReason | ReportRefusal, string])[] = [
   ['removed', 'reported', 'A peer reported this peer, which then did not answer the seed.'],
@@ -38,19 +43,25 @@ const reasons: readonly (readonly [EventName, RemovalReason | ReportRefusal, str
   ['report-refused', 'not on the list', 'The peer is not registered with this seed.'],
 ];
 
+const reasonRows = reasons.map(
+  ([event, reason, text]) => `| \`${event}\` | \`${reason}\` | ${text} |`,
+);
+const lateSeconds = LIMITS.lateReportMs / 1_000;
+
 const explanationOfReasons = `## Reasons
 
 These are the usual reasons for which a seed removes a peer or refuses a dead-node report.
-[reasons.ts](../../packages/common/src/reasons.ts) lists the rarer reasons, and those of other events.
+[reasons.ts](../../packages/common/src/reasons.ts) lists the rarer reasons, and those of other
+events.
 
 | event | \`reason\` | meaning |
 | --- | --- | --- |
-${reasons.map(([event, reason, meaning]) => `| \`${event}\` | \`${reason}\` | ${meaning} |`).join('\n')}
+${reasonRows.join('\n')}
 
-A report in the literal format names an IP but no port, so the seed probes all its peers at that IP. If they all answer,
-the seed refuses the report. The report may still be true, because it may mean a peer that this seed does not list. If
-the seed has removed a peer at that IP in the last ${LIMITS.lateReportMs / 1_000} seconds, it assumes that the report means that peer, and logs
-\`already removed\`.`;
+A report in the literal format names an IP but no port, so the seed probes all its peers at that
+IP. If they all answer, the seed refuses the report. The report may still be true, because it may
+mean a peer that this seed does not list. If the seed has removed a peer at that IP in the last
+${lateSeconds} seconds, it assumes that the report means that peer, and logs \`already removed\`.`;
 
 /** In the table, a line comment begins a group, and a documentation comment explains an event. */
 const groupOrEvent =

@@ -15,7 +15,7 @@ import type { Node } from '@hearsay/common/node/runtime';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import type { HttpServer } from '@hearsay/runtime/http/serve-http';
-import { RecordLog } from '@hearsay/runtime/log/record-log';
+import { RecordFile } from '@hearsay/runtime/log/record-file';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
@@ -59,7 +59,7 @@ export abstract class EmbeddedNode<
   readonly #role: NodeRole;
   #setup: NodeSetup<N> | undefined;
   #running: RunningNode<N> | undefined;
-  #log: RecordLog | undefined;
+  #log: RecordFile | undefined;
   #filter: OperatorEvents | undefined;
   /** Why the last attempt to reach another node has failed, if a warning has said so. */
   #cause: string | undefined;
@@ -224,7 +224,7 @@ export abstract class EmbeddedNode<
     if (logDir === undefined) return;
     const problem = unwritableReason(logDir);
     if (problem !== undefined) throw new StartError('INVALID_FILE', problem);
-    this.#log = new RecordLog({
+    this.#log = new RecordFile({
       role: this.#role,
       address: this.address,
       port,

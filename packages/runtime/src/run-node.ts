@@ -21,7 +21,7 @@ import { colorsFor } from './cli/colors.js';
 import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './cli/terminal.js';
 import type { ControlSocket } from './control/listen-for-control.js';
 import { NodeLog } from './log/node-log.js';
-import type { LogFormat } from './log/record-log.js';
+import type { LogFormat } from './log/record-file.js';
 import { type MoveCause, NodeMover } from './node-mover.js';
 import { bindHttp, bindPorts, type NodeSetup } from './node-setup.js';
 import { hasTerminal, isStartedByNpm, onParentExit } from './process/parent-process.js';

@@ -4,7 +4,7 @@
  */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
-import { LineTransport } from '../src/log/line-transport.js';
+import { LineOutput } from '../src/log/line-output.js';
 import { runNode } from '../src/run-node.js';
 
 /** What the node does after it has started. */
@@ -48,9 +48,10 @@ function start(runtime: Runtime): void {
   }
   if (behaviour === 'throw-in-log') {
     writeRecords(runtime, 'last-words');
-    LineTransport.prototype.log = () => {
+    LineOutput.prototype.add = () => {
       throw new Error('thrown in log');
     };
+    writeRecords(runtime, 'too-late');
   }
   if (isWoken) runtime.wakeAt(runtime.monotonicMs() + 20);
 }

@@ -1,59 +1,68 @@
 /**
- * The log of a command: writes a node's records to the log file and the screen, through winston.
- *
- * winston's own file transport loses lines: its logger cannot be closed while the file is behind,
- * and a full disk goes unnoticed while memory fills up.
+ * The log of a command, which is a winston logger. Each record gets a level, and its event as the
+ * message. A format turns it into a line of text or JSON, and the transports carry that line to the
+ * file and the screen. The file takes every level, and the screen leaves out `debug`.
  */
-import { type EventName, isForScreen } from '@hearsay/common/log/records';
+import type { LogEntry } from '@hearsay/common/log/log-line';
+import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
+import { severityOf } from '@hearsay/common/log/severity';
 import winston from 'winston';
-import Transport from 'winston-transport';
-import type { Colors } from '../cli/colors.js';
 import type { Screen } from '../cli/terminal.js';
-import type { LogLine } from './line-transport.js';
-import { RecordLog, type RecordLogOptions } from './record-log.js';
-import { ScreenView } from './screen-view.js';
+import { entryOf, lineFormats, RecordFile } from './record-file.js';
+import { FileTransport, type ScreenOptions, ScreenTransport } from './transports.js';
 
-export interface NodeLogOptions extends RecordLogOptions {
+export interface NodeLogOptions extends ScreenOptions {
+  /** An empty text means that there is no log file. */
+  readonly dir: string;
   /** Undefined for `--quiet`. */
   readonly screen: Screen | undefined;
   /** Whether the screen also gets the records that are usually only in the file. */
   readonly showsAll?: boolean;
-  readonly colors: Colors;
-  /** What a person can do after an event, shown on the screen below its line. */
-  readonly advice?: Partial<Record<EventName, string>> | undefined;
 }
 
-export class NodeLog extends RecordLog {
-  /** The default format would convert the lines to JSON. */
-  private readonly logger = winston.createLogger({ format: winston.format((info) => info)() });
+const levels = { death: 'error', warning: 'warn', normal: 'info' } as const;
 
-  constructor(options: NodeLogOptions) {
-    super(options);
-    if (options.screen !== undefined) this.openScreen(options.screen, options);
-    for (const transport of this.transports) {
-      const log = (info: { readonly lines: readonly LogLine[] }, next: () => void) => {
-        transport.log(info.lines);
-        next();
-      };
-      this.logger.add(new Transport({ log }));
-    }
-  }
+export class NodeLog {
+  /** Empty if there is no log file. */
+  readonly path: string;
+  private readonly logger: winston.Logger;
+  private readonly file: RecordFile | undefined;
+  private readonly transports: (FileTransport | ScreenTransport)[] = [];
 
-  protected override deliver(lines: readonly LogLine[]): void {
-    this.logger.log({ level: 'info', message: '', lines });
-  }
-
-  private openScreen(screen: Screen, options: NodeLogOptions): void {
-    const { format, showsAll = false } = options;
-    const view = new ScreenView(screen.out, { ...options, path: this.path });
-    this.addOutput('the output is read too slowly or not at all', {
-      render: (lines) => {
-        const shown = lines.filter(({ record }) => showsAll || isForScreen(record));
-        return format === 'json' ? shown.map(({ text }) => text) : view.render(shown);
-      },
-      write: (lines) => screen.print(lines),
-      waitingBytes: () => screen.waitingBytes,
-      end: () => screen.flushed(),
+  /** Create this after binding the port: its first record rotates the previous log. */
+  constructor(private readonly options: NodeLogOptions) {
+    const { dir, format, screen, showsAll } = options;
+    const { transports } = this;
+    this.file = dir === '' ? undefined : new RecordFile(options);
+    this.path = this.file?.path ?? '';
+    if (this.file !== undefined) transports.push(new FileTransport(this.file, 'debug'));
+    if (screen !== undefined)
+      transports.push(new ScreenTransport(screen, showsAll ? 'debug' : 'info', this.file, options));
+    const formatLine = lineFormats[format];
+    this.logger = winston.createLogger({
+      format: winston.format.printf((info) => formatLine(info as typeof info & LogEntry)),
+      transports,
+      // winston would complain about each record that has no transport.
+      silent: transports.length === 0,
     });
+  }
+
+  /** Both transports have the record when this returns, so a crash cannot lose it in between. */
+  record(record: LogRecord): void {
+    const level = isForScreen(record) ? levels[severityOf(record)] : 'debug';
+    this.logger.log({ level, message: record.event, ...entryOf(record, this.options) });
+  }
+
+  /** Continues in a new file if the file was moved, as logrotate requires. */
+  reopen(): void {
+    this.file?.reopen();
+  }
+
+  /**
+   * Resolves when all records are written, which never happens if a pipe is not read. Later records
+   * are ignored. It does not wait for the logger, whose stream is stuck if a transport has thrown.
+   */
+  async close(): Promise<void> {
+    await Promise.all(this.transports.map((transport) => transport.finish()));
   }
 }

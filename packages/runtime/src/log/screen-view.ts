@@ -9,7 +9,7 @@ import { noteFor, severityOf } from '@hearsay/common/log/severity';
 import type { Colors } from '../cli/colors.js';
 import { widthOf } from '../cli/printable.js';
 import type { Screen } from '../cli/terminal.js';
-import type { LogLine } from './line-transport.js';
+import type { LogLine } from './line-output.js';
 import { RepeatFilter } from './repeat-filter.js';
 import { withoutSignature, wordsOf } from './screen-words.js';
 

@@ -140,7 +140,6 @@ describe('a log file that cannot be written causes one warning, and the node kee
     writeFileSync(inTheWay, '');
     const warnings: string[] = [];
     const log = openLog(inTheWay, { warn: (line) => warnings.push(line) });
-    // winston reports and keeps each record that has no transport.
     for (let bytes = 1; bytes <= 1_000; bytes += 1) log.record(droppedRecord(bytes));
     await log.close();
     expect(warnings).toEqual([expect.stringContaining(`cannot write the log file ${log.path}`)]);

@@ -1,13 +1,13 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LineBatcher, LineTransport } from '../../src/log/line-transport.js';
+import { LineOutput } from '../../src/log/line-output.js';
 
 /** Writes batches of lines to an output that is blocked until the test accepts bytes. */
-function createTransport() {
+function createOutput() {
   const written: string[] = [];
   let waiting = 0;
   let complaints = 0;
-  const transport = new LineTransport({
+  const output = new LineOutput({
     render: (lines) => lines.map(({ text }) => text),
     write: (lines) => {
       written.push(lines);
@@ -18,28 +18,27 @@ function createTransport() {
     onFallenBehind: () => {
       complaints += 1;
     },
-    gapLine: (count) => ({
-      record: { event: 'left-out', count },
+    lineOf: (record) => ({
+      record,
       wallMs: 0,
-      text: `${count} missing`,
+      text: `${'count' in record && record.count} missing`,
     }),
   });
-  const batcher = new LineBatcher((lines) => transport.log(lines));
   return {
     written,
     complaints: () => complaints,
     log: (text: string) =>
-      batcher.add({ record: { event: 'stopped', reason: text }, wallMs: 0, text }),
+      output.add({ record: { event: 'stopped', reason: text }, wallMs: 0, text }),
     pass: () => vi.advanceTimersByTime(LIMITS.gatheredLinesMs),
     taken: (bytes: number) => {
       waiting = Math.max(0, waiting - bytes);
     },
-    finish: () => transport.finish(batcher.take()),
+    finish: () => output.end(),
   };
 }
 
 beforeEach(() => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -50,7 +49,7 @@ const queueMax = LIMITS.outputQueueBytesMax;
 const longLine = 'x'.repeat(mebibyte - 1);
 
 test('lines of one batch are written together', () => {
-  const { written, log, pass } = createTransport();
+  const { written, log, pass } = createOutput();
   log('one');
   log('two');
   vi.advanceTimersByTime(LIMITS.gatheredLinesMs - 1);
@@ -62,7 +61,7 @@ test('lines of one batch are written together', () => {
 });
 
 test('large batches are written early, and lines stay in order', () => {
-  const { written, log, pass } = createTransport();
+  const { written, log, pass } = createOutput();
   const lines = Array.from({ length: 100_000 }, (_, index) => `line ${index}\n`);
   for (const line of lines) log(line.trimEnd());
   const all = lines.join('');
@@ -73,7 +72,7 @@ test('large batches are written early, and lines stay in order', () => {
 });
 
 test('more lines than fit into a string are written in parts', () => {
-  const { written, log, pass, taken, complaints } = createTransport();
+  const { written, log, pass, taken, complaints } = createOutput();
   for (let lines = 0; lines < 600; lines += 1) {
     log(longLine);
     taken(mebibyte);
@@ -84,7 +83,7 @@ test('more lines than fit into a string are written in parts', () => {
 });
 
 test('a blocked output has a limited queue, and is reported once', () => {
-  const { written, log, pass, taken, complaints } = createTransport();
+  const { written, log, pass, taken, complaints } = createOutput();
   for (let round = 0; round < 3; round += 1) {
     for (let lines = 0; lines < 100; lines += 1) log(longLine);
     pass();
@@ -95,7 +94,7 @@ test('a blocked output has a limited queue, and is reported once', () => {
 });
 
 test('when the output continues, a line reports how many are missing', () => {
-  const { written, log, pass, taken } = createTransport();
+  const { written, log, pass, taken } = createOutput();
   const roomFor = queueMax / mebibyte;
   for (let lines = 0; lines < roomFor + 5; lines += 1) log(longLine);
   pass();
@@ -113,7 +112,7 @@ test('when the output continues, a line reports how many are missing', () => {
 });
 
 test('lines missing at the end are reported at the end', async () => {
-  const { written, log, taken, finish } = createTransport();
+  const { written, log, taken, finish } = createOutput();
   for (let lines = 0; lines < 20; lines += 1) log(longLine);
   taken(queueMax);
   await finish();
@@ -121,7 +120,7 @@ test('lines missing at the end are reported at the end', async () => {
 });
 
 test('the last lines are written even if the queue is full, after the number of missing ones', async () => {
-  const { written, log, pass, finish } = createTransport();
+  const { written, log, pass, finish } = createOutput();
   while (written.length < queueMax / mebibyte) log(longLine);
   log('left out');
   pass();

@@ -22,16 +22,22 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/guides/library.md': [
     'sh installed',
     'ts',
-    'js receiver.mjs',
-    'js sender.mjs',
-    'js service.mjs',
-    'sh pm2',
-    'js instrumentation.js',
+    'ts part',
+    'js member.mjs',
+    'sh members',
+    'js shop.mjs',
+    'js customer.mjs',
   ],
   'docs/guides/members-topics-queries.md': ['sh daily'],
   'docs/guides/shared-state.md': ['ts', 'sh daily'],
   'docs/guides/redis.md': ['sh daily'],
-  'docs/guides/production.md': ['sh hosts', 'js service.mjs'],
+  'docs/guides/production.md': [
+    'sh hosts',
+    'js join.mjs',
+    'js service.mjs',
+    'sh pm2',
+    'js instrumentation.js',
+  ],
   'docs/guides/learning-platforms.md': Object.values(platformScripts),
 };
 

@@ -37,30 +37,16 @@ function project(program: string): string {
   return folder;
 }
 
-test('the first two programs of library.md exchange a message', async () => {
-  const [folder, port] = [project(''), await freePort()];
-  const { blocks } = new Markdown('docs/guides/library.md');
-  const [receiver = '', sender = '', output = ''] = blocks
-    .filter(({ section }) => section === '## Send a message between two processes')
-    .map(({ lines }) => `${lines.join('\n')}\n`.replaceAll('6001', `${port}`));
-  writeFileSync(join(folder, 'receiver.mjs'), receiver);
-  writeFileSync(join(folder, 'sender.mjs'), sender);
-  const program = start(join(folder, 'receiver.mjs'));
-  await program.printed(/listening/);
-  expect(await node(['sender.mjs'], folder)).toEqual({ stdout: '', stderr: '' });
-  expect(await program.printed(/.*received.*\n/s)).toBe(output);
-});
-
-/** The module of library.md, with a free port, and with this address instead of the name `web`. */
+/** The module of production.md, with a free port, and with this address instead of the name `web`. */
 async function serviceModule(address: string): Promise<string> {
-  const { blocks } = new Markdown('docs/guides/library.md');
+  const { blocks } = new Markdown('docs/guides/production.md');
   return (blocks.find(({ info }) => info === 'js service.mjs')?.lines ?? [])
     .join('\n')
     .replace('web:7000', address.replace('127.0.0.1', 'localhost'))
     .replace('7000,', `${await freePort()},`);
 }
 
-test('the service of library.md joins by name, invalidates both ways, and leaves on SIGTERM', async () => {
+test('the service of production.md joins by name, invalidates both ways, and leaves on SIGTERM', async () => {
   const secret = randomBytes(32).toString('hex');
   const other = await real.createPeer({ ...local, secret, topics: ['cache'] });
   const service = await serviceModule(other.address);
@@ -85,7 +71,7 @@ test('the service of library.md joins by name, invalidates both ways, and leaves
 test.each([
   ['gets a signal', "process.emit('SIGTERM');", 0],
   ['runs out of time', '', 1],
-])('the service of library.md says goodbye if its start %s', async (_, event, exitCode) => {
+])('the service of production.md says goodbye if its start %s', async (_, event, exitCode) => {
   const secret = randomBytes(32).toString('hex');
   const other = await real.createPeer({ ...local, secret });
   // The service joins, and then waits for a third member that never comes.

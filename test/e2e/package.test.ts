@@ -409,6 +409,11 @@ function testInstalled(name: string, source: string, tsc: string): void {
     expect(examples).toHaveLength(3);
     for (const { file, lines } of examples)
       writeFileSync(join(project, `${file}.ts`), lines.join('\n'));
+    const parts = blocks.filter(({ info }) => info === 'ts part');
+    expect(parts).not.toEqual([]);
+    const start = "import { connectPeer, type Peer } from 'hearsay'; declare const peer: Peer;";
+    for (const { line, lines } of parts)
+      writeFileSync(join(project, `part-${line}.ts`), [start, ...lines].join('\n'));
     // Fails if the types are `any`.
     const wrong = "(await createPeer()).on('message', ({ txet }) => txet);";
     writeFileSync(

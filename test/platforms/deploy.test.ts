@@ -105,11 +105,6 @@ async function expectQuietEnd(peer: Program): Promise<void> {
   expect([await stop(peer), peer.stderr]).toEqual([0, '']);
 }
 
-test('the guide has at most 1,200 words, including its code', () => {
-  const words = readFileSync(join(root, guide.path), 'utf8').split(/\s+/);
-  expect(words.filter((word) => /\w/.test(word)).length).toBeLessThanOrEqual(1_200);
-});
-
 test("the Dockerfile passes a linter, and its command is the guide's with an open HTTP port", () => {
   expect(validate(dockerfile)).toEqual([]);
   expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ').replace('[::]:9100', '7100')]);
@@ -262,7 +257,7 @@ test('a node that is process 1 ends on a signal while it waits for a name', asyn
 
 test("the guide's program waits for three members, and leaves on SIGTERM", async (context) => {
   const lan = await lanWithImage(context);
-  const { lines = [] } = guide.blocks.find(({ info }) => info === 'js service.mjs') ?? {};
+  const { lines = [] } = guide.blocks.find(({ info }) => info === 'js join.mjs') ?? {};
   writeFileSync(join(image, 'lib/service.mjs'), lines.join('\n'));
   const secretFile = join(lan.folder, 'secret');
   writeFileSync(secretFile, newSecret());

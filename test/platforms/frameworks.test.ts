@@ -1,5 +1,5 @@
 /**
- * The service of library.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing` under
+ * The service of production.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing` under
  * Jest. These tools are too large for the devDependencies, so the tests need the registry.
  *
  * Beside other networks, the installation and the builds get too little processor time.
@@ -18,7 +18,7 @@ import { Markdown } from '../markdown.js';
 
 const tools = ['pm2@7.0.4', 'jest@30.5.2', 'next@16.5.3', 'react@19', 'react-dom@19'];
 const project = scratchFolder();
-const { blocks } = new Markdown('docs/guides/library.md');
+const { blocks } = new Markdown('docs/guides/production.md');
 const linesOf = (fence: string) => blocks.find(({ info }) => info === fence)?.lines ?? [];
 const patiently = { timeout: 120_000, interval: 200 };
 /** All workers end with the first process of their namespace. */
@@ -169,7 +169,7 @@ test.for([
   await expect.poll(() => log().split(error).length - 1, patiently).toBeGreaterThan(1);
 });
 
-test('Next.js builds the recipe of library.md, and its routes share one peer', async (context) => {
+test('Next.js builds the recipe of production.md, and its routes share one peer', async (context) => {
   skipFor(context, whyNoHosts());
   write('instrumentation.js', linesOf('js instrumentation.js').join('\n'));
   for (const name of ['a', 'b']) {

@@ -1,4 +1,4 @@
-// The server around the service of library.md, for frameworks.test.ts. While the file `traffic`
+// The server around the service of production.md, for frameworks.test.ts. While the file `traffic`
 // exists, each worker keeps invalidating and setting new keys. It notes all that happens in a file.
 import { appendFileSync, existsSync } from 'node:fs';
 import { createServer } from 'node:http';

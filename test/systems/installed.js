@@ -83,10 +83,9 @@ test("the library's example delivers its message", async () => {
   const guide = read('node_modules/hearsay/docs/guides/library.md');
   for (const [, name, code] of guide.matchAll(/```js (\w+\.mjs)\n(.*?)```/gs))
     writeFileSync(name, code);
-  const receiver = node('receiver.mjs');
-  await until(() => receiver.printed.includes('listening at'));
-  await outputOf(node('sender.mjs'));
-  await until(() => receiver.printed.includes('received: cache-invalidate user:42'));
+  const shop = node('shop.mjs');
+  await until(() => shop.printed.includes('peer-started'));
+  assert.equal(await outputOf(node('customer.mjs')), '2 sold\n');
 });
 
 test('a handler gets a message as text, whatever it would mean to a shell', async () => {

@@ -264,7 +264,7 @@ export interface NodeStats {
   readonly certificateExpiryTimestampSeconds?: number;
 }
 
-/** The parts of a peer's memory budget, which docs/guides/production.md explains. */
+/** The parts of a peer's memory budget, which docs/reference/limits.md explains. */
 export type MemoryShare =
   | 'retained'
   | 'outgoing'

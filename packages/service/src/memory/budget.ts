@@ -34,7 +34,7 @@ interface Terms {
   readonly isBacklog?: true;
 }
 
-/** docs/guides/production.md has this table for users. */
+/** docs/reference/limits.md has this table for users. */
 export function shareTermsFor(retentionBytes: number): Record<MemoryShare, Terms> {
   return {
     /** The oldest batch is evicted, and a subscriber that lacks it gets a gap (`Retention`). */

@@ -1,6 +1,6 @@
 /**
  * The limits for one client of the Redis port. All clients together have the share `clients` of the
- * memory budget. docs/guides/production.md states the main limits for users.
+ * memory budget. docs/reference/limits.md states the main limits for users.
  */
 
 import { LIMITS } from '@hearsay/common/limits';

@@ -109,8 +109,8 @@ function memoryTable(): Table {
     numberAt(pubsub, column, { setup: 'frozen' }, decimals);
   const retention = `a \`retentionSize\` of ${frozen('retentionMb', 0)} MB`;
   return [
-    ['highest of all rounds, with the heap limits of a 256 MB container', peak('container')],
-    ['highest of all rounds, without heap limits', peak('shapes')],
+    ['peak with the heap limits', peak('container')],
+    ['peak without them', peak('shapes')],
     [`growth of heap and buffers, with a frozen subscriber and ${retention}`, frozen('liveMb')],
     ['growth of resident memory in that case', frozen('residentMb')],
   ];
@@ -199,13 +199,19 @@ function withLine(page: string, start: string, end: string): string {
   return page.replace(/^.+/gm, (line) => (line.startsWith(start) ? start + end : line));
 }
 
+/** A benchmark may measure its slowest setups in only one round. */
+function roundsOf({ rows, rounds }: SavedResults): string {
+  const sizes = new Set(groupsOf(rows, [roundColumn]).map(({ length }) => length));
+  return `${sizes.size > 1 ? 'up to ' : ''}${pluralize(rounds, 'round')}`;
+}
+
 test('performance.md has the figures and the origin of each benchmark: npm run figures', async () => {
   const shared = all[0]?.machine.filter(isShared).join(', ');
   let page = withLine(readFileSync(path, 'utf8'), 'Machine: ', `${shared}.`);
   for (const { name, saved, machine } of all) {
     const own = machine.filter((fact) => !isShared(fact));
     const leftOut = saved.leftOut.map((text) => `without ${text}`);
-    const origin = [pluralize(saved.rounds, 'round'), ...own, ...leftOut].join(', ');
+    const origin = [roundsOf(saved), ...own, ...leftOut].join(', ');
     const data = `[data](../benchmarks/${name}.json)`;
     const code = `[code](../../packages/bench/src/questions/${name}.ts)`;
     page = withLine(page, `[Chart](../benchmarks/${name}.svg)`, `, ${data}, ${code}: ${origin}.`);

@@ -1,33 +1,84 @@
-// Writes the API reference to docs/api with TypeDoc, unless it is up to date. It reads the shipped
-// declarations, because only they spell out the options that follow from the commands' flags.
-// `npm run api-docs`, `npm ci` and `npm pack` run this script.
+// Writes the API reference with TypeDoc. It reads the shipped declarations, because only they spell
+// out the options that follow from the commands' flags. The reference has two forms:
+//
+// - docs/api is a website for the installed package. `npm ci` and `npm pack` write it, unless it is
+//   up to date.
+// - docs/reference/api is Markdown, which is in git so that it can be read in the repository.
+//   `--markdown DIR` writes it. `npm run api-docs` writes both forms.
+//
+// docs/reference/api.md is the front page of both.
 import { hash } from 'node:crypto';
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { filesBelow } from './readiness.js';
 
 const pathOf = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
-const out = pathOf('docs/api');
-const settings = ['package.json', 'scripts/api-docs.js', 'scripts/config/tsconfig.api.json'].map(
-  pathOf,
-);
-const inputs = [...settings, ...filesBelow(pathOf('dist/library')).sort()];
-const stamp = join(out, `.${hash('sha256', inputs.map((file) => readFileSync(file)).join())}`);
+const tsconfig = pathOf('scripts/config/tsconfig.api.json');
+const frontPage = pathOf('docs/reference/api.md');
 
-if (!existsSync(stamp)) {
+const markdownOptions = {
+  plugin: ['typedoc-plugin-markdown'],
+  router: 'module',
+  hidePageHeader: true,
+  hideBreadcrumbs: true,
+  useCodeBlocks: true,
+  groupOrder: ['Functions', 'Interfaces', '*'],
+  parametersFormat: 'table',
+  interfacePropertiesFormat: 'table',
+  classPropertiesFormat: 'table',
+  typeDeclarationFormat: 'table',
+  tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
+};
+
+/** Reads the declarations, and lets `write` make pages of them. */
+async function document(options, write) {
   const { Application } = await import('typedoc');
-  const typedoc = await Application.bootstrap({
-    tsconfig: pathOf('scripts/config/tsconfig.api.json'),
-  });
+  const typedoc = await Application.bootstrapWithPlugins({ tsconfig, ...options });
   const project = await typedoc.convert();
-  if (project !== undefined) {
+  if (project !== undefined) await write(typedoc, project);
+  if (typedoc.logger.hasErrors()) throw new Error('TypeDoc has failed with the errors above.');
+}
+
+async function writeMarkdown(out) {
+  await document({ ...markdownOptions, out }, (typedoc, project) => {
+    project.getChildByName('index').name = 'hearsay';
+    return typedoc.generateOutputs(project);
+  });
+  // This page would only name the two modules.
+  rmSync(join(out, 'README.md'));
+}
+
+async function writeWebsite(out) {
+  const settings = [pathOf('package.json'), pathOf('scripts/api-docs.js'), tsconfig, frontPage];
+  const inputs = [...settings, ...filesBelow(pathOf('dist/library')).sort()];
+  const stamp = join(out, `.${hash('sha256', inputs.map((file) => readFileSync(file)).join())}`);
+  if (existsSync(stamp)) return;
+  await document({}, (typedoc, project) => {
     for (const entry of project.children) {
       entry.name = entry.name === 'index' ? 'hearsay' : `hearsay/${entry.name}`;
     }
-    await typedoc.generateDocs(project, out);
-  }
-  if (typedoc.logger.hasErrors()) throw new Error('TypeDoc has failed with the errors above.');
+    project.readme = frontPageFor(project);
+    return typedoc.generateDocs(project, out);
+  });
   copyFileSync(pathOf('node_modules/typedoc/LICENSE'), join(out, 'assets/LICENSE.txt'));
   writeFileSync(stamp, '');
 }
+
+/** The front page as parts of a TypeDoc comment, in which links to exports lead into the website. */
+function frontPageFor(project) {
+  const exported = project.children.flatMap(({ children }) => children);
+  const body = readFileSync(frontPage, 'utf8').replace(/^# .*\n/, '');
+  // Every second piece is the name of an export.
+  return body.split(/\[`(\w+)`\]\(api\/[^)]+\)/).map((text, index) => {
+    if (index % 2 === 0) return { kind: 'text', text };
+    const target = exported.find(({ name }) => name === text);
+    if (target === undefined) throw new Error(`${frontPage} links to ${text}, which is no export.`);
+    return { kind: 'inline-tag', tag: '@linkcode', text, target };
+  });
+}
+
+const { markdown } = parseArgs({ options: { markdown: { type: 'string' } } }).values;
+if (markdown === undefined) await writeWebsite(pathOf('docs/api'));
+else await writeMarkdown(markdown);

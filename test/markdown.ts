@@ -103,11 +103,12 @@ export function plain(text: string): string {
   return text.replaceAll('`', '');
 }
 
-/** All documents of the project. */
+/** All documents of the project, without the pages that TypeDoc writes. */
 export function documents(): Markdown[] {
   const inDocs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.md'))
-    .map((path) => `docs/${path.replaceAll('\\', '/')}`);
+    .map((path) => `docs/${path.replaceAll('\\', '/')}`)
+    .filter((path) => !path.startsWith('docs/reference/api/'));
   const besideCode = 'packages/service/src/wire/README.md';
   const paths = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...inDocs.toSorted(), besideCode];
   return paths.map((path) => new Markdown(path));

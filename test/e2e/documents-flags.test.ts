@@ -1,52 +1,24 @@
 /**
- * Every flag in a document exists, and every command in a document or a help can be typed as it
- * stands. `npm run cli-docs` updates the list of flags in docs/reference/commands.md.
+ * docs/reference/commands.md lists every command and flag; `npm run cli-docs` updates it. Every flag
+ * in a document exists, and every command in a document or a help can be typed as it stands.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../kit/folders.js';
-import { runWell } from '../kit/programs.js';
 import { codeIn, documents } from '../markdown.js';
+import { commandsBelow, helpText, referenceOf } from './command-reference.js';
 
-/** What a program's `--help` prints. */
-async function helpText([program, ...words]: readonly string[], flag = '--help'): Promise<string> {
-  const workspace = program === 'hearsay' ? 'lab' : `${program}`;
-  const launcher = join(root, 'packages', workspace, 'bin', `${program}.js`);
-  const { stdout } = await runWell([process.execPath, launcher, ...words, flag]);
-  return stdout;
-}
+const commands = await commandsBelow(['hearsay']);
 
-const peerCommands = ['keygen', 'search', 'get'];
-const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave', 'forget'];
-const mapCommands = ['get', 'set', 'delete', 'list', 'watch'].map((part) => `map ${part}`);
-const courseCommands = ['init', 'test', 'kit'].map((part) => `course ${part}`);
-
-const labCommands = [
-  ...['start', 'watch', 'graph', 'soak'],
-  ...['run', 'adapt', 'check', 'grade', 'grade-all', 'review', 'merge', 'gradescope', 'selftest'],
-  ...['sim', 'study', 'fuzz', 'fuzz-parsers'],
-];
-
-/** The programs, by the words that call each, and their helps; `lab` is also what its parts are. */
-const programs = await Promise.all(
-  [
-    ...[
-      ...[...controlCommands, ...mapCommands, 'map', ...courseCommands, 'course'].map((part) => [
-        'hearsay',
-        ...part.split(' '),
-      ]),
-      ['hearsay', 'mesh'],
-      ['hearsay', 'secret'],
-      ['hearsay'],
-      ['seed'],
-      ...peerCommands.map((part) => ['peer', part]),
-      ['peer'],
-      ['bench'],
-    ],
-    ...[...labCommands.map((part) => ['lab', part]), ['lab']],
-  ].map(async (words) => ({ words, help: await helpText(words) })),
-);
+/** Each command, and `seed`, `peer` and `lab` by their own names. Longer names come first. */
+const programs = [
+  ...commands.map(({ words, help }) => ({
+    words: /^(seed|peer|lab)$/.test(words[1] ?? '') ? words.slice(1) : words,
+    help,
+  })),
+  { words: ['bench'], help: await helpText(['bench']) },
+].toSorted((one, other) => other.words.length - one.words.length);
 
 /** The flags in a help, but `--help` and `--version` themselves. */
 function flagsOf(help: string): string[] {
@@ -56,14 +28,13 @@ function flagsOf(help: string): string[] {
   return flags.filter((flag) => flag !== '--help' && flag !== '--version') as string[];
 }
 
-test('commands.md names the flags that take milliseconds; `npm run cli-docs` updates it', async () => {
+test('commands.md has every command and flag; `npm run cli-docs` updates it', async () => {
   const path = join(root, 'docs/reference/commands.md');
-  const flags = new Set(programs.flatMap(({ help }) => help.match(/--[a-z-]+(?= <MS>)/g) ?? []));
-  const list = [...flags].map((flag) => `\`${flag}\``).join(', ');
-  const page = readFileSync(path, 'utf8');
-  const listed = /(?<=The exception is ).+(?=, which)/;
-  expect(page).toMatch(listed);
-  await expect(page.replace(listed, list)).toMatchFileSnapshot(path);
+  const [introduction] = readFileSync(path, 'utf8').split(/^(?=## )/m);
+  const reference = referenceOf(commands);
+  for (const flag of commands.flatMap(({ help }) => flagsOf(help)))
+    expect(reference).toMatch(new RegExp(`^\\| \`(-\\w, )?${flag}[ \`]`, 'm'));
+  await expect(introduction + reference).toMatchFileSnapshot(path);
 });
 
 /** All that stands in code font or in a block, a line each; YAML and pm2 have other flags. */
@@ -127,11 +98,11 @@ function canBeTyped(command: string): boolean {
 }
 
 test('every command in a document, also within a sentence, can be typed as it stands', () => {
-  const commands = texts.filter((text) => /^(np[mx]|hearsay) /.test(text));
-  expect(commands.length).toBeGreaterThan(15);
+  const named = texts.filter((text) => /^(np[mx]|hearsay) /.test(text));
+  expect(named.length).toBeGreaterThan(15);
   const remedy = "name only Hearsay's commands with their flags, and the scripts of package.json";
   expect(
-    commands.filter((command) => !canBeTyped(command)),
+    named.filter((command) => !canBeTyped(command)),
     remedy,
   ).toEqual([]);
 });

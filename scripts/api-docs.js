@@ -66,7 +66,7 @@ async function writeWebsite(out) {
   writeFileSync(stamp, '');
 }
 
-/** The front page as parts of a TypeDoc comment, in which links to exports lead into the website. */
+/** The front page as a TypeDoc comment, whose links to exports lead into the website. */
 function frontPageFor(project) {
   const exported = project.children.flatMap(({ children }) => children);
   const body = readFileSync(frontPage, 'utf8').replace(/^# .*\n/, '');

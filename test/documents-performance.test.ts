@@ -1,5 +1,5 @@
 /**
- * The figures in performance.md and its pictures are made from docs/benchmarks.
+ * The figures in performance.md and README.md, and the charts, are made from docs/benchmarks.
  * `npm run figures` writes them anew, after a measurement or a change of their wording.
  *
  * @module-tag slow
@@ -218,6 +218,22 @@ test('performance.md has the figures and the origin of each benchmark: npm run f
   }
   for (const [headings, table] of Object.entries(tables)) page = withRows(page, headings, table());
   await expect(page).toMatchFileSnapshot(path);
+});
+
+test('README.md has one figure in which Hearsay leads, and one in which it does not', async () => {
+  const readme = join(root, 'README.md');
+  const systems = ['nats with TLS', 'hearsay with secret'] as const;
+  const row = (title: string, point: Row, column?: string) =>
+    [title, ...comparison(pubsub, point, systems, column)].slice(0, -1);
+  const page = withRows(readFileSync(readme, 'utf8'), 'measurement', [
+    row('deliveries in a burst of 50,000 short messages', { shape: 'burst' }),
+    row(
+      'median delay at a steady 900 messages a second',
+      { setup: 'steady', shape: 'warm' },
+      'p50Us',
+    ),
+  ]);
+  await expect(page).toMatchFileSnapshot(readme);
 });
 
 test('no speed on the page comes from a run in which Hearsay lost or reordered messages', () => {

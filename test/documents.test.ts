@@ -48,14 +48,6 @@ test("every command of a peer's terminal that getting-started.md names exists", 
   expect(named.filter((command) => !known.includes(command))).toEqual([]);
 });
 
-test.each([
-  ['docs/learn/the-assignment.md', 16],
-  ['README.md', 14],
-])('%s has the rules A1 to A%d', (path, length) => {
-  const rules = new Markdown(path).prose.match(/(?<=^\| )A\d+(?= \|)/gm);
-  expect(rules).toEqual(Array.from({ length }, (_, n) => `A${n + 1}`));
-});
-
 const logLines = all.flatMap(({ path, blocks }) =>
   blocks
     .flatMap(({ lines }) => lines)

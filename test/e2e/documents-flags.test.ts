@@ -1,6 +1,6 @@
 /**
- * docs/reference/commands.md lists every command and flag; `npm run cli-docs` updates it. Every flag
- * in a document exists, and every command in a document or a help can be typed as it stands.
+ * docs/reference/commands.md lists every command and flag; `npm run cli-docs` updates it. Every
+ * flag in a document exists, and every command in a document or a help can be typed as it stands.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -146,7 +146,9 @@ export class Extensions {
     if (neighbor !== undefined) return this.handleNeighborMessage(neighbor, message);
     if (message.kind === 'connect-refused') {
       // The other end knows this address by another key, and says so before it closes.
-      recordRefusedBy(this.context, connection.from, message.reason);
+      const { from, fingerprint } = connection;
+      const refuser = this.context.knownKeys.addressOf(fingerprint) ?? from;
+      recordRefusedBy(this.context, refuser, message.reason, from);
     } else if (message.kind === 'register') {
       this.neighborLists.answer(connection, formatAddress(message.peer));
     } else {

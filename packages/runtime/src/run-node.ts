@@ -12,7 +12,7 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { OperatorEvents } from '@hearsay/common/log/operator-events';
-import type { EventName, LogRecord } from '@hearsay/common/log/records';
+import type { LogRecord } from '@hearsay/common/log/records';
 import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node } from '@hearsay/common/node/runtime';
 import type { Endpoint } from '@hearsay/common/options/parsers';
@@ -36,8 +36,10 @@ export interface RunOptions<N extends Node = Node> {
   readonly logFormat: LogFormat;
   /** Print only answers to the user's commands. */
   readonly quiet: boolean;
-  /** Shown to a person at the terminal after such an event. */
-  readonly advice?: Partial<Record<EventName, string>>;
+  /** What a person at the terminal can do after a record, if anything. It gets every record. */
+  readonly advice?: (record: LogRecord) => string | undefined;
+  /** Whether a terminal shows the pings of neighbors. */
+  readonly showsPings?: boolean;
   /** Read commands from standard input even if it is not a terminal. */
   readonly stdin?: boolean;
   /** Where the figures of the monitor are served. */
@@ -126,8 +128,11 @@ class NodeRun {
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);
     const filter = this.options.logEvents === 'operator' ? new OperatorEvents() : undefined;
+    const advice = this.hasUser && process.stdout.isTTY ? this.options.advice : undefined;
     const record = (one: LogRecord) => {
       for (const logged of filter?.linesFor(one, performance.now()) ?? [one]) log.record(logged);
+      const hint = advice?.(one);
+      if (hint !== undefined) log.advise(hint);
       if (httpUrl !== undefined) monitor?.record(one);
       this.mover?.notice(one);
     };
@@ -199,8 +204,8 @@ class NodeRun {
       format: this.options.logFormat,
       screen: this.options.quiet ? undefined : this.screen,
       showsAll: this.options.logEvents === 'operator',
+      showsPings: this.options.showsPings === true,
       colors: colorsFor(process.stdout, process.env),
-      advice: this.hasUser && process.stdout.isTTY ? this.options.advice : undefined,
       warn: (line) => warn(this.setup, line),
     });
     return this.log;

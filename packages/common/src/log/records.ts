@@ -263,13 +263,17 @@ export const RECORDS = {
   'liveness-sent': fileOnly({ message: 'text', connection: 'text?', to: 'text' }),
   /** The peer received a liveness request or reply. */
   'liveness-received': fileOnly({ message: 'text', connection: 'text?', from: 'text' }),
-  /** This peer (`by=us`) or the other peer refused a connect request. */
+  /**
+   * This peer (`by=us`) or the other peer refused a connect request. With `from`, the other node
+   * had dialed this peer, and `neighbor` is the same temporary address unless its key is known.
+   */
   'neighbor-refused': warning({
     neighbor: 'text',
     reason: oneOf<ConnectRefusal>(),
     by: 'text',
     remedy: 'text?',
     note: 'text?',
+    from: 'text?',
   }),
   /** Another peer did not answer a connect request. */
   'connect-failed': info({ neighbor: 'text', reason: 'text' }),
@@ -277,13 +281,17 @@ export const RECORDS = {
   'neighbor-lost': warning({ neighbor: 'text', reason: oneOf<NeighborLoss>(), note: 'text?' }),
   /** The peer sent its own message to this many neighbors. */
   'gossip-made': info({ message: 'text', hash: 'text', neighbors: 'number' }),
-  /** The peer received a message for the first time. */
+  /**
+   * The peer received a message for the first time. With `requested=yes`, the peer had missed the
+   * message and asked a neighbor for it.
+   */
   'gossip-received': info({
     sentAt: 'text?',
     text: 'text?',
     signer: 'text?',
     message: 'text',
     hash: 'text',
+    requested: 'text?',
     from: 'text',
   }),
   /** The peer lost its last neighbor. */

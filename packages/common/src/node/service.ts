@@ -194,6 +194,8 @@ export interface GossipDetour {
   readonly neighbor: Neighbor | undefined;
   /** These neighbors need no copy. */
   readonly sharedWith: readonly Neighbor[];
+  /** Whether this peer had missed the message, and has requested it with its stream. */
+  readonly isRequested: boolean;
 }
 
 export interface Trust {

@@ -13,7 +13,7 @@ const { connect, key, cert } = peerProgram.options;
 const given = commandLineOrExit({
   name: 'hearsay mesh',
   summary:
-    'Runs a member of an encrypted full mesh, and shows its pings. ' +
+    'Runs a member of an encrypted full mesh, and shows the pings that it sends and receives. ' +
     'It is short for: peer --overlay mesh --transport tls',
   examples: {
     'hearsay mesh': 'the first member',

@@ -3,15 +3,15 @@
 import { type Address, addressOf, isLoopbackIp } from '@hearsay/common/address';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { MoveCause } from '@hearsay/runtime/node-mover';
-import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
 import { serveControl } from '@hearsay/service/cli/serve-control';
-import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
+import { type PeerValues, peerOptions } from '../settings/options.js';
 import { lanHelp } from '../settings/presets.js';
 import { PeerMonitor } from '../with-service/peer-monitor.js';
 import type { ServicePeer } from '../with-service/service-peer.js';
 import { firstRoute } from './listening-ip.js';
+import { seedAdvice } from './seed-advice.js';
 import { setUpPeer } from './setup.js';
 
 export const peerProgram = {
@@ -74,7 +74,8 @@ export function runPeer(values: PeerValues, machine: Machine, choosesIp: boolean
           setUp: () => setUpPeer(values, machine),
         },
       }),
-      advice: { 'majority-lacking': adviceWithoutSeeds(values) },
+      advice: seedAdvice(values),
+      showsPings: values.periodMs !== undefined,
     }),
   );
 }
@@ -91,15 +92,4 @@ function targetsOf({ discovery, agent, unusableNames }: ServicePeer, cause: Move
 async function hasOtherRoute({ context }: ServicePeer, members: Address[], machine: Machine) {
   const ip = await firstRoute(members, machine);
   return ip !== undefined && ip !== context.self.ip && !isLoopbackIp(ip);
-}
-
-/** Names the command for a seed that this peer can use. */
-function adviceWithoutSeeds({ config, transport, periodMs }: PeerValues): string {
-  const name = config.includes(' ') ? `"${config}"` : config;
-  const configOption = config === peerDefaults.config ? '' : ` --config ${name}`;
-  const tlsOption = transport === 'tls' ? ' --transport tls' : '';
-  const seed = `${typedCommand('seed')}${configOption}${tlsOption}`;
-  const advice = `Too few seeds answer. Start one in another terminal: ${seed}`;
-  if (periodMs === undefined) return advice;
-  return `${advice}\nOther peers can still join with --connect. For no seeds, add --no-seeds.`;
 }

@@ -84,6 +84,11 @@ export class GossipGuard {
     this.context.log.write({ event: 'gossip-refused', message: text, reason, from });
   }
 
+  /** Whether this peer had missed the message, and has asked a neighbor for it. */
+  isRequested({ hash }: HashedMessage): boolean {
+    return this.parts.repair.isRequested(hash);
+  }
+
   /**
    * With `--history`, a message from before this peer joined is not forwarded. Most other peers
    * have it, and repair brings it to the rest.

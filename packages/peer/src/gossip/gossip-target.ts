@@ -42,4 +42,6 @@ export interface MessageSource {
   readonly author?: NodeId | undefined;
   /** If the service has received and checked the message, these are the peers that need no copy. */
   readonly sharedWith?: readonly GossipTarget[];
+  /** Whether the service has requested the message, because this peer had missed it. */
+  readonly isRequested?: boolean;
 }

@@ -181,14 +181,14 @@ export class Gossip {
     message: Message,
     info: MessageInfo,
     author: NodeId | undefined,
-    { from, neighbor, sharedWith }: MessageSource,
+    { from, neighbor, sharedWith, isRequested }: MessageSource,
   ): void {
     const { runtime } = this.context;
     const { messages, guard, delivered } = this.parts;
     const { text } = hashed;
     this.received += 1;
     this.listLog.rowAdded();
-    runtime.record(receivedRecord(hashed, info, from));
+    runtime.record(receivedRecord(hashed, info, from, isRequested || guard.isRequested(hashed)));
     // Only the service sets `sharedWith`, to the neighbors that it has served itself.
     if (sharedWith === undefined)
       delivered(forProgram(hashed, message, info, author, from), text, neighbor?.id);

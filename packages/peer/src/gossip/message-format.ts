@@ -150,11 +150,14 @@ export function receivedRecord(
   { text, hash }: HashedMessage,
   { logFields, proof }: MessageInfo,
   from: string,
+  isRequested: boolean,
 ): LogRecord {
   const record = { event: 'gossip-received', message: text, hash, from } as const;
   const signer = proof?.signer;
-  const isPlain = logFields === undefined && signer === undefined;
-  return isPlain ? record : { ...record, ...logFields, ...(signer && { signer }) };
+  const isPlain = logFields === undefined && signer === undefined && !isRequested;
+  if (isPlain) return record;
+  const requested = isRequested && { requested: 'yes' };
+  return { ...record, ...logFields, ...(signer && { signer }), ...requested };
 }
 
 const digitNine = 0x39;

@@ -85,6 +85,10 @@ export class Repair implements ProtocolExtension {
     this.compareTimer.set(this.joinedAtMs + random.jitter(limits.repairIntervalMs));
   }
 
+  isRequested(hash: string): boolean {
+    return this.requested.size > 0 && this.requested.has(messageIdOf(hash));
+  }
+
   /** Whether a message is older than this peer's joining, and was requested. */
   isRequestedHistory(id: MessageId, stampMs: number): boolean {
     return stampMs < this.joinedWallMs() && this.requested.has(id);

@@ -172,12 +172,27 @@ export class CandidatePool {
   }
 }
 
-/** Logs that another peer has refused this one. Only the other peer's user can forget a key. */
-export function recordRefusedBy({ log, selfId }: PeerContext, by: string, reason: ConnectRefusal) {
+/**
+ * Logs that another peer has refused this one. Only the other peer's user can forget a key.
+ * @param from is the connection, if the other peer has dialed it.
+ */
+export function recordRefusedBy(
+  { log, selfId }: PeerContext,
+  by: string,
+  reason: ConnectRefusal,
+  from?: string,
+) {
   const remedy = reason.startsWith('another key is known') && {
     remedy: `if this peer has a new key on purpose, run hearsay forget ${selfId} at that peer`,
   };
-  log.write({ event: 'neighbor-refused', neighbor: by, reason, by, ...remedy });
+  log.write({
+    event: 'neighbor-refused',
+    neighbor: by,
+    reason,
+    by,
+    ...remedy,
+    ...(from && { from }),
+  });
 }
 
 /**

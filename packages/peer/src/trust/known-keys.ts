@@ -63,6 +63,10 @@ export class KnownKeys {
     return this.keys.get(id);
   }
 
+  addressOf(fingerprint: Fingerprint | undefined): NodeId | undefined {
+    return fingerprint === undefined ? undefined : this.addresses.get(fingerprint);
+  }
+
   isVerified(id: NodeId): boolean {
     const { ownFingerprint, isClosed } = this.options;
     return ownFingerprint === undefined || isClosed === true || this.keys.has(id);

@@ -58,6 +58,16 @@ describe('two Hearsay neighbors', () => {
     expect(recordsOf(one, 'gossip-received')).toEqual([]);
   });
 
+  test('log which messages they have requested', () => {
+    const { simulator, one, other } = peerPair();
+    one.type('in time');
+    simulator.run({ forMs: 70_000 });
+    sendWhileDisconnected(one, other, ['missed']);
+    simulator.run({ forMs: LIMITS.repairIntervalMs * 3 });
+    const marks = recordsOf(other, 'gossip-received').map(({ requested }) => requested);
+    expect(marks).toEqual([undefined, 'yes']);
+  });
+
   test('deliver what was typed at a new peer before it had a neighbor', () => {
     const { cluster, simulator, one, other } = peerPair();
     const newcomer = cluster.startPeer();
@@ -120,6 +130,8 @@ describe('two Hearsay neighbors', () => {
       one.type('d');
       simulator.run({ forMs: 1_000 });
       expect(receivedBy(peer)).toHaveLength(count + 1);
+      const marks = recordsOf(peer, 'gossip-received').map(({ requested }) => requested);
+      expect(marks).toEqual([...Array(count).fill('yes'), undefined]);
     },
   );
 

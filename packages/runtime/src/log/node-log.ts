@@ -8,6 +8,7 @@ import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
 import { severityOf } from '@hearsay/common/log/severity';
 import winston from 'winston';
 import type { Screen } from '../cli/terminal.js';
+import { isReceivedPing } from './ping-filter.js';
 import { entryOf, lineFormats, RecordFile } from './record-file.js';
 import { FileTransport, type ScreenOptions, ScreenTransport } from './transports.js';
 
@@ -18,6 +19,8 @@ export interface NodeLogOptions extends ScreenOptions {
   readonly screen: Screen | undefined;
   /** Whether the screen also gets the records that are usually only in the file. */
   readonly showsAll?: boolean;
+  /** Whether a terminal also gets the pings of neighbors. A pipe never does. */
+  readonly showsPings?: boolean;
 }
 
 const levels = { death: 'error', warning: 'warn', normal: 'info' } as const;
@@ -25,14 +28,16 @@ const levels = { death: 'error', warning: 'warn', normal: 'info' } as const;
 export class NodeLog {
   /** Empty if there is no log file. */
   readonly path: string;
+  private readonly showsPings: boolean;
   private readonly logger: winston.Logger;
   private readonly file: RecordFile | undefined;
   private readonly transports: (FileTransport | ScreenTransport)[] = [];
 
   /** Create this after binding the port: its first record rotates the previous log. */
   constructor(private readonly options: NodeLogOptions) {
-    const { dir, format, screen, showsAll } = options;
+    const { dir, format, screen, showsAll, showsPings = false } = options;
     const { transports } = this;
+    this.showsPings = showsPings && format === 'text' && screen?.out.isTTY === true;
     this.file = dir === '' ? undefined : new RecordFile(options);
     this.path = this.file?.path ?? '';
     if (this.file !== undefined) transports.push(new FileTransport(this.file, 'debug'));
@@ -49,8 +54,16 @@ export class NodeLog {
 
   /** Both transports have the record when this returns, so a crash cannot lose it in between. */
   record(record: LogRecord): void {
-    const level = isForScreen(record) ? levels[severityOf(record)] : 'debug';
+    const isShown = isForScreen(record) || (this.showsPings && isReceivedPing(record));
+    const level = isShown ? levels[severityOf(record)] : 'debug';
     this.logger.log({ level, message: record.event, ...entryOf(record, this.options) });
+  }
+
+  /** Tells a person what to do, below the last line. A screen with JSON gets only records. */
+  advise(text: string): void {
+    const { format, colors } = this.options;
+    const screen = this.transports.find((transport) => transport instanceof ScreenTransport);
+    if (format === 'text') screen?.print(colors.bold(text));
   }
 
   /** Continues in a new file if the file was moved, as logrotate requires. */

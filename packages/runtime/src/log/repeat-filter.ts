@@ -11,6 +11,9 @@ const failuresPerSubjectMax = 16;
 /** A failure that has not occurred for this long is news again. */
 const forgetAfterMs = 600_000;
 
+/** The subject of a failure that retries repeat, and then what tells it from other failures. */
+type Failure = readonly string[];
+
 /** Follows the records of one node. */
 export class RepeatFilter {
   /** When each failure last occurred, by the node, IP or name that it concerns. */
@@ -19,7 +22,16 @@ export class RepeatFilter {
   isRepeat(record: LogRecord, wallMs: number): boolean {
     const recovered = recoveredIn(record);
     if (recovered !== undefined) this.failures.delete(recovered);
-    const [subject, ...details] = failureIn(record);
+    const isRepeat = this.hasOccurred(record, failureIn(record), wallMs);
+    if (record.event !== 'neighbor-refused' || record.by === 'us') return isRepeat;
+    // A node that dials this peer and refuses its key does not say which node it is. That is no
+    // news if any node at its IP has given the same reason.
+    const isKnownAtIp = this.hasOccurred(record, [ipOf(record.by), record.reason], wallMs);
+    return record.by === record.from ? isKnownAtIp : isRepeat;
+  }
+
+  /** Also remembers the failure. */
+  private hasOccurred(record: LogRecord, [subject, ...details]: Failure, wallMs: number): boolean {
     if (subject === undefined) return false;
     const times = this.failures.getOrCreate(subject, () => new BoundedMap(failuresPerSubjectMax));
     const failure = [record.event, ...details].join(' ');
@@ -29,16 +41,22 @@ export class RepeatFilter {
   }
 }
 
-/** The subject of a failure that retries repeat, and then what tells it from other failures. */
-function failureIn(record: LogRecord): readonly string[] {
+function failureIn(record: LogRecord): Failure {
   switch (record.event) {
     case 'seed-lost':
     case 'voter-absent':
       return [record.seed, record.reason];
     case 'connect-failed':
-    case 'neighbor-refused':
     case 'link-stalled':
       return [record.neighbor, record.reason];
+    case 'neighbor-refused':
+      return record.neighbor === record.from ? [] : [record.neighbor, record.reason];
+    case 'register-refused':
+      return [record.peer, record.reason];
+    case 'own-key-refused':
+      return [ipOf(record.by), record.remedy];
+    case 'redis-refused':
+      return [ipOf(record.client), record.reason, record.name ?? ''];
     case 'key-refused':
       return [record.peer, record.reason, record.fingerprint];
     case 'voted':
@@ -64,6 +82,7 @@ function failureIn(record: LogRecord): readonly string[] {
 function recoveredIn(record: LogRecord): string | undefined {
   switch (record.event) {
     case 'registered':
+      return record.seed ?? record.peer;
     case 'voter-present':
       return record.seed;
     case 'neighbor':
@@ -78,6 +97,6 @@ function recoveredIn(record: LogRecord): string | undefined {
 }
 
 /** Each retry of another node comes from a new port. */
-function ipOf(address: string): string {
+export function ipOf(address: string): string {
   return address.replace(/:\d+$/, '');
 }

@@ -4,12 +4,13 @@
  * plain words for normal events, and sees a failure only once.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { EventName, LogRecord } from '@hearsay/common/log/records';
+import type { LogRecord } from '@hearsay/common/log/records';
 import { noteFor, severityOf } from '@hearsay/common/log/severity';
 import type { Colors } from '../cli/colors.js';
 import { widthOf } from '../cli/printable.js';
 import type { Screen } from '../cli/terminal.js';
 import type { LogLine } from './line-output.js';
+import { PingFilter } from './ping-filter.js';
 import { RepeatFilter } from './repeat-filter.js';
 import { withoutSignature, wordsOf } from './screen-words.js';
 
@@ -18,19 +19,24 @@ const colorNames = { death: 'red', warning: 'yellow', normal: 'cyan' } as const;
 /** `ts:ip:port:GOSSIPn:text` */
 const typedPattern = /^[\d.]+:((?:[\d.]+|\[[^\]]*\])(?::\d+)?):GOSSIP\d+:(.+)$/s;
 
+/** `ts:ip:port:GOSSIPn`, or `ts:ip:n` in the literal format */
+const automaticPattern = /^[\d.]+:(?:[\d.]+|\[[^\]]*\])(?::\d+:GOSSIP|:)\d+$/;
+
 interface ViewOptions {
   readonly address: string;
   /** The log file, which has the fields that a terminal leaves out. Empty if there is none. */
   readonly path: string;
   readonly colors: Colors;
-  /** What a person can do after an event; shown below its line. */
-  readonly advice?: Partial<Record<EventName, string>> | undefined;
 }
 
 export class ScreenView {
   /** The note of the last line, not counting dead reports. */
   private lastNote: string | undefined;
   private readonly repeats = new RepeatFilter();
+  private readonly pings = new PingFilter();
+  /** Automatic gossip would bury the file events of a peer that shares a folder. */
+  private hidesGossip = false;
+  private hasHiddenGossip = false;
 
   constructor(
     private readonly out: Screen['out'],
@@ -38,22 +44,23 @@ export class ScreenView {
   ) {}
 
   render(batch: readonly LogLine[]): string[] {
-    const { colors, advice, path } = this.options;
+    const { path } = this.options;
     // The Message List that a peer logs at its end would push all other lines off the screen.
     const hidesList = path !== '' && batch.some(({ record }) => record.event === 'stopped');
     return batch.flatMap((line) => {
-      const { record, text, wallMs } = line;
-      if (this.out.isTTY && this.repeats.isRepeat(record, wallMs)) return [];
-      const rows = this.out.isTTY
+      const { record, text } = line;
+      return this.out.isTTY
         ? this.forPerson(line, hidesList)
         : [text.replace(`] ${record.event}`, `] ${this.paint(record, record.event)}`)];
-      const hint = advice?.[record.event];
-      return hint === undefined ? rows : [...rows, colors.bold(hint)];
     });
   }
 
   private forPerson({ record, wallMs }: LogLine, hidesList: boolean): string[] {
     const { colors, address, path } = this.options;
+    if (this.repeats.isRepeat(record, wallMs) || this.pings.isSurplus(record)) return [];
+    if (record.event === 'peer-started')
+      this.hidesGossip = path !== '' && record.share !== undefined;
+    if (this.hidesGossip && isAutomaticGossip(record)) return this.hideGossip(wallMs);
     if (hidesList && record.event === 'ml-entry') return [];
     const isHiddenList = hidesList && record.event === 'ml-size';
     const note = isHiddenList ? `the Message List is in ${path}` : noteFor(record);
@@ -76,6 +83,14 @@ export class ScreenView {
     return [first.replace(/[a-z-]+/, (title) => this.paint(record, title)), ...rest];
   }
 
+  /** Says once where the messages are. */
+  private hideGossip(wallMs: number): string[] {
+    if (this.hasHiddenGossip) return [];
+    this.hasHiddenGossip = true;
+    const path = escapeControlCharacters(this.options.path);
+    return this.rowsOf(wallMs, ['automatic gossip is only in', path]);
+  }
+
   /** Breaks a line only between its phrases, so that a message or an address can be copied. */
   private rowsOf(wallMs: number, words: readonly string[]): string[] {
     const { columns } = this.out;
@@ -93,6 +108,11 @@ export class ScreenView {
   private paint(record: LogRecord, title: string): string {
     return this.options.colors[colorNames[severityOf(record)]](title);
   }
+}
+
+function isAutomaticGossip(record: LogRecord): boolean {
+  if (record.event !== 'gossip-made' && record.event !== 'gossip-received') return false;
+  return automaticPattern.test(withoutSignature(record.message));
 }
 
 /** `author: text`, if the record is the receipt of a text that a user wrote. */

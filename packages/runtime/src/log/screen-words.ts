@@ -5,12 +5,20 @@
 import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
 import { fieldsOf, type LogRecord } from '@hearsay/common/log/records';
 import { pluralize } from '@hearsay/common/pluralize';
+import { isReceivedPing } from './ping-filter.js';
+import { ipOf } from './repeat-filter.js';
 
 /** Enough to tell messages and keys apart, and to find them in the file. */
 const shownCharacters = 9;
 
-/** These settings say which network a node belongs to. */
-const startFields = /^(process|config|format|decide|transport|fingerprint|closedBy|network)=/;
+/** A row of 80 columns has room for this much of a hash beside a message and its sender. */
+const hashCharacters = 6;
+
+/** These settings say which network a node belongs to, and which folder it shares. */
+const startFields = /^(process|config|format|decide|transport|fingerprint|closedBy|network|share)=/;
+
+/** These fields are sentences, which are often longer than a row. */
+const adviceFields = ['remedy', 'mend'];
 
 /** @param hasFile whether a log file has the record. Otherwise the screen keeps all its fields. */
 export function wordsOf(record: LogRecord, ownAddress: string, hasFile: boolean): string[] {
@@ -23,7 +31,11 @@ export function wordsOf(record: LogRecord, ownAddress: string, hasFile: boolean)
 function allWordsOf(record: LogRecord): string[] {
   const values: Readonly<Record<string, unknown>> = record;
   const given = fieldsOf(record.event).filter(([name]) => values[name] !== undefined);
-  return [record.event, ...given.map(([name]) => `${name}=${quote(String(values[name]))}`)];
+  const words = given.flatMap(([name]) => {
+    const field = `${name}=${quote(String(values[name]))}`;
+    return adviceFields.includes(name) ? clausesOf(field) : field;
+  });
+  return [record.event, ...words];
 }
 
 function briefWordsOf(record: LogRecord): string[] {
@@ -45,10 +57,26 @@ function briefWordsOf(record: LogRecord): string[] {
       return words(event, `registered=${record.registered}`, `needed=${record.needed}`);
     case 'neighbor':
       return words(event, record.neighbor, `kind=${record.kind}`, `dialedBy=${record.dialedBy}`);
-    case 'gossip-made':
-      return words('sent', message, `to ${pluralize(record.neighbors, 'neighbor')}`);
-    case 'gossip-received':
-      return words('received', message, from, record.signer && `signer=${startOf(record.signer)}`);
+    case 'neighbor-refused': {
+      if (record.by === 'us') return allWordsOf(record);
+      const { neighbor, reason, remedy } = record;
+      const refuser = neighbor === record.from ? `a node at ${ipOf(neighbor)}` : neighbor;
+      const advice = remedy === undefined ? [] : clausesOf(`(${remedy})`);
+      return words(event, refuser, 'refuses this peer:', reason, ...advice);
+    }
+    case 'ping':
+      return words(event, `to ${record.neighbor}`, `answered in ${record.ms} ms`);
+    case 'liveness-received':
+      return isReceivedPing(record) ? words('ping', from) : allWordsOf(record);
+    case 'gossip-made': {
+      const recipients = `to ${pluralize(record.neighbors, 'neighbor')}`;
+      return words('sent', record.hash.slice(0, hashCharacters), message, recipients);
+    }
+    case 'gossip-received': {
+      const hash = record.hash.slice(0, hashCharacters);
+      const signer = record.signer && `signer=${startOf(record.signer)}`;
+      return words('got', hash, record.requested && '(requested)', message, from, signer);
+    }
     case 'ml-entry': {
       const { hash, alsoFrom = [], sentTo, skipped } = record;
       const route = [from, ...alsoFrom, 'to', ...orNone(sentTo)];
@@ -73,6 +101,11 @@ function briefWordsOf(record: LogRecord): string[] {
 
 export function withoutSignature(message: string): string {
   return message.replace(/:Signed:[\w-]{43}:[\w-]{86}$/, '');
+}
+
+/** A break between clauses leaves a command in one row, so that it can be copied. */
+function clausesOf(sentence: string): string[] {
+  return sentence.split(/(?<=[,:;.]) /);
 }
 
 function startOf(text: string): string {

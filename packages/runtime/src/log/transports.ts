@@ -7,7 +7,6 @@
  * write over the prompt.
  */
 import type { LogEntry } from '@hearsay/common/log/log-line';
-import type { EventName } from '@hearsay/common/log/records';
 import Transport from 'winston-transport';
 import type { Colors } from '../cli/colors.js';
 import type { Screen } from '../cli/terminal.js';
@@ -22,8 +21,6 @@ type FormattedEntry = LogEntry & { readonly [MESSAGE]: string };
 
 export interface ScreenOptions extends RecordFileOptions {
   readonly colors: Colors;
-  /** What a person can do after an event, shown on the screen below its line. */
-  readonly advice?: Partial<Record<EventName, string>> | undefined;
 }
 
 export class FileTransport extends Transport {
@@ -48,7 +45,12 @@ export class ScreenTransport extends Transport {
   private readonly output: LineOutput;
 
   /** @param file is written first, so that it has each line that a user has seen. */
-  constructor(screen: Screen, level: string, file: RecordFile | undefined, options: ScreenOptions) {
+  constructor(
+    private readonly screen: Screen,
+    level: string,
+    file: RecordFile | undefined,
+    options: ScreenOptions,
+  ) {
     super({ level });
     const view = new ScreenView(screen.out, { ...options, path: file?.path ?? '' });
     this.output = new LineOutput({
@@ -69,6 +71,12 @@ export class ScreenTransport extends Transport {
   override log(info: FormattedEntry, next: () => void): void {
     this.output.add(lineIn(info));
     next();
+  }
+
+  /** Prints a text that is no log line, below the lines so far. */
+  print(text: string): void {
+    this.output.flush();
+    this.screen.print(`${text}\n`);
   }
 
   finish(): Promise<void> {

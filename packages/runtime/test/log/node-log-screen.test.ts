@@ -44,16 +44,14 @@ describe('the screen', () => {
     expect(printed.split('\u001b')).toHaveLength(3);
   });
 
-  const advice = { 'majority-lacking': 'Start a seed.' };
-
   test.each([
-    ['below its line', { advice }, ['Start a seed.']],
-    ['only if there is any', {}, []],
-    ['but not in JSON', { advice, format: 'json' }, []],
+    ['below its line', {}, ['Start a seed.']],
+    ['but not in JSON', { format: 'json' }, []],
   ] as const)('advice follows an event: %s', async (_, more, shown) => {
     const out = new PassThrough();
     const log = openLog(scratchFolder(), { screen: new Screen(out), ...more });
     log.record({ event: 'majority-lacking', registered: 0, needed: 2, seeds: [] });
+    log.advise('Start a seed.');
     await log.close();
     expect(linesOf(log.path)).toHaveLength(1);
     const [line, ...rest] = `${out.read()}`.trimEnd().split('\n');

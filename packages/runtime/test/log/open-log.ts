@@ -1,10 +1,13 @@
 /** Opens and reads logs in tests. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
 import { formatJsonLine, formatLogLine } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, onTestFinished } from 'vitest';
+import { scratchFolder } from '../../../../test/kit/folders.js';
 import { colorsFor } from '../../src/cli/colors.js';
+import { Screen } from '../../src/cli/terminal.js';
 import { NodeLog, type NodeLogOptions } from '../../src/log/node-log.js';
 
 /** The node that writes the log. */
@@ -35,6 +38,24 @@ export function linesOf(path: string): string[] {
   const text = readFileSync(path, 'utf8');
   expect(text === '' || text.endsWith('\n')).toBe(true);
   return text.split('\n').slice(0, -1);
+}
+
+/** The lines on the screen and in the file, without their times and the node's name. */
+export async function outputOf(
+  records: readonly LogRecord[],
+  isTTY = true,
+  more: Partial<NodeLogOptions> = {},
+) {
+  const out = Object.assign(new PassThrough({ highWaterMark: 1_000_000 }), { isTTY });
+  const log = openLog(scratchFolder(), { screen: new Screen(out), ...more });
+  for (const record of records) log.record(record);
+  await log.close();
+  const withoutHeader = (line: string) =>
+    line.replace(/\d{4}-\S+Z \[peer \S+\] |^\d\d:\d\d:\d\d /, '');
+  return {
+    screen: `${out.read() ?? ''}`.split('\n').slice(0, -1).map(withoutHeader),
+    file: (log.path === '' ? [] : linesOf(log.path)).map(withoutHeader),
+  };
 }
 
 /** The first line of a seed's log. */

@@ -7,21 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { colorsFor } from '../../src/cli/colors.js';
 import { Screen } from '../../src/cli/terminal.js';
-import { linesOf, openLog } from './open-log.js';
-
-async function outputOf(records: readonly LogRecord[], isTTY = true, hasColors = false) {
-  const out = Object.assign(new PassThrough({ highWaterMark: 1_000_000 }), { isTTY });
-  const colors = colorsFor({ isTTY: hasColors }, {});
-  const log = openLog(scratchFolder(), { screen: new Screen(out), colors });
-  for (const record of records) log.record(record);
-  await log.close();
-  const withoutHeader = (line: string) =>
-    line.replace(/\d{4}-\S+Z \[peer \S+\] |^\d\d:\d\d:\d\d /, '');
-  return {
-    screen: `${out.read() ?? ''}`.split('\n').slice(0, -1).map(withoutHeader),
-    file: linesOf(log.path).map(withoutHeader),
-  };
-}
+import { openLog, outputOf } from './open-log.js';
 
 const hash = '0123456789abcdef'.repeat(4);
 const peer = '127.0.0.1:6003';
@@ -41,7 +27,7 @@ describe('messages', () => {
     const fields = `gossip-received message="${header}:see you: $& at 5"`;
     expect(screen).toEqual([
       '127.0.0.1:6002: see you: $& at 5',
-      `received "${header}:see you: $& at 5" from ${from}`,
+      `got 012345 "${header}:see you: $& at 5" from ${from}`,
     ]);
     expect(file).toEqual([`${fields} hash=${hash} from=${from}`]);
   });
@@ -51,13 +37,13 @@ describe('messages', () => {
     const more = { text: 'hi', signer: 'QT2S-FRAK-FX2V-VIJO' };
     expect((await outputOf([received(message, more)])).screen).toEqual([
       '127.0.0.1:6002: hi',
-      `received ${header}:hi from ${from} signer=QT2S-FRAK…`,
+      `got 012345 ${header}:hi from ${from} signer=QT2S-FRAK…`,
     ]);
   });
 
   test('an automatic message has one line, so that typed ones stand out', async () => {
     expect((await outputOf([received(header)])).screen).toEqual([
-      `received ${header} from ${from}`,
+      `got 012345 ${header} from ${from}`,
     ]);
   });
 
@@ -74,8 +60,15 @@ describe('messages', () => {
   ])('other kinds of messages begin the same way, as text: %s', async (first, record) => {
     expect((await outputOf([record])).screen).toEqual([
       first,
-      expect.stringMatching(/^(received|delivered) [ -~]+$/),
+      expect.stringMatching(/^(got|delivered) [ -~]+$/),
     ]);
+  });
+
+  test('A14: the short hash of an own message finds its line in the file', async () => {
+    const made = { event: 'gossip-made', message: header, hash, neighbors: 2 } as const;
+    const { screen, file } = await outputOf([made]);
+    expect(screen).toEqual([`sent 012345 ${header} to 2 neighbors`]);
+    expect(file[0]).toContain('hash=012345');
   });
 
   test('a pipe gets the lines of the file', async () => {
@@ -108,13 +101,28 @@ describe('a terminal of 80 columns', () => {
   }
 
   test.each(['1770000000.100:127.0.0.1:46002:GOSSIP10', '1770000000.10046002:192.168.1.10:10'])(
-    'A14: shows the local time, the message %s and its sender in one row',
+    'A14: shows the local time, a hash, the message %s and its sender in one row',
     async (message) => {
       expect(await rowsOf(received(message, { from: '127.0.0.1:46004' }))).toEqual([
-        `09:30:05 received ${message} from 127.0.0.1:46004`,
+        `09:30:05 got 012345 ${message} from 127.0.0.1:46004`,
       ]);
     },
   );
+
+  test('says in the first row that a message was requested', async () => {
+    expect(await rowsOf(received(header, { requested: 'yes' }))).toEqual([
+      `09:30:05 got 012345 (requested) ${header}`,
+      `         from ${from}`,
+    ]);
+  });
+
+  test('breaks a long remedy between its clauses, and keeps its command whole', async () => {
+    const command = `type /forget ${peer} or run hearsay forget ${peer}`;
+    const mend = `if its key was replaced, ${command}`;
+    const rows = await rowsOf({ event: 'key-refused', peer, reason: 'r', mend, fingerprint: 'f' });
+    expect(rows.filter(({ length }) => length > 80)).toEqual([]);
+    expect(rows.join('\n')).toContain(command);
+  });
 
   const peers = Array.from({ length: 20 }, (_, index) => `192.168.1.${index}:6001`);
   const message = `Dead Node:${peer}:1770000000.100:${from}:Hearsay/1`;
@@ -164,6 +172,7 @@ test.each<[string, LogRecord]>([
 });
 
 describe('deaths and leaves', () => {
+  const colors = colorsFor({ isTTY: true }, {});
   const refusal = (reason: ReportRefusal): LogRecord => ({
     event: 'report-refused',
     peer,
@@ -202,7 +211,7 @@ describe('deaths and leaves', () => {
     ],
     [`nothing to do: this seed has already removed ${peer}`, refusal('already removed')],
   ])('a normal event is a plain sentence without a color: %s', async (sentence, record) => {
-    expect((await outputOf([record], true, true)).screen).toEqual([sentence]);
+    expect((await outputOf([record], true, { colors })).screen).toEqual([sentence]);
   });
 
   test.each<[string, LogRecord]>([
@@ -211,7 +220,7 @@ describe('deaths and leaves', () => {
     ['31mremoved', { event: 'removed', peer, reason: 'reported', listed: 0, reporter: from }],
     ['33mneighbor-lost', { event: 'neighbor-lost', neighbor: peer, reason: 'dead' }],
   ])('a false report and a real death still stand out: %s', async (colored, record) => {
-    const { screen, file } = await outputOf([record], true, true);
+    const { screen, file } = await outputOf([record], true, { colors });
     expect(screen).toEqual([expect.stringContaining(`\x1b[${colored}`)]);
     expect(file[0]).not.toContain('note=');
   });
@@ -220,6 +229,14 @@ describe('deaths and leaves', () => {
 describe('retries', () => {
   const lost = { event: 'seed-lost', seed: peer, reason: 'refused', retryMs: 1 } as const;
   const failed = { event: 'connect-failed', neighbor: peer, reason: 'refused' } as const;
+  const reason = 'another key is known there: use its --key, or another port';
+  const refusalOver = (from: string, by = from): LogRecord => ({
+    event: 'neighbor-refused',
+    neighbor: by,
+    reason,
+    by,
+    from,
+  });
 
   test.each<[string, (attempt: number) => LogRecord]>([
     ['a seed that is down', (retryMs) => ({ ...lost, retryMs })],
@@ -232,12 +249,46 @@ describe('retries', () => {
       'a peer without TLS',
       (port) => ({ event: 'handshake-failed', reason: 'no-tls', from: `127.0.0.1:${port}` }),
     ],
+    [
+      'a refused registration',
+      (port) => ({
+        event: 'register-refused',
+        peer,
+        reason: 'r',
+        message: peer,
+        from: `127.0.0.1:${port}`,
+      }),
+    ],
+    [
+      'a refusal of its own key',
+      (port) => ({ event: 'own-key-refused', by: `127.0.0.1:${port}`, remedy: 'r' }),
+    ],
+    [
+      'a wrong password',
+      (port) => ({ event: 'redis-refused', client: `127.0.0.1:${port}`, reason: 'r', remedy: 'r' }),
+    ],
+    ['a refusal by an unknown peer', (port) => refusalOver(`127.0.0.1:${port}`)],
+    ['a refusal by a known peer', (port) => refusalOver(`127.0.0.1:${port}`, peer)],
     ['a repeated vote', (round) => ({ event: 'voted', peer, found: 'alive', step: 1, round })],
   ])('a terminal shows %s once, but a pipe and the file get each line', async (_, attempt) => {
     const records = [attempt(1), attempt(2), received(header), attempt(3)];
     const { screen, file } = await outputOf(records);
     expect([screen.length, file.length]).toEqual([2, 4]);
     expect((await outputOf(records, false)).screen).toEqual(file);
+  });
+
+  test('a refusal names each known peer once, and never a temporary port', async () => {
+    const { screen } = await outputOf([
+      { event: 'neighbor-refused', neighbor: peer, reason, by: peer },
+      refusalOver('127.0.0.1:50001', peer),
+      refusalOver('127.0.0.1:50002'),
+      refusalOver('127.0.0.1:50003', from),
+      refusalOver('192.0.2.1:50004'),
+    ]);
+    const refusers = [peer, from, 'a node at 192.0.2.1'];
+    expect(screen).toEqual(
+      refusers.map((one) => `neighbor-refused ${one} refuses this peer: ${reason}`),
+    );
   });
 
   test('another node, another reason and a failure after a recovery are shown', async () => {

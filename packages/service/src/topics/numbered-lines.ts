@@ -140,11 +140,12 @@ export class NumberedLines {
   }
 
   /** Gossip that has come only in its stream is still logged, and forwarded to classic programs. */
-  addToGossip({ batch, from, neighbor, publishedMs }: Arrived): void {
+  addToGossip({ batch, from, neighbor, arrivedMs, publishedMs }: Arrived): void {
     const { flood, peer } = this.context;
     if (flood.has(batch.header)) return;
     const isFresh = peer.runtime.monotonicMs() - publishedMs < freshMs;
     const sharedWith = isFresh ? [] : [...this.streams.links.open.keys()];
-    flood.receiveGossip(batch.header, { from, neighbor, sharedWith });
+    const isRequested = arrivedMs - publishedMs >= freshMs;
+    flood.receiveGossip(batch.header, { from, neighbor, sharedWith, isRequested });
   }
 }

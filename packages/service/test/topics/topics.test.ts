@@ -178,6 +178,15 @@ describe('the limits of a topic', () => {
   });
 });
 
+test('gossip that a newcomer fetches with its stream is logged as requested', () => {
+  const cluster = new AgentCluster().line({}, {});
+  cluster.publish(1, 'before');
+  cluster.wait(20_000).start(3, [2], { settings: { wantsHistory: true } });
+  cluster.wait(20_000).publish(1, 'after');
+  const received = recordsOf(cluster.wait(1_000).peerAt(3), 'gossip-received');
+  expect(received.map(({ requested }) => requested)).toEqual(['yes', undefined]);
+});
+
 describe('a validator', () => {
   /** Peer 2 takes the first word of a message as its verdict. */
   function validated(cluster = new AgentCluster()) {

@@ -167,6 +167,18 @@ test('the first member, restarted without its key, learns from all others why th
   expect(recordsOf(restarted, 'neighbor-refused')[0]).toMatchObject({ reason });
 });
 
+test('a member that is restarted without its key names its contact, also when that one dials', () => {
+  const mesh = meshOfFour();
+  mesh.peerAt(8083).kill('ended');
+  const restarted = mesh.startInMesh(8083, [8080], 'a fresh key');
+  mesh.simulator.run({ forMs: 60_000 });
+  const dialed = recordsOf(restarted, 'neighbor-refused').filter(({ from }) => from !== undefined);
+  const named = dialed.filter(({ neighbor, from }) => neighbor !== from);
+  expect(new Set(named.flatMap(({ neighbor, by }) => [neighbor, by]))).toEqual(
+    new Set([idAt(8080)]),
+  );
+});
+
 test('a restarted peer accepts no old message, even after more messages than it remembers', () => {
   const mesh = meshOfFour({ limits: { rememberedMessagesMax: 10 } });
   const relay = new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(7_001), keyOf('relay'));

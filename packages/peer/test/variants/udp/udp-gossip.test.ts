@@ -111,6 +111,19 @@ test('the same text typed twice within a second makes two messages', () => {
   expect(graph.receivedAt(5030)).toEqual(['knock', 'knock']);
 });
 
+test('a message that was missed during a partition is logged as requested', () => {
+  const graph = new TestCluster().startGraph({ 5000: [5010], 5010: [5000] });
+  graph.type(5000, 'in time');
+  graph.simulator.run({ forMs: 1_000 });
+  graph.simulator.cut([graph.peerAt(5000)], [graph.peerAt(5010)]);
+  graph.type(5000, 'missed');
+  graph.simulator.run({ forMs: 60_000 });
+  graph.simulator.heal();
+  graph.runUntil(() => graph.receivedAt(5010).includes('missed'), 120_000);
+  const marks = recordsOf(graph.peerAt(5010), 'gossip-received').map(({ requested }) => requested);
+  expect(marks).toEqual([undefined, 'yes']);
+});
+
 test('the first message of a new peer is not lost, although its date is up to a second before it joined', () => {
   const graph = new TestCluster().startGraph();
   // Late enough not to have joined together with the others, and in the middle of a second.

@@ -1,0 +1,48 @@
+/**
+ * Tells a person at a terminal to start a seed, if that would help. A lack of registrations is not
+ * reason enough: a running seed closes the connection of a peer that was frozen, for example.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { LogRecord } from '@hearsay/common/log/records';
+import type { SeedLoss } from '@hearsay/common/reasons';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { type PeerValues, peerDefaults } from '../settings/options.js';
+
+type AdviceValues = Pick<PeerValues, 'config' | 'transport' | 'periodMs'>;
+
+/** After any other loss, a program has accepted the connection, or the fault is this peer's. */
+const signsOfAbsence: readonly SeedLoss[] = ['refused', 'timed-out', 'unreachable'];
+
+/** Follows the records of a peer, and advises once each time that too many seeds are down. */
+export function seedAdvice(values: AdviceValues): (record: LogRecord) => string | undefined {
+  const isDown = new Map<NodeId, boolean>();
+  /** The size of a majority, while the peer lacks one and has not advised yet. */
+  let needed: number | undefined;
+  return (record) => {
+    if (record.event === 'seed-lost') {
+      isDown.set(record.seed, signsOfAbsence.includes(record.reason));
+    } else if (record.event === 'registered' && record.seed !== undefined) {
+      isDown.set(record.seed, false);
+    } else if (record.event === 'majority-lacking' || record.event === 'majority-reached') {
+      for (const seed of record.seeds) isDown.set(seed, false);
+      needed = record.event === 'majority-lacking' ? record.needed : undefined;
+    } else {
+      return undefined;
+    }
+    const running = [...isDown.values()].filter((down) => !down).length;
+    if (needed === undefined || running >= needed || running === isDown.size) return undefined;
+    needed = undefined;
+    return adviceText(values);
+  };
+}
+
+/** Names the command for a seed that this peer can use. */
+function adviceText({ config, transport, periodMs }: AdviceValues): string {
+  const name = config.includes(' ') ? `"${config}"` : config;
+  const configOption = config === peerDefaults.config ? '' : ` --config ${name}`;
+  const tlsOption = transport === 'tls' ? ' --transport tls' : '';
+  const seed = `${typedCommand('seed')}${configOption}${tlsOption}`;
+  const advice = `Too few seeds answer. Start one in another terminal: ${seed}`;
+  if (periodMs === undefined) return advice;
+  return `${advice}\nOther peers can still join with --connect. For no seeds, add --no-seeds.`;
+}

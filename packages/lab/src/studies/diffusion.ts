@@ -83,7 +83,7 @@ export const diffusion = defineStudy({
     return {
       answer:
         `An observer that runs a tenth of the peers identifies ${at(0)} of senders by the first ` +
-        `copy that it receives. With \`--diffusion ${shortest}ms\` it identifies ` +
+        `copy that it receives. With \`--diffusion ${shortest}\` it identifies ` +
         `${at(shortest)}, and a message needs ${reached(shortest)} s to reach all peers. An ` +
         'observer that knows the graph can identify more.',
       panels: [

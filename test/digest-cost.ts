@@ -3,10 +3,11 @@
  * other than the 16 sums that `Repair` sends. The steps are its own, and the bytes those of the
  * messages as they go over a link; the messages that are handed over then are not counted.
  */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp, type Message, messageIdOf } from '@hearsay/common/protocol/message';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
+import { PEER_LIMITS } from '@hearsay/peer/limits';
 
 /**
  * By how many first digits of the ids a comparison sums them up; without any sums, it names all.
@@ -48,7 +49,7 @@ function bytesOfComparison(one: Ids, other: Ids, prefix: string, digits: 0 | 1 |
   const answers = parts.map((part) => {
     const [requester, owner] = [one, other].map((ids) => ids.filter((id) => id.startsWith(part)));
     if (requester === undefined || owner === undefined || `${requester}` === `${owner}`) return 0;
-    const isNamed = digits === 0 || owner.length <= LIMITS.namedMessagesMax;
+    const isNamed = digits === 0 || owner.length <= PEER_LIMITS.namedMessagesMax;
     return isNamed
       ? bytesOfExchange(owner, requester, part)
       : bytesOfComparison(owner, requester, part, digits);
@@ -63,13 +64,13 @@ function bytesOfExchange(owner: Ids, requester: Ids, prefix: string): number {
   const [held, known] = [new Set(owner), new Set(requester)];
   const lacked = owner.filter((id) => !known.has(id));
   const offered = requester.filter((id) => !held.has(id));
-  const holding = chunksOf(owner, LIMITS.namedMessagesMax);
+  const holding = chunksOf(owner, PEER_LIMITS.namedMessagesMax);
   return total([
     ...(holding.length === 0 ? [[]] : holding).map((ids) =>
       sizeOf({ kind: 'holding', ...range, prefix, ids }),
     ),
-    ...chunksOf(lacked, LIMITS.namedMessagesMax).map((ids) => sizeOf({ kind: 'wanted', ids })),
-    ...chunksOf(offered, LIMITS.namedMessagesMax).flatMap((ids) => [
+    ...chunksOf(lacked, PEER_LIMITS.namedMessagesMax).map((ids) => sizeOf({ kind: 'wanted', ids })),
+    ...chunksOf(offered, PEER_LIMITS.namedMessagesMax).flatMap((ids) => [
       sizeOf({ kind: 'offered', ids }),
       sizeOf({ kind: 'wanted', ids }),
     ]),

@@ -1,9 +1,9 @@
 /** Generates docs/reference/log-events.md from the table of log records and its comments. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LIMITS } from '@hearsay/common/limits';
 import { type EventName, fieldsOf, isEventName, RECORDS } from '@hearsay/common/log/records';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
+import { SEED_LIMITS } from '@hearsay/seed/limits';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
 
@@ -46,7 +46,7 @@ const reasons: readonly (readonly [EventName, RemovalReason | ReportRefusal, str
 const reasonRows = reasons.map(
   ([event, reason, text]) => `| \`${event}\` | \`${reason}\` | ${text} |`,
 );
-const lateSeconds = LIMITS.lateReportMs / 1_000;
+const lateSeconds = SEED_LIMITS.lateReportMs / 1_000;
 
 const explanationOfReasons = `## Reasons
 

@@ -10,8 +10,8 @@ export const layers = {
   'runtime/src': 'version system process ports files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
   'service/src':
-    'wire * link members queries streams topics maps compat handover service ' +
-    'agent control redis handlers cli',
+    'limits text-memory wire * link members queries streams topics maps compat ' +
+    'handover service agent control redis handlers cli',
   'service/src/wire': 'field-checks compat *',
   'service/src/link': 'compat *',
   'peer/src':

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { LIMITS } from '@hearsay/common/limits';
+import { SEED_LIMITS } from '@hearsay/seed/limits';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { scratchFolder } from '../kit/folders.js';
 import { freePort } from '../kit/ports.js';
@@ -121,7 +121,7 @@ describe('the data file', () => {
 
   test('that is too large is not read', async () => {
     writeFileSync(file, header);
-    truncateSync(file, LIMITS.dataFileBytesMax + 1);
+    truncateSync(file, SEED_LIMITS.dataFileBytesMax + 1);
     const { exit, stderr } = await startSeed();
     expect([exit, stderr]).toEqual([2, expect.stringContaining('larger than')]);
   });

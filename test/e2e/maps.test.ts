@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { LIMITS } from '@hearsay/common/limits';
+import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { real } from '../../packages/library/test/nodes.js';
 import { root, scratchFolder } from '../kit/folders.js';
@@ -65,7 +65,7 @@ describe('the peers of the guide', () => {
   });
 
   test('give the largest file back unchanged, and refuse a larger one', async () => {
-    const bytes = Buffer.alloc(LIMITS.mapValueBytesMax, Buffer.of(0, 255, 10));
+    const bytes = Buffer.alloc(SERVICE_LIMITS.mapValueBytesMax, Buffer.of(0, 255, 10));
     writeFileSync(pathOf('in.bin'), bytes);
     await map('set files key --file - < in.bin');
     await map('get files key > out.bin');

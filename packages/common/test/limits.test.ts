@@ -1,26 +1,31 @@
-/** The limits are consistent with each other. */
+/** The shared limits are consistent with each other, and owners can add their own. */
 import { describe, expect, test } from 'vitest';
 import { formatAddress } from '../src/address.js';
-import { LIMITS } from '../src/limits.js';
+import { LIMITS, withDefaults } from '../src/limits.js';
 
-test('every limit is a positive integer', () => {
-  const isValid = (value: number): boolean => Number.isSafeInteger(value) && value > 0;
-  expect(Object.entries(LIMITS).filter(([, value]) => !isValid(value))).toEqual([]);
+describe("an owner's table", () => {
+  const table = { ownMs: 5, ownMax: 7 };
+
+  test('supplies the limits that were not given, and a given value wins', () => {
+    const given = { ...LIMITS, dialMs: 1, ownMs: 2 };
+    expect(withDefaults(table, given)).toEqual({ ...LIMITS, dialMs: 1, ownMs: 2, ownMax: 7 });
+  });
+
+  test('causes no copy if all its limits were given', () => {
+    const given = { ...LIMITS, ...table };
+    expect(withDefaults(table, given)).toBe(given);
+  });
 });
 
 describe('limits are consistent', () => {
   const longest = formatAddress({ ip: '2001:1db8:2db8:3db8:4db8:5db8:6db8:7db8', port: 65_535 });
 
-  test('a list of namedPeersMax IPv6 peers and the receiver fits listBytesMax', () => {
-    expect(longest).toHaveLength(47);
-    const bytes = (LIMITS.namedPeersMax + 1) * (longest.length + 1);
-    expect(bytes).toBeLessThanOrEqual(LIMITS.listBytesMax);
+  test('messages have the size that classic programs read at once', () => {
+    expect(LIMITS.messageBytesMax).toBe(1_024);
   });
 
-  test('messages and lists have the size that classic programs read at once', () => {
-    expect(LIMITS.messageBytesMax).toBe(1_024);
-    expect(LIMITS.classicListBytesMax).toBe(10_240);
-    expect(LIMITS.classicListBytesMax).toBeLessThanOrEqual(LIMITS.listBytesMax);
+  test('the backoff for a lost seed starts below its maximum', () => {
+    expect(LIMITS.seedPauseMs).toBeLessThan(LIMITS.seedPauseMsMax);
   });
 
   test('a quote is shorter than a message, and a send queue holds many messages', () => {
@@ -28,22 +33,9 @@ describe('limits are consistent', () => {
     expect(LIMITS.linkQueueBytesMax).toBeGreaterThan(100 * LIMITS.messageBytesMax);
   });
 
-  test('forwarded messages leave room in the queue of a classic neighbor', () => {
-    const { errandsRelayedPerNeighborMax, errandsPerNeighborMax, errandsAtOnceMax } = LIMITS;
-    const ownMax = errandsPerNeighborMax - errandsRelayedPerNeighborMax;
-    expect(ownMax).toBeGreaterThan(errandsAtOnceMax);
-  });
-
-  test('backoffs grow, and are longest for peers that waste a neighbor slot', () => {
-    const { candidateRestMs, candidateRestMsMax, unprovenRestMsMax } = LIMITS;
-    expect(candidateRestMs).toBeLessThan(candidateRestMsMax);
-    expect(candidateRestMsMax).toBeLessThan(unprovenRestMsMax);
-  });
-
   test('the pause that ends a message is shorter than all answer timeouts', () => {
-    const { stillnessMs, unfinishedMs, probeMs, connectAnswerMs, registerAnswerMs, seedAnswerMs } =
-      LIMITS;
-    for (const waitMs of [unfinishedMs, probeMs, connectAnswerMs, registerAnswerMs, seedAnswerMs]) {
+    const { stillnessMs, unfinishedMs, probeMs, registerAnswerMs } = LIMITS;
+    for (const waitMs of [unfinishedMs, probeMs, registerAnswerMs]) {
       expect(waitMs).toBeGreaterThan(2 * stillnessMs);
     }
   });
@@ -63,30 +55,13 @@ describe('limits are consistent', () => {
     );
   });
 
-  test('each backoff starts below its maximum', () => {
-    expect(LIMITS.dialBackPauseMs).toBeLessThan(LIMITS.dialBackPauseMsMax);
-    expect(LIMITS.dialBackPauseMsMax).toBeLessThan(LIMITS.dialBackMs);
-    expect(LIMITS.seedPauseMs).toBeLessThan(LIMITS.seedPauseMsMax);
-    expect(LIMITS.refreshFirstMs).toBeLessThan(LIMITS.refreshFewMs);
-  });
-
   test('a config file of seedsMax lines has room for comments', () => {
     expect(LIMITS.configBytesMax).toBeGreaterThanOrEqual(
       LIMITS.seedsMax * 4 * (longest.length + 1),
     );
   });
 
-  test('the message list holds a thousand messages per second for the window and the clock skew', () => {
-    const seconds = (LIMITS.messageWindowMs + LIMITS.clockSkewMs) / 1_000;
-    expect(LIMITS.digestsMax).toBeGreaterThanOrEqual(1_000 * seconds);
-  });
-
   test('message numbers are safe integers', () => {
     expect(LIMITS.messageNumberMax).toBe(2 ** 53 - 1);
-  });
-
-  test('logged rows are among the stored messages', () => {
-    expect(LIMITS.messageRowsMax).toBeLessThanOrEqual(LIMITS.recentMessagesMax);
-    expect(LIMITS.errandsAtOnceMax).toBeLessThanOrEqual(LIMITS.errandsPerNeighborMax);
   });
 });

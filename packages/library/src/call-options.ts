@@ -1,11 +1,11 @@
 /** The options and errors of `publish` and `ask`, the same for embedded and connected peers. */
 
 import { AsyncResource } from 'node:async_hooks';
-import { LIMITS } from '@hearsay/common/limits';
 import { duration, integer } from '@hearsay/common/options/parsers';
 import { selectorProblem, tagsProblem } from '@hearsay/common/options/profile';
 import type { Result } from '@hearsay/common/result';
 import { ControlError } from '@hearsay/service/cli/control-client';
+import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import type * as agent from '@hearsay/service/types';
 import type { Environment } from './environment.js';
 import {
@@ -20,12 +20,12 @@ import { readTopicLimits, refuseOption } from './node-options.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
 import type * as api from './types.js';
 
-const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
+const timeouts = duration({ min: 1, max: SERVICE_LIMITS.queryMsMax, example: 3_000 });
 const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 });
 const handoverTimeouts = duration({ min: 0, max: 24 * 3_600_000, example: 20_000 });
 const concurrencies = integer({ min: 1, max: 1_000_000, example: 8 });
 const publishNames = ['topic', 'receipts', 'timeout', 'onProgress'];
-const memberCounts = integer({ min: 1, max: LIMITS.memberPeersMax, example: 3 });
+const memberCounts = integer({ min: 1, max: SERVICE_LIMITS.memberPeersMax, example: 3 });
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
   const { code, message, unconfirmed = false } = error;

@@ -3,7 +3,7 @@
  * which may never come. So when they take too much memory, their gaps become less detailed.
  */
 import type { Gap, Message } from '@hearsay/common/api';
-import { memoryOfText } from '@hearsay/common/text-memory';
+import { memoryOfText } from '@hearsay/service/text-memory';
 
 /** The bytes that the losses of all queues take. */
 export type LossMemory = { bytes: number };

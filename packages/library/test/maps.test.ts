@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LIMITS } from '@hearsay/common/limits';
+import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { scratchFolder } from '../../../test/kit/folders.js';
 import {
@@ -294,7 +294,7 @@ describe('an ephemeral entry', () => {
 
 describe('limits and errors', () => {
   const nested = (levels: number): unknown => (levels === 0 ? 0 : [nested(levels - 1)]);
-  const { mapKeyBytesMax, mapValueBytesMax, mapValueLevelsMax } = LIMITS;
+  const { mapKeyBytesMax, mapValueBytesMax, mapValueLevelsMax } = SERVICE_LIMITS;
 
   test.each<[string, (extra: number) => [string, unknown], string]>([
     ['key', (extra) => ['ä'.repeat(mapKeyBytesMax / 2) + 'a'.repeat(extra), 1], '1 to 512 bytes'],

@@ -1,6 +1,7 @@
 /** What `publish` accepts, arrives; and which messages a peer sends by itself. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { suitsGossipLine } from '@hearsay/common/protocol/codec';
+import { PEER_LIMITS } from '@hearsay/peer/limits';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PeerOptions } from '../src/index.js';
@@ -113,7 +114,7 @@ test('A7: the first automatic message goes out when the last chosen neighbor has
       warn() {},
     },
   });
-  await network.run(2 * LIMITS.gossipSettleMs);
+  await network.run(2 * PEER_LIMITS.gossipSettleMs);
   const atMs = records.findLast(({ event }) => event === 'neighbor')?.atMs;
   expect(records.filter(({ event }) => event === 'gossip-made')).toMatchObject([
     { neighbors: 3, atMs },

@@ -5,11 +5,12 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import { closedBy } from '@hearsay/common/options/node-options';
+import type { PeerLimits } from './limits.js';
 import type { PeerSettings } from './settings/options.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys, type KnownKeysOptions } from './trust/known-keys.js';
 
-export interface PeerContext extends NodeContext {
+export interface PeerContext extends NodeContext<PeerLimits> {
   readonly settings: PeerSettings;
   readonly selfId: NodeId;
   readonly banList: BanList;
@@ -25,7 +26,7 @@ export interface PeerContext extends NodeContext {
 type KeyOptions = Omit<KnownKeysOptions, 'log' | 'limits' | 'isClosed'>;
 
 export function createContext(
-  node: NodeContext,
+  node: NodeContext<PeerLimits>,
   settings: PeerSettings,
   keys: KeyOptions,
 ): PeerContext {

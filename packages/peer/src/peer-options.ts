@@ -17,6 +17,7 @@ export interface PeerOptions extends VariantOptions {
   readonly random: Random;
   /** The address that other nodes use. */
   readonly self: Address;
+  /** May also hold limits of the peer, its variants and the service, which replace the defaults. */
   readonly limits?: Limits;
   /** The path that `/log` shows. */
   readonly logFile?: string | undefined;

@@ -3,7 +3,7 @@
  * that the assignment speaks of go to the abstract methods, which `Peer` implements.
  */
 import type { Address } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
+import { LIMITS, withDefaults } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
@@ -23,6 +23,7 @@ import {
 import { MessageList } from './gossip/message-list.js';
 import { Repair } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
+import { PEER_LIMITS } from './limits.js';
 import { ExtendedLiveness } from './liveness/extended-liveness.js';
 import { livenessLog } from './liveness/liveness-log.js';
 import type { Discovery, DiscoveryEvents } from './neighbors/discovery.js';
@@ -65,7 +66,7 @@ export abstract class WiredPeer extends BaseNode {
   constructor(options: PeerOptions) {
     const { runtime, random, self, peerStore } = options;
     const settings = completeSettings(options.settings ?? {});
-    const limits = limitsFor(settings, options.limits ?? LIMITS);
+    const limits = limitsFor(settings, withDefaults(PEER_LIMITS, options.limits ?? LIMITS));
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const { timers, connections, lookups, health, log, networkGate } = this;
     const node = { runtime, timers, connections, lookups, health, log, random, limits, self };

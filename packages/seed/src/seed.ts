@@ -14,7 +14,7 @@ import {
   type NodeId,
   sameAddress,
 } from '@hearsay/common/address';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { LIMITS, type Limits, withDefaults } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
@@ -30,9 +30,9 @@ import {
   majorityExtension,
 } from '@hearsay/common/protocol/message';
 import { isNumberedRegistration, toNumberedList } from '@hearsay/common/protocol/spellings';
-import { isGreeting } from '@hearsay/common/protocol/voting-message';
 import type { Random } from '@hearsay/common/random';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import { SEED_LIMITS } from './limits.js';
 import { Membership, type SeedContext } from './membership/membership.js';
 import { classicListText } from './membership/peer-list.js';
 import type { RegisteredPeer } from './membership/registered-peer.js';
@@ -42,6 +42,7 @@ import { MajorityMembership } from './voting/majority-membership.js';
 import { keyRefusal } from './voting/voter-link.js';
 import type { VotingOptions } from './voting/voters.js';
 import type { Voting } from './voting/voting.js';
+import { isGreeting } from './voting-message.js';
 
 export interface SeedOptions {
   readonly runtime: Runtime;
@@ -58,6 +59,7 @@ export interface SeedOptions {
   readonly store?: SeedStore | undefined;
   /** Given if the seed decides by majority. */
   readonly majority?: VotingOptions | undefined;
+  /** May also hold the seed's own limits, which replace the defaults. */
   readonly limits?: Limits;
   /** Random text for the {@link PeerSampler}. */
   readonly secret?: string;
@@ -105,7 +107,7 @@ export class Seed extends BaseNode {
   private reports = 0;
 
   constructor(private readonly options: SeedOptions) {
-    const limits = options.limits ?? LIMITS;
+    const limits = withDefaults(SEED_LIMITS, options.limits ?? LIMITS);
     super(options.runtime, limits, limits.seedLinksMax, limits.probeMs, limits.seedVisitorLinksMax);
     const { runtime, random, self, seeds, majority } = options;
     this.settings = { ...seedDefaults, ...options.settings };
@@ -241,7 +243,10 @@ export class Seed extends BaseNode {
 
   /** Logs the first registration over a connection, which from now on belongs to the peer. */
   private attach(connection: Connection, peer: RegisteredPeer, message: string): void {
-    const listRate = new TokenBucket(this.limits.listsAtOnceMax, this.limits.listsPerSecondMax);
+    const listRate = new TokenBucket(
+      this.context.limits.listsAtOnceMax,
+      this.context.limits.listsPerSecondMax,
+    );
     connection.handler = {
       messageReceived: (_, text) => this.onMessage(connection, text, { peer, listRate }),
       ended: () => {
@@ -262,7 +267,7 @@ export class Seed extends BaseNode {
   private sendList(connection: Connection, requester: RegisteredPeer, request: string): void {
     const { list } = this.membership;
     const { random } = this.options;
-    const { classicListBytesMax } = this.limits;
+    const { classicListBytesMax } = this.context.limits;
     const text = connection.isLineFramed
       ? list.listTextFor(requester.id)
       : classicListText(list.listedIds, requester.id, classicListBytesMax, random);

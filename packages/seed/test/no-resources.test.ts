@@ -1,9 +1,9 @@
-import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId, Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SEED_LIMITS } from '../src/limits.js';
 import { Seed } from '../src/seed.js';
 import { livenessAnswer, ScriptedPeer, SeedHarness } from './seed-harness.js';
 
@@ -105,7 +105,7 @@ describe('probeAgainMs: a seed that lacked resources', () => {
       }),
     ).toBe(true);
     limitedRuntime.failRefusedDials();
-    limitedRuntime.simulator.run({ forMs: LIMITS.probeAgainMs + moreMs });
+    limitedRuntime.simulator.run({ forMs: SEED_LIMITS.probeAgainMs + moreMs });
     expect(limitedRuntime.refusedCount).toBe(tries);
   });
 });

@@ -4,9 +4,10 @@
  */
 import { type Address, formatAddress } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import type { RawClient, RawServer } from '@hearsay/simulator/network/raw-client';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator, type SimulatorOptions } from '@hearsay/simulator/simulator';
@@ -15,7 +16,7 @@ import { Seed } from '../src/seed.js';
 import type { SeedSettings } from '../src/settings.js';
 
 export interface SeedHarnessOptions extends SimulatorOptions {
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<AllLimits>;
   readonly settings?: Partial<SeedSettings>;
   /** The seeds in config.txt. The first one is started. */
   readonly seeds?: readonly string[];
@@ -32,13 +33,13 @@ export function registrationText(address: string, framing: Framing): string {
 
 export class SeedHarness {
   readonly simulator: Simulator;
-  readonly limits: Limits;
+  readonly limits: AllLimits;
   readonly seed: SimulatedProcess<Seed>;
   private readonly seeds: readonly Address[];
 
   constructor(private readonly options: SeedHarnessOptions = {}) {
     this.simulator = new Simulator(options);
-    this.limits = { ...LIMITS, ...options.limits };
+    this.limits = { ...ALL_LIMITS, ...options.limits };
     this.seeds = (options.seeds ?? ['127.0.0.1:5001']).map(toAddress);
     this.seed = this.startSeed(this.seeds[0] as Address);
     this.simulator.run({ forMs: 0 });

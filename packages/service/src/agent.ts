@@ -22,7 +22,6 @@ import {
 } from '@hearsay/common/options/profile';
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { detached, memoryOfText } from '@hearsay/common/text-memory';
 import * as checks from './checks.js';
 import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
@@ -34,6 +33,7 @@ import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MemoryBudget } from './memory/budget.js';
 import type { MessagingService } from './service.js';
+import { detached, memoryOfText } from './text-memory.js';
 import { weightOf } from './topics/patterns.js';
 import type { RateOptions } from './topics/publish-rate.js';
 import type { Follower, Sink, Subscription } from './topics/sink.js';

@@ -9,6 +9,7 @@ import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
 import { isIntegerUpTo } from '@hearsay/common/protocol/member-profile';
 import { type Failure, failure } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
+import { SERVICE_LIMITS } from './limits.js';
 import type { AgentError, MapWrite, PublishOptions, QueryOptions } from './types.js';
 import { bytesIn, isMapKey, notJsonIn } from './wire/map-delta.js';
 import { isPlainName } from './wire/topic-key.js';
@@ -28,8 +29,9 @@ export function withoutRemoved(changes: TagChanges): Tags {
 }
 
 function timeoutProblem(timeoutMs: unknown): string | undefined {
-  if (timeoutMs === undefined || isIntegerUpTo(timeoutMs, LIMITS.queryMsMax)) return undefined;
-  return `the time to wait is invalid: use 1 to ${LIMITS.queryMsMax} whole milliseconds`;
+  if (timeoutMs === undefined || isIntegerUpTo(timeoutMs, SERVICE_LIMITS.queryMsMax))
+    return undefined;
+  return `the time to wait is invalid: use 1 to ${SERVICE_LIMITS.queryMsMax} whole milliseconds`;
 }
 
 export function queryRefusal(text: unknown, { tags, timeoutMs }: QueryOptions) {
@@ -95,12 +97,12 @@ export const namesAuthor = invalidOption(
 );
 
 /** A larger value is refused without being written as JSON, which could take all memory. */
-const measuredBytesMax = 4 * LIMITS.mapValueBytesMax;
+const measuredBytesMax = 4 * SERVICE_LIMITS.mapValueBytesMax;
 
 export function entryProblem(write: MapWrite): string | undefined {
   const { key, value } = write;
   if (!isMapKey(key))
-    return `the key is invalid: use a string of 1 to ${LIMITS.mapKeyBytesMax} bytes`;
+    return `the key is invalid: use a string of 1 to ${SERVICE_LIMITS.mapKeyBytesMax} bytes`;
   if (!('value' in write)) return undefined;
   if (value === undefined) return 'the value is undefined: use null, or delete the key';
   const room = { bytes: measuredBytesMax };
@@ -108,9 +110,9 @@ export function entryProblem(write: MapWrite): string | undefined {
   if (found !== undefined)
     return `JSON cannot hold ${found}: convert it, or give the whole value as bytes`;
   const bytes = room.bytes < 0 ? Infinity : bytesIn(value);
-  if (bytes <= LIMITS.mapValueBytesMax) return undefined;
+  if (bytes <= SERVICE_LIMITS.mapValueBytesMax) return undefined;
   const size = bytes === Infinity ? `more than ${measuredBytesMax}` : bytes;
-  const limit = exactBytesText(LIMITS.mapValueBytesMax);
+  const limit = exactBytesText(SERVICE_LIMITS.mapValueBytesMax);
   return `the value has ${size} bytes, but the limit is ${limit}: use several keys`;
 }
 

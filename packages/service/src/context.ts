@@ -3,7 +3,6 @@
 import type { NodeId } from '@hearsay/common/address';
 import type {
   Flood,
-  HostContext,
   Neighbor,
   Neighborhood,
   ServiceHost,
@@ -11,6 +10,7 @@ import type {
 } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
+import { type HostContext, hostContextOf } from './host-context.js';
 import { Lifecycle } from './lifecycle.js';
 import { MemoryBudget } from './memory/budget.js';
 import { Turn } from './turn.js';
@@ -45,12 +45,12 @@ export class ServiceContext {
   readonly logsMessages: boolean;
 
   constructor(host: ServiceHost, options: SigningOptions) {
-    this.peer = host.context;
+    this.peer = hostContextOf(host.context);
     this.neighbors = host.neighbors;
     this.flood = host.flood;
     this.trust = host.trust;
     this.turn = new Turn(host);
-    this.life = new Lifecycle(host, this.turn);
+    this.life = new Lifecycle(host, this.peer.limits, this.turn);
     const { limits, settings } = this.peer;
     this.memory = new MemoryBudget(limits, settings.retentionBytes);
     this.logsMessages = settings.logEvents === 'all';

@@ -11,6 +11,7 @@
  */
 
 import type { Neighbor, ServiceHost } from '@hearsay/common/node/service';
+import type { ServiceLimits } from './limits.js';
 import type { Turn } from './turn.js';
 
 /** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
@@ -38,6 +39,7 @@ export class Lifecycle {
 
   constructor(
     private readonly host: ServiceHost,
+    private readonly limits: ServiceLimits,
     private readonly turn: Turn,
   ) {
     this.joinEndMs = this.nowMs + joinMs;
@@ -73,14 +75,14 @@ export class Lifecycle {
 
   /** The peer has begun to exchange members. */
   awaitList(list: FirstList): void {
-    const deadlineMs = this.nowMs + this.host.context.limits.memberSettleMsMax;
+    const deadlineMs = this.nowMs + this.limits.memberSettleMsMax;
     this.memberJoined();
     const isOver = (nowMs: number) => this.phase !== 'joining' || this.hasArrived(list, nowMs);
     this.turn.until(isOver, deadlineMs, () => this.phase === 'joining' && this.enter('settled'));
   }
 
   memberJoined(): void {
-    this.quietMs = this.nowMs + this.host.context.limits.memberSettleMs;
+    this.quietMs = this.nowMs + this.limits.memberSettleMs;
   }
 
   enter(phase: Lifecycle['phase']): void {

@@ -1,7 +1,8 @@
 /** Work waits only for the members that it concerns. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { idAt } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { SERVICE_LIMITS } from '../src/limits.js';
 import { LanCluster } from './helpers/lan-cluster.js';
 import { Mesh, on } from './helpers/mesh-cluster.js';
 import { RedisCluster, type TestClient } from './helpers/redis-cluster.js';
@@ -34,7 +35,7 @@ describe('a member that is busy', () => {
     cluster.client(1, 'publish n a');
     cluster.wait(100).peerAt(1).suspend();
     client.take();
-    expect(timeOf(cluster, client, 'unsubscribe n')).toBeCloseTo(LIMITS.syncMs, -2);
+    expect(timeOf(cluster, client, 'unsubscribe n')).toBeCloseTo(SERVICE_LIMITS.syncMs, -2);
   });
 
   test("holds back no message of a client's older channel, but a new one follows its reply", () => {

@@ -5,7 +5,6 @@
  */
 
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { Shell } from '@hearsay/common/node/shell';
 import { duration } from '@hearsay/common/options/parsers';
@@ -23,6 +22,7 @@ import { seedOptions } from '@hearsay/seed/settings';
 import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
+import { ALL_LIMITS } from '../src/all-limits.js';
 import { StoryUser } from './story-user.js';
 
 const seedProgram = { name: 'seed', summary: '', examples: {}, options: seedOptions };
@@ -263,7 +263,7 @@ class Story {
     );
     const machine: Machine = {
       ...realMachine((line) => this.write(name, `warning: ${line}`)),
-      limitsFor: () => LIMITS,
+      limitsFor: () => ALL_LIMITS,
       randomSeed: () => this.random.below(2 ** 31),
       secret: () => String(this.random.below(2 ** 31)).padStart(32, '0'),
       utcOffsetMsAt: () => 0,

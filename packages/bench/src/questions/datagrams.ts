@@ -6,11 +6,11 @@
  * headers. A latency is missing if too many messages never reached all nodes.
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { LIMITS } from '@hearsay/common/limits';
 import { formatNumber } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
 import { groupsOf, medianAt, percentAt, rowsWith } from '@hearsay/lab/studies/rows';
 import type { Row } from '@hearsay/lab/studies/study';
+import { UDP_LIMITS } from '@hearsay/peer/variants/udp/limits';
 import type { Benchmark, Size } from '../benchmark.js';
 import { figureAt, type Goal, ratioOf } from '../goals.js';
 import { classicSixNodes, regularGraph } from '../graph.js';
@@ -148,7 +148,7 @@ async function measure({ system, nodes, lossPercent }: Point, size: Size): Promi
   const before = { ...traffic.sent };
   const { toAllMs, missed } = await driver.sendSteadily(network, messages, messagesPerS);
   // Acknowledgements and retransmissions after the last delivery belong to its cost.
-  await elapsed(2 * LIMITS.resendMs);
+  await elapsed(2 * UDP_LIMITS.resendMs);
   const deliveries = messages * (nodes - 1) - missed;
   const perDelivery = (cost: keyof typeof before) =>
     (traffic.sent[cost] - before[cost]) / deliveries;

@@ -16,7 +16,7 @@ import type { ConnectionId, ConnectionInfo, Node, Runtime } from './runtime.js';
 import { Timers } from './timers.js';
 
 /** What the parts of one node share. */
-export interface NodeContext {
+export interface NodeContext<L extends Limits = Limits> {
   readonly runtime: Runtime;
   readonly timers: Timers;
   readonly connections: Connections;
@@ -24,7 +24,7 @@ export interface NodeContext {
   readonly health: LocalHealth;
   readonly log: RateLimitedLog;
   readonly random: Random;
-  readonly limits: Limits;
+  readonly limits: L;
   /** The address that this node advertises. */
   readonly self: Address;
 }

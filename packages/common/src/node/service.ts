@@ -59,7 +59,7 @@ export interface LineSource {
 }
 
 export interface ServiceHost {
-  readonly context: HostContext;
+  readonly context: OfferedContext;
   readonly neighbors: Neighborhood;
   readonly flood: Flood;
   readonly trust: Trust;
@@ -69,7 +69,7 @@ export interface ServiceHost {
   leave(): void;
 }
 
-export interface HostContext extends NodeContext {
+export interface OfferedContext extends NodeContext {
   readonly settings: ServiceSettings;
   readonly selfId: NodeId;
   readonly peerStore: PeerStore | undefined;

@@ -13,59 +13,56 @@ function pushAll(decoder: FrameDecoder, chunks: readonly Buffer[]): FrameEvent[]
   return chunks.flatMap((chunk) => decoder.push(chunk));
 }
 
-describe.each([LIMITS.messageBytesMax, LIMITS.classicListBytesMax, 1, 2])(
-  'with a limit of %i bytes',
-  (bytesMax) => {
-    describe.each(chunkings)('%s', (_, chunksOf) => {
-      test.each(['\n', '\r\n'])(
-        'a line that ends with %j is accepted up to the limit',
-        { tags: 'slow' },
-        (end) => {
-          for (const length of [Math.max(bytesMax - 1, 1), bytesMax]) {
-            const decoder = new FrameDecoder(bytesMax);
-            const text = 'x'.repeat(length);
-            expect(pushAll(decoder, chunksOf(Buffer.from(text + end)))).toEqual([
-              { kind: 'message', text },
-            ]);
-          }
-        },
-      );
-
-      test.each(['\n', '\r\n'])(
-        'a longer line is refused, and the next one is accepted (%j)',
-        (end) => {
+describe.each([LIMITS.messageBytesMax, 10_240, 1, 2])('with a limit of %i bytes', (bytesMax) => {
+  describe.each(chunkings)('%s', (_, chunksOf) => {
+    test.each(['\n', '\r\n'])(
+      'a line that ends with %j is accepted up to the limit',
+      { tags: 'slow' },
+      (end) => {
+        for (const length of [Math.max(bytesMax - 1, 1), bytesMax]) {
           const decoder = new FrameDecoder(bytesMax);
-          const text = 'x'.repeat(bytesMax + 1);
-          const events = pushAll(decoder, chunksOf(Buffer.from(`${text}${end}y${end}`)));
-          expect(events).toEqual([
-            {
-              kind: 'broken',
-              code: 'too long',
-              bytes: bytesMax + end.length,
-              beginning: 'x'.repeat(Math.min(64, bytesMax)),
-            },
-            { kind: 'message', text: 'y' },
+          const text = 'x'.repeat(length);
+          expect(pushAll(decoder, chunksOf(Buffer.from(text + end)))).toEqual([
+            { kind: 'message', text },
           ]);
-        },
-      );
+        }
+      },
+    );
 
-      test('an unterminated message is accepted up to the limit', () => {
+    test.each(['\n', '\r\n'])(
+      'a longer line is refused, and the next one is accepted (%j)',
+      (end) => {
         const decoder = new FrameDecoder(bytesMax);
-        pushAll(decoder, chunksOf(Buffer.alloc(bytesMax, 'x')));
-        expect(decoder.pendingText).toBe('x'.repeat(bytesMax));
-        expect(decoder.take()).toEqual({ kind: 'message', text: 'x'.repeat(bytesMax) });
-        pushAll(decoder, chunksOf(Buffer.alloc(bytesMax + 1, 'x')));
-        expect([decoder.pendingText, decoder.pendingBytes]).toEqual([undefined, bytesMax + 1]);
-        expect(decoder.take()).toMatchObject({
-          kind: 'broken',
-          code: 'too long',
-          bytes: bytesMax + 1,
-        });
-        expect([decoder.pendingBytes, decoder.take()]).toEqual([0, undefined]);
+        const text = 'x'.repeat(bytesMax + 1);
+        const events = pushAll(decoder, chunksOf(Buffer.from(`${text}${end}y${end}`)));
+        expect(events).toEqual([
+          {
+            kind: 'broken',
+            code: 'too long',
+            bytes: bytesMax + end.length,
+            beginning: 'x'.repeat(Math.min(64, bytesMax)),
+          },
+          { kind: 'message', text: 'y' },
+        ]);
+      },
+    );
+
+    test('an unterminated message is accepted up to the limit', () => {
+      const decoder = new FrameDecoder(bytesMax);
+      pushAll(decoder, chunksOf(Buffer.alloc(bytesMax, 'x')));
+      expect(decoder.pendingText).toBe('x'.repeat(bytesMax));
+      expect(decoder.take()).toEqual({ kind: 'message', text: 'x'.repeat(bytesMax) });
+      pushAll(decoder, chunksOf(Buffer.alloc(bytesMax + 1, 'x')));
+      expect([decoder.pendingText, decoder.pendingBytes]).toEqual([undefined, bytesMax + 1]);
+      expect(decoder.take()).toMatchObject({
+        kind: 'broken',
+        code: 'too long',
+        bytes: bytesMax + 1,
       });
+      expect([decoder.pendingBytes, decoder.take()]).toEqual([0, undefined]);
     });
-  },
-);
+  });
+});
 
 test('only one carriage return may exceed the limit', () => {
   const [event] = new FrameDecoder(4).push(Buffer.from('xxxx\r\r\n'));

@@ -7,7 +7,6 @@
  */
 
 import type { NodeRole } from '@hearsay/common/address';
-import type { FileMessage } from '@hearsay/common/protocol/file-message';
 
 /** Nodes are named as in scenarios and reports: `seed 1`, `peer 3`, `guest 1`. */
 export type NodeName = string;
@@ -110,11 +109,19 @@ export type WireMessage =
   /** No template matches, and its values do not show what it is. */
   | { readonly kind: 'other' };
 
-/** A message between nodes that share files (`common/src/protocol/file-message`). */
+/** A message between nodes that share files (`peer/src/variants/files/file-message`). */
 export interface FileMessageSummary {
   readonly kind: 'files';
   /** Message type of the protocol. */
-  readonly what: FileMessage['msgtype'];
+  readonly what:
+    | 'ping'
+    | 'pong'
+    | 'getpeerlist'
+    | 'peerlist'
+    | 'search'
+    | 'searchresult'
+    | 'getfile'
+    | 'filecontents';
   /** The same for a request and its answer. */
   readonly id: string;
   readonly datagramBytes: number;

@@ -4,23 +4,24 @@ import { FileMessageReader } from '@hearsay/assisted/run/proxy/datagram-proxy';
 import { parseNodeIds } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { decode } from '@hearsay/common/protocol/codec';
-import { decodeDatagram } from '@hearsay/common/protocol/datagram';
+import { FrameDecoder } from '@hearsay/common/protocol/framing';
+import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
+import { readSigned } from '@hearsay/common/signatures';
 import {
   decodeFileMessage,
   encodeFileMessage,
   type FileMessage,
   isFileMessage,
-} from '@hearsay/common/protocol/file-message';
-import { FrameDecoder } from '@hearsay/common/protocol/framing';
-import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
+} from '@hearsay/peer/variants/files/file-message';
+import { decodeDatagram } from '@hearsay/peer/variants/udp/datagram';
+import { isWholeRecord, serverNameOf } from '@hearsay/runtime/sockets/client-hello';
 import {
   decodeAnswer,
   decodeRequest,
   digestBuckets,
   statementText,
-} from '@hearsay/common/protocol/voting-message';
-import { readSigned } from '@hearsay/common/signatures';
-import { isWholeRecord, serverNameOf } from '@hearsay/runtime/sockets/client-hello';
+} from '@hearsay/seed/voting-message';
+import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import { mapFileHeader, parseMapFile } from '@hearsay/service/maps/map-file';
 import { decodeAgentMessage } from '@hearsay/service/wire/agent-message';
 import { decodeBatch } from '@hearsay/service/wire/batch';
@@ -212,7 +213,7 @@ export const wireParsers: readonly Parser[] = [
     name: 'map delta',
     allowedCharacters: 800_000,
     accepts: (text) => {
-      const parsed = parseMapFile(bytesOf(text), LIMITS);
+      const parsed = parseMapFile(bytesOf(text), { ...LIMITS, ...SERVICE_LIMITS });
       if (!parsed.ok) return false;
       for (const map of parsed.value.data.maps.values())
         for (const { write } of map.values()) valueIn(write);

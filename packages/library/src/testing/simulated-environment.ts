@@ -1,7 +1,6 @@
 /** Runs the nodes of the library as processes of the simulator. `rng` is their random seed. */
 import { createPublicKey, hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { Node } from '@hearsay/common/node/runtime';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
@@ -9,6 +8,7 @@ import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
 import type { Machine } from '@hearsay/runtime/machine';
 import { cannotListen, type NodeSetup, ownAddressOf } from '@hearsay/runtime/node-setup';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { deterministicKey } from '@hearsay/simulator/cluster/deterministic-keys';
 import type { KillMode, SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import type { Simulator } from '@hearsay/simulator/simulator';
@@ -47,7 +47,7 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
     return {
       warn,
       resolveOptions: { lookup: async (host) => ({ ok: true, value: [ipOf(host)] }) },
-      limitsFor: () => LIMITS,
+      limitsFor: () => ALL_LIMITS,
       makeCredentials: async () => {
         const privateKey = deterministicKey(randomSeed(), 'node');
         const { fingerprint } = signerOf(privateKey);

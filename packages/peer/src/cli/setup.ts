@@ -38,7 +38,7 @@ export async function setUpPeer(
     const peer = new ServicePeer({ ...options, profile, mapStore });
     peer.agent.limitRate(values);
     if (values.on.length > 0 && machine.shell !== undefined) {
-      const running = new Handlers(peer.context, peer.agent, machine.shell);
+      const running = new Handlers(peer.service.context.peer, peer.agent, machine.shell);
       peer.onStopping = () => running.stop();
     }
     const record = options.runtime.record.bind(options.runtime);

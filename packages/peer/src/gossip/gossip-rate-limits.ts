@@ -10,8 +10,8 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Limits } from '@hearsay/common/limits';
 import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
+import type { PeerLimits } from '../limits.js';
 import type { GossipTarget } from './gossip-target.js';
 
 type MessageSender = Pick<GossipTarget, 'id' | 'isUnlisted' | 'kind'>;
@@ -22,7 +22,7 @@ export class GossipRateLimits {
   private readonly authorRates: RateLimiter;
 
   constructor(
-    private readonly limits: Limits,
+    private readonly limits: PeerLimits,
     private readonly limitsAuthors = false,
   ) {
     const { strangerMessagesMax, strangerMessagesPerSecondMax } = limits;

@@ -7,8 +7,8 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Limits } from '@hearsay/common/limits';
 import { checksumDigits } from '@hearsay/common/protocol/message';
+import type { PeerLimits } from '../limits.js';
 import { haveSameItems } from '../same-items.js';
 import type { HashedMessage } from './seen-messages.js';
 
@@ -66,7 +66,7 @@ export class MessageHistory {
   /** Newest timestamp of a message that was evicted early. */
   private evictedStampMs = Number.NEGATIVE_INFINITY;
 
-  constructor(private readonly limits: Limits) {}
+  constructor(private readonly limits: PeerLimits) {}
 
   /** @param stampMs timestamp of the message. @param receivedAtMs current wall time. */
   add(hashed: HashedMessage, stampMs: number, receivedAtMs: number, from: string): void {

@@ -14,10 +14,10 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { GossipRefusal } from '@hearsay/common/reasons';
+import type { PeerLimits } from '../limits.js';
 import { type HistoryEntry, MessageHistory, type NeighborNote } from './message-history.js';
 import {
   type DigestHalves,
@@ -54,7 +54,7 @@ export class MessageList {
 
   /** @param peerStore keeps the digests for the next run. */
   constructor(
-    private readonly limits: Limits,
+    private readonly limits: PeerLimits,
     private readonly hashCache: MessageHashCache,
     private readonly peerStore?: PeerStore,
   ) {

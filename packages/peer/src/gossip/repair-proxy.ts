@@ -8,9 +8,9 @@
  * them unanswered.
  */
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Limits } from '@hearsay/common/limits';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { MessageId, RangeChecksums, RangeContents } from '@hearsay/common/protocol/message';
+import type { PeerLimits } from '../limits.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 
 /** The two neighbors between which a comparison was forwarded. */
@@ -22,7 +22,7 @@ export class RepairProxy {
   readonly messageHolders: BoundedMap<MessageId, Neighbor>;
   private lastRequester: Neighbor | undefined;
 
-  constructor(limits: Limits) {
+  constructor(limits: PeerLimits) {
     this.pairsByRange = new BoundedMap(limits.passedRequestsMax);
     this.messageHolders = new BoundedMap(limits.recentMessagesMax);
   }

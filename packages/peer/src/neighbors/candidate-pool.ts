@@ -8,11 +8,11 @@
 import type { NodeId } from '@hearsay/common/address';
 import { backoffMs } from '@hearsay/common/backoff';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Limits } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ConnectRefusal, RequestFailure } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
+import type { PeerLimits } from '../limits.js';
 import { confirmedIds, type Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
 import { selectByRank } from './neighbor-selector.js';
@@ -205,7 +205,7 @@ export class ReconnectQueue extends BoundedMap<NodeId, number> {
   /** How long each member that has ended was a neighbor. */
   private readonly staysMs = new Map<NodeId, number>();
 
-  constructor(private readonly limits: Limits) {
+  constructor(private readonly limits: PeerLimits) {
     super(limits.lostNeighborsMax);
   }
 

@@ -4,9 +4,9 @@
  * a member says about itself.
  */
 
-import type { Limits } from '@hearsay/common/limits';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { messageRateOf } from '@hearsay/common/options/service-options';
+import type { PeerLimits } from '../limits.js';
 import { isUdp, type PeerValues, peerOptions } from './options.js';
 
 type OptionName = keyof typeof peerOptions;
@@ -36,7 +36,7 @@ const lanLimits = {
   suspectStrikes: 3,
   // Otherwise an idle member of a closed mesh would spend most of its time on TLS handshakes.
   neighborProbeIntervals: 120,
-} satisfies Partial<Limits>;
+} satisfies Partial<PeerLimits>;
 
 const presets = {
   course: { defaults: {}, limits: undefined },
@@ -44,7 +44,7 @@ const presets = {
 };
 
 /** The limits that follow from the profile and from the message rate. */
-export function limitsFor(values: PeerValues, usual: Limits): Limits {
+export function limitsFor(values: PeerValues, usual: PeerLimits): PeerLimits {
   const own = presets[values.preset].limits;
   const limits = own === undefined ? usual : { ...usual, ...own };
   const rate = messageRateOf(values);

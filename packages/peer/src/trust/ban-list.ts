@@ -7,9 +7,9 @@ import { formatIp, type NodeId } from '@hearsay/common/address';
 import { backoffMs } from '@hearsay/common/backoff';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { Limits } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { PeerLimits } from '../limits.js';
 
 export function banKeyOf(ip: string | undefined, id: NodeId, fingerprint?: Fingerprint): string {
   return fingerprint ?? `${formatIp(ip ?? '-')} ${id}`;
@@ -27,7 +27,7 @@ export class BanList {
 
   constructor(
     private readonly runtime: Pick<Runtime, 'monotonicMs'>,
-    private readonly limits: Limits,
+    private readonly limits: PeerLimits,
   ) {
     this.records = new BoundedMap(limits.countedNeighborsMax);
   }

@@ -5,7 +5,6 @@
 
 import type { Address } from '@hearsay/common/address';
 import type { Contact } from '@hearsay/common/node/host-name';
-import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import type { PeerContext } from '../context.js';
 import type { MessageFormat } from '../gossip/message-format.js';
 import type { MessageList } from '../gossip/message-list.js';
@@ -13,6 +12,7 @@ import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import { isMesh, isUdp } from '../settings/options.js';
+import { isFileMessage } from './files/file-message.js';
 import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { MeshDiscovery } from './mesh/mesh-discovery.js';
 import { MemberDiscovery } from './seedless/member-discovery.js';

@@ -1,5 +1,6 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import { startDiscoveryNode } from '../helpers/discovery-node.js';
 import { hearsaySeed, idsOf, type ScriptedListener } from '../helpers/scripted-nodes.js';
 
@@ -28,7 +29,7 @@ describe('refreshSoon', () => {
     const { simulator, seeds, instance } = startDiscoveryNode([hearsaySeed(), hearsaySeed()]);
     simulator.run({ forMs: 1_000 });
     instance.type('soon');
-    simulator.run({ forMs: 1.2 * LIMITS.refreshFirstMs + 10 });
+    simulator.run({ forMs: 1.2 * PEER_LIMITS.refreshFirstMs + 10 });
     expect(seeds.map((seed) => refreshesAt(seed).length)).toEqual([1, 1]);
     simulator.run({ forMs: 30_000 });
     expect(seeds.map((seed) => refreshesAt(seed).length)).toEqual([1, 1]);

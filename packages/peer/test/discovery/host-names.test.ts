@@ -1,8 +1,10 @@
 /** Host names in `--connect` and config.txt, whose records appear late and change. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { failure } from '@hearsay/common/result';
 import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
+import { SEEDLESS_LIMITS } from '../../src/variants/seedless/limits.js';
 
 const ipAt = (n: number) => `10.0.0.${n}`;
 const idAt = (n: number) => `${ipAt(n)}:7000`;
@@ -83,8 +85,8 @@ describe.each(['mesh', 'ranked'] as const)(
         simulator.run({ forMs: 600_000 });
         return lookups;
       };
-      expect(lookupsOf([]) / (600_000 / LIMITS.lookupNeededMs)).toBeCloseTo(1, 0);
-      expect(lookupsOf([12, 13]) / (60 / LIMITS.lookupIntervals)).toBeCloseTo(1, 0);
+      expect(lookupsOf([]) / (600_000 / SEEDLESS_LIMITS.lookupNeededMs)).toBeCloseTo(1, 0);
+      expect(lookupsOf([12, 13]) / (60 / SEEDLESS_LIMITS.lookupIntervals)).toBeCloseTo(1, 0);
     });
 
     test('is logged when its addresses change, but not when their order does', () => {
@@ -112,7 +114,7 @@ describe.each(['mesh', 'ranked'] as const)(
       simulator.run({ forMs: 15_000 });
       expect(neighborsOf(12)).toEqual([idAt(31)]);
       const old = simulator.listen(toAddress(idAt(11)));
-      simulator.run({ forMs: 2 * LIMITS.candidateRestMsMax });
+      simulator.run({ forMs: 2 * PEER_LIMITS.candidateRestMsMax });
       expect(old.accepted).toEqual([]);
     });
 
@@ -203,8 +205,10 @@ test('with --profile lan, a former member that no name ever had is dialed for an
     });
     return timesMs;
   });
-  simulator.run({ forMs: 2 * LIMITS.lostNeighborMs });
-  const lastHours = dialedAtMs.map((all) => Math.round((all.at(-1) ?? 0) / LIMITS.lostNeighborMs));
+  simulator.run({ forMs: 2 * PEER_LIMITS.lostNeighborMs });
+  const lastHours = dialedAtMs.map((all) =>
+    Math.round((all.at(-1) ?? 0) / PEER_LIMITS.lostNeighborMs),
+  );
   expect(lastHours, 'an IP in --connect does not expire').toEqual([1, 2]);
 });
 

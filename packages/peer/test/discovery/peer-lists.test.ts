@@ -5,6 +5,7 @@ import { MergedPeerList } from '@hearsay/peer/discovery/peer-lists';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import { type DiscoveryNode, startDiscoveryNode } from '../helpers/discovery-node.js';
 import { hearsaySeed, idsOf, registeringAddress, type Script } from '../helpers/scripted-nodes.js';
 
@@ -61,7 +62,7 @@ describe('an unrequested list', () => {
       const { simulator, seeds, instance, node } = startDiscoveryNode([
         classicSeed('127.0.0.1:7001'),
       ]);
-      simulator.run({ forMs: LIMITS.classicListMs + beyondMs });
+      simulator.run({ forMs: PEER_LIMITS.classicListMs + beyondMs });
       seeds[0].clients[0]?.send(`,127.0.0.1:7002,${requester}`);
       simulator.run({ forMs: 1_000 });
       expect(node.discovery.knows('127.0.0.1:7002')).toBe(isTaken);

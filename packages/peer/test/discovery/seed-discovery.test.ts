@@ -1,6 +1,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import { startDiscoveryNode } from '../helpers/discovery-node.js';
 import {
   acceptingPeer,
@@ -141,7 +142,7 @@ describe('refreshing the peer list', () => {
     simulator.run({ forMs: 20_000 });
     const times = refreshesAt(seeds[0]);
     const gaps = gapsOf(times);
-    expect(times[0]).toBeLessThan(1.2 * LIMITS.refreshFirstMs + 20);
+    expect(times[0]).toBeLessThan(1.2 * PEER_LIMITS.refreshFirstMs + 20);
     expect(gaps.slice(3).every((ms) => ms >= 1_200 && ms <= 1_800)).toBe(true);
     expect(gaps.length).toBeGreaterThan(10);
   });

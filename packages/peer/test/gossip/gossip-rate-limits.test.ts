@@ -1,6 +1,6 @@
-import { LIMITS } from '@hearsay/common/limits';
 import { GossipRateLimits } from '@hearsay/peer/gossip/gossip-rate-limits';
 import type { Peer } from '@hearsay/peer/peer';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import type { Simulator } from '@hearsay/simulator/simulator';
 import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
@@ -171,7 +171,7 @@ describe('a neighbor’s own messages', () => {
     ['at', 3, 3],
     ['above', 5, 3],
   ])('ownMessagesMax: %s the limit: of %d so many are accepted in addition', (_, count, taken) => {
-    const sources = new GossipRateLimits({ ...LIMITS, ...own, ...spent });
+    const sources = new GossipRateLimits({ ...ALL_LIMITS, ...own, ...spent });
     expect([sources.take(a, 'z', 0), sources.take(a, 'z', 0)]).toEqual([true, false]);
     const tries = Array.from({ length: count }, () => sources.take(a, 'a', 0));
     expect(tries.filter(Boolean)).toHaveLength(taken);
@@ -183,7 +183,7 @@ describe('a neighbor’s own messages', () => {
     ['above', 999, 1],
     ['at twice', 1_000, 3],
   ])('ownMessagesPerSecondMax: %s the limit, after %d ms: %d', (_, atMs, taken) => {
-    const sources = new GossipRateLimits({ ...LIMITS, ...own, ...spent });
+    const sources = new GossipRateLimits({ ...ALL_LIMITS, ...own, ...spent });
     for (let n = 0; n < 4; n += 1) sources.take(a, 'a', 0);
     // After a second, one from the limit of all authors is available too.
     const tries = Array.from({ length: 9 }, () => sources.take(a, 'a', atMs));
@@ -207,7 +207,7 @@ describe('a neighbor’s own messages', () => {
 
 test('countedNeighborsMax: above the limit the oldest entry is forgotten', () => {
   const sources = new GossipRateLimits({
-    ...LIMITS,
+    ...ALL_LIMITS,
     neighborMessagesMax: 1,
     countedNeighborsMax: 2,
   });
@@ -223,7 +223,7 @@ test.each([
   'countedNeighborsMax: %s the limit the first neighbor is still counted or not',
   (_, count, isForgotten) => {
     const sources = new GossipRateLimits({
-      ...LIMITS,
+      ...ALL_LIMITS,
       neighborMessagesMax: 1,
       countedNeighborsMax: 3,
     });

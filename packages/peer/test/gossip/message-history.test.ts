@@ -3,16 +3,18 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { LIMITS } from '@hearsay/common/limits';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type HistoryEntry, MessageHistory } from '../../src/gossip/message-history.js';
+import { PEER_LIMITS } from '../../src/limits.js';
 
 /** A simple model: an array whose start is cut off. */
 interface HistoryRow extends HistoryEntry {
   readonly stampMs: number;
 }
 
-const limits = { ...LIMITS, recentMessagesMax: 20, messageRowsMax: 3, repairWindowMs: 1_000 };
+const limits = { ...ALL_LIMITS, recentMessagesMax: 20, messageRowsMax: 3, repairWindowMs: 1_000 };
 const messages = Array.from({ length: 120 }, (_, n) => hashMessage(`message ${n}`));
 
 // Time passes, and a message arrives that is a bit old, or from the future.
@@ -79,7 +81,7 @@ test('the history drops its oldest messages when they are too many or too old', 
 });
 
 test('messages from one source to the same neighbors share one array of these', () => {
-  const history = new MessageHistory(LIMITS);
+  const history = new MessageHistory(ALL_LIMITS);
   const hear = (source: number, neighbors: readonly string[]) => {
     history.add(hashMessage(`message of ${source}`), 0, 0, `from ${source}`);
     history.recordRecipients(history.newestRow, [...neighbors]);
@@ -115,7 +117,7 @@ test('dropped messages are not kept in memory', { tags: 'slow' }, async () => {
 });
 
 test('a message that is kept with its text still has its digest', () => {
-  expect(LIMITS.digestsMax).toBeGreaterThanOrEqual(LIMITS.recentMessagesMax);
+  expect(PEER_LIMITS.digestsMax).toBeGreaterThanOrEqual(LIMITS.recentMessagesMax);
 });
 
 test('a row with rowNotesMax notes takes no further neighbor, but updates those that it has', () => {

@@ -1,11 +1,11 @@
 /** The rows of the message list that a peer logs while it runs. */
-import type { Limits } from '@hearsay/common/limits';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { AgentCluster } from '../../../service/test/helpers/agent-cluster.js';
 import { peerWithDialers, quietSettings, sha256 } from '../helpers/scripted-nodes.js';
 
-function loggingPeer(limits: Partial<Limits> = {}) {
+function loggingPeer(limits: Partial<AllLimits> = {}) {
   const peer = { ...quietSettings.peer, forwardsOnly: true, logsNewRows: true };
   const network = peerWithDialers(2, { peer, limits });
   const [sender] = network.dialers;

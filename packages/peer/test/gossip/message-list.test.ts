@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { LIMITS } from '@hearsay/common/limits';
 import { MessageList } from '@hearsay/peer/gossip/message-list';
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
@@ -15,8 +17,8 @@ class MessageListHarness {
   setBackMs = 0;
   hasRoom = true;
 
-  constructor(limits: Partial<Limits> = {}, hashCache?: MessageHashCache) {
-    const allLimits = { ...LIMITS, ...limits };
+  constructor(limits: Partial<AllLimits> = {}, hashCache?: MessageHashCache) {
+    const allLimits = { ...ALL_LIMITS, ...limits };
     this.list = new MessageList(
       allLimits,
       hashCache ?? new MessageHashCache(allLimits.recentTextsMin),

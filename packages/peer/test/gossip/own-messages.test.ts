@@ -3,6 +3,7 @@ import type { Peer } from '@hearsay/peer/peer';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   peerWithDialers,
   quietSettings,
@@ -22,7 +23,7 @@ describe('creating messages', () => {
   test('A7: the first is sent gossipSettleMs after the first neighbor, then one per interval, ten in all', () => {
     const { simulator, peer, dialers } = peerWithDialers(1);
     simulator.run({ forMs: 60_000 });
-    const expected = Array.from({ length: 10 }, (_, n) => LIMITS.gossipSettleMs + 1_000 * n);
+    const expected = Array.from({ length: 10 }, (_, n) => PEER_LIMITS.gossipSettleMs + 1_000 * n);
     expect(madeAtMs(peer)).toEqual(expected);
     expect(dialers[0].gossip).toEqual(recordsOf(peer, 'gossip-made').map(({ message }) => message));
     expect(dialers[0].gossip[0]).toMatch(/^\d{10}\.\d{3}:127\.0\.0\.1:6001:GOSSIP1$/);
@@ -43,7 +44,7 @@ describe('creating messages', () => {
 
   test('A7: a hundred messages do not drift, although the timer is late now and then', () => {
     const { simulator, peer } = peerWithDialers(1, { peer: { gossipCount: 0 } });
-    simulator.run({ forMs: LIMITS.gossipSettleMs - 60 });
+    simulator.run({ forMs: PEER_LIMITS.gossipSettleMs - 60 });
     for (let n = 0; n <= 100; n += 1) {
       // Every tenth message is due while the process is paused.
       if (n % 10 === 3) peer.suspend();
@@ -53,7 +54,7 @@ describe('creating messages', () => {
     }
     const made = madeAtMs(peer);
     expect(made).toHaveLength(101);
-    const lateMs = made.map((ms, n) => ms - (LIMITS.gossipSettleMs + 1_000 * n));
+    const lateMs = made.map((ms, n) => ms - (PEER_LIMITS.gossipSettleMs + 1_000 * n));
     expect(lateMs.filter((ms) => ms !== 0)).toHaveLength(10);
     expect(Math.max(...lateMs)).toBeLessThan(200);
   });

@@ -1,14 +1,16 @@
 /** A new peer relays comparisons of the time before it joined between its neighbors. */
 import { formatAddress } from '@hearsay/common/address';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { LIMITS } from '@hearsay/common/limits';
 import type { Peer } from '@hearsay/peer/peer';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import { peerWithDialers, quietSettings, sha256 } from '../helpers/scripted-nodes.js';
 
 /** A peer that has just joined, and neighbors that have older messages. */
-function peerWithRepairNeighbors(limits: Partial<Limits> = {}) {
+function peerWithRepairNeighbors(limits: Partial<AllLimits> = {}) {
   const { simulator, dialers } = peerWithDialers(4, { ...quietSettings, limits });
   for (const dialer of dialers) dialer.sendLine('Extensions:repair');
   simulator.run({ forMs: 10 });
@@ -85,7 +87,7 @@ describe('a new peer', () => {
     const joinedS = (simulator.wallMs - 110) / 1_000;
     const { compare } = rangeFrom(60);
     const from = (agoS: number) => compare.replace(/:[\d.]+:/, `:${(joinedS - agoS).toFixed(3)}:`);
-    const settleS = LIMITS.repairSettleMs / 1_000;
+    const settleS = PEER_LIMITS.repairSettleMs / 1_000;
     expect(receiversOf(0, from(settleS + 1))).toEqual([1]);
     expect(dialers[0].texts('Holding:')).toEqual([]);
     expect(receiversOf(0, from(settleS - 1))).toEqual([]);
@@ -125,7 +127,7 @@ describe('a new peer', () => {
     for (let agoS = 10; agoS < 20; agoS += 1) dialers[0].sendLine(rangeFrom(agoS).compare);
     simulator.run({ forMs: 10 });
     expect(passed()).toBe(3);
-    simulator.run({ forMs: 2 * LIMITS.repairSettleMs });
+    simulator.run({ forMs: 2 * PEER_LIMITS.repairSettleMs });
     for (let agoS = 20; agoS < 30; agoS += 1) dialers[0].sendLine(rangeFrom(agoS).compare);
     simulator.run({ forMs: 10 });
     expect(passed()).toBe(5);
@@ -205,7 +207,7 @@ test.each([
       const knows = some.filter((one, n) => n === 0 || hasHeard(one));
       if (!knows.some(isNear) || !others.some(isNear)) continue;
       tried += 1;
-      simulator.run({ forMs: 4 * LIMITS.repairSettleMs });
+      simulator.run({ forMs: 4 * PEER_LIMITS.repairSettleMs });
       expect([rng, others.some(hasHeard)]).toEqual([rng, true]);
     }
     expect(tried).toBeGreaterThan(5);
@@ -231,11 +233,11 @@ test('hundreds of messages of a partition get from three nodes to three others, 
     simulator.cut(some, others);
     for (const one of some) for (const other of others) one.disconnect(other, true);
     for (let n = 0; n < 300; n += 1) some[n % 3]?.type(`said in the split, ${n}`);
-    simulator.run({ forMs: 2 * LIMITS.repairSettleMs });
+    simulator.run({ forMs: 2 * PEER_LIMITS.repairSettleMs });
     simulator.cut([cluster.startPeer()], others);
-    simulator.run({ forMs: 2 * LIMITS.repairSettleMs });
+    simulator.run({ forMs: 2 * PEER_LIMITS.repairSettleMs });
     simulator.cut([cluster.startPeer()], some);
-    simulator.run({ forMs: LIMITS.repairWindowMs - 6 * LIMITS.repairSettleMs });
+    simulator.run({ forMs: LIMITS.repairWindowMs - 6 * PEER_LIMITS.repairSettleMs });
     const received = others.map((one) => recordsOf(one, 'gossip-received').length);
     expect([rng, ...received]).toEqual([rng, 300, 300, 300]);
   }

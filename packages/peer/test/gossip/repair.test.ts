@@ -8,6 +8,7 @@ import {
   type TestClusterOptions,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   peerWithDialers,
   quietSettings,
@@ -76,7 +77,7 @@ describe('two Hearsay neighbors', () => {
     expect(newcomer.printed).toEqual(['no neighbors yet: no peer has received it']);
     simulator.run({ forMs: 1_000 });
     expect(receivedBy(one)).toEqual([]);
-    simulator.run({ forMs: LIMITS.repairSettleMs * 4 });
+    simulator.run({ forMs: PEER_LIMITS.repairSettleMs * 4 });
     for (const peer of [one, other]) {
       expect(receivedBy(peer)).toEqual([expect.stringMatching(/:too early$/)]);
     }
@@ -109,7 +110,9 @@ describe('two Hearsay neighbors', () => {
     simulator.cut([one], [other]);
     sendWhileDisconnected(one, other, ['long ago']);
     // They reconnect within an interval after the network heals, and compare ten seconds later.
-    simulator.run({ forMs: limits.repairWindowMs - spareMs - 2 * LIMITS.repairSettleMs - 5_000 });
+    simulator.run({
+      forMs: limits.repairWindowMs - spareMs - 2 * PEER_LIMITS.repairSettleMs - 5_000,
+    });
     simulator.heal();
     simulator.run({ forMs: 200_000 });
     expect(receivedBy(other)).toHaveLength(count);
@@ -140,7 +143,7 @@ describe('two Hearsay neighbors', () => {
     const { cluster, simulator, one, other } = peerPair({ peer });
     other.type('known to both');
     // A peer that joins sooner counts as one of them.
-    simulator.run({ forMs: 2 * LIMITS.repairSettleMs });
+    simulator.run({ forMs: 2 * PEER_LIMITS.repairSettleMs });
     simulator.cut([one], [other]);
     sendWhileDisconnected(one, other, ['said in the split']);
     const between: SimulatedProcess<Peer>[] = [];
@@ -206,7 +209,7 @@ describe('a peer with a neighbor that supports repair', () => {
       peer: { ...quietSettings.peer, forwardsOnly: true },
     });
     for (const dialer of dialers) dialer.sendLine('Extensions:repair');
-    simulator.run({ forMs: 4 * LIMITS.repairSettleMs });
+    simulator.run({ forMs: 4 * PEER_LIMITS.repairSettleMs });
     const firstAtMs = dialers.map(
       ({ received }) =>
         received.find(({ text }) => text.startsWith('Compare:'))?.atMs ?? Number.NaN,
@@ -224,7 +227,7 @@ describe('a peer with a neighbor that supports repair', () => {
     const received = dialer.received.find(({ text }) => text.startsWith('Compare:'));
     const [, , to] = received?.text.split(':') ?? [];
     const saidMs = simulator.wallMs - (simulator.nowMs - (received?.atMs ?? 0));
-    expect(saidMs - Number(to) * 1_000).toBeCloseTo(LIMITS.repairSettleMs, -2);
+    expect(saidMs - Number(to) * 1_000).toBeCloseTo(PEER_LIMITS.repairSettleMs, -2);
   });
 
   test('requests what it lacks, offers what the neighbor lacks, and sends what is requested', () => {
@@ -334,7 +337,7 @@ describe('a peer with a neighbor that supports repair', () => {
     peer.type('again and again');
     simulator.run({ forMs: 10 });
     const id = idOf(dialer.gossip[0] ?? '');
-    simulator.run({ forMs: LIMITS.repairSettleMs });
+    simulator.run({ forMs: PEER_LIMITS.repairSettleMs });
     dialer.sendLine('Extensions:repair');
     for (let n = 0; n < 20; n += 1) dialer.sendLine(`Wanted:${id}`);
     simulator.run({ forMs: 10 });

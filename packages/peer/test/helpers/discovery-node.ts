@@ -2,7 +2,6 @@
 
 import { formatAddress, type NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
@@ -11,6 +10,8 @@ import { SeedDiscovery } from '@hearsay/peer/discovery/seed-discovery';
 import { completeSettings } from '@hearsay/peer/settings/options';
 import { BanList } from '@hearsay/peer/trust/ban-list';
 import { KnownKeys } from '@hearsay/peer/trust/known-keys';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { type Script, ScriptedListener } from './scripted-nodes.js';
@@ -36,7 +37,7 @@ export class DiscoveryNode extends BaseNode {
   /** Peers found only after a majority of the seeds answered again. */
   readonly foundAfterPartition: NodeId[] = [];
 
-  constructor(runtime: Runtime, seeds: readonly NodeId[], limits: Limits, seedCount: number) {
+  constructor(runtime: Runtime, seeds: readonly NodeId[], limits: AllLimits, seedCount: number) {
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const { timers, connections, lookups, health, log } = this;
     const self = toAddress('127.0.0.1:6001');
@@ -111,7 +112,7 @@ export class DiscoveryNode extends BaseNode {
 /** Starts a node with scripted seeds. @param seedCount seeds in its config. */
 export function startDiscoveryNode(
   scripts: readonly Script[],
-  limits: Partial<Limits> = {},
+  limits: Partial<AllLimits> = {},
   seedCount = scripts.length,
 ) {
   const simulator = new Simulator();
@@ -121,7 +122,7 @@ export function startDiscoveryNode(
   const ids = seeds.map(({ id }) => id);
   const instance = simulator.spawn(
     toAddress('127.0.0.1:6001'),
-    (runtime) => new DiscoveryNode(runtime, ids, { ...LIMITS, ...limits }, seedCount),
+    (runtime) => new DiscoveryNode(runtime, ids, { ...ALL_LIMITS, ...limits }, seedCount),
   );
   return {
     simulator,

@@ -1,14 +1,14 @@
 /** File contents, and a scripted program that asks peers for files. */
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { Random } from '@hearsay/common/random';
+import type { RawServer } from '@hearsay/simulator/network/raw-client';
+import type { TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import {
   decodeFileMessage,
   encodeFileMessage,
   type FileMessage,
   type FileReply,
-} from '@hearsay/common/protocol/file-message';
-import { Random } from '@hearsay/common/random';
-import type { RawServer } from '@hearsay/simulator/network/raw-client';
-import type { TestCluster } from '@hearsay/simulator/testing/test-cluster';
+} from '../../src/variants/files/file-message.js';
 
 /** Random bytes that depend on the random seed only. */
 export function testContent(length: number, rng = 1): Uint8Array {

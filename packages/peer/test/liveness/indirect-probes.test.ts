@@ -1,6 +1,5 @@
 /** Indirect probes over TCP (A16): a peer asks other neighbors before it reports one. */
 
-import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
@@ -15,6 +14,7 @@ import {
   toAddress,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   acceptingClassicPeer,
   acceptingPeer,
@@ -25,7 +25,7 @@ import {
 } from '../helpers/scripted-nodes.js';
 
 const on = { indirectProbes: 'on', forwardsOnly: true } as const;
-const lastStrike = 3 + LIMITS.suspicionIntervals;
+const lastStrike = 3 + PEER_LIMITS.suspicionIntervals;
 const alive = (id: string) => `Liveness Testimony:${id}`;
 const silent = (id: string) => `Liveness Silence:${id}`;
 
@@ -74,12 +74,12 @@ describe('a peer that suspects a neighbor', () => {
 
   test('A16: witnesses that always say alive only delay the report, by suspicionIntervals', () => {
     const { peer, simulator, suspect, witnesses } = suspicion(3);
-    for (let round = 0; round < LIMITS.suspicionIntervals; round += 1) {
+    for (let round = 0; round < PEER_LIMITS.suspicionIntervals; round += 1) {
       expect(strikesAtReport(peer)).toBeUndefined();
       for (const witness of witnesses) witness.sendLine(alive(suspect.id));
       simulator.run({ forMs: 1_000 });
     }
-    expect(recordsOf(peer, 'witness-answered')).toHaveLength(3 * LIMITS.suspicionIntervals);
+    expect(recordsOf(peer, 'witness-answered')).toHaveLength(3 * PEER_LIMITS.suspicionIntervals);
     expect(strikesAtReport(peer)).toBe(lastStrike);
   });
 
@@ -242,7 +242,7 @@ describe('a witness', () => {
     const { simulator, dialers } = peerWithDialers(1, { peer: on });
     dialers[0].sendLine(`Extensions:suspicion${`\nLiveness Inquiry:${id}`.repeat(200)}`);
     simulator.run({ forMs: 2_000 });
-    expect(dialers[0].texts('Liveness Silence')).toHaveLength(LIMITS.inquiriesMax);
+    expect(dialers[0].texts('Liveness Silence')).toHaveLength(PEER_LIMITS.inquiriesMax);
   });
 
   test.each([
@@ -371,7 +371,9 @@ describe('turning indirect probes on and off', () => {
       cluster.runUntil(() => strikesAtReport(peer) !== undefined);
       expect(witness.texts('Extensions')).toEqual(offers);
       const isOn = offers.join().includes('suspicion');
-      expect(witness.texts('Liveness Inquiry')).toHaveLength(isOn ? LIMITS.suspicionIntervals : 0);
+      expect(witness.texts('Liveness Inquiry')).toHaveLength(
+        isOn ? PEER_LIMITS.suspicionIntervals : 0,
+      );
       expect(recordsOf(peer, 'dropped')).toEqual([]);
     },
   );

@@ -1,10 +1,11 @@
 /** Warnings of a peer about itself: a wrong clock, and an address that cannot be reached. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { Peer } from '@hearsay/peer/peer';
 import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   hearsaySeed,
   peerWithDialers,
@@ -95,7 +96,7 @@ describe('a peer warns that it cannot be reached', () => {
         settings,
       });
     const peer = cluster.simulator.spawn(toAddress('127.0.0.1:6001'), make, 'peer');
-    cluster.simulator.run({ forMs: LIMITS.reachedMs - 100 });
+    cluster.simulator.run({ forMs: PEER_LIMITS.reachedMs - 100 });
     expect(recordsOf(peer, 'unreachable')).toEqual([]);
     cluster.simulator.run({ forMs: 60_000 });
     const [said, ...more] = recordsOf(peer, 'unreachable');

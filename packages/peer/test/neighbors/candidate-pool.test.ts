@@ -1,8 +1,10 @@
 /** The rate of connect requests, whatever lists a peer receives. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { ReconnectQueue } from '@hearsay/peer/neighbors/candidate-pool';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { TestCluster, type TestClusterOptions } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   acceptingPeer,
   hearsaySeed,
@@ -43,7 +45,7 @@ function peerWithDeadCandidates(
 
 describe('the rate of connect requests', () => {
   test.each([
-    [LIMITS.connectRequestsMax, LIMITS.connectRequestsPerSecondMax],
+    [PEER_LIMITS.connectRequestsMax, PEER_LIMITS.connectRequestsPerSecondMax],
     [8, 2],
   ])(
     'connectRequestsMax, connectRequestsPerSecondMax: %d at once, and then %d per second',
@@ -96,8 +98,8 @@ describe('the rate of connect requests', () => {
 
 const anyPeer = () => true;
 
-function queueOf(ids: readonly string[], lostNeighborsMax: number = LIMITS.lostNeighborsMax) {
-  const queue = new ReconnectQueue({ ...LIMITS, lostNeighborsMax });
+function queueOf(ids: readonly string[], lostNeighborsMax: number = PEER_LIMITS.lostNeighborsMax) {
+  const queue = new ReconnectQueue({ ...ALL_LIMITS, lostNeighborsMax });
   for (const id of ids) queue.setNewest(id, 0);
   return queue;
 }
@@ -119,16 +121,16 @@ describe('lost neighbors', () => {
 
   test('lostNeighborMs: one is retried for that long, and then forgotten', () => {
     const queue = queueOf(['a']);
-    expect(queue.next(LIMITS.lostNeighborMs - 1, anyPeer)).toBe('a');
-    expect(queue.next(LIMITS.lostNeighborMs, anyPeer)).toBe('a');
-    expect(queue.next(LIMITS.lostNeighborMs + 1, anyPeer)).toBeUndefined();
+    expect(queue.next(PEER_LIMITS.lostNeighborMs - 1, anyPeer)).toBe('a');
+    expect(queue.next(PEER_LIMITS.lostNeighborMs, anyPeer)).toBe('a');
+    expect(queue.next(PEER_LIMITS.lostNeighborMs + 1, anyPeer)).toBeUndefined();
     expect(queue.has('a')).toBe(false);
   });
 
   test('one that is lost again is retried for the full time again', () => {
     const queue = queueOf(['a']);
     queue.setNewest('a', 1_000);
-    expect(queue.next(LIMITS.lostNeighborMs + 1_000, anyPeer)).toBe('a');
+    expect(queue.next(PEER_LIMITS.lostNeighborMs + 1_000, anyPeer)).toBe('a');
   });
 
   test('lostNeighborsMax: so many are kept, and the next in turn is evicted', () => {
@@ -182,7 +184,7 @@ describe('a member that stayed much longer than the others', () => {
 
   test('is forgotten after the same time', () => {
     const queue = queueAfterJobs(2);
-    expect(queue.nextLongLived(LIMITS.lostNeighborMs + 1, anyPeer)).toBeUndefined();
+    expect(queue.nextLongLived(PEER_LIMITS.lostNeighborMs + 1, anyPeer)).toBeUndefined();
     expect(queue.has('server')).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
-import { LIMITS } from '@hearsay/common/limits';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   acceptingClassicPeer,
   peerWithDialers,
@@ -33,8 +33,10 @@ describe('errandsRelayedPerNeighborMax: a classic neighbor with a long queue', (
     const texts = listener.texts().filter((text) => /^\d/.test(text) && isAwaited(text));
     const place = texts.findIndex((text) => text.endsWith(':my own words'));
     expect(place).toBeGreaterThanOrEqual(0);
-    expect(place).toBeLessThan(2 * LIMITS.errandsAtOnceMax);
-    expect(texts).toHaveLength(LIMITS.errandsAtOnceMax + LIMITS.errandsRelayedPerNeighborMax + 1);
+    expect(place).toBeLessThan(2 * PEER_LIMITS.errandsAtOnceMax);
+    expect(texts).toHaveLength(
+      PEER_LIMITS.errandsAtOnceMax + PEER_LIMITS.errandsRelayedPerNeighborMax + 1,
+    );
   });
 });
 
@@ -47,7 +49,7 @@ test.each([
   (_, more, lost) => {
     const { simulator, listener, dialer } = peerWithSlowClassicNeighbor();
     simulator.options.latencyMs = 100;
-    const count = LIMITS.errandsAtOnceMax + LIMITS.errandsRelayedPerNeighborMax + more;
+    const count = PEER_LIMITS.errandsAtOnceMax + PEER_LIMITS.errandsRelayedPerNeighborMax + more;
     for (let number = 1; number <= count; number += 1) dialer.sendLine(dialer.message(number));
     simulator.run({ forMs: 20_000 });
     expect(listener.texts().filter((text) => text.includes(`:${dialer.id}:`))).toHaveLength(

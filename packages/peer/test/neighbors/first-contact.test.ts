@@ -3,6 +3,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   acceptingClassicPeer,
   acceptingPeer,
@@ -39,8 +40,8 @@ function peerAtSeed(script: Script) {
 
 describe.each<[string, Script | undefined, number, number]>([
   ['accepts the tag', undefined, 0, 0],
-  ['is silent after the tag', () => undefined, LIMITS.silentSeedMs, LIMITS.silentPeerMs],
-  ['answers with an error', () => 'ERROR\n', LIMITS.reactionMs, LIMITS.reactionMs],
+  ['is silent after the tag', () => undefined, PEER_LIMITS.silentSeedMs, PEER_LIMITS.silentPeerMs],
+  ['answers with an error', () => 'ERROR\n', PEER_LIMITS.reactionMs, PEER_LIMITS.reactionMs],
   ['refuses the request', () => 'New Connect Refused:bad request\n', 300, 300],
   ['hangs up', hangUp, 500, 500],
 ])('a program that reads lines and %s', (_, reject, seedMs, peerMs) => {

@@ -5,6 +5,7 @@ import {
   type TestClusterOptions,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../src/limits.js';
 import {
   acceptingClassicPeer,
   acceptingPeer,
@@ -69,8 +70,8 @@ describe('the first connect requests', () => {
 
   test('connectAnswerMs: an answer in time counts, a late one does not', () => {
     for (const [waitMs, isNeighbor] of [
-      [LIMITS.connectAnswerMs - 20, true],
-      [LIMITS.connectAnswerMs + 20, false],
+      [PEER_LIMITS.connectAnswerMs - 20, true],
+      [PEER_LIMITS.connectAnswerMs + 20, false],
     ] as const) {
       const { cluster, simulator, others, peer } = peerWithCandidates(
         idsOf(1),

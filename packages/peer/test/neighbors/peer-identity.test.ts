@@ -8,6 +8,7 @@ import {
   testSigner,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { MESH_LIMITS } from '../../src/variants/mesh/limits.js';
 import { ScriptedDialer } from '../helpers/scripted-nodes.js';
 
 const ports = [8080, 8081, 8082, 8083];
@@ -90,7 +91,7 @@ test('a known key at a new address is the same peer, and its old address is no l
   }
   // A neighbor that had not noticed the move may name the old address, which is then tried a little
   // longer.
-  mesh.simulator.run({ forMs: 2 * LIMITS.namedPeerMs });
+  mesh.simulator.run({ forMs: 2 * MESH_LIMITS.namedPeerMs });
   const connections = mesh.simulator.listen(addressAt(8083));
   mesh.simulator.run({ forMs: 600_000 });
   expect(connections.accepted).toHaveLength(0);

@@ -1,10 +1,11 @@
 /** Trust on first use: which key belongs to which address. */
 
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { KnownPeer, PeerStore } from '@hearsay/common/node/peer-store';
 import { RateLimitedLog } from '@hearsay/common/node/rate-limited-log';
 import { Timers } from '@hearsay/common/node/timers';
 import { KnownKeys } from '@hearsay/peer/trust/known-keys';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { describe, expect, test } from 'vitest';
 import { FakeRuntime } from '../../../common/test/node/fake-runtime.js';
 
@@ -12,7 +13,7 @@ const anotherKeyReason = 'another key is known there: use its --key, or another 
 const [a, b, c] = ['127.0.0.1:8081', '127.0.0.1:8082', '127.0.0.1:8083'];
 
 /** The known keys of a peer with the key `own`. */
-function createKnownKeys(limits: Partial<Limits> = {}, peers: readonly KnownPeer[] = []) {
+function createKnownKeys(limits: Partial<AllLimits> = {}, peers: readonly KnownPeer[] = []) {
   const runtime = new FakeRuntime();
   const neighborsByKey = new Map<string, string>();
   const disputed: string[] = [];
@@ -25,7 +26,7 @@ function createKnownKeys(limits: Partial<Limits> = {}, peers: readonly KnownPeer
     removePeer: (id) => saved.push(`not ${id}`),
     saveMessage: () => {},
   };
-  const allLimits = { ...LIMITS, ...limits };
+  const allLimits = { ...ALL_LIMITS, ...limits };
   const knownKeys = new KnownKeys({
     log: new RateLimitedLog(runtime, allLimits, new Timers(runtime)),
     limits: allLimits,

@@ -4,7 +4,6 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
 import { isWildcardIp } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
@@ -15,6 +14,7 @@ import type { SeedSource } from '@hearsay/runtime/node-config';
 import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
+import { SEED_LIMITS } from '../limits.js';
 import { type Seed, startSeed } from '../seed.js';
 import type { SeedSettings } from '../settings.js';
 import { parseSeedData, type SeedData, seedDataHeader } from '../store/seed-data.js';
@@ -106,7 +106,7 @@ const fileNameOf = (port: number) => `seed_${port}.txt`;
 
 const dataFormat = {
   header: seedDataHeader,
-  bytesMax: LIMITS.dataFileBytesMax,
+  bytesMax: SEED_LIMITS.dataFileBytesMax,
   parse: (text: Buffer) => parseSeedData(text.toString()),
   textOf: (data: SeedData) => data.text(),
   namePattern: /^seed_\d+\.txt$/,

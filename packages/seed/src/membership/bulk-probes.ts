@@ -9,6 +9,7 @@
 import { formatIp } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { ReportRefusal } from '@hearsay/common/reasons';
+import type { SeedLimits } from '../limits.js';
 import type { PeerList } from './peer-list.js';
 import type { Accusation, RegisteredPeer } from './registered-peer.js';
 
@@ -33,7 +34,7 @@ export class BulkProbes {
   private readonly byIp = new Map<string, BulkProbe>();
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: NodeContext<SeedLimits>,
     private readonly list: PeerList,
     private readonly events: BulkEvents,
   ) {}

@@ -16,10 +16,11 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
-import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
+import type { SeedLimits } from '../limits.js';
 import type { SeedSettings } from '../settings.js';
 import type { StoreWriter } from '../store/store-writer.js';
+import type { PeerKind } from '../voting-message.js';
 import { BulkProbes } from './bulk-probes.js';
 import { PeerList } from './peer-list.js';
 import { type ProbeOutcome, Prober } from './prober.js';
@@ -27,7 +28,7 @@ import { type Accusation, RegisteredPeer } from './registered-peer.js';
 import { ReportForwarder } from './report-forwarder.js';
 
 /** What the parts of one seed share. */
-export interface SeedContext extends NodeContext {
+export interface SeedContext extends NodeContext<SeedLimits> {
   /** The seeds of config.txt, without this one. */
   readonly otherSeeds: readonly SeedAddress[];
   /** Whether only members can connect. Then keys identify nothing, and a new key is accepted. */

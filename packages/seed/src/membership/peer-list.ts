@@ -4,8 +4,8 @@
  */
 import { formatIp, type NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Limits } from '@hearsay/common/limits';
 import type { Random } from '@hearsay/common/random';
+import type { SeedLimits } from '../limits.js';
 import { PeerSampler } from './peer-sampler.js';
 import type { RegisteredPeer } from './registered-peer.js';
 
@@ -29,7 +29,7 @@ export class PeerList {
 
   /** @param secret random text for the {@link PeerSampler}. */
   constructor(
-    private readonly limits: Limits,
+    private readonly limits: SeedLimits,
     secret: string,
   ) {
     this.sampler = new PeerSampler(limits.sampledPeersMax, secret);

@@ -15,6 +15,7 @@ import {
 } from '@hearsay/common/node/one-shot-request';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp, nameIn } from '@hearsay/common/protocol/message';
+import type { SeedLimits } from '../limits.js';
 import type { SeedSettings } from '../settings.js';
 import type { RegisteredPeer } from './registered-peer.js';
 
@@ -40,7 +41,7 @@ export class Prober<T extends ProbeTarget> {
 
   /** @param isAccused whether a listed peer gets the timeout that follows a report. */
   constructor(
-    private readonly context: NodeContext & { readonly settings: SeedSettings },
+    private readonly context: NodeContext<SeedLimits> & { readonly settings: SeedSettings },
     private readonly onOutcome: ProbeCallback<T>,
     private readonly isAccused: (peer: T) => boolean = () => true,
   ) {}

@@ -10,8 +10,9 @@ import {
   endsWithTag,
   type WireFormat,
 } from '@hearsay/common/protocol/message';
-import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { SeedLimits } from '../limits.js';
+import type { PeerKind } from '../voting-message.js';
 
 /** A dead report against one peer, or against all peers at an IP. */
 export interface Accusation {
@@ -50,7 +51,7 @@ export class RegisteredPeer {
   dialBackUntilMs = 0;
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: NodeContext<SeedLimits>,
     readonly address: Address,
     onProbeDue: () => void,
   ) {

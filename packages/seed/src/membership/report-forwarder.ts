@@ -14,6 +14,7 @@ import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import type { SeedLimits } from '../limits.js';
 
 export class ReportForwarder implements ConnectionHandler {
   private connection: Connection | undefined;
@@ -22,7 +23,7 @@ export class ReportForwarder implements ConnectionHandler {
   private readonly sendTimer: Timer;
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: NodeContext<SeedLimits>,
     private readonly seed: SeedAddress,
   ) {
     this.sendTimer = context.timers.create(() => this.sendNext());

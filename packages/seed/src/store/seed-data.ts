@@ -6,13 +6,8 @@ import { type Address, addressOf } from '@hearsay/common/address';
 import { isFingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import { formatProblem, type ParsedJournal } from '@hearsay/common/node/journal';
-import {
-  decodeRequest,
-  isNodeId,
-  type PeerKind,
-  type SignedStatement,
-} from '@hearsay/common/protocol/voting-message';
 import { failure, type LineProblem, type Result, success } from '@hearsay/common/result';
+import { decodeRequest, isNodeId, type PeerKind, type SignedStatement } from '../voting-message.js';
 
 const formatVersion = 1;
 

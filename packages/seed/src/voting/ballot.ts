@@ -15,14 +15,15 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { RecordOf } from '@hearsay/common/log/records';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { SeedLimits } from '../limits.js';
+import type { ProbeOutcome, Prober, ProbeTarget } from '../membership/prober.js';
 import {
   isListing,
   type PeerKind,
   type SignedStatement,
   type Statement,
   statementText,
-} from '@hearsay/common/protocol/voting-message';
-import type { ProbeOutcome, Prober, ProbeTarget } from '../membership/prober.js';
+} from '../voting-message.js';
 import type { Certificates } from './certificates.js';
 import type { HealthCheck } from './health-check.js';
 import type { Voters } from './voters.js';
@@ -100,7 +101,7 @@ export class Ballot implements ProbeTarget {
   private readonly probeTimer: Timer;
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: NodeContext<SeedLimits>,
     private readonly voting: BallotOwner,
     readonly id: NodeId,
     public kind: PeerKind,

@@ -10,13 +10,13 @@
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { SeedContext } from '../membership/membership.js';
 import {
   certificateText,
   digestBuckets,
   isListing,
   type SignedStatement,
-} from '@hearsay/common/protocol/voting-message';
-import type { SeedContext } from '../membership/membership.js';
+} from '../voting-message.js';
 
 interface Removal {
   /** The other seeds that have confirmed it. */

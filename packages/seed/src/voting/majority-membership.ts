@@ -4,14 +4,10 @@
  */
 import { type Address, addressOf } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import {
-  isListing,
-  type PeerKind,
-  type SignedStatement,
-} from '@hearsay/common/protocol/voting-message';
 import { Membership, type SeedContext } from '../membership/membership.js';
 import type { ProbeOutcome } from '../membership/prober.js';
 import type { Accusation, RegisteredPeer } from '../membership/registered-peer.js';
+import { isListing, type PeerKind, type SignedStatement } from '../voting-message.js';
 import type { VotingOptions } from './voters.js';
 import { Voting } from './voting.js';
 

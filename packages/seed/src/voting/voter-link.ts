@@ -10,6 +10,9 @@ import type { RecordOf } from '@hearsay/common/log/records';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { CloseReason } from '@hearsay/common/reasons';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { SeedContext } from '../membership/membership.js';
 import {
   certificateText,
   decodeAnswer,
@@ -17,10 +20,7 @@ import {
   greetingText,
   type SignedStatement,
   type VotingAnswer,
-} from '@hearsay/common/protocol/voting-message';
-import type { CloseReason } from '@hearsay/common/reasons';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import type { SeedContext } from '../membership/membership.js';
+} from '../voting-message.js';
 import type { Certificates } from './certificates.js';
 
 const absences = {

@@ -9,6 +9,10 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import { readSigned } from '@hearsay/common/signatures';
+import type { Membership, SeedContext } from '../membership/membership.js';
+import { type ProbeOutcome, Prober } from '../membership/prober.js';
+import type { RegisteredPeer } from '../membership/registered-peer.js';
 import {
   certificateText,
   decodeRequest,
@@ -19,11 +23,7 @@ import {
   signaturesBytesMax,
   statementText,
   type VotingAnswer,
-} from '@hearsay/common/protocol/voting-message';
-import { readSigned } from '@hearsay/common/signatures';
-import type { Membership, SeedContext } from '../membership/membership.js';
-import { type ProbeOutcome, Prober } from '../membership/prober.js';
-import type { RegisteredPeer } from '../membership/registered-peer.js';
+} from '../voting-message.js';
 import { Ballot } from './ballot.js';
 import { Certificates } from './certificates.js';
 import { HealthCheck } from './health-check.js';

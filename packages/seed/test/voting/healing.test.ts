@@ -1,6 +1,7 @@
 /** How seeds that decide by majority come to the same list again. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { expect, test } from 'vitest';
+import { SEED_LIMITS } from '../../src/limits.js';
 import { Liar, peerId, VotingHarness } from './voting-harness.js';
 
 const [first, second, third] = [peerId(1), peerId(2), peerId(3)];
@@ -37,7 +38,7 @@ test('a certificate that was lost on the way arrives with the next comparison', 
   for (const seed of [1, 2]) net.seed(seed).intercept({ sending, received: () => {} });
   net.join(1);
   for (const seed of [1, 2]) net.seed(seed).intercept(undefined);
-  net.run(LIMITS.digestIntervalMs - 6_000);
+  net.run(SEED_LIMITS.digestIntervalMs - 6_000);
   expect(net.lists()).toEqual([[first], [first], []]);
   net.run(1_000);
   expect(net.lists(3)).toEqual([[first]]);
@@ -73,16 +74,16 @@ test('five hundred missed certificates arrive in portions, in the order of the l
   for (let number = 1; number <= 500; number += 1) net.send(1, `${net.startPeer(number).id}\n`);
   net.run(1_000);
   net.start(3);
-  net.run(LIMITS.certificatePauseMs);
-  expect(net.seed(3).node.listedPeers).toHaveLength(LIMITS.certificatesAtOnceMax);
+  net.run(SEED_LIMITS.certificatePauseMs);
+  expect(net.seed(3).node.listedPeers).toHaveLength(SEED_LIMITS.certificatesAtOnceMax);
   net.run(500);
   expect(net.seed(3).node.listedPeers).toHaveLength(500);
   expect(net.seed(3).node.listedPeers).toEqual(net.seed(1).node.listedPeers);
 });
 
 test.each([
-  [LIMITS.recheckMs / minutes - 1, [first]],
-  [LIMITS.recheckMs / minutes + 1, []],
+  [SEED_LIMITS.recheckMs / minutes - 1, [first]],
+  [SEED_LIMITS.recheckMs / minutes + 1, []],
 ])('a removed classic peer that answers again after %i minutes: %j is listed', (after, list) => {
   const net = new VotingHarness();
   const peer = net.join(1, 1, 'bare');

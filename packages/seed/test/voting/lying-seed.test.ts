@@ -1,8 +1,9 @@
 /** What a lying seed can do, and what it cannot (A16). */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { keyFromSecret } from '@hearsay/common/signatures';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SEED_LIMITS } from '../../src/limits.js';
 import { Liar, peerId, seedId, VotingHarness } from './voting-harness.js';
 
 const [live, phantom] = [peerId(1), peerId(9)];
@@ -93,7 +94,7 @@ describe('one lying seed', () => {
   test('cannot block a removal by raising the step as far as it can', () => {
     const { net, liar, peer } = withLiar();
     let step = net.simulator.wallMs - (net.simulator.wallMs % 2) - 1;
-    for (let times = 0; times < 20; times += 1, step += LIMITS.jumpStepsMax) {
+    for (let times = 0; times < 20; times += 1, step += SEED_LIMITS.jumpStepsMax) {
       liar.vote(live, step);
       net.run(times === 0 ? 4 : 2);
     }
@@ -147,7 +148,7 @@ describe('one lying seed', () => {
     net.run(100);
     const signed = liar.heard.filter((line) => line.startsWith('Vote:'));
     const signedSteps = new Set(signed.map((line) => Number(line.split(':')[4])));
-    expect(signedSteps).toEqual(new Set(steps.slice(-LIMITS.votesPerSeedMax)));
+    expect(signedSteps).toEqual(new Set(steps.slice(-SEED_LIMITS.votesPerSeedMax)));
   });
 
   test('cannot make a seed flood a peer with probes', () => {

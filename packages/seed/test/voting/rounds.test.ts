@@ -2,6 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { recordsOf, toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SEED_LIMITS } from '../../src/limits.js';
 import { Liar, peerId, seedId, VotingHarness } from './voting-harness.js';
 
 const [first, second, third] = [peerId(1), peerId(2), peerId(3)];
@@ -114,7 +115,7 @@ describe('a round', () => {
       peer.answer = (text, own) =>
         text.endsWith(seedId(2)) && count++ >= misses ? answer(text, own) : undefined;
       net.report(1, first);
-      net.run(1_000 + 3 * LIMITS.sweepAnswerMs);
+      net.run(1_000 + 3 * SEED_LIMITS.sweepAnswerMs);
       expect(net.lists()).toEqual([list, list]);
     },
   );
@@ -178,7 +179,7 @@ describe('a minority', () => {
     const { requests } = net.join(1);
     // The slow probes begin after a minute.
     net.run(55_000);
-    const { roundPauseMs, roundPauseMsMax } = LIMITS;
+    const { roundPauseMs, roundPauseMsMax } = SEED_LIMITS;
     const pauses = requests.slice(1, 5).map(({ atMs }, at) => atMs - (requests[at]?.atMs ?? 0));
     expect(pauses.map((ms) => Math.round(Math.log2(ms / roundPauseMs)) + 0)).toEqual([0, 1, 2, 3]);
     net.run(600_000);
@@ -194,7 +195,7 @@ describe('a minority', () => {
     net.run(1_000);
     expect(requests).toHaveLength(2);
     expect(votes()).toHaveLength(1);
-    net.run(LIMITS.roundPauseMs);
+    net.run(SEED_LIMITS.roundPauseMs);
     expect(votes()).toHaveLength(2);
   });
 
@@ -273,14 +274,14 @@ describe('a seed that finds most peers silent', () => {
     net.run(LIMITS.dialMs + 100);
     const seedLinks = 4;
     const otherLinks = peers.length + 1 + seedLinks;
-    expect(net.seed(1).node.status().links - otherLinks).toBe(LIMITS.controlProbesMax);
+    expect(net.seed(1).node.status().links - otherLinks).toBe(SEED_LIMITS.controlProbesMax);
   });
 
   test('votes after two minutes, since most peers may really be gone', { tags: 'slow' }, () => {
     const { net, peers } = fivePeers();
     for (const peer of peers.slice(0, 3)) peer.pause();
     net.report(1, first);
-    net.run(LIMITS.abstainMs - 1_000);
+    net.run(SEED_LIMITS.abstainMs - 1_000);
     expect(net.lists(1)[0]).toContain(first);
     net.run(200_000);
     expect(net.lists()).toEqual(Array(3).fill([peerId(4), peerId(5)]));
@@ -301,7 +302,7 @@ describe('a seed that finds most peers silent', () => {
     const { net, peers } = fivePeers();
     for (const peer of peers.slice(0, count)) peer[how]();
     net.report(1, first);
-    net.run(1_000 + 3 * LIMITS.sweepAnswerMs);
+    net.run(1_000 + 3 * SEED_LIMITS.sweepAnswerMs);
     expect(net.lists().flat()).not.toContain(first);
   });
 });

@@ -5,11 +5,12 @@
 import { createPublicKey, type KeyObject, sign } from 'node:crypto';
 import { formatAddress } from '@hearsay/common/address';
 import { fingerprintOf } from '@hearsay/common/fingerprint';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
 import { Seed } from '@hearsay/seed/seed';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { SimulatedDisk } from '@hearsay/simulator/cluster/simulated-disk';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
@@ -22,7 +23,7 @@ export interface VotingHarnessOptions {
   readonly seeds?: number;
   /** The numbers of the seeds that are started; by default all. */
   readonly running?: readonly number[];
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<AllLimits>;
   readonly decide?: 'alone' | 'majority';
   readonly isEncrypted?: boolean;
 }
@@ -63,7 +64,7 @@ export class VotingHarness {
           random: new Random(number),
           seeds: this.numbers.map((other) => toAddress(seedId(other))),
           settings: { trustReports: false, probeIntervalMs: 60_000, statusIntervalMs: 10_000 },
-          limits: { ...LIMITS, ...this.options.limits },
+          limits: { ...ALL_LIMITS, ...this.options.limits },
           store: disk.open(),
           majority: decide === 'alone' ? undefined : { signer, seedCount: this.numbers.length },
         }),

@@ -1,9 +1,9 @@
 /** The `hearsay ask` command: prints the answers to a query as they come, then a summary. */
 
 import type { Answer, AskResult, NamedMember, Tags } from '@hearsay/common/api';
-import { LIMITS } from '@hearsay/common/limits';
 import type { Entries } from '@hearsay/common/options/profile';
 import { printable } from '@hearsay/runtime/cli/printable';
+import { SERVICE_LIMITS } from '../limits.js';
 import { asUnconfirmed, ControlError } from './control-client.js';
 import {
   controlCommand,
@@ -30,7 +30,7 @@ export const ask = controlCommand(
     args: { usage: 'TEXT', help: 'the query' },
     options: {
       tags: tagFilter('ask only members with this tag'),
-      timeoutMs: waitOption(LIMITS.queryMs, 'longest wait for answers'),
+      timeoutMs: waitOption(SERVICE_LIMITS.queryMs, 'longest wait for answers'),
     },
   },
   async ({ tags, timeoutMs, json }, { cli, connect, tell }) => {

@@ -2,7 +2,6 @@
 
 import { once } from 'node:events';
 import type { Tags } from '@hearsay/common/api';
-import { LIMITS } from '@hearsay/common/limits';
 import {
   flag,
   type Options,
@@ -18,6 +17,7 @@ import { failure, success } from '@hearsay/common/result';
 import { type Cli, type Command, command } from '@hearsay/runtime/cli/command';
 import type { Program } from '@hearsay/runtime/cli/command-line';
 import { printable } from '@hearsay/runtime/cli/printable';
+import { SERVICE_LIMITS } from '../limits.js';
 import { connectControl, defaultSilenceMs } from './connect-control.js';
 import { type ControlClient, ControlError } from './control-client.js';
 
@@ -48,7 +48,7 @@ function parsePeer(text: string) {
 
 /** `--for`: how long a command waits for other members. */
 export function waitOption(defaultMs: number, help: string) {
-  const range = ['1ms', formatDuration(LIMITS.queryMsMax)] as const;
+  const range = ['1ms', formatDuration(SERVICE_LIMITS.queryMsMax)] as const;
   return time('--for TIME', formatDuration(defaultMs), range, { help });
 }
 

@@ -1,18 +1,21 @@
 /** Opens the file in which a peer keeps its maps. */
 
 import { resolve } from 'node:path';
-import { LIMITS } from '@hearsay/common/limits';
+import { LIMITS, withDefaults } from '@hearsay/common/limits';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
 import { openDataFile } from '@hearsay/runtime/data-file';
 import type { Machine } from '@hearsay/runtime/machine';
+import { SERVICE_LIMITS } from '../limits.js';
 import { mapFileHeader, parseMapFile, replicaText } from '../maps/map-file.js';
 import { Replica } from '../maps/replica.js';
+
+const limits = withDefaults(SERVICE_LIMITS, LIMITS);
 
 const format = {
   header: mapFileHeader,
   // The state, the changes since it was written, and the largest delta fit together.
-  bytesMax: 4 * LIMITS.mapOverfillMax * LIMITS.mapBytesMax,
-  parse: (text: Buffer) => parseMapFile(text, LIMITS),
+  bytesMax: 4 * limits.mapOverfillMax * limits.mapBytesMax,
+  parse: (text: Buffer) => parseMapFile(text, limits),
   textOf: replicaText,
   namePattern: /^maps(_\d+){0,2}\.txt$/,
   // A changed entry would spread to new members, and no neighbor would correct it.
@@ -56,6 +59,6 @@ export async function openMapStore(values: Values, { warn }: Machine) {
     // The variable may be meant only for the seeds, so it must not keep a peer from starting.
     if (values.dataDir !== process.env.HEARSAY_DATA_DIR) throw error;
     warn(`this peer cannot save maps in HEARSAY_DATA_DIR: ${(error as Error).message}`);
-    return { data: new Replica(LIMITS), file: unwritable };
+    return { data: new Replica(limits), file: unwritable };
   }
 }

@@ -1,11 +1,12 @@
 /** The commands of `hearsay map`, which read and change the shared maps through a running peer. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { file, flag, unset } from '@hearsay/common/options/builders';
 import { attempt } from '@hearsay/common/result';
 import { bytesText } from '@hearsay/common/sizes';
 import { type Cli, printHelpOrError } from '@hearsay/runtime/cli/command';
 import { clip, printable, widthOf } from '@hearsay/runtime/cli/printable';
 import { base64Of, type JsonChange, valueText } from '../control/protocol.js';
+import { SERVICE_LIMITS } from '../limits.js';
 import { ControlError } from './control-client.js';
 import {
   controlCommand,
@@ -166,9 +167,9 @@ export const map = {
 };
 
 async function readFile(path: string): Promise<string> {
-  const bytes = await readBytes(path, LIMITS.mapValueBytesMax);
+  const bytes = await readBytes(path, SERVICE_LIMITS.mapValueBytesMax);
   if (bytes !== undefined) return base64Of(bytes);
-  const limit = `a value may have ${bytesText(LIMITS.mapValueBytesMax)}`;
+  const limit = `a value may have ${bytesText(SERVICE_LIMITS.mapValueBytesMax)}`;
   throw new ControlError('INVALID_ENTRY', `the file is too large; ${limit}: use several keys`);
 }
 

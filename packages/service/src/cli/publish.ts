@@ -9,6 +9,7 @@ import { choice, file, option, unset } from '@hearsay/common/options/builders';
 import { parseTopicName } from '@hearsay/common/options/profile';
 import { pluralize } from '@hearsay/common/pluralize';
 import { bytesText } from '@hearsay/common/sizes';
+import { SERVICE_LIMITS } from '../limits.js';
 import { ControlError, tooLargeError } from './control-client.js';
 import { controlCommand, exitCodes, waitOption } from './control-command.js';
 
@@ -33,7 +34,7 @@ export const publish = controlCommand(
         help: 'wait until the recipients confirm the message',
         isNeverGuessed: true,
       }),
-      timeoutMs: waitOption(LIMITS.deliveryMs, 'longest wait for receipts'),
+      timeoutMs: waitOption(SERVICE_LIMITS.deliveryMs, 'longest wait for receipts'),
     },
   },
   async ({ topic, path, wait, timeoutMs, json }, { cli, connect, tell }) => {

@@ -12,11 +12,12 @@ import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { MessageId } from '@hearsay/common/protocol/message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { ServiceContext } from '../context.js';
+import type { HostContext } from '../host-context.js';
 import { Charge } from '../memory/budget.js';
 import { type ContentMessage, encodeContentMessage } from '../wire/compat/topic-lines.js';
 

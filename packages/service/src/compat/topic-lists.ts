@@ -6,7 +6,8 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { parseObject } from '@hearsay/common/json';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import { isLive } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import { hashOfTopics } from '../members/own-record.js';

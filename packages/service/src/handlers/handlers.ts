@@ -6,16 +6,16 @@
  */
 
 import type { NamedMember, Query } from '@hearsay/common/api';
-import { LIMITS } from '@hearsay/common/limits';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { OutputStream, Shell } from '@hearsay/common/node/shell';
 import type { Handler } from '@hearsay/common/options/handler';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { memoryOfText } from '@hearsay/common/text-memory';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
 import { changeToJson } from '../control/protocol.js';
+import type { HostContext } from '../host-context.js';
+import { SERVICE_LIMITS } from '../limits.js';
 import { type Content, Unread, type UnreadQueue } from '../memory/unread.js';
+import { memoryOfText } from '../text-memory.js';
 import type { Reply } from '../types.js';
 import { commandFor, type HandledEvent } from './handler-command.js';
 
@@ -208,8 +208,8 @@ export class Handlers {
     const child = this.shell.start(commandFor(command, job.event, this.self), {
       output: (stream, bytes) => {
         const wantsMore = output[stream].add(bytes);
-        if (job.reply !== undefined && output.stdout.bytes > LIMITS.answerBytesMax) {
-          endAtLimit(`ended after an answer of more than ${LIMITS.answerBytesMax} bytes`);
+        if (job.reply !== undefined && output.stdout.bytes > SERVICE_LIMITS.answerBytesMax) {
+          endAtLimit(`ended after an answer of more than ${SERVICE_LIMITS.answerBytesMax} bytes`);
         }
         return wantsMore;
       },

@@ -6,7 +6,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
+import type { ServiceLimits } from '../limits.js';
 import type { AbsentMembers } from '../streams/absent-members.js';
 import type { Copies, Demand } from '../streams/copies.js';
 import type { Sender } from '../streams/sender.js';
@@ -32,7 +32,7 @@ export class StreamHandover {
 
   /** @param flushed is given for a flush. The messages up to this one need no further copy. */
   constructor(
-    private readonly limits: Limits,
+    private readonly limits: ServiceLimits,
     private readonly stream: Stream,
     private readonly copies: Copies,
     private readonly flushed?: number,

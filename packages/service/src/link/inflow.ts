@@ -4,8 +4,8 @@
  */
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import { type Frame, frameOf } from '../wire/stream-message.js';
 import type { Link } from './link.js';
 import { type Producer, ranks } from './producer.js';

@@ -16,9 +16,10 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Connection, FrameHandler } from '@hearsay/common/node/connections';
 import { lengthOf } from '@hearsay/common/node/send-queue';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import {
   type Ack,

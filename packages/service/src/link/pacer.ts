@@ -11,9 +11,9 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { FrameBytes } from '@hearsay/common/node/send-queue';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import { encodeStreamMessage, type Read } from '../wire/stream-message.js';
 import { type Flight, limitBytesMin, packetBytes, type SendLimit } from './send-limit.js';

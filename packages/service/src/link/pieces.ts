@@ -1,6 +1,6 @@
 /** Joins the pieces into which a neighbor's pacer has cut a frame. */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 
 export class Pieces {
   /** This counts the empty pieces too. */

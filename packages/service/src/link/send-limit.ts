@@ -10,7 +10,7 @@
  * - The proof expires soon after the transfer, and a new trial begins.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import { Arrivals } from './arrivals.js';
 import { PathDelay } from './path-delay.js';
 

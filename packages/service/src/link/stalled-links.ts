@@ -6,8 +6,9 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
 import { slowHandshakeRemedy } from '@hearsay/common/reasons';
+import type { HostContext } from '../host-context.js';
 
 /** A connection that closes is tried again at once, so more of those failures are usual. */
 const symptoms = {

@@ -1,6 +1,6 @@
 /** The answer that this peer is reading, and whether it still makes progress. */
 
-import type { Limits } from '@hearsay/common/limits';
+import type { ServiceLimits } from '../limits.js';
 import { DeltaReader, linesIn } from '../wire/map-delta.js';
 import { longFrameBytes, type MapLink } from './map-link.js';
 
@@ -14,7 +14,7 @@ export class Fetch {
 
   constructor(
     readonly from: MapLink,
-    private readonly limits: Limits,
+    private readonly limits: ServiceLimits,
     private progressMs: number,
   ) {
     this.heardAtFrame = from.link.heardBytes;

@@ -5,9 +5,9 @@
  * that begin with `#` hold a running checksum and the number of saved changes.
  */
 import { sumOf } from '@hearsay/common/averages';
-import type { Limits } from '@hearsay/common/limits';
 import { formatProblem, type Journal, type ParsedJournal } from '@hearsay/common/node/journal';
 import { failure, type LineProblem, type Result, success } from '@hearsay/common/result';
+import type { ServiceLimits } from '../limits.js';
 import { type Delta, DeltaReader, linesIn, linesOf } from '../wire/map-delta.js';
 import { Replica } from './replica.js';
 
@@ -40,7 +40,7 @@ export function replicaText(replica: Replica): Buffer {
 /** Never throws. */
 export function parseMapFile(
   bytes: Buffer,
-  limits: Limits,
+  limits: ServiceLimits,
 ): Result<ParsedJournal<Replica>, LineProblem> {
   const data = new Replica(limits);
   let reader = new DeltaReader();

@@ -1,7 +1,7 @@
 /** What this peer knows about one neighbor's maps, and the frames that wait for its window. */
 
 import { Fifo } from '@hearsay/common/fifo';
-import type { Limits } from '@hearsay/common/limits';
+import type { ServiceLimits } from '../limits.js';
 import type { Link } from '../link/link.js';
 import { type Producer, ranks } from '../link/producer.js';
 import { linesOf, type Part } from '../wire/map-delta.js';
@@ -11,7 +11,7 @@ import type { Writer } from './replica.js';
 export type Head = Omit<MapFrame, 'type'>;
 
 /** A broken connection loses the frame that is on its way, so long answers have small ones. */
-export const longFrameBytes = (limits: Limits) => limits.framePartBytesMax / 4;
+export const longFrameBytes = (limits: ServiceLimits) => limits.framePartBytesMax / 4;
 
 export function mapFrameOf(head: Head, lines: Iterable<string> | Buffer): Frame {
   const body = Buffer.isBuffer(lines) ? lines : Buffer.from([...lines].join(''));
@@ -70,7 +70,7 @@ export class MapLink implements Producer {
 
   constructor(
     readonly link: Link,
-    private readonly limits: Limits,
+    private readonly limits: ServiceLimits,
   ) {}
 
   get isIdle(): boolean {

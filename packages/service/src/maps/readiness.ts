@@ -14,8 +14,8 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
 import { isAdmissionFailure } from '@hearsay/common/reasons';
+import type { ServiceLimits } from '../limits.js';
 
 /** A peer at this level has caught up. */
 export const readyLevel = 3;
@@ -40,7 +40,7 @@ export interface LinkFacts {
 export interface Facts {
   readonly nowMs: number;
   readonly startMs: number;
-  readonly limits: Limits;
+  readonly limits: ServiceLimits;
   readonly usesStreams: boolean;
   readonly maps: 'unused' | 'empty' | 'filled';
   readonly links: readonly LinkFacts[];

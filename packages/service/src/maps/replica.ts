@@ -5,8 +5,8 @@
 
 import { hash } from 'node:crypto';
 import { sumOf } from '@hearsay/common/averages';
-import type { Limits } from '@hearsay/common/limits';
-import { memoryOfText } from '@hearsay/common/text-memory';
+import type { ServiceLimits } from '../limits.js';
+import { memoryOfText } from '../text-memory.js';
 import {
   type Delta,
   emptyPart,
@@ -70,7 +70,7 @@ export class Replica {
   private stampNow: (() => number) | undefined;
   private readonly touched = new Map<string, Entry>();
 
-  constructor(private readonly limits: Limits) {}
+  constructor(private readonly limits: ServiceLimits) {}
 
   useClock(stampNow: () => number): void {
     this.stampNow = stampNow;

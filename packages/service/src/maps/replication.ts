@@ -39,9 +39,9 @@
  */
 
 import { Backoff } from '@hearsay/common/backoff';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
 import type { Step } from '../turn.js';

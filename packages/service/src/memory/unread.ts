@@ -10,7 +10,7 @@
 
 import type { Message } from '@hearsay/common/api';
 import type { Timer, Timers } from '@hearsay/common/node/timers';
-import { memoryOfText } from '@hearsay/common/text-memory';
+import { memoryOfText } from '../text-memory.js';
 import type { MemoryBudget, Share } from './budget.js';
 
 export interface UnreadQueue {

@@ -7,7 +7,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { Fifo } from '@hearsay/common/fifo';
-import type { Limits } from '@hearsay/common/limits';
+import type { ServiceLimits } from '../limits.js';
 
 /** So many bits fit into an integer that needs no memory of its own. */
 const groupSize = 30;
@@ -27,7 +27,7 @@ export class SeenRequests {
   /** Requests come in runs from one author. */
   private last: Author | undefined;
 
-  constructor(private readonly limits: Limits) {
+  constructor(private readonly limits: ServiceLimits) {
     this.authors = new BoundedMap(limits.memberPeersMax);
   }
 

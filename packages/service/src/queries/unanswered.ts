@@ -4,8 +4,8 @@
  */
 
 import { sumOf } from '@hearsay/common/averages';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import type { Share } from '../memory/budget.js';
 
 /** The bytes of the requests whose time ends in one second. */

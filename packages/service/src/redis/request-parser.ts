@@ -4,7 +4,7 @@
  */
 
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
-import { detached } from '@hearsay/common/text-memory';
+import { detached } from '../text-memory.js';
 import type { RedisLimits } from './limits.js';
 
 /** After such a problem, the connection must be closed. */

@@ -1,7 +1,7 @@
 /** The members that have no link to this peer, and how far each has acknowledged the streams. */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import { Holdings } from '../link/holdings.js';
 import type { Departed, Links } from '../link/links.js';
 import type { Members } from '../members/members.js';

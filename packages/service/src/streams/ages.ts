@@ -6,7 +6,7 @@
  * a clock that was set back. So where it matters, this peer asks its source for the ages again.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import type { Batch } from '../wire/batch.js';
 import type { AgeList, StreamKey } from '../wire/stream-message.js';

@@ -5,7 +5,7 @@
  * - it does not wait for a neighbor that has stopped reading.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';

@@ -8,7 +8,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';

@@ -1,12 +1,12 @@
 /** Makes the frames that carry batches. Several neighbors usually get the same in one turn. */
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { HostContext } from '@hearsay/common/node/service';
 import {
   binaryHeadBytes,
   encodeBinaryFrame,
   writeBinaryHead,
 } from '@hearsay/common/protocol/framing';
+import type { HostContext } from '../host-context.js';
 import { Excerpts } from '../wire/batch.js';
 import { type Data, type Frame, joinedOf } from '../wire/stream-message.js';
 import { bytesOf, viewsOf } from './retention.js';

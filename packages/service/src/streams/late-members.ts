@@ -10,8 +10,8 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import type { AbsentMembers } from './absent-members.js';
 import type { Copies, Demand } from './copies.js';
 import type { Sender } from './sender.js';

@@ -6,9 +6,10 @@
  * A message waits if its turn has brought much or lasted long already, or if one of its own
  * subscribers is too far behind (`Backlog`).
  */
-import type { HostContext } from '@hearsay/common/node/service';
+
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
+import type { HostContext } from '../host-context.js';
 import type { Step } from '../turn.js';
 import type { Batch, NewEntry } from '../wire/batch.js';
 import { Backlog } from './backlog.js';

@@ -1,10 +1,11 @@
 /** Checks the batches and positions that neighbors send, and adds them to their streams. */
 
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { readSigned } from '@hearsay/common/signatures';
 import type { ServiceContext } from '../context.js';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Batch, decodeBatch, decodeHeader, type Entry, idOf } from '../wire/batch.js';
 import {

@@ -13,9 +13,9 @@
 
 import { sumOf } from '@hearsay/common/averages';
 import { Fifo } from '@hearsay/common/fifo';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
+import type { HostContext } from '../host-context.js';
 import type { MemoryBudget } from '../memory/budget.js';
 import type { Step } from '../turn.js';
 import { pagesFor, Ring } from './ring.js';

@@ -7,8 +7,8 @@
  *   tells them only once, since they have it from the author too.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';

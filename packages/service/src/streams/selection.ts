@@ -8,7 +8,7 @@
  * neighbor asks for them again only if a newer subscription may match.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Frame, frameOf, type Pass } from '../wire/stream-message.js';
 import { type Interests, wants } from './interests.js';

@@ -1,8 +1,8 @@
 /** Chooses the one neighbor from which this peer takes a stream, by the rules in streams.ts. */
 
 import { Backoff } from '@hearsay/common/backoff';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import type { Link } from '../link/link.js';
 import type { AbsentMembers } from './absent-members.js';

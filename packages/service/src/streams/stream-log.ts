@@ -4,8 +4,8 @@
  */
 
 import { Fifo } from '@hearsay/common/fifo';
-import type { Limits } from '@hearsay/common/limits';
 import { invariant } from '../invariant.js';
+import type { ServiceLimits } from '../limits.js';
 import type { Batch } from '../wire/batch.js';
 import type { Pass, StreamKey } from '../wire/stream-message.js';
 import {
@@ -99,7 +99,7 @@ export class StreamLog {
   private pastTopics = new PastTopics();
 
   constructor(
-    private readonly limits: Limits,
+    private readonly limits: ServiceLimits,
     readonly key: StreamKey,
   ) {}
 

@@ -1,6 +1,6 @@
 /** Tells one neighbor how far this peer is in the streams that it does not send there. */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Producer, ranks } from '../link/producer.js';
 import { type Frame, frameOf, type Note } from '../wire/stream-message.js';

@@ -5,7 +5,8 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { Fifo } from '@hearsay/common/fifo';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import type { Link } from '../link/link.js';
 import { type Batch, idsOfStream } from '../wire/batch.js';

@@ -52,10 +52,10 @@
  */
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import { LIMITS } from '@hearsay/common/limits';
-import type { HostContext } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { ServiceContext } from '../context.js';
+import type { HostContext } from '../host-context.js';
+import { SERVICE_LIMITS } from '../limits.js';
 import type { Inflow } from '../link/inflow.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
@@ -123,7 +123,7 @@ export class Streams {
   private readonly retirement: Retirement;
   private readonly startTime: StartTime;
   /** Neighbors have named these runs of the earlier processes at this address. */
-  private readonly formerRuns = new BoundedMap<number, true>(2 * LIMITS.streamsMax);
+  private readonly formerRuns = new BoundedMap<number, true>(2 * SERVICE_LIMITS.streamsMax);
   /** This is undefined unless the peer publishes in a mesh. */
   private lateMembers: LateMembers | undefined;
 

@@ -4,8 +4,8 @@
  * or which lines are lost for good. So after some time the peer guesses, or reports a gap.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import { unknownPast } from '../streams/past.js';
 import type { Arrived, Stream } from '../streams/stream.js';
 

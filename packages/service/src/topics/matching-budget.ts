@@ -6,7 +6,7 @@
  * - the rest of a received batch waits for the next turn, and so do the acknowledgements.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import type { PatternMap } from './patterns.js';
 
 export class MatchingBudget {

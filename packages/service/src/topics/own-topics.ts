@@ -6,7 +6,7 @@
  * of the oldest pages that still hold, and those pages are dropped.
  */
 
-import type { HostContext } from '@hearsay/common/node/service';
+import type { HostContext } from '../host-context.js';
 import {
   encodePage,
   type Subscription,

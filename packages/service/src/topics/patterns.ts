@@ -8,7 +8,7 @@
  */
 
 import { type ByteString, bytesOfName } from '@hearsay/common/protocol/topic-name';
-import { NameCache } from '@hearsay/common/text-memory';
+import { NameCache } from '../text-memory.js';
 
 const code = { star: 42, dash: 45, any: 63, open: 91, escape: 92, close: 93, not: 94 };
 

@@ -6,7 +6,7 @@
 
 import type { TopicSelector } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
-import { LIMITS } from '@hearsay/common/limits';
+import { SERVICE_LIMITS } from '../limits.js';
 import { always, type Moment } from './moment.js';
 import { SelectorMap } from './selector-map.js';
 import type { Sink, Subscription } from './sink.js';
@@ -43,7 +43,7 @@ export class Predecessors {
       const isSuccessor = (one: Subscription) => one.sink === sink && one.serial > serial;
       // No index finds the subscriptions that overlap with a pattern, so each later one may.
       const canSearch =
-        typeof selector === 'string' && live.patterns.steps < LIMITS.matchingStepsMax;
+        typeof selector === 'string' && live.patterns.steps < SERVICE_LIMITS.matchingStepsMax;
       if (canSearch && !live.matching(selector).some(isSuccessor)) continue;
       this.newestUntil = until;
       // Handlers that come and go on one topic share an entry.

@@ -11,12 +11,13 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import { serviceOptions } from '@hearsay/common/options/service-options';
 import { failure } from '@hearsay/common/result';
-import { detached, memoryOfText } from '@hearsay/common/text-memory';
 import { refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
+import { SERVICE_LIMITS } from '../limits.js';
 import type { Members } from '../members/members.js';
 import type { Share } from '../memory/budget.js';
 import type { Streams } from '../streams/streams.js';
+import { detached, memoryOfText } from '../text-memory.js';
 import type { AgentError, Checked } from '../types.js';
 import type { Allowance } from './publish-rate.js';
 import type { Publisher } from './publisher.js';
@@ -86,7 +87,8 @@ export class PublishQueue {
   private enqueue(given: Checked, isFirst: boolean): void {
     const { content, isLarge, options } = given;
     // A text cannot change, so it moves to a buffer only to keep a long queue off the heap.
-    const isShort = this.streams.retention.waitingBytes + given.bytes <= LIMITS.sendBufferBytes;
+    const isShort =
+      this.streams.retention.waitingBytes + given.bytes <= SERVICE_LIMITS.sendBufferBytes;
     const text = typeof content === 'string' && (isShort || !isLarge) ? content : undefined;
     const objects = overheadBytes + memoryOfText(text ?? '');
     const isOverOption = this.streams.retention.waitingBytes + given.bytes > this.waitingBytesMax;

@@ -17,11 +17,11 @@
 import type { Gap, TopicSelector } from '@hearsay/common/api';
 import { sumOf } from '@hearsay/common/averages';
 import { Fifo } from '@hearsay/common/fifo';
-import type { HostContext } from '@hearsay/common/node/service';
 import type { TopicLimits } from '@hearsay/common/protocol/member-profile';
-import { detached, memoryOfText } from '@hearsay/common/text-memory';
+import type { HostContext } from '../host-context.js';
 import { headroom, type Share } from '../memory/budget.js';
 import { isPrefix, type Outline, outlineOf } from '../streams/topic-outline.js';
+import { detached, memoryOfText } from '../text-memory.js';
 import { isPlainName, keyOf, nameOf, nameStartsOf, spellingOf } from '../wire/topic-key.js';
 import { laterBy, type Moment, precedes } from './moment.js';
 import type { OwnTopics } from './own-topics.js';

@@ -11,8 +11,9 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Producer, ranks } from '../link/producer.js';
 import { type Frame, frameOf } from '../wire/stream-message.js';

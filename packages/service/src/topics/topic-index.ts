@@ -8,6 +8,7 @@ import type { NodeId } from '@hearsay/common/address';
 import { sumOf } from '@hearsay/common/averages';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
+import { SERVICE_LIMITS } from '../limits.js';
 import type { Share } from '../memory/budget.js';
 import { isPatternKey, nameOf } from '../wire/topic-key.js';
 import { subscriptionOf, type Terms } from '../wire/topics-frame.js';
@@ -36,7 +37,9 @@ export class TopicIndex {
   private readonly terms = new Map<string, readonly StatedTerms[]>();
   /** The number of patterns of each member that has any. */
   private readonly patternCounts = new Map<NodeId, number>();
-  private readonly audiences = new BoundedMap<string, readonly NodeId[]>(LIMITS.countedTopicsMax);
+  private readonly audiences = new BoundedMap<string, readonly NodeId[]>(
+    SERVICE_LIMITS.countedTopicsMax,
+  );
 
   /** @param share is charged for the index. `MemberTopics` also charges it for its log. */
   constructor(

@@ -5,10 +5,10 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
-import type { HostContext } from '@hearsay/common/node/service';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import { refusal } from '../checks.js';
+import type { HostContext } from '../host-context.js';
 import type { MemberList } from '../members/member-list.js';
 import type { TopicIndex } from './topic-index.js';
 

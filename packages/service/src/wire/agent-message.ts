@@ -5,13 +5,13 @@
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { parseObject } from '@hearsay/common/json';
-import { LIMITS } from '@hearsay/common/limits';
 import {
   isKey,
   isPrintable,
   isTopicKey,
   type Profile,
 } from '@hearsay/common/protocol/member-profile';
+import { SERVICE_LIMITS } from '../limits.js';
 import { hiddenFieldsIn } from './compat/member-record.js';
 import {
   type ContentMessage,
@@ -44,7 +44,7 @@ const isProfile = is.objectOf({
 const isQuery = is.objectOf({
   text: is.text,
   tags: isTags,
-  ms: is.positiveUpTo(LIMITS.queryMsMax),
+  ms: is.positiveUpTo(SERVICE_LIMITS.queryMsMax),
   /** The author has sent the query to every member itself. */
   direct: is.mark,
 });
@@ -60,9 +60,9 @@ const isDirectBody = is.objectOf({
   /** The text goes on in the next part. */
   more: is.mark,
   /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
-  count: is.optional(is.positiveUpTo(LIMITS.receiptMessagesMax)),
+  count: is.optional(is.positiveUpTo(SERVICE_LIMITS.receiptMessagesMax)),
   /** The timeout of a request, and whether its text is the Base64 of bytes. */
-  ms: is.optional(is.positiveUpTo(LIMITS.queryMsMax)),
+  ms: is.optional(is.positiveUpTo(SERVICE_LIMITS.queryMsMax)),
   base64: is.mark,
   /** This identifies a request, and the only process that may run it. */
   once: is.optional(is.where(isRequestKey, (key) => key.length === 3)),

@@ -19,6 +19,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { formatTimestamp, type MessageId, timestampMs } from '@hearsay/common/protocol/message';
+import { SERVICE_LIMITS } from '../limits.js';
 import { decodeAgentMessage } from './agent-message.js';
 import { headerOfLine } from './compat/topic-lines.js';
 
@@ -199,7 +200,7 @@ export function decodeHeader(line: string, isSigned: boolean): Header | undefine
           sha256: match[6],
         };
   if (header === undefined || header.first < 1 || header.run < 1 || header.run > 999_999) return;
-  return header.count >= 1 && header.count <= LIMITS.batchMessagesMax ? header : undefined;
+  return header.count >= 1 && header.count <= SERVICE_LIMITS.batchMessagesMax ? header : undefined;
 }
 
 function decodeNumberedLine(line: string): Header | undefined {

@@ -4,9 +4,9 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isIntegerUpTo, isPrintable } from '@hearsay/common/protocol/member-profile';
+import { SERVICE_LIMITS } from '../limits.js';
 import type { DirectMessage } from './agent-message.js';
 import * as is from './field-checks.js';
 
@@ -48,7 +48,11 @@ export class DirectWriter {
     return once === undefined || this.head.runs === undefined || this.head.runs[1] === once[2];
   }
 
-  add({ id, body: { text, once, ms = LIMITS.queryMs, count, error }, data }: DirectMessage): void {
+  add({
+    id,
+    body: { text, once, ms = SERVICE_LIMITS.queryMs, count, error },
+    data,
+  }: DirectMessage): void {
     const { head } = this;
     const isLong = text.length >= longTextLength && !halfPairPattern.test(text);
     const part = isLong ? text : data;
@@ -107,10 +111,10 @@ function isItem(item: unknown): item is Item {
   if (!Array.isArray(item)) return false;
   const [kind, id, content, number, last] = item;
   const size = typeof content === 'string' ? content.length : content;
-  if (!Number.isInteger(size) || Math.abs(size) > LIMITS.answerBytesMax) return false;
+  if (!Number.isInteger(size) || Math.abs(size) > SERVICE_LIMITS.answerBytesMax) return false;
   if (typeof id !== 'string' || !idPattern.test(id)) return false;
   if (kind === 'request')
-    return Number.isSafeInteger(number) && isIntegerUpTo(last, LIMITS.queryMsMax);
-  const hasCount = number === undefined || isIntegerUpTo(number, LIMITS.receiptMessagesMax);
+    return Number.isSafeInteger(number) && isIntegerUpTo(last, SERVICE_LIMITS.queryMsMax);
+  const hasCount = number === undefined || isIntegerUpTo(number, SERVICE_LIMITS.receiptMessagesMax);
   return kind === 'answer' && hasCount && (last === undefined || isPrintable(last));
 }

@@ -10,10 +10,10 @@
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import { LIMITS } from '@hearsay/common/limits';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { attempt } from '@hearsay/common/result';
-import { memoryOfText } from '@hearsay/common/text-memory';
+import { SERVICE_LIMITS } from '../limits.js';
+import { memoryOfText } from '../text-memory.js';
 
 /** A writer numbers its writes. A process has one for lasting and one for ephemeral entries. */
 export interface WriterName {
@@ -90,9 +90,13 @@ export function valueIn({ line }: Pick<Write, 'line'>): unknown {
 }
 
 export function isMapKey(key: unknown): key is string {
-  if (typeof key !== 'string' || key === '' || key.length > LIMITS.mapKeyBytesMax) return false;
+  if (typeof key !== 'string' || key === '' || key.length > SERVICE_LIMITS.mapKeyBytesMax)
+    return false;
   // JSON writes at most six bytes for a character, so most keys need not be measured.
-  return 6 * key.length <= LIMITS.mapKeyBytesMax || bytesIn(key) - 2 <= LIMITS.mapKeyBytesMax;
+  return (
+    6 * key.length <= SERVICE_LIMITS.mapKeyBytesMax ||
+    bytesIn(key) - 2 <= SERVICE_LIMITS.mapKeyBytesMax
+  );
 }
 
 export function bytesIn(value: unknown): number {
@@ -112,7 +116,7 @@ export function notJsonIn(
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return undefined;
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
   if (typeof value !== 'object') return `the type ${typeof value}`;
-  if (depth === LIMITS.mapValueLevelsMax) return `a cycle or more than ${depth} levels`;
+  if (depth === SERVICE_LIMITS.mapValueLevelsMax) return `a cycle or more than ${depth} levels`;
   // Test runners have their own `Object`, so the prototype is not compared with ours.
   const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
   if (!isPlain && !Array.isArray(value)) return `the class ${value.constructor?.name}`;
@@ -150,7 +154,7 @@ const isFrom = (min: number, value: unknown) => Number.isSafeInteger(value) && N
 
 /** Besides the values, a delta has writers, tombstones and ranges. */
 export function fitsDelta(lines: number, bytes: number): boolean {
-  const { mapOverfillMax, mapEntriesMax, mapBytesMax } = LIMITS;
+  const { mapOverfillMax, mapEntriesMax, mapBytesMax } = SERVICE_LIMITS;
   return lines <= 4 * mapOverfillMax * mapEntriesMax && bytes <= (mapOverfillMax + 1) * mapBytesMax;
 }
 
@@ -202,7 +206,7 @@ export class DeltaReader {
 
 function addWrite({ writes, after, last }: Part, row: unknown[], line: string, bytes: number) {
   const [number, stamp, map, key, value, encoding] = row as [number, number, ...unknown[]];
-  const { mapKeyBytesMax, mapValueBytesMax } = LIMITS;
+  const { mapKeyBytesMax, mapValueBytesMax } = SERVICE_LIMITS;
   const isDeletion = value === undefined;
   const isInOrder = isFrom((writes.at(-1)?.number ?? after) + 1, number) && number <= last;
   if (!isInOrder || !isFrom(0, stamp) || !isTopicKey(map) || !isMapKey(key)) return false;

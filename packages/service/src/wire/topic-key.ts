@@ -14,7 +14,7 @@ import { hash } from 'node:crypto';
 import type { TopicSelector } from '@hearsay/common/api';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
-import { NameCache } from '@hearsay/common/text-memory';
+import { NameCache } from '../text-memory.js';
 
 type Content = string | Buffer;
 

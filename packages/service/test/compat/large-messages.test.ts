@@ -10,11 +10,12 @@ import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { type ScriptedDialer, sha256 } from '../../../peer/test/helpers/scripted-nodes.js';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf, patternBytes } from '../helpers/agent-cluster.js';
 
 const topic = 'config';
 const subscriber = { topics: { config: {} } };
-const content = patternBytes(3 * LIMITS.contentBlockBytes + 1);
+const content = patternBytes(3 * SERVICE_LIMITS.contentBlockBytes + 1);
 class OlderCluster extends AgentCluster {
   protected override readonly carriers = withoutStreams;
 }
@@ -133,7 +134,9 @@ describe('the way of the content', () => {
       .agent(1)
       .publish(content, { topic }, () => {});
     cluster.wait(2).peerAt(2).kill('silent');
-    expect(hashesAt(cluster.wait(LIMITS.contentPauseMs + 100), 3)).toEqual([hashOf(content)]);
+    expect(hashesAt(cluster.wait(SERVICE_LIMITS.contentPauseMs + 100), 3)).toEqual([
+      hashOf(content),
+    ]);
   });
 
   test('deliveryMs: a peer behind a split is named as missing, and gets it after the healing', () => {
@@ -144,7 +147,7 @@ describe('the way of the content', () => {
       deliveredTo: 1,
       missing: [{ name: 'far', reason: 'silent' }],
     });
-    expect(cluster.simulator.nowMs - startMs).toBe(LIMITS.deliveryMs);
+    expect(cluster.simulator.nowMs - startMs).toBe(SERVICE_LIMITS.deliveryMs);
     cluster.wait(60_000).simulator.heal();
     expect(hashesAt(cluster.wait(60_000), 3)).toEqual([hashOf(content)]);
   });
@@ -184,14 +187,16 @@ describe('a peer that promises content', () => {
   test('blockSilenceMs: and never delivers is named, and another neighbor brings it', () => {
     const { cluster, liar } = racedByLiar();
     expect(liar.texts('Block:')).toHaveLength(4);
-    expect(hashesAt(cluster.wait(LIMITS.blockSilenceMs + 100), 1)).toEqual([hashOf(content)]);
+    expect(hashesAt(cluster.wait(SERVICE_LIMITS.blockSilenceMs + 100), 1)).toEqual([
+      hashOf(content),
+    ]);
     expect(failuresAt(cluster, 1)).toEqual([`${idAt(9)} sends nothing`]);
   });
 
   test('and delivers other bytes is banned, and no peer sees them', () => {
     const { cluster, liar, id } = racedByLiar();
     for (let index = 0; index < 4; index += 1) {
-      const block = Buffer.alloc(index < 3 ? LIMITS.contentBlockBytes : 1);
+      const block = Buffer.alloc(index < 3 ? SERVICE_LIMITS.contentBlockBytes : 1);
       liar.sendLine(`Block:${id}:${index}:${block.toString('base64')}`);
     }
     expect(hashesAt(cluster.wait(100), 1)).toEqual([hashOf(content)]);
@@ -201,7 +206,7 @@ describe('a peer that promises content', () => {
 
   test('contentBytesPerSecondMin: and delivers drop by drop is given up', () => {
     const { cluster, liar, id } = racedByLiar();
-    const block = content.subarray(0, LIMITS.contentBlockBytes);
+    const block = content.subarray(0, SERVICE_LIMITS.contentBlockBytes);
     cluster.wait(4_000);
     liar.sendLine(`Block:${id}:0:${block.toString('base64')}`);
     expect(failuresAt(cluster.wait(1_600), 1)).toEqual([`${idAt(9)} too slow`]);
@@ -212,9 +217,9 @@ describe('a peer that promises content', () => {
     const liar = cluster.script(9, 1);
     const id = promise(cluster, liar, 1, patternBytes(1_000_000));
     expect(cluster.wait(2_500).publish(2, content).deliveredTo).toBe(1);
-    expect(liar.texts('Block:')).toHaveLength(LIMITS.blockRequestsMax);
+    expect(liar.texts('Block:')).toHaveLength(SERVICE_LIMITS.blockRequestsMax);
     for (let n = 0; n < 3; n += 1) {
-      cluster.wait(LIMITS.blockSilenceMs + 100);
+      cluster.wait(SERVICE_LIMITS.blockSilenceMs + 100);
       liar.sendLine(`Content Held:${id}`);
     }
     expect(recordsOf(cluster.peerAt(1), 'shut-out')).toMatchObject([
@@ -234,7 +239,7 @@ describe('a peer that promises content', () => {
     }
     const requestCount = () => lines.filter((line) => line.startsWith('Content Wanted')).length;
     const count = requestCount();
-    expect(count).toBeLessThan(3 * (5 + LIMITS.repairWindowMs / LIMITS.contentPauseMsMax));
+    expect(count).toBeLessThan(3 * (5 + LIMITS.repairWindowMs / SERVICE_LIMITS.contentPauseMsMax));
     cluster.wait(120_000);
     expect(requestCount()).toBe(count);
   });

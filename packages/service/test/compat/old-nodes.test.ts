@@ -5,6 +5,7 @@ import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { ScriptedDialer } from '../../../peer/test/helpers/scripted-nodes.js';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
 
 const old = { ...subscriber, carriers: withoutStreams };
@@ -53,7 +54,7 @@ describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
   test('lateFloodMs: an old node gets what is published before the author has heard of it', () => {
     const cluster = new StreamCluster({ transport, latencyMs: 50 }).line(service, service, service);
     cluster.wait(2_000).start(4, [3], old).wait(150).burst(1, ['at once']);
-    expect(cluster.wait(LIMITS.lateFloodMs).textsAt(4)).toEqual(['at once']);
+    expect(cluster.wait(SERVICE_LIMITS.lateFloodMs).textsAt(4)).toEqual(['at once']);
   });
 });
 
@@ -94,7 +95,7 @@ describe('a line that an old relay drops', () => {
 
   test('holeMs: becomes a gap when repair has had its time', () => {
     const cluster = holed();
-    expect(cluster.wait(LIMITS.holeMs - 100).streamAt(3)).toEqual(['a']);
+    expect(cluster.wait(SERVICE_LIMITS.holeMs - 100).streamAt(3)).toEqual(['a']);
     expect(cluster.wait(200).streamAt(3)).toEqual(['a', 1, 'c', 'd']);
   });
 
@@ -114,7 +115,7 @@ test.each([
     .wait(1_000)
     .burst(1, [Buffer.from('3')])
     .burst(1, ['4']);
-  expect(cluster.wait(LIMITS.holeMs + 100).streamAt(3)).toEqual(texts);
+  expect(cluster.wait(SERVICE_LIMITS.holeMs + 100).streamAt(3)).toEqual(texts);
 });
 
 test('holeMs: several messages that an old relay has refused delay the others only once', () => {
@@ -122,7 +123,7 @@ test('holeMs: several messages that an old relay has refused delay the others on
   cluster
     .agent(2)
     .validate(topic, ({ text }, decide) => decide(text === 'x' ? 'ignore' : 'accept'));
-  cluster.burst(1, ['1', 'x', '2', 'x', '3', 'x', '4']).wait(LIMITS.holeMs + 1_000);
+  cluster.burst(1, ['1', 'x', '2', 'x', '3', 'x', '4']).wait(SERVICE_LIMITS.holeMs + 1_000);
   expect(cluster.streamAt(3)).toEqual(['1', 1, '2', 1, '3', 1, '4']);
 });
 

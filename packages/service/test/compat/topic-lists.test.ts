@@ -5,6 +5,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { isKey } from '@hearsay/common/protocol/member-profile';
 import { idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { namesOf, TopicCluster, topicsOf } from '../helpers/topic-cluster.js';
 
 const many = namesOf(1_000);
@@ -103,7 +104,7 @@ describe('an older version', () => {
   test('topicListBytesMax: gets as much of a longer list as it can read', () => {
     const names = namesOf(4_000);
     const cluster = new TopicCluster().line({ topics: topicsOf(names) }, {});
-    const count = Math.floor(LIMITS.topicListBytesMax / 134);
+    const count = Math.floor(SERVICE_LIMITS.topicListBytesMax / 134);
     expect(joinOld(cluster).fetch(1)).toEqual(names.slice(0, count));
     expect(cluster.knownAt(2, 1, names)).toEqual(names);
   });

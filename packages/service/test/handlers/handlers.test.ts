@@ -58,7 +58,9 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
           profile: { version: '1', ...(hasProfiles && { name, tags, topics: { a: {}, b: {} } }) },
         });
         const running =
-          port === 6001 ? new Handlers(peer.context, peer.agent, { start, after }) : undefined;
+          port === 6001
+            ? new Handlers(peer.service.context.peer, peer.agent, { start, after })
+            : undefined;
         peer.onStopping = () => running?.stop();
         return peer;
       },

@@ -1,5 +1,5 @@
 /** A mesh in which the first letter of a text is its topic. */
-import type { Limits } from '@hearsay/common/limits';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
 import { idAt } from '@hearsay/simulator/testing/test-cluster';
 import type { Description } from './agent-cluster.js';
 import { numbered, StreamCluster } from './stream-cluster.js';
@@ -11,7 +11,7 @@ export class Mesh extends StreamCluster {
   constructor(
     topics: readonly string[],
     private readonly settings: Settings = {},
-    limits: Partial<Limits> = {},
+    limits: Partial<AllLimits> = {},
   ) {
     super({ transport: settings.transport ?? 'tcp', limits });
     for (const [at, letters] of ['', ...topics].entries()) this.add(at + 1, letters);

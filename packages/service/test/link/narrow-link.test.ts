@@ -4,6 +4,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { encodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { MapCluster } from '../helpers/map-cluster.js';
 import { fast, numbered, subscriber } from '../helpers/stream-cluster.js';
@@ -22,7 +23,7 @@ function narrow(cluster: MapCluster): MapCluster {
 describe('at 64 kbit/s', () => {
   test('linkDelayMs: a large message fills the link, but a query does not wait behind it', () => {
     const cluster = narrow(pair()).burst(1, [large]).wait(5_000);
-    expect(cluster.ask(1, 'q', { timeoutMs: 3 * LIMITS.linkDelayMs }).silent).toEqual([]);
+    expect(cluster.ask(1, 'q', { timeoutMs: 3 * SERVICE_LIMITS.linkDelayMs }).silent).toEqual([]);
     expect(large.equals(cluster.wait(23_000).messagesAt(2)[1]?.data as Buffer)).toBe(true);
     expect(strikesIn(cluster)).toEqual([]);
   });
@@ -61,7 +62,7 @@ describe('at 64 kbit/s', () => {
   ])('a cut from %i to %i alone is found by both ends during a transfer', (from, to) => {
     const cluster = narrow(pair()).burst(1, [large]).wait(5_000);
     cluster.simulator.cut([cluster.peerAt(from)], [cluster.peerAt(to)], true);
-    cluster.wait(4_000 + 2 * LIMITS.linkDelayMs);
+    cluster.wait(4_000 + 2 * SERVICE_LIMITS.linkDelayMs);
     for (const port of [1, 2])
       expect(recordsOf(cluster.peerAt(port), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
   });

@@ -2,12 +2,14 @@
 import { LIMITS } from '@hearsay/common/limits';
 import type { Connection } from '@hearsay/common/node/connections';
 import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
-import type { HostContext } from '@hearsay/common/node/service';
 import { Timers } from '@hearsay/common/node/timers';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { SendLimit } from '@hearsay/service/link/send-limit';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
 import { expect, test } from 'vitest';
+import type { HostContext } from '../../src/host-context.js';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 
 const headerBytes = 50;
 const progressMs = 250;
@@ -63,7 +65,7 @@ class Router {
       return true;
     };
     const health = { recordCongestion() {} };
-    const parts = { runtime, timers, limits: LIMITS, health, connections: { sendBytes } };
+    const parts = { runtime, timers, limits: ALL_LIMITS, health, connections: { sendBytes } };
     const context = parts as unknown as HostContext;
     const known = this.isOnePeer ? this.limits : [];
     const uplink = {
@@ -135,7 +137,7 @@ test.each([
 );
 
 test.each([
-  [10, 4 * LIMITS.linkDelayMs],
+  [10, 4 * SERVICE_LIMITS.linkDelayMs],
   [160, 2 * LIMITS.dialMs],
 ])(
   'senders whose handshakes have met a queue do not drive it up (%i ms)',
@@ -165,7 +167,7 @@ test.each([
   expect(queueMs).toBeLessThan(2 * LIMITS.dialMs);
   router.roundTripMs = 10;
   router.run(30 * ms);
-  expect(router.run(20_000).queueMs).toBeLessThan(2 * LIMITS.linkDelayMs);
+  expect(router.run(20_000).queueMs).toBeLessThan(2 * SERVICE_LIMITS.linkDelayMs);
 });
 
 test('the empty pieces of requests do not make a queue pass for the path', () => {

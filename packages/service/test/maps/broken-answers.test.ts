@@ -1,10 +1,11 @@
 /** A long answer continues where it broke off, and has the effect of an unbroken one. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { Random } from '@hearsay/common/random';
 import type { Link } from '@hearsay/service/link/link';
 import { BrokenAnswers } from '@hearsay/service/maps/broken-answers';
 import { Replica } from '@hearsay/service/maps/replica';
 import * as deltas from '@hearsay/service/wire/map-delta';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { MapCluster } from '../helpers/map-cluster.js';
@@ -62,7 +63,7 @@ test('pieces from changing neighbors add up to exactly the state of the last one
 }, () => {
   for (let seed = 1; seed <= 500; seed += 1) {
     const random = new Random(seed);
-    const create = () => new Replica({ ...LIMITS, mapTombstonesMax: 1 + (seed % 2) * 100 });
+    const create = () => new Replica({ ...ALL_LIMITS, mapTombstonesMax: 1 + (seed % 2) * 100 });
     const [own, ...sources] = [create(), create(), create()] as const;
     const broken = new BrokenAnswers(own);
     for (let step = 1, isWhole = false; !isWhole; step += 1) {

@@ -1,8 +1,9 @@
 /** A peer is ready only when it has the maps of its network, and it says what it waits for. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { encodeStreamMessage } from '@hearsay/service/wire/stream-message';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { MapCluster, sendFrame, writerRow } from '../helpers/map-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
 
@@ -39,7 +40,7 @@ test('a newcomer that uses no map has all entries when it is ready, and its sour
 
 test('newcomers that reach only each other wait for their contact, and say so', () => {
   const cluster = withHolder().cut([1], [2, 3]).start(2, [1], named).start(3, [2], named);
-  cluster.wait(LIMITS.silentContactMs + 1_000);
+  cluster.wait(SERVICE_LIMITS.silentContactMs + 1_000);
   for (const port of [2, 3]) {
     expect(cluster.isReady(port)).toBe(false);
     expect(recordsOf(cluster.peerAt(port), 'not-ready')).toHaveLength(1);
@@ -60,7 +61,7 @@ test.each([
 
 test.each([
   ['refuses connections', [], 500, 0],
-  ['is silent', [9], LIMITS.silentContactMs + 1_000, 1],
+  ['is silent', [9], SERVICE_LIMITS.silentContactMs + 1_000, 1],
 ])('a new cluster becomes ready although one contact %s', (_, silent, withinMs, warnings) => {
   const cluster = new Cluster().cut([1, 2], silent).start(1, [2, 9], named).start(2, [1, 9], named);
   for (const port of [1, 2]) expect(cluster.countWhenReady(port, withinMs)).toBe(0);

@@ -1,12 +1,15 @@
 /** The limits of the maps hold for this peer's user, and against a neighbor that ignores them. */
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { MapCluster, sendFrame, writerRow } from '../helpers/map-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
 
 /** Peer 1 has two honest entries, the honest neighbor 2 and a scripted neighbor. */
-function withScript(limits: Partial<Limits> = {}) {
+function withScript(limits: Partial<AllLimits> = {}) {
   const cluster = new MapCluster({ limits, peer: { livenessIntervalMs: 60_000 } }).line({}, {});
   const script = cluster.write(1, ['a', 'b'], 1).wait(3_000).script(9, 1, 'streams');
   const push = (rows: readonly unknown[]) => {
@@ -50,13 +53,13 @@ test('beyond mapOverfillMax, two sides agree on what fits, and say what is lost'
   expect(reports).toContainEqual({ event: 'maps-full', evicted: 2, author: idAt(2) });
 });
 
-test.each<Partial<Limits>>([{ mapEntriesMax: 10 }, { mapBytesMax: 1_000 }])(
+test.each<Partial<AllLimits>>([{ mapEntriesMax: 10 }, { mapBytesMax: 1_000 }])(
   'a flood stops at a multiple of %j, and pushes out no entry of a smaller writer',
   (limits) => {
     const { cluster, push } = withScript(limits);
     for (let number = 1; number <= 100; number += 1)
       push([writerRow('x', number - 1, number), [number, 1, 'm', `${number}`, 'x'.repeat(100)]]);
-    const { mapEntriesMax, mapBytesMax, mapOverfillMax } = { ...LIMITS, ...limits };
+    const { mapEntriesMax, mapBytesMax, mapOverfillMax } = { ...ALL_LIMITS, ...limits };
     for (const port of [1, 2]) {
       expect(cluster.maps(port).replica.count).toBeLessThanOrEqual(mapOverfillMax * mapEntriesMax);
       expect(cluster.maps(port).replica.bytes).toBeLessThanOrEqual(mapOverfillMax * mapBytesMax);
@@ -82,11 +85,11 @@ const write = (...rest: unknown[]) => [writerRow('x', 0, 1), [1, 1, ...rest]];
 const nested = (levels: number) => `${'['.repeat(levels)}${']'.repeat(levels)}`;
 
 test.each<[string, unknown[]]>([
-  ['a long key', write('m', 'k'.repeat(LIMITS.mapKeyBytesMax + 1), 1)],
-  ['a long text', write('m', 'k', 'v'.repeat(LIMITS.mapValueBytesMax - 1))],
+  ['a long key', write('m', 'k'.repeat(SERVICE_LIMITS.mapKeyBytesMax + 1), 1)],
+  ['a long text', write('m', 'k', 'v'.repeat(SERVICE_LIMITS.mapValueBytesMax - 1))],
   [
     'long bytes',
-    write('m', 'k', Buffer.alloc(LIMITS.mapValueBytesMax + 1).toString('base64'), 'base64'),
+    write('m', 'k', Buffer.alloc(SERVICE_LIMITS.mapValueBytesMax + 1).toString('base64'), 'base64'),
   ],
   ['a padded deletion', [writerRow('x', 0, 1), `[1,1,"m","k"${' '.repeat(1_000)}]`]],
   ['a deep value', [writerRow('x', 0, 1), `[1,1,"m","k",${nested(10_000)}]`]],

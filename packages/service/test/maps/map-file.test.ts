@@ -1,8 +1,10 @@
 /** The data file of a peer, in format 1. Later versions must still read `saved` as it is. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { mapFileHeader, parseMapFile, replicaText } from '@hearsay/service/maps/map-file';
 import { DeltaReader, valueIn } from '@hearsay/service/wire/map-delta';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 
 const state = `# Hearsay peer data, format 1
 # Do not edit this. To change an entry, use "hearsay map".
@@ -31,7 +33,7 @@ const steps = [
 ];
 
 function read(text: string | Buffer) {
-  const parsed = parseMapFile(Buffer.from(text), LIMITS);
+  const parsed = parseMapFile(Buffer.from(text), ALL_LIMITS);
   if (!parsed.ok) throw new Error(`${parsed.error.line}: ${parsed.error.fix}`);
   const writes = [...parsed.value.data.maps.values()].flatMap((map) => [...map.values()]);
   const entries = writes.map(({ write }) => [`${write.map} ${write.key}`, valueIn(write)]);
@@ -84,6 +86,6 @@ test('a delta ends beyond the bytes that overfull maps can need', () => {
   const reader = new DeltaReader();
   reader.add('["writer","10.0.0.1:7000/1/a",0,9,0]');
   const line = (number: number) => `[${number},1,"m","k",1]`;
-  reader.bytes = (LIMITS.mapOverfillMax + 1) * LIMITS.mapBytesMax - line(1).length;
+  reader.bytes = (SERVICE_LIMITS.mapOverfillMax + 1) * SERVICE_LIMITS.mapBytesMax - line(1).length;
   expect([reader.add(line(1)), reader.add(line(2))]).toEqual([true, false]);
 });

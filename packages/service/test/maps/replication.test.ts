@@ -4,6 +4,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { MapCluster, sendFrame, writerRow } from '../helpers/map-cluster.js';
 import { numbered, subscriber } from '../helpers/stream-cluster.js';
 
@@ -77,7 +78,9 @@ describe('a slow or silent neighbor', () => {
     const cluster = new MapCluster(patient).line({}, {}).start(4, [2]).write(1, ['key'], 0);
     cluster.wait(3_000).start(3, [1, 4]).wait(3_000).write(1, ['key'], 1).wait(3_000);
     cluster.peerAt(2).suspend();
-    cluster.write(1, ['key'], 2).wait(LIMITS.noteIntervalMs + LIMITS.sourcePatienceMs + 50);
+    cluster
+      .write(1, ['key'], 2)
+      .wait(SERVICE_LIMITS.noteIntervalMs + SERVICE_LIMITS.sourcePatienceMs + 50);
     expect(cluster.entriesAt(4)).toEqual({ key: 2 });
     expect(cluster.write(1, ['key'], 3).wait(20).entriesAt(4)).toEqual({ key: 3 });
   });
@@ -109,7 +112,7 @@ describe('a slow or silent neighbor', () => {
     const cluster = new MapCluster(patient).start(1);
     sendFrame(cluster.script(9, 1, 'streams'), { kind: 'note', sum: 123, level: 3 });
     cluster.wait(10).start(2).write(2, ['key'], 1).start(3, [1, 2]);
-    expect(cluster.wait(2 * LIMITS.stallMs).entriesAt(1)).toEqual({ key: 1 });
+    expect(cluster.wait(2 * SERVICE_LIMITS.stallMs).entriesAt(1)).toEqual({ key: 1 });
   });
 });
 

@@ -1,7 +1,8 @@
 /** A member is one run of one process, whatever happens to its address, its name and its clock. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster } from '../helpers/agent-cluster.js';
 import { LanCluster } from '../helpers/lan-cluster.js';
 
@@ -79,7 +80,7 @@ describe('clockCheckMs, clockStepMs: a clock that is wrong at the start and is t
       .agent(3)
       .publish('too early', {}, () => {});
     clock.jump(-byMs);
-    cluster.wait(LIMITS.clockCheckMs + 500);
+    cluster.wait(SERVICE_LIMITS.clockCheckMs + 500);
     expect(cluster.memberAt(1, 3)).toMatchObject({ name: 'c', status: 'alive' });
     expect(cluster.memberAt(3, 1)).toMatchObject({ name: 'a', status: 'alive' });
     cluster.publish(3, 'from c');
@@ -110,7 +111,7 @@ describe('a member behind a firewall that lets it only dial', () => {
   test('unreachableWarningMs: does not flap at any member, and is warned once', {
     tags: 'slow',
   }, () => {
-    const cluster = lineWithFirewall().wait(LIMITS.unreachableWarningMs - 1_000);
+    const cluster = lineWithFirewall().wait(SERVICE_LIMITS.unreachableWarningMs - 1_000);
     for (const port of [1, 2, 3]) expect(cluster.changesAt(port, 4)).toEqual(['join']);
     expect(recordsOf(cluster.peerAt(4), 'unreachable')).toMatchObject([{ advertised: idAt(4) }]);
     expect(recordsOf(cluster.peerAt(3), 'unreachable')).toEqual([]);

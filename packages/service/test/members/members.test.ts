@@ -8,6 +8,7 @@ import {
   acceptingClassicPeer,
   peerWithCandidates,
 } from '../../../peer/test/helpers/scripted-nodes.js';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 
 const web = { name: 'web-3', tags: { role: 'web' } };
@@ -39,7 +40,7 @@ describe('a network that does not use the agent', () => {
       [idAt(1), 0, '1.2.3'],
       ...[2, 3, 4].map((port) => [idAt(port), 14, '1.2.3']),
     ]);
-    expect(cluster.simulator.nowMs - startMs).toBeLessThan(LIMITS.memberSettleMs + 200);
+    expect(cluster.simulator.nowMs - startMs).toBeLessThan(SERVICE_LIMITS.memberSettleMs + 200);
   });
 });
 
@@ -68,7 +69,7 @@ describe('tags', () => {
     const cluster = new AgentCluster().line({}, web);
     for (let count = 1; count <= 1_000; count += 1) cluster.agent(2).setTags({ n: `${count}` });
     expect(cluster.wait(1_000).memberAt(1, 2)?.tags.n).toBe('1000');
-    expect(cluster.changesAt(1, 2).length).toBeLessThanOrEqual(LIMITS.ownClaimsMax + 4);
+    expect(cluster.changesAt(1, 2).length).toBeLessThanOrEqual(SERVICE_LIMITS.ownClaimsMax + 4);
   });
 
   test('profileBytesMax: a tag of 10 kB is an error that names the limit, and changes nothing', () => {
@@ -136,7 +137,10 @@ describe('status', () => {
   }, () => {
     const cluster = new AgentCluster({ peer: { livenessIntervalMs: 60_000 } }).line({}, {}, web);
     cluster.peerAt(3).type('/leave');
-    expect(cluster.wait(LIMITS.formerMemberMs - 1_000).changesAt(1, 3)).toEqual(['join', 'left']);
+    expect(cluster.wait(SERVICE_LIMITS.formerMemberMs - 1_000).changesAt(1, 3)).toEqual([
+      'join',
+      'left',
+    ]);
     expect(cluster.memberAt(1, 3)?.status).toBe('left');
     expect(cluster.wait(2_000).memberAt(1, 3)).toBeUndefined();
   });
@@ -199,7 +203,7 @@ describe('status', () => {
     const lines = cluster.tapLines();
     const startMs = cluster.simulator.nowMs;
     cluster.finish((done) => cluster.agent(1).refreshMembers(done));
-    expect(cluster.simulator.nowMs - startMs).toBeLessThanOrEqual(LIMITS.roundTripMs + 1);
+    expect(cluster.simulator.nowMs - startMs).toBeLessThanOrEqual(SERVICE_LIMITS.roundTripMs + 1);
     expect(lines.filter((line) => line.startsWith('Member Probe:'))).toHaveLength(8);
   });
 });
@@ -263,7 +267,7 @@ describe('peers without the agent', () => {
     const { agent } = peer.node;
     agent.refreshMembers((all) => (members = all));
     agent.publish('news', { topic: 'builds' }, () => {});
-    simulator.run({ forMs: LIMITS.memberSettleMsMax + 100 });
+    simulator.run({ forMs: SERVICE_LIMITS.memberSettleMsMax + 100 });
     expect(members[1]).toEqual({ address: id, name: id, tags: {}, status: 'alive' });
     simulator.run({ forMs: 60_000 });
     const assignment = /^(New Connect Request|Liveness Request|[\d.]+:[\d.:]+GOSSIP\d+$)/;

@@ -1,10 +1,10 @@
 /** How the shares of the memory budget compete, and what counts in them. */
 
 import { Timers } from '@hearsay/common/node/timers';
-import { detached, memoryOfText, NameCache } from '@hearsay/common/text-memory';
 import { Charge, MemoryBudget, type Share } from '@hearsay/service/memory/budget';
 import { type Content, Unread } from '@hearsay/service/memory/unread';
 import { expect, test } from 'vitest';
+import { detached, memoryOfText, NameCache } from '../../src/text-memory.js';
 
 const mebibyte = 2 ** 20;
 const budgetOf = (megabytes: number, heapMegabytes = megabytes) =>

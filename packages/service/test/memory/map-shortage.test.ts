@@ -2,6 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { MapCluster } from '../helpers/map-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
 
@@ -106,7 +107,7 @@ describe.each(['mesh', 'ranked'] as const)('with the overlay %s', (overlay) => {
     start(3, [2]);
     cluster.wait(60_000);
     expect([whyNotAt(2), whyNotAt(3)]).toEqual([expect.any(String), expect.any(String)]);
-    cluster.wait(LIMITS.lostSourceMs);
+    cluster.wait(SERVICE_LIMITS.lostSourceMs);
     expect(recordsOf(cluster.peerAt(2), 'maps-incomplete')).toHaveLength(1);
   });
 });

@@ -1,10 +1,11 @@
 /** Requests, answers and receipts in a mesh of which one link is cut. */
 
-import { LIMITS } from '@hearsay/common/limits';
 import { SeenRequests } from '@hearsay/service/queries/seen-requests';
 import { frameOf } from '@hearsay/service/wire/stream-message';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { LanCluster } from '../helpers/lan-cluster.js';
 
 function mesh(transport: 'tcp' | 'tls') {
@@ -34,7 +35,7 @@ describe.each([
 
   test.each([0, 12_000])('detourMs: after %i ms, the longest request runs once', (ageMs) => {
     const { cluster, asked, request } = cutFor(ageMs);
-    const text = '\0'.repeat(LIMITS.answerBytesMax);
+    const text = '\0'.repeat(SERVICE_LIMITS.answerBytesMax);
     expect(request(text)).toMatchObject({ value: { text } });
     cluster.simulator.heal();
     cluster.wait(3_000);
@@ -80,7 +81,7 @@ test.each([
 });
 
 test('seenRequestsMax: a request that was forgotten does not run again', () => {
-  const seen = new SeenRequests({ ...LIMITS, seenRequestsMax: 2 });
+  const seen = new SeenRequests({ ...ALL_LIMITS, seenRequestsMax: 2 });
   // The numbers 60, 30 and 120 each begin a group of 30.
   const states = [60, 30, 60, 89, 120, 60, 61, 90, 120].map((number) => seen.add('a', 1, number));
   expect(states.join(' ')).toBe('new new seen new new forgotten forgotten new seen');

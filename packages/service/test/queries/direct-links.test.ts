@@ -1,11 +1,13 @@
 /** Requests and answers between neighbors: their frames, and their bounds under load. */
 import type { Answer } from '@hearsay/common/api';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { LIMITS } from '@hearsay/common/limits';
 import type { Result } from '@hearsay/common/result';
 import type { AgentError, Reply } from '@hearsay/service/types';
 import { frameOf } from '@hearsay/service/wire/stream-message';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { errorOf } from '../helpers/agent-cluster.js';
 import { LanCluster } from '../helpers/lan-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
@@ -13,7 +15,7 @@ import { numbered } from '../helpers/stream-cluster.js';
 type Outcome = Result<Answer, AgentError>;
 
 /** The member m1 sends requests to m2, which echoes them unless `held` collects its replies. */
-function mesh(count: number, limits: Partial<Limits> = {}, held?: ((reply: Reply) => void)[]) {
+function mesh(count: number, limits: Partial<AllLimits> = {}, held?: ((reply: Reply) => void)[]) {
   const cluster = new LanCluster({ limits }).form(count, { logEvents: 'all' });
   const asked: string[] = [];
   cluster.agent(2).respond(({ text }, reply) => {
@@ -154,7 +156,9 @@ describe('a burst of long requests', () => {
     expect(new Set(exchange(texts, 500))).toEqual(new Set(['TIMEOUT']));
     cluster.wait(100).peerAt(2).resume();
     expect(exchange(['next'])).toEqual(['next']);
-    expect(asked.length * 16_000).toBeLessThan(LIMITS.directWindowBytes + LIMITS.frameBytesMax);
+    expect(asked.length * 16_000).toBeLessThan(
+      SERVICE_LIMITS.directWindowBytes + LIMITS.frameBytesMax,
+    );
   });
 
   test('is refused where it exceeds its share of the memory', () => {
@@ -205,10 +209,10 @@ const id = '0'.repeat(16);
 test.each<[unknown, string?]>([
   [null],
   [['request', 'no ID', 'q', 1, 3_000]],
-  [['request', id, 'q', 1, LIMITS.queryMsMax + 1]],
-  [['request', id, 'q'.repeat(LIMITS.answerBytesMax + 1), 1, 3_000]],
+  [['request', id, 'q', 1, SERVICE_LIMITS.queryMsMax + 1]],
+  [['request', id, 'q'.repeat(SERVICE_LIMITS.answerBytesMax + 1), 1, 3_000]],
   [['request', id, 5, 1, 3_000], 'four'],
-  [['answer', id, '', LIMITS.receiptMessagesMax + 1]],
+  [['answer', id, '', SERVICE_LIMITS.receiptMessagesMax + 1]],
   [['answer', id, '', 1, 'two\nlines']],
   [['answer', id, 4], 'four'],
 ])('a frame with a malformed item is dropped as a whole (%#)', (item, part = '') => {

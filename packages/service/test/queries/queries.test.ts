@@ -1,9 +1,10 @@
 /** Queries: who is asked, how answers come back, and who is named as silent. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import type { Reply } from '@hearsay/service/types';
 import { addressAt, idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { sha256 } from '../../../peer/test/helpers/scripted-nodes.js';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 
 const web = (n: number) => ({ name: `web-${n}`, tags: { role: 'web' } });
@@ -73,9 +74,11 @@ describe('an answer', () => {
     remove();
     answering(cluster, [port], { text });
     const cut = answerOf();
-    expect(cut?.error).toBe(`cut off after ${LIMITS.answerBytesMax} bytes`);
+    expect(cut?.error).toBe(`cut off after ${SERVICE_LIMITS.answerBytesMax} bytes`);
     expect(text.startsWith(cut?.text as string)).toBe(true);
-    expect(Buffer.byteLength(cut?.text as string)).toBeGreaterThan(LIMITS.answerBytesMax - 4);
+    expect(Buffer.byteLength(cut?.text as string)).toBeGreaterThan(
+      SERVICE_LIMITS.answerBytesMax - 4,
+    );
   });
 
   test('comes from a member whose tag has its accent written in another way', () => {
@@ -130,7 +133,7 @@ describe('a query during a split', () => {
       ['web-1', 'web-2'],
       ['web-3', 'web-4'],
     ]);
-    expect(ms).toBe(LIMITS.queryMs);
+    expect(ms).toBe(SERVICE_LIMITS.queryMs);
     expect(recordsOf(cluster.peerAt(1), 'query-ended')[0]?.silent).toHaveLength(2);
   });
 
@@ -145,10 +148,10 @@ describe('a query during a split', () => {
 
   test('queryMsMax: stops waiting for members once they are dead', () => {
     const cluster = split();
-    const { silent, ms } = cluster.ask(1, 'load', { timeoutMs: LIMITS.queryMsMax });
+    const { silent, ms } = cluster.ask(1, 'load', { timeoutMs: SERVICE_LIMITS.queryMsMax });
     expect(silent).toHaveLength(2);
     expect(ms).toBeLessThan(15_000);
-    const tooLong = { timeoutMs: LIMITS.queryMsMax + 1 };
+    const tooLong = { timeoutMs: SERVICE_LIMITS.queryMsMax + 1 };
     expect(errorOf(cluster.tryAsk(1, 'load', tooLong))?.code).toBe('INVALID_OPTION');
   });
 

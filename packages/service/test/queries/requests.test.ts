@@ -1,11 +1,11 @@
 /** Requests to one member, and receipts for runs of messages. */
 import type { Answer, Query } from '@hearsay/common/api';
-import { LIMITS } from '@hearsay/common/limits';
 import type { Result } from '@hearsay/common/result';
 import type { Answers } from '@hearsay/service/queries/answers';
 import type { AgentError } from '@hearsay/service/types';
 import { addressAt, idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf, patternBytes } from '../helpers/agent-cluster.js';
 
 type Outcome = Result<Answer, AgentError>;
@@ -49,7 +49,7 @@ describe.each(['tcp', 'tls', 'udp'] as const)('over %s', (transport) => {
       const cluster = new AgentCluster({ transport }).line(...named);
       const queries = [1, 2, 3].map((one) => answering(cluster, one));
       const text = `${'"\\'.repeat(4_096)}${'\0🙂\n"x'.repeat(1_024)}`;
-      const data = patternBytes(LIMITS.answerBytesMax);
+      const data = patternBytes(SERVICE_LIMITS.answerBytesMax);
       expect([request(cluster, member, text), request(cluster, member, data)]).toMatchObject([
         { value: { address: idAt(port), text: String(text.length) } },
         { value: { address: idAt(port), text: String(data.length) } },
@@ -70,7 +70,7 @@ describe('a request', () => {
     const cluster = new AgentCluster().line(...named);
     expect(errorOf(request(cluster, 'b', ''))?.code).toBe('INVALID_TEXT');
     expect(errorOf(request(cluster, 'b', 'q', 0))?.code).toBe('INVALID_OPTION');
-    const error = errorOf(request(cluster, 'b', patternBytes(LIMITS.answerBytesMax + 1)));
+    const error = errorOf(request(cluster, 'b', patternBytes(SERVICE_LIMITS.answerBytesMax + 1)));
     expect(error?.message).toMatch(/has 16385 bytes, but the limit is 16384/);
     expect(request(cluster, 'b', 'q')).toMatchObject({ value: { error: 'no handler' } });
   });

@@ -1,6 +1,7 @@
 /** A subscriber gets what an author has handed over, even if it must wait for the holder. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { Mesh, on } from '../helpers/mesh-cluster.js';
 import { fast, numbered, StreamCluster, subscriber } from '../helpers/stream-cluster.js';
 
@@ -53,7 +54,7 @@ describe('a subscriber that was behind when the author closed', () => {
 
   test.each([
     ['soon if the holder has crashed', 'reset', 0],
-    ['after holderWaitMs if the holder stays silent', 'silent', LIMITS.holderWaitMs],
+    ['after holderWaitMs if the holder stays silent', 'silent', SERVICE_LIMITS.holderWaitMs],
   ] as const)('gets an exact gap %s', (_, death, waitMs) => {
     const cluster = withFrozenSubscriber(['a']).cut([2], [3]);
     closeAuthor(cluster.send(...texts).wait(100));

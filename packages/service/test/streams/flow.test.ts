@@ -3,6 +3,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { encodeStreamMessage, type StreamMessage } from '@hearsay/service/wire/stream-message';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { fast, numbered, StreamCluster, subscriber } from '../helpers/stream-cluster.js';
 
@@ -40,7 +41,9 @@ describe('the tree of a stream', () => {
   test('noteIntervalMs, sourcePatienceMs: leaves a frozen source for a neighbor that is ahead', () => {
     const cluster = diamond();
     cluster.peerAt(2).suspend();
-    cluster.burst(1, ['1']).wait(LIMITS.noteIntervalMs + LIMITS.sourcePatienceMs + 50);
+    cluster
+      .burst(1, ['1'])
+      .wait(SERVICE_LIMITS.noteIntervalMs + SERVICE_LIMITS.sourcePatienceMs + 50);
     cluster.peerAt(2).resume();
     expect(cluster.messagesAt(4).at(-1)).toMatchObject({ text: '1', receivedFrom: idAt(3) });
     expect(cluster.burst(1, ['2']).wait(20).streamAt(4)).toEqual(['0', '1', '2']);
@@ -63,7 +66,7 @@ describe('the tree of a stream', () => {
       cluster
         .wait(5_000)
         .burst(1, [text])
-        .wait(LIMITS.sourcePatienceMsMax + 50);
+        .wait(SERVICE_LIMITS.sourcePatienceMsMax + 50);
       expect(cluster.streamAt(3).at(-1)).toBe(text);
     }
   });
@@ -74,17 +77,19 @@ test('batchMessagesMax, batchBytesMax, framePartBytesMax, fastPartBytesMax: mess
 }, () => {
   const cluster = new StreamCluster({ peer: fast }).line({}, subscriber).burst(1, ['0']).wait(500);
   const frames = cluster.tapFrames();
-  cluster.burst(1, numbered(1, 2 * LIMITS.batchMessagesMax)).wait(100);
+  cluster.burst(1, numbered(1, 2 * SERVICE_LIMITS.batchMessagesMax)).wait(100);
   expect(dataOf(frames.splice(0))).toHaveLength(2);
   // The link has carried few bytes so far, so it does not count as fast.
   const sizesOf = (content: Uint8Array[] | string[]) => {
     cluster.burst(1, content).wait(100);
     return dataOf(frames.splice(0)).map(({ bytes }) => bytes);
   };
-  const large = [patternBytes(3 * LIMITS.fastPartBytesMax)];
-  expect(sizesOf(large)[0]).toBe(LIMITS.framePartBytesMax);
-  expect(sizesOf(large).slice(0, 3)).toEqual(Array(3).fill(LIMITS.fastPartBytesMax));
-  expect(sizesOf(kilobytes(500))).toHaveLength(Math.ceil((500_000 * 0.9) / LIMITS.batchBytesMax));
+  const large = [patternBytes(3 * SERVICE_LIMITS.fastPartBytesMax)];
+  expect(sizesOf(large)[0]).toBe(SERVICE_LIMITS.framePartBytesMax);
+  expect(sizesOf(large).slice(0, 3)).toEqual(Array(3).fill(SERVICE_LIMITS.fastPartBytesMax));
+  expect(sizesOf(kilobytes(500))).toHaveLength(
+    Math.ceil((500_000 * 0.9) / SERVICE_LIMITS.batchBytesMax),
+  );
   // A message that would make its batch too long for one frame begins the next.
   const mixed = [60_000, 50_000, 20_000, 60_000].map((bytes) => patternBytes(bytes));
   expect(sizesOf(mixed).map((bytes) => Math.round(bytes / 10_000))).toEqual([13, 6]);
@@ -97,7 +102,8 @@ describe('backpressure', () => {
     const cluster = new StreamCluster({ peer: patient }).line({}, subscriber);
     cluster.burst(1, ['0']).wait(500).agent(2).setBusy(true);
     cluster.burst(1, kilobytes(5_000)).wait(1_000);
-    const { streamWindowBytes, sendBufferBytes, batchBytesMax } = LIMITS;
+    const { streamWindowBytes } = LIMITS;
+    const { sendBufferBytes, batchBytesMax } = SERVICE_LIMITS;
     expect(cluster.messagesAt(2).length * 900).toBeLessThan(streamWindowBytes + 2 * batchBytesMax);
     expect(cluster.acceptedCount * 900).toBeGreaterThan(sendBufferBytes);
     expect(cluster.acceptedCount).toBeLessThan(3_200);
@@ -116,7 +122,7 @@ describe('backpressure', () => {
     const cluster = new StreamCluster({ peer: patient }).line({}, subscriber);
     cluster.burst(1, ['0']).wait(500).peerAt(2).suspend();
     expect(
-      cluster.burst(1, kilobytes(5_000)).wait(LIMITS.stallMs - 100).acceptedCount,
+      cluster.burst(1, kilobytes(5_000)).wait(SERVICE_LIMITS.stallMs - 100).acceptedCount,
     ).toBeLessThan(5_000);
     expect(cluster.wait(200).acceptedCount).toBe(5_001);
   });
@@ -128,7 +134,9 @@ describe('backpressure', () => {
     cluster.line({}, subscriber).start(3, [1], subscriber).wait(500).burst(1, ['0']).wait(500);
     cluster.agent(3).setBusy(true);
     const texts = kilobytes(20_000);
-    expect(cluster.burst(1, texts).wait(LIMITS.holdMs - 100).acceptedCount).toBeLessThan(5_000);
+    expect(cluster.burst(1, texts).wait(SERVICE_LIMITS.holdMs - 100).acceptedCount).toBeLessThan(
+      5_000,
+    );
     expect(cluster.wait(500).streamAt(2)).toHaveLength(20_001);
     cluster.agent(3).setBusy(false);
     const [{ missed = 0 } = {}] = cluster.wait(1_000).gapsAt(3);
@@ -168,7 +176,7 @@ describe('a neighbor that breaks the rules', () => {
     const { cluster, send, reasons } = scripted();
     cluster.agent(1).setBusy(true);
     const data = { type: 'data', stream: note(1)[0], last: 1, ageMs: 0, more: true } as const;
-    for (let n = 0; n < 9; n += 1) send(data, Buffer.alloc(LIMITS.framePartBytesMax));
+    for (let n = 0; n < 9; n += 1) send(data, Buffer.alloc(SERVICE_LIMITS.framePartBytesMax));
     expect(reasons()).toEqual(['more data than the window allows']);
   });
 
@@ -176,7 +184,7 @@ describe('a neighbor that breaks the rules', () => {
     const { cluster, send, reasons } = scripted({ streamRequestsMax: 5 });
     send({ type: 'notes', notes: [1, 2, 3, 4, 5, 6].map(note) });
     expect(reasons()).toEqual(['too many new streams']);
-    cluster.wait(1_000 / LIMITS.streamRequestsPerSecondMax);
+    cluster.wait(1_000 / SERVICE_LIMITS.streamRequestsPerSecondMax);
     send({ type: 'notes', notes: [note(7)] });
     expect(reasons()).toHaveLength(1);
   });

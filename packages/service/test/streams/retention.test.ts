@@ -3,13 +3,14 @@
  *
  * @module-tag slow
  */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { Mesh, on } from '../helpers/mesh-cluster.js';
 
 /** These are three times what a subscriber holds besides the author. */
-const texts = on('a', 60, LIMITS.spareBytesMax / 20);
+const texts = on('a', 60, SERVICE_LIMITS.spareBytesMax / 20);
 
 function retainedBytesAt(cluster: Mesh, port: number): number {
   const batches = cluster.serviceAt(port).streams.retention.newest(Number.MAX_SAFE_INTEGER);
@@ -19,8 +20,8 @@ function retainedBytesAt(cluster: Mesh, port: number): number {
 test('spareBytesMax: a subscriber retains only the latest messages of an author that it hears', () => {
   const cluster = new Mesh(['a']).send(...texts).wait(3_000);
   expect(cluster.messagesAt(2)).toHaveLength(texts.length);
-  expect(retainedBytesAt(cluster, 2)).toBeLessThanOrEqual(LIMITS.spareBytesMax);
-  expect(retainedBytesAt(cluster, 1)).toBeGreaterThan(2 * LIMITS.spareBytesMax);
+  expect(retainedBytesAt(cluster, 2)).toBeLessThanOrEqual(SERVICE_LIMITS.spareBytesMax);
+  expect(retainedBytesAt(cluster, 1)).toBeGreaterThan(2 * SERVICE_LIMITS.spareBytesMax);
 });
 
 test('a keeper retains more than that, also while the messages of another author flow', () => {

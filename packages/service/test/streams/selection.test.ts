@@ -1,7 +1,7 @@
 /** In a mesh, messages travel only to their subscribers, and the promises of the streams stay. */
 import type { TopicSelector } from '@hearsay/common/api';
-import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { Mesh, mixed, on } from '../helpers/mesh-cluster.js';
 import { numbered } from '../helpers/stream-cluster.js';
 
@@ -50,7 +50,7 @@ test('noteIntervalMs: the members that get no messages exchange no frames among 
   for (const text of on('a', 100)) cluster.send(text).wait(100);
   const notes = frames.filter(({ type }) => type === 'notes');
   expect(frames.filter(({ type }) => type === 'pass').length).toBeLessThanOrEqual(5 * 11);
-  expect(notes.length).toBeLessThanOrEqual(5 * 11 + 10_000 / LIMITS.keepCheckMs);
+  expect(notes.length).toBeLessThanOrEqual(5 * 11 + 10_000 / SERVICE_LIMITS.keepCheckMs);
   cluster.wait(3_000);
   frames.length = 0;
   cluster.wait(30_000);
@@ -178,9 +178,9 @@ describe('keepers', () => {
     expect(cluster.send('a1', 'b1').wait(1_500).streamAt(2)).toEqual(['a0', 'a1']);
     cluster
       .heal()
-      .wait(LIMITS.sourcePatienceMsMax)
+      .wait(SERVICE_LIMITS.sourcePatienceMsMax)
       .send('a2')
-      .wait(1_000 + LIMITS.wholeBatchesMs);
+      .wait(1_000 + SERVICE_LIMITS.wholeBatchesMs);
     const bytesAt = cluster.countBytes();
     cluster.send(...on('a', 100, 900)).wait(1_500);
     expect(cluster.messagesAt(2)).toHaveLength(103);
@@ -207,7 +207,9 @@ describe('keepers', () => {
     const cluster = new Mesh(['a', '', '', '']).send('a0').wait(1_500).cut([2], [1, 3, 4, 5]);
     const frames = cluster.wait(10_000).send('a1').wait(5_000).tapFrames();
     for (const text of on('b', 10)) cluster.send(text).wait(5_000);
-    expect(frames.filter(({ type }) => type === 'data')).toHaveLength(10 * LIMITS.keepersMax);
+    expect(frames.filter(({ type }) => type === 'data')).toHaveLength(
+      10 * SERVICE_LIMITS.keepersMax,
+    );
   });
 
   test('hand their copies on when they close', () => {

@@ -1,13 +1,14 @@
 /** Patterns that no index helps slow a peer down, but each of its turns stays short. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import type { Link } from '@hearsay/service/link/link';
 import { idAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test, vi } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { Mesh } from '../helpers/mesh-cluster.js';
 
 /** A search reads all these classes, which takes a tenth of a turn's steps. */
 const patterns = Array.from(
-  { length: LIMITS.matchingStepsMax / 10_000 },
+  { length: SERVICE_LIMITS.matchingStepsMax / 10_000 },
   (_, n) => `[${`${n}`.padEnd(1_000, 'a')}]*`,
 );
 const topics = Array.from({ length: 60 }, (_, n) => `${n % 3 === 0 ? 'b' : 'a'}${n}`);
@@ -30,7 +31,7 @@ class CostlyMesh extends Mesh {
     const [shares, renew] = [[] as number[], budget.renew.bind(budget)];
     vi.spyOn(budget, 'renew').mockImplementation(() => {
       const steps = Reflect.get(budget, 'ours').steps + Reflect.get(budget, 'theirs').steps;
-      shares.push(steps / LIMITS.matchingStepsMax);
+      shares.push(steps / SERVICE_LIMITS.matchingStepsMax);
       return renew();
     });
     return shares;

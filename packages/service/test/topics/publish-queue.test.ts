@@ -1,7 +1,8 @@
 /** Messages that wait for their turn: their pace, their order, and their end. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import type { PublishOptions } from '@hearsay/service/types';
 import { expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 
 /** Peer 1 has used up its burst, and may publish ten messages a second. */
@@ -58,7 +59,7 @@ test('a plain message does not overtake one that waits for the first member list
   publish('on a topic', { topic: 't' });
   publish('plain');
   expect(outcomes).toEqual([]);
-  cluster.wait(LIMITS.memberSettleMsMax);
+  cluster.wait(SERVICE_LIMITS.memberSettleMsMax);
   expect(outcomes).toEqual(['sent', 'sent']);
 });
 

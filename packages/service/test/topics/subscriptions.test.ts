@@ -6,6 +6,7 @@ import { Random } from '@hearsay/common/random';
 import { encodePage } from '@hearsay/service/wire/topics-frame';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { errorOf } from '../helpers/agent-cluster.js';
 import { namesOf, TopicCluster, topicsOf } from '../helpers/topic-cluster.js';
 
@@ -108,7 +109,7 @@ describe('in a mesh', () => {
       expect(traffic.bytes / changes / 4).toBeLessThan(400);
       expect(own.log.bytes).toBeLessThan(4_000 + 2.5 * 43 * count);
       // Updates are limited as the records were that used to carry the topics.
-      const updatesMax = LIMITS.ownClaimsMax + 3 * LIMITS.ownClaimsPerSecondMax;
+      const updatesMax = SERVICE_LIMITS.ownClaimsMax + 3 * SERVICE_LIMITS.ownClaimsPerSecondMax;
       expect(cluster.toldAt(5).length).toBeLessThan(updatesMax);
     },
   );

@@ -5,6 +5,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { Signer } from '@hearsay/common/signatures';
 import { idAt, lastRecordOf, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 
 const topic = 'builds';
@@ -151,7 +152,7 @@ describe('the limits of a topic', () => {
       flooder.sendLine(cluster.broadcast('Topic', 9, n, { topic, text: 'x' }));
     }
     flooder.sendLine(cluster.broadcast('Topic', 9, 100, { topic: 'logs', text: 'log' }));
-    const burst = 2 + (2 * LIMITS.topicBurstMs) / 1_000;
+    const burst = 2 + (2 * SERVICE_LIMITS.topicBurstMs) / 1_000;
     expect(cluster.wait(50).textsAt(2)).toEqual([...Array(burst).fill('x'), 'log']);
     expect(refusalsAt(cluster, 1).slice(0, 2)).toEqual([
       'too large for its topic',
@@ -211,11 +212,16 @@ describe('a validator', () => {
   test('slowingMessagesMax, rejectedMessagesMax: a sender of rejected messages is slowed, then disconnected', () => {
     const cluster = validated();
     const records = (event: 'slowed' | 'shut-out') => recordsOf(cluster.peerAt(2), event);
-    for (let n = 0; n < LIMITS.slowingMessagesMax; n += 1) cluster.publish(1, 'reject', { topic });
+    for (let n = 0; n < SERVICE_LIMITS.slowingMessagesMax; n += 1)
+      cluster.publish(1, 'reject', { topic });
     for (const text of ['accept 1', 'accept 2']) cluster.publish(1, text, { topic });
     expect(cluster.wait(50).textsAt(2)).toEqual(['accept 1']);
     expect(records('slowed')).toEqual([{ event: 'slowed', author: idAt(1), from: idAt(1) }]);
-    for (let n = LIMITS.slowingMessagesMax; n < LIMITS.rejectedMessagesMax; n += 1) {
+    for (
+      let n = SERVICE_LIMITS.slowingMessagesMax;
+      n < SERVICE_LIMITS.rejectedMessagesMax;
+      n += 1
+    ) {
       expect(records('shut-out')).toEqual([]);
       cluster.wait(1_000).publish(1, 'reject', { topic });
       cluster.wait(10);
@@ -230,7 +236,7 @@ describe('a validator', () => {
     const cluster = validated();
     for (let n = 0; n < 12; n += 1) {
       cluster.publish(1, 'ignore', { topic });
-      cluster.wait(LIMITS.rejectionMs + 10).publish(1, 'reject', { topic });
+      cluster.wait(SERVICE_LIMITS.rejectionMs + 10).publish(1, 'reject', { topic });
     }
     for (let n = 0; n < 12; n += 1) cluster.publish(1, 'ignore', { topic });
     expect(recordsOf(cluster.wait(50).peerAt(2), 'slowed')).toEqual([]);
@@ -253,7 +259,7 @@ describe('a validator', () => {
     cluster.wait(1_000);
     expect(waiting).toHaveLength(2);
     waiting[0]?.('accept');
-    cluster.wait(LIMITS.validationMs - 500);
+    cluster.wait(SERVICE_LIMITS.validationMs - 500);
     waiting[1]?.('accept');
     waiting[2]?.('accept');
     expect(cluster.textsAt(2)).toEqual(['a', 'c']);

@@ -2,7 +2,6 @@
 
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Limits } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { readSigned, type SignedText, type Signer } from '@hearsay/common/signatures';
@@ -11,6 +10,7 @@ import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
 import { withPreset } from '@hearsay/peer/settings/presets';
 import { type ServicePeer, startPeer } from '@hearsay/peer/with-service/service-peer';
 import { type Seed, startSeed } from '@hearsay/seed/seed';
+import type { AllLimits } from '../all-limits.js';
 import type { Plan } from '../plans/plan.js';
 import type { Member, PeerMember, SeedMember } from './cluster-member.js';
 import { lanName } from './simulated-lan.js';
@@ -45,7 +45,7 @@ export class NodeFactory {
   /** @param seeds the addresses of all seeds. */
   constructor(
     private readonly plan: Plan,
-    private readonly limits: Limits,
+    private readonly limits: AllLimits,
     private readonly seeds: readonly Address[],
   ) {
     const { transport, overlay } = plan;

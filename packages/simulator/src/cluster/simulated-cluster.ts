@@ -4,7 +4,6 @@
  */
 
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
@@ -14,6 +13,7 @@ import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
 import { mapFileHeader } from '@hearsay/service/maps/map-file';
+import type { AllLimits } from '../all-limits.js';
 import type { SimulatedProcess } from '../network/simulated-process.js';
 import type { SocketOwner } from '../network/simulated-socket.js';
 import { type Fault, limitsOf, type Plan, type StrangerKind } from '../plans/plan.js';
@@ -57,7 +57,7 @@ export class SimulatedCluster {
   private readonly byName: ReadonlyMap<string, Member>;
   /** The neighbors of each peer, if the plan sets them. */
   private readonly graph: StaticGraph | undefined;
-  readonly limits: Limits;
+  readonly limits: AllLimits;
   private readonly factory: NodeFactory;
   private readonly random: Random;
   /** Processes started so far. */

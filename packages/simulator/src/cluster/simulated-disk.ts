@@ -1,11 +1,12 @@
 /** The data file of a simulated node. A power failure loses any part of what is not synced. */
-import type { Limits } from '@hearsay/common/limits';
+
 import type { Journal, Lines } from '@hearsay/common/node/journal';
 import type { Random } from '@hearsay/common/random';
 import type { Result } from '@hearsay/common/result';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { SeedStore } from '@hearsay/seed/store/store-writer';
 import { type MapStore, parseMapFile, replicaText } from '@hearsay/service/maps/map-file';
+import type { AllLimits } from '../all-limits.js';
 
 export class SimulatedDisk implements Journal {
   text = '';
@@ -23,7 +24,7 @@ export class SimulatedDisk implements Journal {
     return this.rewritten(parseSeedData(this.text), (data) => data.text());
   }
 
-  openMaps(limits: Limits): MapStore {
+  openMaps(limits: AllLimits): MapStore {
     return this.rewritten(parseMapFile(Buffer.from(this.text), limits), replicaText);
   }
 

@@ -3,8 +3,8 @@
  * for nothing, and made-up file peers that use up the room for real ones.
  */
 import type { Address } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
-import { encodeFileMessage, type FileMessage } from '@hearsay/common/protocol/file-message';
+import { encodeFileMessage, type FileMessage } from '@hearsay/peer/variants/files/file-message';
+import type { AllLimits } from '../all-limits.js';
 
 /** Requests per file; one second would allow a thousand. */
 const requestsPerFile = 10;
@@ -20,7 +20,7 @@ export interface ForgedDatagram {
 }
 
 /** @param names the files of the attacked node. */
-export function forgedFileRequests(names: readonly string[], limits: Limits): ForgedDatagram[] {
+export function forgedFileRequests(names: readonly string[], limits: AllLimits): ForgedDatagram[] {
   const fakePeers = Array.from({ length: limits.filePeersMax }, (_, n): ForgedDatagram => {
     const from = { ip: '203.0.113.8', port: fakePeerPort + n };
     return forged(from, { msgtype: 'getpeerlist', msgid: n });
@@ -35,7 +35,7 @@ export function forgedFileRequests(names: readonly string[], limits: Limits): Fo
   return [...fakePeers, ...requests.flat()];
 }
 
-function requestsFor(filename: string, msgid: number, limits: Limits): FileMessage[] {
+function requestsFor(filename: string, msgid: number, limits: AllLimits): FileMessage[] {
   const block = { offset: 0, length: limits.localBlockBytes };
   return [
     { msgtype: 'getfile', msgid, filename },

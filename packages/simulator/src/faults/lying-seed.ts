@@ -3,16 +3,16 @@
  * the network, drops or changes what it sends, and adds messages of its own.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { Random } from '@hearsay/common/random';
+import type { Signer } from '@hearsay/common/signatures';
+import type { Seed } from '@hearsay/seed/seed';
 import {
   certificateText,
   decodeRequest,
   type SignedStatement,
   type Statement,
   statementText,
-} from '@hearsay/common/protocol/voting-message';
-import type { Random } from '@hearsay/common/random';
-import type { Signer } from '@hearsay/common/signatures';
-import type { Seed } from '@hearsay/seed/seed';
+} from '@hearsay/seed/voting-message';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
 import type { Interceptor } from '../network/simulated-process.js';
 import type { Lie } from '../plans/plan.js';

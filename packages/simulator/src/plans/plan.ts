@@ -7,8 +7,9 @@
  * gives its value if the plan leaves it out. Times are milliseconds of virtual time from the start.
  * Nodes are called `seed 1` or `peer 3`.
  */
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { LIMITS } from '@hearsay/common/limits';
 import * as z from 'zod';
+import { ALL_LIMITS, type AllLimits } from '../all-limits.js';
 
 const time = z.number().min(0).max(1_000_000_000);
 const positive = z.number().gt(0);
@@ -399,7 +400,7 @@ const formerLimitNames = [
   'openRequestsMax',
   'unansweredBytesMax',
 ];
-const limitNames = [...Object.keys(LIMITS), ...formerLimitNames] as (keyof Limits)[];
+const limitNames = [...Object.keys(ALL_LIMITS), ...formerLimitNames] as (keyof AllLimits)[];
 
 /** Maximum length of a plan: a thousand peers that come and go for an hour, with every fault. */
 export const planCharactersMax = 16_777_216;
@@ -450,7 +451,7 @@ export const planSchema = z
     limits: z
       .partialRecord(z.enum(limitNames), positive)
       .default({})
-      .describe('changed limits, by their names in packages/common/src/limits.ts'),
+      .describe('changed limits, by their names in packages/simulator/src/all-limits.ts'),
     network: network.prefault({}).describe('delays and losses of the network'),
     lan: lan
       .nullable()
@@ -574,8 +575,8 @@ export function hasNode(size: { seeds: number; peers: number }, name: string): b
 }
 
 /** The default limits with those of the plan. */
-export function limitsOf({ limits }: Plan): Limits {
-  return { ...LIMITS, ...(limits as Partial<Limits>) };
+export function limitsOf({ limits }: Plan): AllLimits {
+  return { ...ALL_LIMITS, ...(limits as Partial<AllLimits>) };
 }
 
 /** Adds the default values; throws if the plan is invalid. */

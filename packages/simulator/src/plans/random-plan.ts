@@ -3,8 +3,9 @@
  * small networks, and short, so that many run in a minute. Now and then a limit is so low that the
  * run reaches it.
  */
-import type { Limits } from '@hearsay/common/limits';
+
 import { Random } from '@hearsay/common/random';
+import type { AllLimits } from '../all-limits.js';
 import type { KillMode } from '../network/simulated-process.js';
 import { busyProcessPlan } from './busy-process.js';
 import { withChangingSubscriptions } from './changing-subscriptions.js';
@@ -39,7 +40,7 @@ export const randomPlans = {
 };
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
-const lowLimits: Partial<Record<keyof Limits, readonly [min: number, max: number]>> = {
+const lowLimits: Partial<Record<keyof AllLimits, readonly [min: number, max: number]>> = {
   recentMessagesMax: [1, 50],
   recentTextsMin: [1, 50],
   neighborMessagesMax: [200, 1_000],

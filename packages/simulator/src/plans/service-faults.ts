@@ -3,7 +3,7 @@
  * losses need several faults in a certain order, which independent draws would hardly ever give. So
  * each episode here draws such faults together.
  */
-import type { Limits } from '@hearsay/common/limits';
+import type { AllLimits } from '../all-limits.js';
 import { drawsFrom } from './draws.js';
 import { nodeNames } from './fault-schedule.js';
 import { type Plan, type PlanInput, parsePlan } from './plan.js';
@@ -30,7 +30,7 @@ function smallTables(peers: number) {
     // The members that run must fit, so only former ones overflow these two.
     memberPeersMax: [peers + 1, peers + 2],
     answerLinksMax: [peers, peers],
-  } satisfies Partial<Record<keyof Limits, [min: number, max: number]>>;
+  } satisfies Partial<Record<keyof AllLimits, [min: number, max: number]>>;
 }
 
 function episodesFor({ rng, peers, joinMs, lan, overlay }: Plan) {

@@ -3,7 +3,7 @@
  * after its acknowledgement has timed out.
  */
 import type { NodeId } from '@hearsay/common/address';
-import { decodeDatagram } from '@hearsay/common/protocol/datagram';
+import { decodeDatagram } from '@hearsay/peer/variants/udp/datagram';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { clockRateMax } from '../plans/plan.js';
 import type { ReportBreach } from './properties.js';

@@ -7,7 +7,7 @@ import {
   decodeFileMessage,
   type FileMessage,
   type SearchRequest,
-} from '@hearsay/common/protocol/file-message';
+} from '@hearsay/peer/variants/files/file-message';
 import type { Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { clockRateMax } from '../plans/plan.js';

@@ -4,8 +4,8 @@
  */
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
-import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import { isFoundDead } from '@hearsay/common/reasons';
+import { isFileMessage } from '@hearsay/peer/variants/files/file-message';
 import { isRunning, type Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';

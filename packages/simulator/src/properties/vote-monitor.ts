@@ -4,8 +4,8 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
-import { decodeRequest, isListing, statementText } from '@hearsay/common/protocol/voting-message';
 import type { Voting } from '@hearsay/seed/voting/voting';
+import { decodeRequest, isListing, statementText } from '@hearsay/seed/voting-message';
 import { faultGraceMs, isRunning, type SeedMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { ReportBreach } from './properties.js';

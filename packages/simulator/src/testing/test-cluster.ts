@@ -8,7 +8,6 @@
  */
 
 import { type Address, formatAddress, type NodeId, parseAddress } from '@hearsay/common/address';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
@@ -18,6 +17,7 @@ import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { ServicePeer, type ServicePeerOptions } from '@hearsay/peer/with-service/service-peer';
 import { Seed } from '@hearsay/seed/seed';
 import type { SeedSettings } from '@hearsay/seed/settings';
+import { ALL_LIMITS, type AllLimits } from '../all-limits.js';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
 import { InMemoryFileStore } from '../cluster/in-memory-file-store.js';
 import { watchInvariants } from '../cluster/invariant-checks.js';
@@ -55,7 +55,7 @@ export interface TestClusterOptions extends SimulatorOptions {
   readonly seeds?: number;
   readonly peer?: Partial<PeerSettings>;
   readonly seed?: Partial<SeedSettings>;
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<AllLimits>;
   /** For peers without seeds. The default is `udp` on a graph, and `tcp` otherwise. */
   readonly transport?: 'tcp' | 'tls' | 'udp';
   /** The IP of the peer with this port; 127.0.0.1 by default. */
@@ -73,13 +73,13 @@ export class TestCluster {
   readonly stores = new Map<number, InMemoryFileStore>();
   /** What the last peer with each key has stored. */
   private readonly peerStores = new Map<string, InMemoryPeerStore>();
-  private readonly limits: Limits;
+  private readonly limits: AllLimits;
   private nextPort = 6_001;
   private filePeerCount = 0;
 
   constructor(protected readonly options: TestClusterOptions = {}) {
     this.simulator = new Simulator(options);
-    this.limits = { ...LIMITS, ...options.limits };
+    this.limits = { ...ALL_LIMITS, ...options.limits };
     this.seedAddresses = Array.from({ length: options.seeds ?? 3 }, (_, n) => addressAt(5_001 + n));
   }
 

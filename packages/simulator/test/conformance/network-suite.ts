@@ -3,7 +3,6 @@
  * for real sockets. All expectations are log records.
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
@@ -12,6 +11,8 @@ import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { Seed } from '@hearsay/seed/seed';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { AllLimits } from '../../src/all-limits.js';
+import { ALL_LIMITS } from '../../src/all-limits.js';
 
 /** A real or simulated process. */
 export interface ProcessHandle {
@@ -38,7 +39,7 @@ export interface NetworkHarness {
 const intervalMs = 200;
 
 /** The default of five seconds would make the tests on real sockets slow. */
-const limits: Limits = { ...LIMITS, repairSettleMs: 500 };
+const limits: AllLimits = { ...ALL_LIMITS, repairSettleMs: 500 };
 
 /** Two seeds, some peers, and all records that they write. */
 class NetworkUnderTest {

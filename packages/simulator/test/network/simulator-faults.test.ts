@@ -1,4 +1,4 @@
-import { LIMITS } from '@hearsay/common/limits';
+import { PEER_LIMITS } from '@hearsay/peer/limits';
 import { Simulator, type SimulatorOptions } from '@hearsay/simulator/simulator';
 import { describe, expect, test } from 'vitest';
 import { at, spawn, spawnConnected } from './connected-nodes.js';
@@ -174,7 +174,7 @@ describe('a clock', () => {
     instance.clock.drift(1.25);
     instance.node.wakeAt(instance.node.nowMs + 1_000);
     simulator.runUntil(() => instance.node.count('wake') === 1, {
-      withinMs: LIMITS.lostNeighborMs,
+      withinMs: PEER_LIMITS.lostNeighborMs,
     });
     expect(simulator.nowMs).toBe(10_800);
     expect(instance.node.nowMs).toBe(11_000);

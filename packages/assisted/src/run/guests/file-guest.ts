@@ -9,7 +9,7 @@ import {
   encodeFileMessage,
   type FileBlock,
   type FileRequest,
-} from '@hearsay/common/protocol/file-message';
+} from '@hearsay/peer/variants/files/file-message';
 import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { FileRequestKind } from '../scenario/scenario.js';
 

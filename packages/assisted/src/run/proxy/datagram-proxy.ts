@@ -8,19 +8,19 @@
 
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import {
-  decodeFileMessage,
-  type FileMessage,
-  isFileMessage,
-  RawMsgpack,
-  type RequestId,
-} from '@hearsay/common/protocol/file-message';
 import { excerptOf } from '@hearsay/grader/history/excerpts';
 import {
   type FileMessageSummary,
   type NodeName,
   noConnection,
 } from '@hearsay/grader/history/run-event';
+import {
+  decodeFileMessage,
+  type FileMessage,
+  isFileMessage,
+  RawMsgpack,
+  type RequestId,
+} from '@hearsay/peer/variants/files/file-message';
 import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { ProxyContext } from './proxy-context.js';
 

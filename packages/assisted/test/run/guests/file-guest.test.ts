@@ -2,7 +2,7 @@
 
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { decodeFileMessage, encodeFileMessage } from '@hearsay/common/protocol/file-message';
+import { decodeFileMessage, encodeFileMessage } from '@hearsay/peer/variants/files/file-message';
 import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FileGuest } from '../../../src/run/guests/file-guest.js';

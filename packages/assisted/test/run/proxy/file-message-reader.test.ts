@@ -1,12 +1,12 @@
 /** Finding the sender of file messages, where each node has a single address for all others. */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
+import type { NodeName, RunEventOf } from '@hearsay/grader/history/run-event';
 import {
   encodeFileMessage,
   type FileBlock,
   type FileMessage,
-} from '@hearsay/common/protocol/file-message';
-import type { NodeName, RunEventOf } from '@hearsay/grader/history/run-event';
+} from '@hearsay/peer/variants/files/file-message';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { until } from '../../../../../test/kit/until.js';
 import { FileMessageReader } from '../../../src/run/proxy/datagram-proxy.js';

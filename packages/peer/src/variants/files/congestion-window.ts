@@ -5,7 +5,7 @@
  * This window follows the delay instead, as in RFC 6817: it grows while answers arrive about as
  * quickly as ever. Timeouts are those of TCP (RFC 6298).
  */
-import type { Limits } from '@hearsay/common/limits';
+import type { FileLimits } from './limits.js';
 
 /** The window is adjusted after each round: one window of requests, but at least this many. */
 const roundMin = 16;
@@ -40,7 +40,7 @@ export class CongestionWindow {
   private round = newRound();
 
   constructor(
-    private readonly limits: Limits,
+    private readonly limits: FileLimits,
     private readonly windowMax: number,
   ) {}
 

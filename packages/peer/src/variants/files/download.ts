@@ -6,8 +6,8 @@
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { PartialFile, RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { FileBlock } from '@hearsay/common/protocol/file-message';
 import type { FileContext } from './file-context.js';
+import type { FileBlock } from './file-message.js';
 import { Provider } from './provider.js';
 
 const checkIntervalMs = 20;

@@ -1,12 +1,12 @@
 /** Finds and fetches files for `peer search` and `peer get`, without running a peer. */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Timers } from '@hearsay/common/node/timers';
-import { decodeFileMessage } from '@hearsay/common/protocol/file-message';
 import { type FileContext, SecretTokens, sendFileMessage } from './file-context.js';
 import { type FetchOptions, FileFetch } from './file-fetch.js';
+import { decodeFileMessage } from './file-message.js';
 import { FileSearches } from './file-searches.js';
+import { FILE_LIMITS } from './limits.js';
 import { type FileOffer, type FindProviders, ProviderSearch } from './provider-search.js';
 
 export type FileClientRuntime = Pick<Runtime, 'monotonicMs' | 'sendDatagram' | 'wakeAt'>;
@@ -24,7 +24,7 @@ export class FileClient {
     secret: string,
   ) {
     const timers = new Timers(runtime);
-    this.context = { runtime, timers, limits: LIMITS, secretTokens: new SecretTokens(secret) };
+    this.context = { runtime, timers, limits: FILE_LIMITS, secretTokens: new SecretTokens(secret) };
     this.searches = new FileSearches(this.context, { filePeers: () => addresses });
   }
 

@@ -1,15 +1,15 @@
 /** What the parts of file sharing have in common, in a peer and in a command. */
 import { hash } from 'node:crypto';
 import type { Address } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timers } from '@hearsay/common/node/timers';
-import { encodeToSharedBuffer, type FileMessage } from '@hearsay/common/protocol/file-message';
+import { encodeToSharedBuffer, type FileMessage } from './file-message.js';
+import type { FileLimits } from './limits.js';
 
 export interface FileContext {
   readonly runtime: Pick<Runtime, 'monotonicMs' | 'sendDatagram'>;
   readonly timers: Timers;
-  readonly limits: Limits;
+  readonly limits: FileLimits;
   readonly secretTokens: SecretTokens;
 }
 

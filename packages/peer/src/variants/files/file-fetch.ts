@@ -7,10 +7,10 @@ import { isLoopbackIp, type NodeId } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
 import type { DownloadTarget, RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { FileBlock } from '@hearsay/common/protocol/file-message';
 import { bytesText } from '@hearsay/common/sizes';
 import { Download, fileChangedReason, senderSilentReason, wrongHashReason } from './download.js';
 import type { FileContext } from './file-context.js';
+import type { FileBlock } from './file-message.js';
 import { type FileOffer, type FindProviders, ProviderSearch } from './provider-search.js';
 import { hashingText } from './transfer-progress.js';
 

@@ -14,8 +14,8 @@ import {
   sameAddress,
 } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { FileReply } from '@hearsay/common/protocol/file-message';
 import { type FileContext, sendFileMessage } from './file-context.js';
+import type { FileReply } from './file-message.js';
 
 interface FilePeer {
   readonly address: Address;

@@ -5,9 +5,9 @@
  */
 import { type Address, formatAddress, type NodeId, sameAddress } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { RequestId, SearchRequest } from '@hearsay/common/protocol/file-message';
 import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import { type FileContext, sendFileMessage } from './file-context.js';
+import type { RequestId, SearchRequest } from './file-message.js';
 
 interface FileSearch {
   readonly filename: string;

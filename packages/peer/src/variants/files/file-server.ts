@@ -7,13 +7,9 @@ import { type Address, formatAddress } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { FileStore, SharedFile } from '@hearsay/common/node/file-store';
 import type { RateLimitedLog } from '@hearsay/common/node/rate-limited-log';
-import {
-  encodeToSharedBuffer,
-  type FileBlock,
-  type FileBlockRequest,
-} from '@hearsay/common/protocol/file-message';
 import type { AddressTokens } from './address-tokens.js';
 import type { FileContext } from './file-context.js';
+import { encodeToSharedBuffer, type FileBlock, type FileBlockRequest } from './file-message.js';
 
 type BlockFields = Partial<Omit<FileBlock, 'msgtype' | 'replyto'>>;
 

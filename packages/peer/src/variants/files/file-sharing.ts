@@ -11,13 +11,9 @@ import {
 } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { quote } from '@hearsay/common/control-characters';
+import { withDefaults } from '@hearsay/common/limits';
 import type { DownloadTarget, FileStore } from '@hearsay/common/node/file-store';
 import { formatSeconds } from '@hearsay/common/number-format';
-import {
-  decodeFileMessage,
-  type FileBlock,
-  type FileMessage,
-} from '@hearsay/common/protocol/file-message';
 import { bytesText } from '@hearsay/common/sizes';
 import type { PeerContext } from '../../context.js';
 import type { Neighbor, ProtocolExtension } from '../../neighbors/neighbor.js';
@@ -29,9 +25,11 @@ import {
   sendFileMessage,
 } from './file-context.js';
 import { type FetchedFile, FileFetch } from './file-fetch.js';
+import { decodeFileMessage, type FileBlock, type FileMessage } from './file-message.js';
 import { FilePeers } from './file-peers.js';
 import { FileSearches } from './file-searches.js';
 import { FileServer } from './file-server.js';
+import { FILE_LIMITS } from './limits.js';
 import type { FindProviders } from './provider-search.js';
 import { hashingText } from './transfer-progress.js';
 
@@ -71,7 +69,8 @@ export class FileSharing implements ProtocolExtension {
     private readonly context: PeerContext,
     private readonly options: FileSharingOptions,
   ) {
-    const { runtime, timers, limits, log, settings } = context;
+    const { runtime, timers, log, settings } = context;
+    const limits = withDefaults(FILE_LIMITS, context.limits);
     const { store, port, namedPeers, secret } = options;
     this.fileContext = { runtime, timers, limits, secretTokens: new SecretTokens(secret) };
     this.providerQueries = new BoundedMap(limits.searchesMax);
@@ -184,7 +183,7 @@ export class FileSharing implements ProtocolExtension {
     if (this.fetches.has(filename)) {
       return print(`${quote(filename)} is already being downloaded`);
     }
-    const { fetchesMax } = this.context.limits;
+    const { fetchesMax } = this.fileContext.limits;
     if (this.fetches.size >= fetchesMax) {
       return print(`${fetchesMax} downloads are in progress: wait for one to finish`);
     }

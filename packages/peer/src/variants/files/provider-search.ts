@@ -4,8 +4,8 @@ import { type Address, formatAddress, type NodeId } from '@hearsay/common/addres
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { FileBlock } from '@hearsay/common/protocol/file-message';
 import { type FileContext, requestFileInfo } from './file-context.js';
+import type { FileBlock } from './file-message.js';
 
 /** @param found called for each provider. */
 export type FindProviders = (filename: string, found: (provider: Address) => void) => void;

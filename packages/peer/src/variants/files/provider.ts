@@ -2,9 +2,9 @@
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { backoffMs } from '@hearsay/common/backoff';
 import type { RemoteFile } from '@hearsay/common/node/file-store';
-import type { FileBlock } from '@hearsay/common/protocol/file-message';
 import { CongestionWindow } from './congestion-window.js';
 import { type FileContext, sendFileMessage } from './file-context.js';
+import type { FileBlock } from './file-message.js';
 
 interface BlockRequest {
   readonly block: number;

@@ -12,6 +12,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
+import { withDefaults } from '@hearsay/common/limits';
 import type { Contact } from '@hearsay/common/node/host-name';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
@@ -23,6 +24,7 @@ import type { Discovery, DiscoveryEvents } from '../../neighbors/discovery.js';
 import type { Neighbor, ProtocolExtension } from '../../neighbors/neighbor.js';
 import { usesRing } from '../../settings/options.js';
 import { JoinAddresses } from '../seedless/join-addresses.js';
+import { MESH_LIMITS, type MeshLimits } from './limits.js';
 
 const extensionName = 'members';
 
@@ -45,6 +47,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   readonly extension: ProtocolExtension = this;
   readonly registeredSeeds: readonly NodeId[] = [];
   readonly contacts: JoinAddresses;
+  private readonly limits: MeshLimits;
   /** Oldest first. */
   private readonly known = new Map<NodeId, KnownMember>();
   /** The known peers that are no neighbors, and some that have become neighbors since. */
@@ -65,6 +68,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     private readonly events: DiscoveryEvents,
     members: readonly Contact[],
   ) {
+    this.limits = withDefaults(MESH_LIMITS, context.limits);
     this.contacts = new JoinAddresses(context, members, {
       neighborIds: () => events.neighborIds(),
       resolved: (added) => {
@@ -73,9 +77,9 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
       },
       removed: (id) => this.forgetAddress(id),
     });
-    this.backoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
-    this.listBackoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
-    this.newNeighborRate = new TokenBucket(context.limits.meshListsMax, 1);
+    this.backoff = new Backoff(this.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.listBackoff = new Backoff(this.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.newNeighborRate = new TokenBucket(this.limits.meshListsMax, 1);
     this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
     const found = context.knownKeys.ids;
     for (const id of [...this.contacts.ids, ...found]) this.addMember(id, true);
@@ -153,7 +157,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     if (this.knows(neighbor.id) && this.addMember(neighbor.id, true))
       this.events.knownPeersChanged();
     if (!names.includes(extensionName)) return;
-    const { runtime, limits } = this.context;
+    const { runtime } = this.context;
+    const { limits } = this;
     const { listsAtOnceMax, listsPerSecondMax, namedPeersMax, listedPeersPerLineMax } = limits;
     const linesMax = Math.ceil(namedPeersMax / listedPeersPerLineMax);
     this.listRates.set(neighbor, {
@@ -186,7 +191,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
 
   /** Lists only verified peers. */
   private sendPeers(neighbor: Neighbor): void {
-    const { runtime, limits, knownKeys } = this.context;
+    const { runtime, knownKeys } = this.context;
+    const { limits } = this;
     if (this.listRates.get(neighbor)?.requests.take(runtime.monotonicMs()) !== true) return;
     const others = [...this.events.neighborIds()].filter(
       (id) => id !== neighbor.id && knownKeys.isVerified(id),
@@ -208,7 +214,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
 
   /** @returns whether the peer is new. */
   private addMember(id: NodeId, isPermanent: boolean): boolean {
-    const { runtime, limits, selfId } = this.context;
+    const { runtime, selfId } = this.context;
+    const { limits } = this;
     const namedAtMs = runtime.monotonicMs();
     const before = this.known.get(id);
     if (before !== undefined) {
@@ -233,7 +240,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
 
   /** Failed peers may be back, and a neighbor may know new ones. */
   private refresh(nowMs: number): void {
-    const { settings, random, limits } = this.context;
+    const { settings, random } = this.context;
+    const { limits } = this;
     const [neighbor] = this.events.neighborIds();
     const longestMs = neighbor === undefined ? limits.refreshFewMs : settings.livenessIntervalMs;
     this.retryTimer.aboutAfter(random.jitter(this.backoff.next(longestMs)));
@@ -243,7 +251,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   }
 
   private requestFromAny(nowMs: number): void {
-    const { random, limits } = this.context;
+    const { random } = this.context;
+    const { limits } = this;
     const all = random.shuffle([...this.listRates.keys()]);
     if (all[0] === undefined) return;
     this.requestPeers(all[0]);
@@ -254,7 +263,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   }
 
   private forgetOld(nowMs: number): void {
-    const { settings, limits } = this.context;
+    const { settings } = this.context;
+    const { limits } = this;
     const { forgetsFormerNeighbors } = settings;
     if (forgetsFormerNeighbors) {
       this.forgetDueMs = nowMs + limits.candidateRestMs;

@@ -5,9 +5,11 @@
  */
 import { formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
+import { withDefaults } from '@hearsay/common/limits';
 import { type Contact, HostName } from '@hearsay/common/node/host-name';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../../context.js';
+import { SEEDLESS_LIMITS, type SeedlessLimits } from './limits.js';
 
 export interface JoinEvents {
   neighborIds(): Iterable<NodeId>;
@@ -20,6 +22,7 @@ export interface JoinEvents {
 export class JoinAddresses {
   /** The current addresses, without the peer's own. */
   ids: readonly NodeId[];
+  private readonly limits: SeedlessLimits;
   private readonly literalIds: readonly NodeId[];
   private readonly names: readonly HostName[];
   /** Addresses that have left their name, but may still belong to a neighbor. */
@@ -34,12 +37,13 @@ export class JoinAddresses {
     private readonly contacts: readonly Contact[],
     private readonly events: JoinEvents,
   ) {
+    this.limits = withDefaults(SEEDLESS_LIMITS, context.limits);
     this.literalIds = contacts.flatMap((one) => ('ip' in one ? formatAddress(one) : []));
     this.names = contacts.flatMap((one) =>
       'ip' in one ? [] : new HostName(context, one, context.self.ip),
     );
     this.ids = this.currentIds();
-    this.backoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.backoff = new Backoff(this.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
     this.lookupTimer = context.timers.create(() => this.resolveAll());
   }
 
@@ -88,7 +92,8 @@ export class JoinAddresses {
   }
 
   private schedule(): void {
-    const { runtime, limits, settings, random } = this.context;
+    const { runtime, settings, random } = this.context;
+    const { limits } = this;
     const usualMs = limits.lookupIntervals * settings.livenessIntervalMs;
     const longestMs = this.needsPeers ? Math.min(usualMs, limits.lookupNeededMs) : usualMs;
     const pauseMs = random.jitter(this.backoff.next(Math.max(longestMs, limits.refreshFewMs)));
@@ -112,7 +117,8 @@ export class JoinAddresses {
   }
 
   private currentIds(): NodeId[] {
-    const { selfId, settings, limits } = this.context;
+    const { selfId, settings } = this.context;
+    const { limits } = this;
     const all = new Set([...this.literalIds, ...this.idsByName.flat()]);
     all.delete(selfId);
     // With `--advertise`, the peer also has the address on which it listens.

@@ -8,12 +8,14 @@
  * over TCP.
  */
 import { Backoff } from '@hearsay/common/backoff';
+import { withDefaults } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { MessageId } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../../context.js';
 import type { MessageList } from '../../gossip/message-list.js';
 import type { Neighbor } from '../../neighbors/neighbor.js';
+import { UDP_LIMITS, type UdpLimits } from './limits.js';
 
 const pauseGrowth = 1.25;
 
@@ -31,6 +33,7 @@ interface NeighborAcks {
 }
 
 export class Acknowledgements {
+  private readonly limits: UdpLimits;
   private readonly byNeighbor = new Map<Neighbor, NeighborAcks>();
   private readonly sendTimer: Timer;
 
@@ -38,6 +41,7 @@ export class Acknowledgements {
     private readonly context: PeerContext,
     private readonly messages: MessageList,
   ) {
+    this.limits = withDefaults(UDP_LIMITS, context.limits);
     this.sendTimer = context.timers.create(() => {
       for (const neighbor of this.byNeighbor.keys()) this.acknowledge(neighbor);
     });
@@ -50,7 +54,8 @@ export class Acknowledgements {
   /** @param resend sends the message once more. */
   expectAck(neighbor: Neighbor, text: string, resend: () => void): void {
     let sent = 1;
-    const { runtime, timers, limits } = this.context;
+    const { runtime, timers } = this.context;
+    const { limits } = this;
     const { unacknowledged, toAcknowledge } = this.acksOf(neighbor);
     const id = this.messages.idOf(text);
     // Sending the same message back tells the neighbor that it has arrived.
@@ -70,7 +75,7 @@ export class Acknowledgements {
   }
 
   messageReceived(neighbor: Neighbor, text: string): void {
-    const { limits } = this.context;
+    const { limits } = this;
     const { toAcknowledge } = this.acksOf(neighbor);
     const id = this.messages.idOf(text);
     if (this.clearResend(neighbor, id)) return;

@@ -11,9 +11,11 @@
  * the Bitcoin Network for Anonymity", SIGMETRICS 2017).
  */
 
+import { withDefaults } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../../context.js';
 import type { GossipTarget, OutgoingMessage } from '../../gossip/gossip-target.js';
+import { UDP_LIMITS, type UdpLimits } from './limits.js';
 
 /** Connections that others opened wait longer by this factor. */
 const incomingFactor = 2.5;
@@ -44,6 +46,7 @@ interface StemMessage {
 }
 
 export class Diffusion {
+  private readonly limits: UdpLimits;
   private readonly batches = new Map<BatchKey, DelayedBatch>();
   private stemRelay: GossipTarget | undefined;
   private readonly stemMessages = new Map<string, StemMessage>();
@@ -52,7 +55,9 @@ export class Diffusion {
   constructor(
     private readonly context: PeerContext,
     private readonly meanDelayMs: number,
-  ) {}
+  ) {
+    this.limits = withDefaults(UDP_LIMITS, context.limits);
+  }
 
   /**
    * Called before an own message is sent. Neighbors that this peer dialed are preferred, because an
@@ -103,7 +108,8 @@ export class Diffusion {
 
   /** Starts the embargo of a message if necessary; undefined if too many are embargoed. */
   private stemMessageOf(message: OutgoingMessage): StemMessage | undefined {
-    const { timers, limits } = this.context;
+    const { timers } = this.context;
+    const { limits } = this;
     const known = this.stemMessages.get(message.text);
     if (known !== undefined || this.stemMessages.size >= limits.diffusedMessagesMax) return known;
     const embargoTimer = timers.create(() => this.endEmbargo(created));
@@ -125,7 +131,7 @@ export class Diffusion {
 
   private enqueue(target: GossipTarget, message: OutgoingMessage): boolean {
     const texts = this.queuedFor(target) ?? new Map<string, OutgoingMessage>();
-    if (texts.size >= this.context.limits.diffusedMessagesMax) return target.sendGossip(message);
+    if (texts.size >= this.limits.diffusedMessagesMax) return target.sendGossip(message);
     const key = batchKeyOf(target);
     const batch = this.batches.get(key) ?? this.startBatch(key);
     batch.queued.set(target, texts.set(message.text, message));

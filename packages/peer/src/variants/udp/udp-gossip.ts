@@ -9,11 +9,6 @@
 import { hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { encode } from '@hearsay/common/protocol/codec';
-import {
-  decodeDatagram,
-  encodeDatagram,
-  trailerKeyDigits,
-} from '@hearsay/common/protocol/datagram';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../../context.js';
 import type {
@@ -28,6 +23,7 @@ import type { Neighbors } from '../../neighbors/neighbors.js';
 import { recordOffence } from '../../neighbors/offences.js';
 import { banKeyOf } from '../../trust/ban-list.js';
 import { Acknowledgements } from './acknowledgements.js';
+import { decodeDatagram, encodeDatagram, trailerKeyDigits } from './datagram.js';
 
 /** Prefix of the key in the list of extensions. */
 const extensionPrefix = 'datagrams/';

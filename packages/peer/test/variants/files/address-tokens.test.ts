@@ -1,15 +1,16 @@
 /**
  * A node sends no files to addresses that did not request them, and knows which peers share files.
  */
-import { LIMITS } from '@hearsay/common/limits';
+
+import type { InMemoryFileStore } from '@hearsay/simulator/cluster/in-memory-file-store';
+import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test, vi } from 'vitest';
 import {
   decodeFileMessage,
   encodeFileMessage,
   type FileBlock,
-} from '@hearsay/common/protocol/file-message';
-import type { InMemoryFileStore } from '@hearsay/simulator/cluster/in-memory-file-store';
-import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test, vi } from 'vitest';
+} from '../../../src/variants/files/file-message.js';
+import { FILE_LIMITS } from '../../../src/variants/files/limits.js';
 import { RawFileClient, testContent } from '../../helpers/raw-file-client.js';
 
 const largeFile = testContent(300_000);
@@ -29,7 +30,7 @@ describe('an address token', () => {
     const [, client] = clusterAndClient();
     const first = blockOf(client.request(5001, { msgtype: 'getfile', filename: 'large.bin' }));
     expect(first).toMatchObject({ offset: 0, size: largeFile.length });
-    expect(first.filecontents).toHaveLength(LIMITS.wholeFileBytesMax);
+    expect(first.filecontents).toHaveLength(FILE_LIMITS.wholeFileBytesMax);
     let got = Buffer.from(first.filecontents);
     while (got.length < largeFile.length) {
       const { token } = first;
@@ -67,11 +68,11 @@ describe('an address token', () => {
     const [cluster, client] = clusterAndClient();
     const head = { msgtype: 'getfile', filename: 'large.bin', length: 0 };
     const { token } = blockOf(client.request(5001, head));
-    cluster.simulator.run({ forMs: LIMITS.tokenMs });
+    cluster.simulator.run({ forMs: FILE_LIMITS.tokenMs });
     const later = blockOf(client.request(5001, { ...head, length: 500, token }));
     expect(later.filecontents).toHaveLength(500);
     expect(later.token).not.toBe(token);
-    cluster.simulator.run({ forMs: LIMITS.tokenMs });
+    cluster.simulator.run({ forMs: FILE_LIMITS.tokenMs });
     const tooLate = blockOf(client.request(5001, { ...head, length: 500, token }));
     expect(tooLate.filecontents).toHaveLength(0);
   });
@@ -82,7 +83,7 @@ describe('long answers to unverified addresses', () => {
   function longAnswersTo(cluster: TestCluster, ip: string): number[] {
     const times: number[] = [];
     cluster.simulator.tapDatagrams((_, to, bytes) => {
-      if (to.startsWith(ip) && bytes.length > LIMITS.unprovenReplyBytesMax) {
+      if (to.startsWith(ip) && bytes.length > FILE_LIMITS.unprovenReplyBytesMax) {
         times.push(cluster.simulator.nowMs);
       }
     });
@@ -101,7 +102,7 @@ describe('long answers to unverified addresses', () => {
     cluster.simulator.run({ forMs: 5_500 });
     expect(times.length).toBeGreaterThan(3);
     const pauses = times.slice(1).map((time, n) => time - (times[n] as number));
-    expect(Math.min(...pauses)).toBeGreaterThanOrEqual(LIMITS.unprovenPauseMs);
+    expect(Math.min(...pauses)).toBeGreaterThanOrEqual(FILE_LIMITS.unprovenPauseMs);
   });
 
   test('have a limit per second for all IPs together, and a short queue', { tags: 'slow' }, () => {
@@ -113,7 +114,7 @@ describe('long answers to unverified addresses', () => {
       client.send(cluster.addressOf(5001), request);
     }
     cluster.simulator.run({ forMs: 10_000 });
-    const { unprovenRepliesPerSecondMax, waitingRepliesMax, answeredClientsMax } = LIMITS;
+    const { unprovenRepliesPerSecondMax, waitingRepliesMax, answeredClientsMax } = FILE_LIMITS;
     expect(times).toHaveLength(unprovenRepliesPerSecondMax + waitingRepliesMax);
     expect(answeredClientsMax).toBeGreaterThan(60 * unprovenRepliesPerSecondMax);
   });
@@ -126,7 +127,9 @@ describe('long answers to unverified addresses', () => {
       client.send(cluster.addressOf(5001), { msgtype: 'getfile', msgid, filename: 'large.bin' });
     cluster.simulator.run({ forMs: 5_000 });
     const [firstMs = 0, secondMs = Number.POSITIVE_INFINITY] = times;
-    expect(secondMs - firstMs).toBeLessThanOrEqual(LIMITS.unprovenPauseMs + LIMITS.fileCheckMs);
+    expect(secondMs - firstMs).toBeLessThanOrEqual(
+      FILE_LIMITS.unprovenPauseMs + FILE_LIMITS.fileCheckMs,
+    );
   });
 
   test('are sent at once to a new IP, even if another has many requests waiting', () => {
@@ -161,7 +164,7 @@ test('short answers to an unverified address have a limit per second, so they ca
     victim.send(cluster.addressOf(5001), { msgtype: 'getpeerlist', msgid });
   }
   cluster.simulator.run({ forMs: 500 });
-  const { unprovenShortRepliesMax, unprovenShortRepliesPerSecondMax } = LIMITS;
+  const { unprovenShortRepliesMax, unprovenShortRepliesPerSecondMax } = FILE_LIMITS;
   expect(victim.received.length).toBeGreaterThanOrEqual(unprovenShortRepliesMax);
   expect(victim.received.length).toBeLessThan(
     unprovenShortRepliesMax + unprovenShortRepliesPerSecondMax,
@@ -188,9 +191,9 @@ describe('the list of other file peers', () => {
 
   test('is short enough for unverified addresses', () => {
     const longest = { ip: '2001:1db8:2db8:3db8:4db8:5db8:6db8:7db8', port: 65_535 };
-    const peers = Array.from({ length: LIMITS.filePeersMax }, () => longest);
+    const peers = Array.from({ length: FILE_LIMITS.filePeersMax }, () => longest);
     const list = encodeFileMessage({ msgtype: 'peerlist', replyto: 'x'.repeat(64), peers });
-    expect(list.length).toBeLessThanOrEqual(LIMITS.unprovenReplyBytesMax);
+    expect(list.length).toBeLessThanOrEqual(FILE_LIMITS.unprovenReplyBytesMax);
   });
 
   test('keeps a limited number of the peers that request it', () => {
@@ -202,7 +205,7 @@ describe('the list of other file peers', () => {
     }
     cluster.simulator.run({ forMs: 3_000 });
     const [list] = client.request(5001, { msgtype: 'getpeerlist' });
-    expect(list?.msgtype === 'peerlist' && list.peers).toHaveLength(LIMITS.filePeersMax);
+    expect(list?.msgtype === 'peerlist' && list.peers).toHaveLength(FILE_LIMITS.filePeersMax);
   });
 
   test('gives few places to an IP that invents names', () => {
@@ -214,7 +217,7 @@ describe('the list of other file peers', () => {
     }
     cluster.simulator.run({ forMs: 3_000 });
     const [list] = client.request(5001, { msgtype: 'getpeerlist' });
-    expect(list?.msgtype === 'peerlist' && list.peers).toHaveLength(LIMITS.filePeersPerIpMax);
+    expect(list?.msgtype === 'peerlist' && list.peers).toHaveLength(FILE_LIMITS.filePeersPerIpMax);
   });
 
   test('gets no entry from a pong that answers no ping of ours', () => {
@@ -230,7 +233,7 @@ describe('the list of other file peers', () => {
 });
 
 test('a file that fits into one datagram is sent whole, whatever bytes it has', () => {
-  const { wholeFileBytesMax } = LIMITS;
+  const { wholeFileBytesMax } = FILE_LIMITS;
   const filecontents = testContent(wholeFileBytesMax);
   const reply = { msgtype: 'filecontents', replyto: 'x'.repeat(64), filecontents } as const;
   const bytes = encodeFileMessage(reply);
@@ -250,6 +253,6 @@ test('a block with its envelope fits into a datagram that every path can carry',
       },
       true,
     ).length;
-  expect(blockOfLength(LIMITS.blockBytes)).toBeLessThan(1_200);
-  expect(blockOfLength(LIMITS.localBlockBytes)).toBeLessThan(65_507);
+  expect(blockOfLength(FILE_LIMITS.blockBytes)).toBeLessThan(1_200);
+  expect(blockOfLength(FILE_LIMITS.localBlockBytes)).toBeLessThan(65_507);
 });

@@ -1,18 +1,20 @@
 /** The parts of file sharing at their limits, each tested alone. */
 import type { Address } from '@hearsay/common/address';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { PartialFile } from '@hearsay/common/node/file-store';
 import { Timers } from '@hearsay/common/node/timers';
+import { Download } from '@hearsay/peer/variants/files/download';
+import { type FileContext, SecretTokens } from '@hearsay/peer/variants/files/file-context';
+import { FileSearches } from '@hearsay/peer/variants/files/file-searches';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
+import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
 import {
   decodeFileMessage,
   type FileBlockRequest,
   type FileMessage,
-} from '@hearsay/common/protocol/file-message';
-import { Download } from '@hearsay/peer/variants/files/download';
-import { type FileContext, SecretTokens } from '@hearsay/peer/variants/files/file-context';
-import { FileSearches } from '@hearsay/peer/variants/files/file-searches';
-import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test } from 'vitest';
+} from '../../../src/variants/files/file-message.js';
+import { FILE_LIMITS } from '../../../src/variants/files/limits.js';
 import { testContent } from '../../helpers/raw-file-client.js';
 
 const other: Address = { ip: '10.0.0.1', port: 5001 };
@@ -24,7 +26,7 @@ class FileContextHarness {
   readonly context: FileContext;
   private nowMs = 0;
 
-  constructor(limits: Partial<Limits> = {}) {
+  constructor(limits: Partial<AllLimits> = {}) {
     this.context = {
       runtime: {
         monotonicMs: () => this.nowMs,
@@ -34,7 +36,7 @@ class FileContextHarness {
         },
       },
       timers: new Timers({ monotonicMs: () => this.nowMs, wakeAt: () => {} }),
-      limits: { ...LIMITS, ...limits },
+      limits: { ...ALL_LIMITS, ...limits },
       secretTokens: new SecretTokens('desk'),
     };
   }
@@ -82,7 +84,7 @@ describe('searches', () => {
       const asked = harness.sent.at(-1);
       if (asked?.msgtype === 'search') searches.handleResult(asked.msgid, provider, other);
     }
-    harness.advance(LIMITS.searchMs);
+    harness.advance(FILE_LIMITS.searchMs);
     const isAnswered = (filename: string): boolean => {
       searches.handleRequest({ msgtype: 'search', msgid: 1, filename }, other, undefined);
       return harness.sent.at(-1)?.msgtype === 'searchresult';
@@ -105,7 +107,7 @@ describe('a download', () => {
       close: () => {},
       check: () => 'whole' as const,
     };
-    return new Download(harness.context, file, partialFile, LIMITS.blockBytes, () => {});
+    return new Download(harness.context, file, partialFile, FILE_LIMITS.blockBytes, () => {});
   }
 
   const requests = (harness: FileContextHarness): FileBlockRequest[] =>
@@ -136,11 +138,11 @@ describe('a download', () => {
       most = Math.max(most, requests(harness).length);
       answerAll(harness, download);
     }
-    expect(most).toBe(Math.ceil(LIMITS.windowBytesMax / LIMITS.blockBytes));
+    expect(most).toBe(Math.ceil(FILE_LIMITS.windowBytesMax / FILE_LIMITS.blockBytes));
   });
 
   test('stops at aheadBytesMax until the oldest missing block arrives', () => {
-    const harness = new FileContextHarness({ aheadBytesMax: 10 * LIMITS.blockBytes });
+    const harness = new FileContextHarness({ aheadBytesMax: 10 * FILE_LIMITS.blockBytes });
     const download = begin(harness);
     download.add(provider, undefined);
     let furthest = 0;
@@ -148,7 +150,7 @@ describe('a download', () => {
       furthest = Math.max(furthest, ...requests(harness).map(({ offset = 0 }) => offset));
       answerAll(harness, download, (offset) => offset === 0);
     }
-    expect(furthest).toBe(9 * LIMITS.blockBytes);
+    expect(furthest).toBe(9 * FILE_LIMITS.blockBytes);
     expect(download.bytes).toBe(0);
   });
 
@@ -165,19 +167,19 @@ describe('a download', () => {
       download.receive({ msgtype: 'filecontents', replyto, filecontents, offset });
     }
     // The first block was stored at once.
-    expect(stored.slice(0, 4)).toEqual([65_507, ...Array(3).fill(LIMITS.blockBytes)]);
+    expect(stored.slice(0, 4)).toEqual([65_507, ...Array(3).fill(FILE_LIMITS.blockBytes)]);
   });
 
   test('asks again after firstAnswerMs, and after unansweredRequestsMax only waits', () => {
     const harness = new FileContextHarness();
     begin(harness).add(provider, undefined);
     const asked = requests(harness).length;
-    harness.advance(LIMITS.firstAnswerMs - 50);
+    harness.advance(FILE_LIMITS.firstAnswerMs - 50);
     expect(requests(harness)).toHaveLength(asked);
     harness.advance(100);
     expect(requests(harness)).toHaveLength(2 * asked);
     // Each timeout is twice as long as the previous one.
-    harness.advance(2 ** LIMITS.unansweredRequestsMax * LIMITS.firstAnswerMs);
+    harness.advance(2 ** FILE_LIMITS.unansweredRequestsMax * FILE_LIMITS.firstAnswerMs);
     harness.sent.length = 0;
     harness.advance(5_000);
     const lengths = requests(harness).map(({ length }) => length);
@@ -191,7 +193,7 @@ describe('a download', () => {
     download.add(provider, undefined);
     for (let round = 0; round < 3; round += 1) answerAll(harness, download);
     harness.sent.length = 0;
-    harness.advance(LIMITS.answerMsMin - 30);
+    harness.advance(FILE_LIMITS.answerMsMin - 30);
     expect(requests(harness)).toEqual([]);
     harness.advance(60);
     expect(requests(harness).length).toBeGreaterThan(0);
@@ -201,7 +203,7 @@ describe('a download', () => {
 test('with fetchesMax downloads in progress a further one is refused with a message, and the others continue', () => {
   const cluster = new TestCluster();
   cluster.startSharing(5001);
-  for (let n = 0; n <= LIMITS.fetchesMax; n += 1) cluster.peerAt(5001).type(`/get ${n}`);
+  for (let n = 0; n <= FILE_LIMITS.fetchesMax; n += 1) cluster.peerAt(5001).type(`/get ${n}`);
   cluster.simulator.run({ forMs: 100 });
   expect(cluster.peerAt(5001).printed).toEqual([
     '16 downloads are in progress: wait for one to finish',
@@ -220,7 +222,7 @@ test('searchPauseMs: during a download more providers are searched for, and take
   cluster.peerAt(5009).type('/get a.bin');
   cluster.simulator.run({ forMs: 500 });
   late.put('a.bin', contents);
-  cluster.simulator.run({ forMs: LIMITS.searchPauseMs + 20_000 });
+  cluster.simulator.run({ forMs: FILE_LIMITS.searchPauseMs + 20_000 });
   const got = cluster
     .peerAt(5009)
     .records.map(({ record }) => record)

@@ -1,13 +1,14 @@
 /** Which peers a node asks for files, if there are more than it can ask. */
 import { type Address, formatAddress } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import { Timers } from '@hearsay/common/node/timers';
-import { decodeFileMessage } from '@hearsay/common/protocol/file-message';
 import { SecretTokens } from '@hearsay/peer/variants/files/file-context';
 import { FilePeers } from '@hearsay/peer/variants/files/file-peers';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import { expect, test } from 'vitest';
+import { decodeFileMessage } from '../../../src/variants/files/file-message.js';
+import { FILE_LIMITS } from '../../../src/variants/files/limits.js';
 
-const { filePeersMax, sharingNeighborsMax } = LIMITS;
+const { filePeersMax, sharingNeighborsMax } = FILE_LIMITS;
 const intervalMs = 1_000;
 
 /** A list of file peers, and other peers that answer at once while they are running. */
@@ -30,7 +31,7 @@ class FilePeersHarness {
     const runtime = { monotonicMs: () => this.nowMs, sendDatagram };
     const { timers } = this;
     this.filePeers = new FilePeers(
-      { runtime, timers, limits: LIMITS, secretTokens: new SecretTokens(secret) },
+      { runtime, timers, limits: ALL_LIMITS, secretTokens: new SecretTokens(secret) },
       {
         self: addressAt(0),
         namedPeers: [],

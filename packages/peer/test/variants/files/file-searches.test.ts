@@ -1,8 +1,9 @@
 /** File searches: they reach all providers, visit each node once, and end. */
-import { LIMITS } from '@hearsay/common/limits';
-import { decodeFileMessage, type FileMessage } from '@hearsay/common/protocol/file-message';
+
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
+import { decodeFileMessage, type FileMessage } from '../../../src/variants/files/file-message.js';
+import { FILE_LIMITS } from '../../../src/variants/files/limits.js';
 import { RawFileClient } from '../../helpers/raw-file-client.js';
 
 const contents = Buffer.from('hello');
@@ -60,7 +61,7 @@ test('a node answers from its own memory of earlier answers for a minute', () =>
   const searches = recordSearches(cluster);
   expect(client.request(5001, { msgtype: 'search', filename: 'far.txt' })).toHaveLength(1);
   expect(searches).toHaveLength(1); // The client's own search.
-  cluster.simulator.run({ forMs: LIMITS.knownProviderMs });
+  cluster.simulator.run({ forMs: FILE_LIMITS.knownProviderMs });
   client.request(5001, { msgtype: 'search', filename: 'far.txt' });
   expect(searches).toHaveLength(3);
 });
@@ -96,7 +97,7 @@ test('a search is forwarded a limited number of times', () => {
   for (const [n, hops] of [0, 1, 5, 1_000, undefined].entries()) {
     client.request(5001, { msgtype: 'search', filename: `${n}`, searchid: `${n}`, hops });
   }
-  const { searchHopsMax } = LIMITS;
+  const { searchHopsMax } = FILE_LIMITS;
   expect(hopsHeard()).toEqual([0, 4, searchHopsMax - 1, searchHopsMax - 1]);
 });
 
@@ -151,11 +152,11 @@ test('endless searches of one sender are answered at first, and then a few times
     client.send(cluster.addressOf(5001), { msgtype: 'search', msgid, filename: 'near.txt' });
   for (let n = 0; n < 1_000; n += 1) ask(n);
   cluster.simulator.run({ forMs: 10 });
-  expect(client.received).toHaveLength(LIMITS.searchesPerClientMax);
+  expect(client.received).toHaveLength(FILE_LIMITS.searchesPerClientMax);
   cluster.simulator.run({ forMs: 1_000 });
   for (let n = 0; n < 1_000; n += 1) ask(n);
   cluster.simulator.run({ forMs: 10 });
-  const { searchesPerClientMax, searchesPerSecondMax } = LIMITS;
+  const { searchesPerClientMax, searchesPerSecondMax } = FILE_LIMITS;
   expect(client.received).toHaveLength(searchesPerClientMax + searchesPerSecondMax);
 });
 
@@ -173,8 +174,8 @@ test('searches of many senders together are forwarded up to a common limit', () 
     }
   }
   cluster.simulator.run({ forMs: 10 });
-  expect(searches).toHaveLength(500 + LIMITS.forwardedSearchesMax);
-  expect(LIMITS.forwardedSearchesPerSecondMax).toBeLessThan(LIMITS.forwardedSearchesMax);
+  expect(searches).toHaveLength(500 + FILE_LIMITS.forwardedSearchesMax);
+  expect(FILE_LIMITS.forwardedSearchesPerSecondMax).toBeLessThan(FILE_LIMITS.forwardedSearchesMax);
 });
 
 test('a node still finds files itself when the searches of others use up the limit', () => {
@@ -183,7 +184,7 @@ test('a node still finds files itself when the searches of others use up the lim
   cluster.startSharing(5002, [5001]).put('far.txt', contents);
   cluster.simulator.run({ forMs: 2_000 });
   const client = new RawFileClient(cluster, clientAddress);
-  const { searchesPerClientMax } = LIMITS;
+  const { searchesPerClientMax } = FILE_LIMITS;
   for (let n = 0; n < searchesPerClientMax; n += 1) {
     client.send(cluster.addressOf(5001), { msgtype: 'search', msgid: n, filename: `no ${n}` });
   }
@@ -199,7 +200,7 @@ test('/search says so if no peer has the file', () => {
   cluster.startSharing(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   cluster.peerAt(5001).type('/search zork');
-  cluster.simulator.run({ forMs: LIMITS.findMs + 100 });
+  cluster.simulator.run({ forMs: FILE_LIMITS.findMs + 100 });
   expect(cluster.peerAt(5001).printed).toEqual(['no peer that was asked has zork']);
 });
 
@@ -221,7 +222,7 @@ test('of very many providers a limited number is returned, and each neighbor nam
     self.request(5001, { msgtype: 'getpeerlist' });
   }
   const client = new RawFileClient(cluster, clientAddress);
-  const { foundProvidersMax, namedProvidersMax } = LIMITS;
+  const { foundProvidersMax, namedProvidersMax } = FILE_LIMITS;
   liar(1_000);
   expect(client.request(5001, { msgtype: 'search', filename: 'a' })).toHaveLength(
     namedProvidersMax,

@@ -1,7 +1,8 @@
 /** Peers that share files, as other msgpack programs see them. */
-import { LIMITS } from '@hearsay/common/limits';
+
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { FILE_LIMITS } from '../../../src/variants/files/limits.js';
 import { RawFileClient, testContent } from '../../helpers/raw-file-client.js';
 
 const bytesOfText = (contents: string): Uint8Array => Buffer.from(contents);
@@ -124,7 +125,7 @@ test('a repeated search is not forwarded, however late it arrives', () => {
   const client = new RawFileClient(cluster, { ip: '127.0.0.1', port: 9_000 });
   const search = { msgtype: 'search', filename: 'a.bin', searchid: 'one' } as const;
   client.request(5001, search);
-  cluster.simulator.run({ forMs: 2 * LIMITS.searchMs });
+  cluster.simulator.run({ forMs: 2 * FILE_LIMITS.searchMs });
   client.request(5001, search);
   expect(recordsOf(cluster.peerAt(5001), 'search-passed')).toHaveLength(1);
 });
@@ -139,7 +140,7 @@ test('answers over 1,200 bytes are sent once per second to an unverified address
   }
   cluster.simulator.run({ forMs: 3_500 });
   expect(client.received).toHaveLength(4);
-  expect(LIMITS.unprovenPauseMs).toBe(1_000);
+  expect(FILE_LIMITS.unprovenPauseMs).toBe(1_000);
 });
 
 test('the console shows that a provider has a file and is still computing its SHA-256', {

@@ -2,15 +2,15 @@
  * Downloads from several providers, some of which stop, send wrong data, or have another version.
  */
 import { hash } from 'node:crypto';
-import { LIMITS } from '@hearsay/common/limits';
+import type { InMemoryFileStore } from '@hearsay/simulator/cluster/in-memory-file-store';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test, vi } from 'vitest';
 import {
   decodeFileMessage,
   type FileBlock,
   type FileBlockRequest,
-} from '@hearsay/common/protocol/file-message';
-import type { InMemoryFileStore } from '@hearsay/simulator/cluster/in-memory-file-store';
-import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test, vi } from 'vitest';
+} from '../../../src/variants/files/file-message.js';
+import { FILE_LIMITS } from '../../../src/variants/files/limits.js';
 import { RawFileClient, testContent } from '../../helpers/raw-file-client.js';
 
 const contents = testContent(400_000);
@@ -59,7 +59,7 @@ describe('several providers', () => {
     const counts = [...blocks.values()];
     expect(counts).toHaveLength(3);
     expect(Math.min(...counts)).toBeGreaterThan(50);
-    const needed = Math.ceil(contents.length / LIMITS.blockBytes);
+    const needed = Math.ceil(contents.length / FILE_LIMITS.blockBytes);
     expect(counts.reduce((sum, count) => sum + count, 0)).toBeLessThan(1.02 * needed);
   });
 
@@ -84,7 +84,7 @@ describe('several providers', () => {
       withinMs: 9_000,
     });
     cluster.simulator.cut([cluster.peerAt(5001)], [cluster.peerAt(5009)]);
-    cluster.simulator.run({ forMs: LIMITS.transferSilenceMs - 10_000 });
+    cluster.simulator.run({ forMs: FILE_LIMITS.transferSilenceMs - 10_000 });
     cluster.simulator.heal();
     cluster.simulator.run({ forMs: 10_000 });
     expect(hasArrived(cluster)).toBe(true);
@@ -149,7 +149,7 @@ describe('a provider that answers first with wrong data does not prevent the dow
     cluster.startSharing(5001, [5009]).put('a.bin', contents);
     cluster.simulator.run({ forMs: 3_000 });
     cluster.peerAt(5009).type('/get a.bin');
-    cluster.simulator.run({ forMs: 3 * LIMITS.transferSilenceMs });
+    cluster.simulator.run({ forMs: 3 * FILE_LIMITS.transferSilenceMs });
     expect(hasArrived(cluster)).toBe(true);
     expect(outcomeOf(cluster)).toMatchObject([{ event: 'file-got', holders: ['10.0.0.1:5001'] }]);
   });
@@ -172,7 +172,7 @@ describe('an interrupted download', () => {
       withinMs: 9_000,
     });
     cluster.peerAt(5001).kill('ended');
-    cluster.simulator.run({ forMs: LIMITS.transferSilenceMs + 1_000 });
+    cluster.simulator.run({ forMs: FILE_LIMITS.transferSilenceMs + 1_000 });
     expect(outcomeOf(cluster)).toEqual([
       {
         event: 'file-missed',
@@ -186,7 +186,7 @@ describe('an interrupted download', () => {
     cluster.peerAt(5009).type('/get a.bin');
     cluster.simulator.run({ forMs: 10_000 });
     expect(hasArrived(cluster)).toBe(true);
-    const again = contents.length / LIMITS.blockBytes - 200;
+    const again = contents.length / FILE_LIMITS.blockBytes - 200;
     expect(blocks.get(cluster.idOf(5001))).toBeLessThan(again + 10);
   });
 
@@ -214,7 +214,7 @@ describe('an interrupted download', () => {
   test('of a file that no peer has says so', () => {
     const cluster = clusterWithProviders([5001]);
     cluster.peerAt(5009).type('/get b.bin');
-    cluster.simulator.run({ forMs: LIMITS.findMs + 100 });
+    cluster.simulator.run({ forMs: FILE_LIMITS.findMs + 100 });
     expect(cluster.peerAt(5009).printed).toEqual([
       'the file b.bin was not downloaded: no peer that was asked has it',
     ]);

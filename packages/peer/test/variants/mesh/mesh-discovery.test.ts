@@ -6,6 +6,8 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { addressAt, idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../../src/limits.js';
+import { MESH_LIMITS } from '../../../src/variants/mesh/limits.js';
 import { ScriptedDialer } from '../../helpers/scripted-nodes.js';
 
 const portsFrom = (first: number, count: number) =>
@@ -80,10 +82,10 @@ describe('a node that has stopped', () => {
     const pausesMs = connectionTimesMs
       .slice(1)
       .map((atMs, n) => atMs - (connectionTimesMs[n] as number));
-    expect(pausesMs[0]).toBeLessThan(LIMITS.candidateRestMsMax / 2);
+    expect(pausesMs[0]).toBeLessThan(PEER_LIMITS.candidateRestMsMax / 2);
     const late = pausesMs.slice(-100);
-    expect(Math.min(...late)).toBeGreaterThan(0.75 * LIMITS.candidateRestMsMax);
-    expect(Math.max(...late)).toBeLessThan(1.5 * LIMITS.candidateRestMsMax);
+    expect(Math.min(...late)).toBeGreaterThan(0.75 * PEER_LIMITS.candidateRestMsMax);
+    expect(Math.max(...late)).toBeLessThan(1.5 * PEER_LIMITS.candidateRestMsMax);
   });
 });
 
@@ -132,7 +134,7 @@ test('a neighbor that sends more addresses than a mesh can have gets few accepte
     attacker.sendLine([...ids, idAt(8080)].join(','));
   }
   mesh.simulator.run({ forMs: 10_000 });
-  const linesMax = LIMITS.namedPeersMax / LIMITS.listedPeersPerLineMax;
+  const linesMax = LIMITS.namedPeersMax / MESH_LIMITS.listedPeersPerLineMax;
   const received = recordsOf(peer, 'list').length;
   expect(received).toBeGreaterThan(1);
   expect(received).toBeLessThanOrEqual(linesMax + 11 * LIMITS.listsPerSecondMax);

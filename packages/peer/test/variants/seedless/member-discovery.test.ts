@@ -1,5 +1,5 @@
 /** Nodes that join through a member, and neighbors that confirm each other's liveness. */
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import type { AllLimits } from '@hearsay/simulator/all-limits';
 import {
   addressAt,
   idAt,
@@ -8,6 +8,7 @@ import {
   TestCluster,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../../src/limits.js';
 import { ScriptedDialer } from '../../helpers/scripted-nodes.js';
 
 const neighborsAt = (graph: TestCluster, port: number) =>
@@ -87,7 +88,7 @@ test('a peer that does not use gossip over UDP is disconnected', () => {
 
 describe('a lost datagram', () => {
   /** Two nodes with total packet loss at first, and the times at which each datagram was sent. */
-  function pair(limits: Partial<Limits> = {}) {
+  function pair(limits: Partial<AllLimits> = {}) {
     const graph = new TestCluster({ latencyMs: 1, limits });
     graph.startOnGraph(5000, [5010]);
     graph.startOnGraph(5010, [5000]);
@@ -209,6 +210,6 @@ describe('indirect probes', () => {
     for (let n = 0; n < count; n += 1) dialer.sendLine(`Liveness Inquiry:${idAt(7005)}`);
     graph.simulator.run({ forMs: 500 });
     expect(connections.accepted).toHaveLength(probes);
-    expect(LIMITS.inquiriesPerSecondMax).toBeLessThan(LIMITS.inquiriesMax);
+    expect(PEER_LIMITS.inquiriesPerSecondMax).toBeLessThan(PEER_LIMITS.inquiriesMax);
   });
 });

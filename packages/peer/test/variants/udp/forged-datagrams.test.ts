@@ -1,9 +1,8 @@
 /** Forged datagrams, garbage and spam, with gossip over UDP. */
 
-import { LIMITS } from '@hearsay/common/limits';
-import { encodeDatagram } from '@hearsay/common/protocol/datagram';
 import { formatLocalTime } from '@hearsay/common/protocol/local-time';
 import { GossipRateLimits } from '@hearsay/peer/gossip/gossip-rate-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import {
   addressAt,
   idAt,
@@ -13,7 +12,9 @@ import {
   TestCluster,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../../src/limits.js';
 import { BanList } from '../../../src/trust/ban-list.js';
+import { encodeDatagram } from '../../../src/variants/udp/datagram.js';
 
 /** A message with the current time, as a node of the same network would write it. */
 function datedText(graph: TestCluster, text: string): string {
@@ -111,10 +112,15 @@ test.each([
   graph.simulator.run({ forMs: 10 });
   expect(recordsOf(peer, 'dropped')).toHaveLength(4);
   expect(recordsOf(peer, 'shut-out')).toEqual([
-    { event: 'shut-out', peer: idAt(5010), reason: 'invalid messages', forMs: LIMITS.shutOutMs },
+    {
+      event: 'shut-out',
+      peer: idAt(5010),
+      reason: 'invalid messages',
+      forMs: PEER_LIMITS.shutOutMs,
+    },
   ]);
   neighbor.sendDatagram(addressAt(5000), datedText(graph, 'and now in earnest'));
-  graph.simulator.run({ forMs: LIMITS.shutOutMs });
+  graph.simulator.run({ forMs: PEER_LIMITS.shutOutMs });
   expect(graph.receivedAt(5000)).toEqual([]);
   neighbor.sendDatagram(addressAt(5000), datedText(graph, 'I am sorry'));
   graph.simulator.run({ forMs: 1_000 });
@@ -169,7 +175,7 @@ describe('a spammer', () => {
     graph.type(5020, 'me again');
     graph.simulator.run({ forMs: 1_000 });
     expect(graph.portsReached('me again')).toEqual([]);
-    graph.simulator.run({ forMs: LIMITS.shutOutMs + 40_000 });
+    graph.simulator.run({ forMs: PEER_LIMITS.shutOutMs + 40_000 });
     graph.type(5020, 'with apologies');
     graph.simulator.run({ forMs: 1_000 });
     expect(graph.portsReached('with apologies')).toEqual([5000, 5010, 5030, 5040, 5050]);
@@ -180,7 +186,7 @@ describe('offences', () => {
   let nowMs = 0;
   const banList = (limits = {}) => {
     nowMs = 0;
-    return new BanList({ monotonicMs: () => nowMs }, { ...LIMITS, ...limits });
+    return new BanList({ monotonicMs: () => nowMs }, { ...ALL_LIMITS, ...limits });
   };
 
   test.each([
@@ -201,7 +207,7 @@ describe('offences', () => {
       nowMs += 500;
     }
     expect(names.recordOffence('a')).toBeUndefined();
-    expect(names.recordOffence('a')).toBe(LIMITS.shutOutMs);
+    expect(names.recordOffence('a')).toBe(PEER_LIMITS.shutOutMs);
   });
 
   test('shutOutMs, shutOutMsMax: each ban is twice as long as the last, up to the limit', () => {
@@ -225,7 +231,7 @@ describe('with typed messages each author has a limit', () => {
   const senderNamed = (id: string) => ({ id, isUnlisted: false, kind: 'hearsay' }) as const;
 
   test('for each neighbor that forwards its messages, so a forged name does no harm elsewhere', () => {
-    const rateLimits = new GossipRateLimits({ ...LIMITS, ...bounds }, true);
+    const rateLimits = new GossipRateLimits({ ...ALL_LIMITS, ...bounds }, true);
     const take = (neighbor: string, author: string) =>
       rateLimits.take(senderNamed(neighbor), author, 0);
     expect([take('a', 'x'), take('a', 'x'), take('a', 'x')]).toEqual([true, true, false]);
@@ -233,7 +239,7 @@ describe('with typed messages each author has a limit', () => {
   });
 
   test('and unlisted senders share one, whatever names they give', () => {
-    const rateLimits = new GossipRateLimits({ ...LIMITS, ...bounds }, true);
+    const rateLimits = new GossipRateLimits({ ...ALL_LIMITS, ...bounds }, true);
     const taken = ['x', 'y', 'z'].map((author) => rateLimits.take(undefined, author, 0));
     expect(taken).toEqual([true, true, false]);
   });
@@ -246,7 +252,7 @@ describe('with typed messages each author has a limit', () => {
     'countedMakersMax: %s the limit the first author is still counted or not',
     (_, count, isForgotten) => {
       const rateLimits = new GossipRateLimits(
-        { ...LIMITS, ownMessagesMax: 1, countedMakersMax: 3 },
+        { ...ALL_LIMITS, ownMessagesMax: 1, countedMakersMax: 3 },
         true,
       );
       for (let n = 0; n < count; n += 1)

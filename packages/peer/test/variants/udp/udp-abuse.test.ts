@@ -1,8 +1,8 @@
 /** Attacks on other nodes through gossip over UDP. */
 
-import { LIMITS } from '@hearsay/common/limits';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { GossipRateLimits } from '@hearsay/peer/gossip/gossip-rate-limits';
+import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import {
   addressAt,
@@ -80,7 +80,7 @@ describe('typedMessagesMax: whatever authors a neighbor names, so many messages 
     ['above', 9, 3],
   ])('%s the limit', (_, count, taken) => {
     const sources = new GossipRateLimits(
-      { ...LIMITS, typedMessagesMax: 3, typedMessagesPerSecondMax: 1 },
+      { ...ALL_LIMITS, typedMessagesMax: 3, typedMessagesPerSecondMax: 1 },
       true,
     );
     const by = { id: 'a', isUnlisted: false, kind: 'hearsay' } as const;

@@ -1,4 +1,3 @@
-import { LIMITS } from '@hearsay/common/limits';
 import {
   idAt,
   lastRecordOf,
@@ -7,6 +6,7 @@ import {
   TestCluster,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { PEER_LIMITS } from '../../../src/limits.js';
 
 const ports = Object.keys(sixNodeGraph).map(Number);
 const portsExcept = (...some: number[]) => ports.filter((port) => !some.includes(port));
@@ -127,7 +127,7 @@ test('a message that was missed during a partition is logged as requested', () =
 test('the first message of a new peer is not lost, although its date is up to a second before it joined', () => {
   const graph = new TestCluster().startGraph();
   // Late enough not to have joined together with the others, and in the middle of a second.
-  graph.simulator.run({ forMs: LIMITS.repairSettleMs + 500 });
+  graph.simulator.run({ forMs: PEER_LIMITS.repairSettleMs + 500 });
   const newcomer = graph.startOnGraph(5060, [5000]);
   graph.simulator.cut([newcomer], [graph.peerAt(5000)]);
   graph.type(5060, 'hello');

@@ -5,9 +5,10 @@
  */
 
 import { addressOf } from '@hearsay/common/address';
-import type { HostContext, Neighbor } from '@hearsay/common/node/service';
+import type { Neighbor } from '@hearsay/common/node/service';
 import { encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
+import type { HostContext } from '../../host-context.js';
 
 /** A reply follows this much data, which takes a second at 64 kbit/s. */
 export const bytesPerReply = 8_192;

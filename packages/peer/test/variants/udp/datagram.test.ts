@@ -1,10 +1,10 @@
+import { formatAddress } from '@hearsay/common/address';
+import { formatLocalTime, isLocalTime, parseLocalTime } from '@hearsay/common/protocol/local-time';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatAddress } from '../../src/address.js';
-import { decodeDatagram, encodeDatagram } from '../../src/protocol/datagram.js';
-import { formatLocalTime, isLocalTime, parseLocalTime } from '../../src/protocol/local-time.js';
-import { anyAddress } from '../addresses.js';
-import { typedText } from './arbitrary-messages.js';
+import { anyAddress } from '../../../../common/test/addresses.js';
+import { typedText } from '../../../../common/test/protocol/arbitrary-messages.js';
+import { decodeDatagram, encodeDatagram } from '../../../src/variants/udp/datagram.js';
 
 const anyTrailer = fc.record({
   key: fc.stringMatching(/^[0-9a-f]{16}$/),

@@ -7,8 +7,8 @@ import {
   encodeFileMessage,
   type FileMessage,
   isFileMessage,
-} from '../../src/protocol/file-message.js';
-import { isPlausibleMsgpack } from '../../src/protocol/msgpack-scan.js';
+} from '../../../src/variants/files/file-message.js';
+import { isPlausibleMsgpack } from '../../../src/variants/files/msgpack-scan.js';
 
 const alice = { ip: '192.0.2.7', port: 5001 };
 const bytesOfText = (contents: string): Uint8Array => Buffer.from(contents);

@@ -6,12 +6,13 @@
  * Optional fields are Hearsay's own, for files larger than one datagram and for searches that are
  * forwarded. Clients that do not use them never receive them.
  *
- * A map is never valid UTF-8, so text datagrams (`protocol/datagram`) can use the same port.
+ * A map is never valid UTF-8, so text datagrams (udp/datagram.ts) can use the same port.
  */
+
+import { type Address, parseIp, portMax } from '@hearsay/common/address';
+import { type Fields, isObject } from '@hearsay/common/json';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { decode, Encoder } from '@msgpack/msgpack';
-import { type Address, parseIp, portMax } from '../address.js';
-import { type Fields, isObject } from '../json.js';
-import { attempt, failure, type Result, success } from '../result.js';
 import { fieldBytes, isPlausibleMsgpack } from './msgpack-scan.js';
 
 /** Chosen by the client and returned unchanged. */

@@ -5,7 +5,7 @@
  * known.
  */
 import { isUtf8 } from 'node:buffer';
-import { type NodeId, parseNodeId } from '../address.js';
+import { type NodeId, parseNodeId } from '@hearsay/common/address';
 
 export interface DatagramTrailer {
   readonly key: string;

@@ -16,10 +16,10 @@
  *   a text's SHA-256. A peer belongs to the bucket H(`ip:port`) modulo `digestBuckets`, and a
  *   bucket's checksum is the XOR of H(`ip:port:step`) over its peers.
  */
-import { type Address, type NodeId, parseNodeId } from '../address.js';
-import { type Fingerprint, isFingerprint } from '../fingerprint.js';
-import { encode, itemsOf } from './codec.js';
-import { type DeadNodeMessage, deadReport } from './message.js';
+import { type Address, type NodeId, parseNodeId } from '@hearsay/common/address';
+import { type Fingerprint, isFingerprint } from '@hearsay/common/fingerprint';
+import { encode, itemsOf } from '@hearsay/common/protocol/codec';
+import { type DeadNodeMessage, deadReport } from '@hearsay/common/protocol/message';
 
 export type PeerKind = 'hearsay' | 'classic';
 

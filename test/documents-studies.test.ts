@@ -16,6 +16,8 @@ import { withSection } from './measured-sections.js';
 const path = join(root, 'docs/reference/studies.md');
 /** The manual leaves out two studies that vary only the size of the network. */
 const all = Object.entries(studies).filter(([name]) => !['spread', 'seeds'].includes(name));
+/** The page only links to these figures, which state their answers themselves. */
+const linked = ['attack', 'witnesses', 'repair'];
 
 /** The rows of a study's table; none of its texts has a comma. */
 function rowsOf(name: string): Row[] {
@@ -42,9 +44,9 @@ async function expectTable(name: string, rows: readonly (readonly unknown[])[]):
   await expect(text).toMatchFileSnapshot(join(root, `docs/studies/${name}.csv`));
 }
 
-test('studies.md has the answer of each study: npm run figures', async () => {
+test('studies.md has the answer of each study that it shows: npm run figures', async () => {
   let page = readFileSync(path, 'utf8');
-  for (const [name, study] of all) {
+  for (const [name, study] of all.filter(([name]) => !linked.includes(name))) {
     page = withSection(page, {
       question: study.question,
       answer: study.conclude(rowsOf(name)).answer,

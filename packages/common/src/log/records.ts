@@ -206,7 +206,7 @@ export const RECORDS = {
    * is even).
    */
   certified: info({ peer: 'text', step: 'number', round: 'number', seeds: 'list' }),
-  /** The seed logs its peers and counters at intervals. */
+  /** The seed logs its peers and counters at intervals, if they have changed. */
   'seed-status': fileOnly({
     peers: 'list',
     listed: 'number?',
@@ -348,7 +348,7 @@ export const RECORDS = {
   'ml-size': info({ entries: 'number', shown: 'number', windowMs: 'number' }),
   /** The peer is leaving the network. */
   left: info({ seeds: 'list' }),
-  /** The peer logs its connections and counters at intervals. */
+  /** The peer logs its connections and counters at intervals, if they have changed. */
   'peer-status': fileOnly({
     seeds: 'list',
     neighbors: 'list',

@@ -102,10 +102,7 @@ function tableOf({ rows }: Group, words: readonly string[]): string {
   return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
-/** Keeps the text of a help as it is, and puts its flags into code font. */
+/** Escapes the characters of a help that Markdown would interpret. */
 function markdownOf(text: string): string {
-  return text.replace(/`[^`]+`|(?<![\w-])--[a-z][a-z0-9-]*|[\\*<|[]/g, (found) => {
-    if (found.startsWith('`')) return found;
-    return found.startsWith('--') ? `\`${found}\`` : `\\${found}`;
-  });
+  return text.replace(/[\\*<|[]/g, '\\$&');
 }

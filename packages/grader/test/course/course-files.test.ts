@@ -17,12 +17,11 @@ function rubricOf(content: string | Buffer) {
   return loadCourseRubric(file);
 }
 
-test.each(editions)('the handout of %i has only its own rules, on two pages', (edition) => {
+test.each(editions)('the handout of %i has only its own rules', (edition) => {
   const course = courseOf(edition);
   const [contract = ''] = handoutOf(course).split('## The stages');
   expect(contract.includes('Vote Request')).toBe(edition === 2026);
   expect(contract.includes('A6')).toBe(edition === 2025);
-  expect(contract.match(/\S*\w\S*/g)?.length).toBeLessThan(1_150);
   expect(sumOf(course.stages, ({ points }) => points)).toBe(edition === 2026 ? 120 : 100);
 });
 

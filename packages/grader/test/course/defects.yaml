@@ -632,6 +632,7 @@ demands:
 others:
   - "`program.yaml` has the commands"
   - "`build` is optional"
+  - "may still contain one wildcard"
   - "virtual environment or jars stay"
   - "The seed may keep a reported peer"
   - "If lists differ, use any"

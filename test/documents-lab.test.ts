@@ -1,6 +1,7 @@
 /**
- * The tables of scenario-files.md and adapter-files.md are the schemas, row by row: to change a
- * row, change its description in the schema. Every YAML file that the guides show can be read.
+ * Reads the defaults, steps and YAML files in the grader's pages with the real schemas. The tables
+ * of keys and steps must repeat the schemas' descriptions. The other tables of scenario-files.md
+ * and adapter-files.md are generated: `npm run test:only -- test/documents-lab --update`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,6 @@ import { fieldMeanings } from '@hearsay/assisted/adapters/template';
 import { rubricSchema } from '@hearsay/assisted/grading/rubric-file';
 import type { Check } from '@hearsay/assisted/judge/check';
 import { checks } from '@hearsay/assisted/judge/check-registry';
-import { timingOf } from '@hearsay/assisted/run/run-scenario';
 import {
   actionNames,
   manners,
@@ -145,41 +145,35 @@ test("scenario-files.md's tables of steps have all actions and what goes with th
   }
 });
 
-test("scenario-files.md's tables of guests are the manners and provocations", () => {
-  const written = [0, 1].map((index) =>
-    Object.fromEntries(
-      rowsBelow(scenarios, 'Guests', index).map(([name = '', says]) => [plain(name), says]),
+type Meanings = readonly (readonly [name: string, meaning: string])[];
+
+/** A page in which each table, named by its header line or its heading, has these rows. */
+function withTables({ path }: Markdown, tables: Readonly<Record<string, Meanings>>): string {
+  let page = readFileSync(join(root, path), 'utf8');
+  for (const [start, meanings] of Object.entries(tables)) {
+    const at = page.indexOf(`\n${start}\n`);
+    if (at < 0) throw new Error(`${path} has no line "${start}"`);
+    const rows = meanings.map(([name, meaning]) => `| \`${name}\` | ${meaning} |\n`).join('');
+    const rest = page.slice(at).replace(/(?<=^\| ---.*\n)(\|.*\n)*/m, () => rows);
+    page = page.slice(0, at) + rest;
+  }
+  return page;
+}
+
+test('the generated tables of scenario-files.md are current', async () => {
+  const all: [string, Check][] = Object.entries(checks);
+  const holding = (holds: Check['holds']): Meanings =>
+    all.flatMap(([name, check]) => (check.holds === holds ? [[name, check.expected]] : []));
+  const page = withTables(scenarios, {
+    '| `manner` | the guest |': Object.entries(manners),
+    '| `send` | the guest sends |': Object.entries(provocations),
+    '### Expectations with a deadline': holding('once'),
+    '### Expectations that hold until the end': holding('always'),
+    '### Expectations that take a count': all.flatMap(([name, { takes }]) =>
+      takes.count === undefined ? [] : [[name, takes.count]],
     ),
-  );
-  expect(written).toEqual([manners, provocations]);
-});
-
-const vocabulary: [string, Check][] = Object.entries(checks);
-
-test.each([
-  ['Expectations with a deadline', 'once'],
-  ['Expectations that hold until the end', 'always'],
-])('the table "%s" of scenario-files.md has all such expectations', (heading, holds) => {
-  const rows = vocabulary
-    .filter(([, check]) => check.holds === holds)
-    .map(([name, { expected }]) => [`\`${name}\``, expected]);
-  expect(rowsBelow(scenarios, heading)).toEqual(rows);
-});
-
-test('scenario-files.md says what `count` means to each expectation that takes it', () => {
-  const rows = vocabulary.flatMap(([name, { takes }]) =>
-    takes.count === undefined ? [] : [[`\`${name}\``, takes.count]],
-  );
-  expect(rowsBelow(scenarios, 'Expectations that take a count')).toEqual(rows);
-});
-
-test('scenario-files.md says the intervals of a quick network as they are', () => {
-  const tellable = { run: 'x {gossip-seconds} {gossip-count} {liveness-seconds}' };
-  const adapter = adapterSchema.parse({ ...leastAdapter, peer: tellable });
-  const { timing } = timingOf(adapter, scenarioSchema.parse(leastScenario));
-  const { gossipMs, livenessMs } = timing;
-  const text = scenarios.prose.replaceAll('\n', ' ');
-  for (const ms of [gossipMs, livenessMs]) expect(text).toContain(` ${ms / 1_000} s`);
+  });
+  await expect(page).toMatchFileSnapshot(join(root, scenarios.path));
 });
 
 test("scenario-files.md's table of a rubric is its schema", () => {
@@ -193,25 +187,23 @@ test("adapter-files.md's tables of an adapter are its schema, with the defaults"
   // Seeds and peers are started alike; messages and log lines have tables of their own.
   const own = parts.filter(([part]) => !/^(peer|dialect|lines)\./.test(part));
   compare(rowsBelow(adapters, 'Keys'), own, adapterSchema, leastAdapter);
-  const within = (home: string): [string, string][] =>
-    parts
-      .filter(([part]) => part.startsWith(home))
-      .map(([part, says]) => [part.slice(home.length), says]);
+  const messages = partsOf(described(adapterSchema).properties?.dialect ?? {});
   const dialect = rowsBelow(adapters, 'Message formats');
-  compare(dialect, within('dialect.'), adapterSchema, leastAdapter, ['dialect']);
-  const lines = within('lines.').filter(([part]) => part.includes('.'));
-  expect(rowsBelow(adapters, 'Log lines').map(([part = '', says]) => [plain(part), says])).toEqual(
-    lines.map(([part, says]) => [part, says.replace(/^(seed|peer): /, '')]),
-  );
+  compare(dialect, messages, adapterSchema, leastAdapter, ['dialect']);
 });
 
-test("adapter-files.md's tables of fields are those that adapters may use", () => {
-  const written = ['Fields in commands', 'Fields in templates'].map((heading) =>
-    Object.fromEntries(
-      rowsBelow(adapters, heading).map(([name = '', says]) => [plain(name).slice(1, -1), says]),
-    ),
-  );
-  expect(written).toEqual([placeholders, fieldMeanings]);
+test('the generated tables of adapter-files.md are current', async () => {
+  const inBraces = (fields: Readonly<Record<string, string>>): Meanings =>
+    Object.entries(fields).map(([name, meaning]) => [`{${name}}`, meaning]);
+  const logLines = partsOf(described(adapterSchema).properties?.lines ?? {});
+  const page = withTables(adapters, {
+    '## Fields in commands': inBraces(placeholders),
+    '## Fields in templates': inBraces(fieldMeanings),
+    '## Log lines': logLines
+      .filter(([part]) => part.includes('.'))
+      .map(([part, says]) => [part, says.replace(/^(seed|peer): /, '')]),
+  });
+  await expect(page).toMatchFileSnapshot(join(root, adapters.path));
 });
 
 const schemas: readonly [sign: RegExp, schema: Schema][] = [

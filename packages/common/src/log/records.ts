@@ -281,17 +281,13 @@ export const RECORDS = {
   'neighbor-lost': warning({ neighbor: 'text', reason: oneOf<NeighborLoss>(), note: 'text?' }),
   /** The peer sent its own message to this many neighbors. */
   'gossip-made': info({ message: 'text', hash: 'text', neighbors: 'number' }),
-  /**
-   * The peer received a message for the first time. With `requested=yes`, the peer had missed the
-   * message and asked a neighbor for it.
-   */
+  /** The peer received a message for the first time. */
   'gossip-received': info({
     sentAt: 'text?',
     text: 'text?',
     signer: 'text?',
     message: 'text',
     hash: 'text',
-    requested: 'text?',
     from: 'text',
   }),
   /** The peer lost its last neighbor. */
@@ -535,6 +531,12 @@ type ValuesOf<F> = {
 export type LogRecord = {
   [E in EventName]: { readonly event: E } & ValuesOf<(typeof RECORDS)[E]['fields']>;
 }[EventName];
+
+/**
+ * Marks a `gossip-received` record whose message the peer had missed and requested. Only a terminal
+ * shows the mark. It is no field, because scripts that count messages expect the line as it is.
+ */
+export const wasRequested = Symbol('wasRequested');
 
 export type RecordOf<E extends EventName> = Extract<LogRecord, { event: E }>;
 

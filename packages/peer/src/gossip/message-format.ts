@@ -3,7 +3,7 @@
 import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Message as DeliveredMessage } from '@hearsay/common/api';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { LogRecord } from '@hearsay/common/log/records';
+import { type LogRecord, wasRequested } from '@hearsay/common/log/records';
 import { encode } from '@hearsay/common/protocol/codec';
 import {
   formatTimestamp,
@@ -156,7 +156,7 @@ export function receivedRecord(
   const signer = proof?.signer;
   const isPlain = logFields === undefined && signer === undefined && !isRequested;
   if (isPlain) return record;
-  const requested = isRequested && { requested: 'yes' };
+  const requested = isRequested && { [wasRequested]: true };
   return { ...record, ...logFields, ...(signer && { signer }), ...requested };
 }
 

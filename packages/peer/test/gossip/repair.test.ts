@@ -1,5 +1,6 @@
 /** A peer gets missed messages later, from neighbors that have them. */
 import { LIMITS } from '@hearsay/common/limits';
+import { wasRequested } from '@hearsay/common/log/records';
 import type { Peer } from '@hearsay/peer/peer';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import {
@@ -59,14 +60,14 @@ describe('two Hearsay neighbors', () => {
     expect(recordsOf(one, 'gossip-received')).toEqual([]);
   });
 
-  test('log which messages they have requested', () => {
+  test('mark the messages that they have requested', () => {
     const { simulator, one, other } = peerPair();
     one.type('in time');
     simulator.run({ forMs: 70_000 });
     sendWhileDisconnected(one, other, ['missed']);
     simulator.run({ forMs: LIMITS.repairIntervalMs * 3 });
-    const marks = recordsOf(other, 'gossip-received').map(({ requested }) => requested);
-    expect(marks).toEqual([undefined, 'yes']);
+    const marks = recordsOf(other, 'gossip-received').map((record) => wasRequested in record);
+    expect(marks).toEqual([false, true]);
   });
 
   test('deliver what was typed at a new peer before it had a neighbor', () => {
@@ -133,8 +134,8 @@ describe('two Hearsay neighbors', () => {
       one.type('d');
       simulator.run({ forMs: 1_000 });
       expect(receivedBy(peer)).toHaveLength(count + 1);
-      const marks = recordsOf(peer, 'gossip-received').map(({ requested }) => requested);
-      expect(marks).toEqual([...Array(count).fill('yes'), undefined]);
+      const marks = recordsOf(peer, 'gossip-received').map((record) => wasRequested in record);
+      expect(marks).toEqual([...Array(count).fill(true), false]);
     },
   );
 

@@ -3,7 +3,7 @@
  * usual records are cut down to fit 80 columns, but keep what the assignment demands (A13, A14).
  */
 import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
-import { fieldsOf, type LogRecord } from '@hearsay/common/log/records';
+import { fieldsOf, type LogRecord, wasRequested } from '@hearsay/common/log/records';
 import { pluralize } from '@hearsay/common/pluralize';
 import { isReceivedPing } from './ping-filter.js';
 import { ipOf } from './repeat-filter.js';
@@ -75,7 +75,8 @@ function briefWordsOf(record: LogRecord): string[] {
     case 'gossip-received': {
       const hash = record.hash.slice(0, hashCharacters);
       const signer = record.signer && `signer=${startOf(record.signer)}`;
-      return words('got', hash, record.requested && '(requested)', message, from, signer);
+      const mark = wasRequested in record ? '(requested)' : undefined;
+      return words('got', hash, mark, message, from, signer);
     }
     case 'ml-entry': {
       const { hash, alsoFrom = [], sentTo, skipped } = record;

@@ -1,7 +1,7 @@
 /** What a person at a terminal sees of a log, and what a pipe and the file get. */
 
 import { PassThrough } from 'node:stream';
-import type { LogRecord } from '@hearsay/common/log/records';
+import { type LogRecord, wasRequested } from '@hearsay/common/log/records';
 import type { ReportRefusal } from '@hearsay/common/reasons';
 import { describe, expect, test } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
@@ -22,6 +22,15 @@ const received = (message: string, more = {}): LogRecord => ({
 });
 
 describe('messages', () => {
+  test('a requested message has the usual line in the file and in a pipe', async () => {
+    const records = [received(header), received(header, { [wasRequested]: true })];
+    const { screen, file } = await outputOf(records, false);
+    expect(file).toEqual(
+      Array(2).fill(`gossip-received message=${header} hash=${hash} from=${from}`),
+    );
+    expect(screen).toEqual(file);
+  });
+
   test('a terminal shows the author and the text first, and the file keeps every field', async () => {
     const { screen, file } = await outputOf([received(`${header}:see you: $& at 5`)]);
     const fields = `gossip-received message="${header}:see you: $& at 5"`;
@@ -110,7 +119,7 @@ describe('a terminal of 80 columns', () => {
   );
 
   test('says in the first row that a message was requested', async () => {
-    expect(await rowsOf(received(header, { requested: 'yes' }))).toEqual([
+    expect(await rowsOf(received(header, { [wasRequested]: true }))).toEqual([
       `09:30:05 got 012345 (requested) ${header}`,
       `         from ${from}`,
     ]);

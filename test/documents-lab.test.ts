@@ -1,7 +1,7 @@
 /**
  * Reads the defaults, steps and YAML files in the grader's pages with the real schemas. The tables
  * of keys and steps must repeat the schemas' descriptions. The other tables of scenario-files.md
- * and adapter-files.md are generated: `npm run test:only -- test/documents-lab --update`.
+ * and adapter-files.md are generated: `npm run cli-docs` updates them.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -8,8 +8,8 @@
  *    check-kinds.ts explain the fields, and run.ts lists what a check can ask. review.ts handles
  *    crashes, and contradictions between the wire and the logs, for all checks.
  * 2. Add the check to the table at the end of its file. Add the table of a new file here.
- * 3. Run `npm run test:only -- test/documents-lab --update`, which lists the check in
- *    docs/reference/scenario-files.md. If its `about` names other nodes than peers, say so there.
+ * 3. Run `npm run cli-docs`, which lists the check in docs/reference/scenario-files.md. If its
+ *    `about` names other nodes than peers, say so there.
  * 4. Add passing and failing cases in assisted/test/judge, where history-builder.ts builds events
  *    without starting a process.
  * 5. Run `npm run test:only -- test/judge`, which also applies every check to a correct network.

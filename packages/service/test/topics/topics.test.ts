@@ -2,6 +2,7 @@
 
 import type { Verdict } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
+import { wasRequested } from '@hearsay/common/log/records';
 import type { Signer } from '@hearsay/common/signatures';
 import { idAt, lastRecordOf, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
@@ -185,7 +186,7 @@ test('gossip that a newcomer fetches with its stream is logged as requested', ()
   cluster.wait(20_000).start(3, [2], { settings: { wantsHistory: true } });
   cluster.wait(20_000).publish(1, 'after');
   const received = recordsOf(cluster.wait(1_000).peerAt(3), 'gossip-received');
-  expect(received.map(({ requested }) => requested)).toEqual(['yes', undefined]);
+  expect(received.map((record) => wasRequested in record)).toEqual([true, false]);
 });
 
 describe('a validator', () => {

@@ -1,3 +1,4 @@
+import { wasRequested } from '@hearsay/common/log/records';
 import {
   idAt,
   lastRecordOf,
@@ -120,8 +121,10 @@ test('a message that was missed during a partition is logged as requested', () =
   graph.simulator.run({ forMs: 60_000 });
   graph.simulator.heal();
   graph.runUntil(() => graph.receivedAt(5010).includes('missed'), 120_000);
-  const marks = recordsOf(graph.peerAt(5010), 'gossip-received').map(({ requested }) => requested);
-  expect(marks).toEqual([undefined, 'yes']);
+  const marks = recordsOf(graph.peerAt(5010), 'gossip-received').map(
+    (record) => wasRequested in record,
+  );
+  expect(marks).toEqual([false, true]);
 });
 
 test('the first message of a new peer is not lost, although its date is up to a second before it joined', () => {

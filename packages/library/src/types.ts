@@ -73,6 +73,8 @@ interface NodeSettings {
    * cannot open the network. Default: anyone can join.
    */
   secret: string | readonly string[];
+  /** A file with such secrets. Default: none. The library does not read `HEARSAY_SECRET`. */
+  secretFile: string;
   /**
    * Serves `/metrics`, `/healthz` and `/readyz` at this port or `HOST:port`. The host is 127.0.0.1
    * unless it is given. Default: off. The nodes of `hearsay/testing` serve nothing.

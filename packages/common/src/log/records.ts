@@ -477,7 +477,10 @@ export const RECORDS = {
   }),
   /** The peer can connect to a member, but the connections repeatedly fail to carry data. */
   'link-stalled': warning({ neighbor: 'text', reason: 'text', remedy: 'text' }),
-  /** The peer could not send an answer or a receipt. */
+  /**
+   * The peer could not send an answer or a receipt. A *detour* leads through another member, if the
+   * peer cannot connect to the asker.
+   */
   'answer-failed': warning({ id: 'text', reason: 'text', peer: 'text' }),
   /** A handler printed this line. */
   'handler-output': info({ on: 'text', run: 'number', stream: 'text', text: 'text' }),

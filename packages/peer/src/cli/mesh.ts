@@ -14,7 +14,7 @@ const given = commandLineOrExit({
   name: 'hearsay mesh',
   summary:
     'Runs a member of an encrypted full mesh, and shows the pings that it sends and receives. ' +
-    'It is short for: peer --overlay mesh --transport tls',
+    'It is short for: peer --overlay mesh --transport tls --period 5',
   examples: {
     'hearsay mesh': 'the first member',
     'hearsay mesh --port 8081 --connect 127.0.0.1:8080': 'another member',

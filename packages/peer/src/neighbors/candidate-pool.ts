@@ -182,8 +182,10 @@ export function recordRefusedBy(
   reason: ConnectRefusal,
   from?: string,
 ) {
+  // A temporary port does not tell the user which peer has refused.
+  const where = by === from ? 'every other peer' : 'that peer';
   const remedy = reason.startsWith('another key is known') && {
-    remedy: `if this peer has a new key on purpose, run hearsay forget ${selfId} at that peer`,
+    remedy: `if this peer has a new key on purpose, run hearsay forget ${selfId} at ${where}`,
   };
   log.write({
     event: 'neighbor-refused',

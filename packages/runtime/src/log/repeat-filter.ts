@@ -16,7 +16,7 @@ type Failure = readonly string[];
 
 /** Follows the records of one node. */
 export class RepeatFilter {
-  /** When each failure last occurred, by the node, IP or name that it concerns. */
+  /** When each failure last occurred, by the node, IP, name or file that it concerns. */
   private readonly failures = new BoundedMap<string, Map<string, number>>(subjectsMax);
 
   isRepeat(record: LogRecord, wallMs: number): boolean {
@@ -65,6 +65,8 @@ function failureIn(record: LogRecord): Failure {
       return [record.peer, `${record.step}`, ...record.missing];
     case 'abstained':
       return [record.peer];
+    case 'search-passed':
+      return record.peers === 0 ? [record.file] : [];
     case 'name-unresolved':
       return [record.name, record.reason];
     case 'not-admitted':

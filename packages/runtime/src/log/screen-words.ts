@@ -58,8 +58,9 @@ function briefWordsOf(record: LogRecord): string[] {
     case 'neighbor':
       return words(event, record.neighbor, `kind=${record.kind}`, `dialedBy=${record.dialedBy}`);
     case 'neighbor-refused': {
-      if (record.by === 'us') return allWordsOf(record);
       const { neighbor, reason, remedy } = record;
+      if (reason === 'duplicate') return words('skipped', `a second connection with ${neighbor}`);
+      if (record.by === 'us') return allWordsOf(record);
       const refuser = neighbor === record.from ? `a node at ${ipOf(neighbor)}` : neighbor;
       const advice = remedy === undefined ? [] : clausesOf(`(${remedy})`);
       return words(event, refuser, 'refuses this peer:', reason, ...advice);

@@ -109,3 +109,19 @@ describe('a peer that shares a folder', () => {
     expect(screen.filter((line) => line.includes(header))).toHaveLength(2);
   });
 });
+
+test('a search that the peer cannot pass on is shown once, although its sender retries', async () => {
+  const search = { event: 'search-passed', file: 'a.txt', peers: 0, from } as const;
+  const { screen, file } = await outputOf([search, search, { ...search, file: 'b.txt' }, search]);
+  expect(screen).toEqual([file[0], file[2]]);
+});
+
+test.each(['us', from])(
+  'a second connection that %s refuses is not called a refusal',
+  async (by) => {
+    const refusal = { event: 'neighbor-refused', neighbor: from, reason: 'duplicate', by } as const;
+    expect((await outputOf([refusal])).screen).toEqual([
+      `skipped a second connection with ${from}`,
+    ]);
+  },
+);

@@ -37,7 +37,7 @@ function project(program: string): string {
   return folder;
 }
 
-/** The module of production.md, with a free port, and with this address instead of the name `web`. */
+/** The module of production.md, with a free port, and this address instead of the name `web`. */
 async function serviceModule(address: string): Promise<string> {
   const { blocks } = new Markdown('docs/guides/production.md');
   return (blocks.find(({ info }) => info === 'js service.mjs')?.lines ?? [])

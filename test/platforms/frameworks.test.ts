@@ -1,6 +1,6 @@
 /**
- * The service of production.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing` under
- * Jest. These tools are too large for the devDependencies, so the tests need the registry.
+ * The service of production.md, unchanged, under the real pm2 and Next.js, and `hearsay/testing`
+ * under Jest. These tools are too large for the devDependencies, so the tests need the registry.
  *
  * Beside other networks, the installation and the builds get too little processor time.
  * @module-tag alone

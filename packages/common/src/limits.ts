@@ -320,5 +320,9 @@ export function withDefaults<Table extends object, Given extends Limits>(
   given: Given,
 ): Given & LimitsOf<Table> {
   const isComplete = Object.keys(table).every((name) => name in given);
-  return (isComplete ? given : { ...table, ...given }) as Given & LimitsOf<Table>;
+  if (isComplete) return given as Given & LimitsOf<Table>;
+  // With `{ ...table, ...given }`, V8 gives each result a shape of its own. That slows every read
+  // of a limit in a process with many nodes.
+  const entries = [...Object.entries(table), ...Object.entries(given)];
+  return Object.fromEntries(entries) as Given & LimitsOf<Table>;
 }

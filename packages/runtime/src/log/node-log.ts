@@ -56,7 +56,9 @@ export class NodeLog {
   record(record: LogRecord): void {
     const isShown = isForScreen(record) || (this.showsPings && isReceivedPing(record));
     const level = isShown ? levels[severityOf(record)] : 'debug';
-    this.logger.log({ level, message: record.event, ...entryOf(record, this.options) });
+    // Spreading the entry would cost a flooded peer more than naming its fields.
+    const { wallMs, role, address, record: noted } = entryOf(record, this.options);
+    this.logger.log({ level, message: record.event, wallMs, role, address, record: noted });
   }
 
   /** Tells a person what to do, below the last line. A screen with JSON gets only records. */

@@ -75,9 +75,12 @@ test.each(['2025', '2026', 'graph', 'files'])(
       ({ content }) => `${content}`.match(/^\/\/ packages\/.+/gm) ?? [],
     );
     expect(sources).toContain('// packages/lab/src/commands/grade.ts');
-    expect(
-      sources.filter((source) => /packages\/(seed|peer|service|library)\//.test(source)),
-    ).toEqual([]);
+    // The grader must decode the messages of file sharing, so it has their codec and nothing else.
+    const ofNodes = sources.filter((one) => /packages\/(seed|peer|service|library)\//.test(one));
+    expect([...new Set(ofNodes)].sort()).toEqual([
+      '// packages/peer/src/variants/files/file-message.ts',
+      '// packages/peer/src/variants/files/msgpack-scan.ts',
+    ]);
     for (const path of paths.filter((one) => one.startsWith('hearsay/scenarios/'))) {
       expect(paths).toContain(path.replace('hearsay/', 'hearsay/course/'));
     }

@@ -3,6 +3,7 @@
  * terminal shows only as many of its pings as round trips to it.
  */
 import type { LogRecord } from '@hearsay/common/log/records';
+import { decode } from '@hearsay/common/protocol/codec';
 
 /** Two peers with the same period do not strictly take turns. */
 const spareLinesMax = 2;
@@ -10,7 +11,8 @@ const spareLinesMax = 2;
 /** Whether the record is a liveness request that came over a neighbor's link. */
 export function isReceivedPing(record: LogRecord): boolean {
   if (record.event !== 'liveness-received' || record.connection !== undefined) return false;
-  return /^ *Liveness +Request/.test(record.message);
+  const message = decode(record.message);
+  return message.ok && message.value.kind === 'liveness-request';
 }
 
 /** Follows the records of one peer. */

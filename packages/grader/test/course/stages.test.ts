@@ -77,6 +77,26 @@ test('a peer may be slow, probe before it connects, and log more', async () => {
   expect(failuresOf(await play(folder, ['connects', 'accepts', 'logs']))).toEqual({});
 });
 
+test('two peers of a whole network agree on which has the smaller address', async () => {
+  // A peer may resolve crossing connect requests that way. This one ends if a neighbor disagrees.
+  const folder = solutionWith(
+    [
+      'peer.py',
+      'add_neighbor(link, found[1])',
+      'add_neighbor(link, found[1]); link.send(f"Smaller {ME < found[1]}")',
+    ],
+    [
+      'peer.py',
+      '    elif GOSSIP',
+      '    elif line == f"Smaller {ME < neighbors[link].address}":\n' +
+        '        print("both ends claim:", line, flush=True); os._exit(1)\n' +
+        '    elif GOSSIP',
+    ],
+    ['peer.py', 'import random', 'import os, random'],
+  );
+  expect(failuresOf(await play(folder, ['whole-network']))).toEqual({});
+});
+
 test('four unrelated mistakes cost their own stages, and no later one', async () => {
   const folder = solutionWith(
     ['seed.py', 'peers.append(peer)', 'peers.insert(0, peer)'],

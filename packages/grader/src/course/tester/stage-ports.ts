@@ -29,6 +29,17 @@ export class StagePorts {
     }
   }
 
+  /** Two consecutive ports. Every other port is smaller than both, or greater than both. */
+  async takePair(): Promise<[number, number]> {
+    for (;;) {
+      const port = await this.take();
+      const next = port + 1;
+      if (!this.unused.includes(next)) continue;
+      this.unused = this.unused.filter((one) => one !== next);
+      if ((await portState({ ip, port: next })) === 'free') return [port, next];
+    }
+  }
+
   /** The next ports come from a range that has none of the earlier ones. */
   beginRange(): void {
     this.unused = [];

@@ -2,6 +2,9 @@
  * A network of the student's own seeds and peers. The others know each node by a public address,
  * where the tester relays and records its lines. Like a NAT, the relay exchanges a node's own
  * address for its public one in what the node sends, and does the reverse in what it receives.
+ *
+ * A node's two addresses have consecutive ports, so all nodes see the addresses in the same order.
+ * A peer may rely on that: if two connect requests cross, it may keep that of the smaller address.
  */
 
 import type { Server, Socket } from 'node:net';
@@ -119,7 +122,7 @@ export class WholeNetwork {
 
   private async addPlace(name: string): Promise<Place> {
     const { ports } = this.tester;
-    const [port, publicPort] = [await ports.take(), await ports.take()];
+    const [port, publicPort] = await ports.takePair();
     const relay = await ports.listen(publicPort, (socket) => void this.relay(socket, place));
     const [ownAddress, publicAddress] = [`${ip}:${port}`, `${ip}:${publicPort}`];
     const place = { name, port, ownAddress, publicAddress, relay };

@@ -1,6 +1,4 @@
-# This plan failed with 0.3.0. It passes since the pacer's timing has changed, so its cause may remain.
-# An old text reaches a newcomer with `history` after later ones, probably because the newcomer
-# takes the start of the stream for a guess.
+# A newcomer with history begins at a position without totals, and repair brings older lines.
 {
   "rng": 734001327,
   "transport": "tcp",
@@ -16,8 +14,8 @@
     "startsEarly": false,
     "livenessIntervalMs": 1000,
     "strikesMax": 3,
-    "neighborsMin": 4,
-    "neighborsMax": 64,
+    "neighborsMin": 3,
+    "neighborsMax": 512,
     "statusIntervalMs": 10000,
     "alpha": 0.5
   },
@@ -51,7 +49,10 @@
   "agent": {
     "topics": 1,
     "callIntervalMs": 400,
-    "largeBytes": 0,
+    "largeBytes": [
+      0,
+      2000
+    ],
     "burstMax": 3,
     "validators": 0,
     "old": 0,
@@ -96,6 +97,18 @@
       "node": "peer 3",
       "keepsState": false,
       "death": "ended"
+    },
+    {
+      "kind": "cut",
+      "atMs": 4567,
+      "forMs": 8338,
+      "from": [
+        "peer 4"
+      ],
+      "to": [
+        "peer 2"
+      ],
+      "isOneWay": false
     },
     {
       "kind": "crash",

@@ -1,5 +1,4 @@
-# This plan failed with 0.3.0. It passes since the pacer's timing has changed, so its cause may remain.
-# On a narrow link, liveness replies seem to come so late that a running neighbor is taken for dead.
+# On a narrow link, short frames delay the liveness lines, which must not cause a death.
 {
   "rng": 11000472,
   "transport": "tcp",

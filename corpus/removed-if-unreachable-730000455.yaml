@@ -1,4 +1,4 @@
-# On a narrow link, liveness replies seem to come so late that a running neighbor is taken for dead.
+# On a narrow link, short frames delay the liveness lines, which must not cause a death.
 {
   "rng": 730000455,
   "transport": "tcp",

@@ -22,6 +22,8 @@ import type * as api from './types.js';
 
 /** Above this many bytes of undelivered messages, the neighbors wait. */
 const backlogBytesMax = 8_000_000;
+/** The neighbors go on when the backlog has shrunk to this size. */
+const resumeBytes = backlogBytesMax / 2;
 const messageOverheadBytes = 1_000;
 /** While the inbox waits for a reader, it looks this often whether that reader still keeps up. */
 const roomCheckMs = 100;
@@ -30,13 +32,13 @@ const noHandlers: Handler[] = [];
 
 /** A run in the inbox. */
 interface Waiting extends Received {
-  /** What it adds to the backlog, until its last message is taken. */
+  /** The run adds these bytes to the backlog until its last message is taken. */
   readonly bytes: number;
   readonly wasValidated: boolean;
-  /** The handlers that it is for at one revision of the table. */
+  /** The handlers of the run, as of this revision of the subscription table. */
   handlers: readonly Handler[];
   revision: number;
-  /** The subscriptions that it was for when it arrived. */
+  /** The subscriptions that matched the run when it arrived. */
   readonly owed: readonly Subscription[];
 }
 
@@ -52,7 +54,7 @@ export interface DispatcherHost {
 }
 
 export class Dispatcher implements QueueHost {
-  /** `start` sets these two. */
+  /** `start` sets `agent` and `unread`. */
   private agent!: Agent;
   unread!: Unread;
   readonly validators = new Map<string, api.Validator>();
@@ -122,12 +124,13 @@ export class Dispatcher implements QueueHost {
   }
 
   addBacklog(bytes: number, lane: Lane, chargedBytes = bytes): void {
-    const wasBusy = this.isBusy[lane];
     this.backlogBytes[lane] += bytes;
     this.agent.memory.shares.incoming.add(0, chargedBytes);
-    if (this.backlogBytes[lane] > backlogBytesMax / (wasBusy ? 2 : 1) === wasBusy) return;
-    this.isBusy[lane] = !wasBusy;
-    this.agent.setBusy(!wasBusy, lane);
+    const wasBusy = this.isBusy[lane];
+    const isBusy = this.backlogBytes[lane] > (wasBusy ? resumeBytes : backlogBytesMax);
+    if (isBusy === wasBusy) return;
+    this.isBusy[lane] = isBusy;
+    this.agent.setBusy(isBusy, lane);
   }
 
   /** Whether a result would have to wait for many messages, or for more than readers can take. */

@@ -464,7 +464,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     }
     const { life } = agent;
     const joinMs = life.joinEndMs - running.node.context.runtime.monotonicMs();
-    await this.#until(() => !life.isConnecting(), joinMs);
+    await this.#until(() => !life.isConnecting, joinMs);
     const isListed = () => running.node.isListed && discovery.contacts?.isAnswered !== false;
     await this.#until(isListed, dialBackMs);
     const isAlone = agent.neighbors().length === 0 && this.#monitor.whyNotReady() !== undefined;

@@ -63,6 +63,14 @@ describe('close', () => {
       expect(records).toContainEqual(expect.objectContaining({ event, ...loss }));
   });
 
+  test('refuses a message that still waits for the first neighbor, and ends at once', async () => {
+    const network = createNetwork();
+    const peer = await network.createPeer({ connect: [7001] });
+    const published = peer.publish('a', { topic: 't' }).catch(({ code }) => code);
+    expect(await peer.close()).toBeUndefined();
+    expect(await published).toBe('CLOSED');
+  });
+
   test('does not rely on a member that closes at the same moment', async () => {
     const { network, reader, author, write } = await pair();
     await write();

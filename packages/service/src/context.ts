@@ -31,7 +31,10 @@ export class ServiceContext {
   readonly turn: Turn;
   readonly life: Lifecycle;
   readonly memory: MemoryBudget;
-  /** These neighbors hand over in order to leave. What only they have is not safe. */
+  /**
+   * These neighbors hand over in order to leave, so they cannot keep data for this peer. Only
+   * `ClosingMembers` changes the set. Invariant: an entry is about the neighbor's last connection.
+   */
   readonly closing = new WeakSet<Neighbor>();
   /** The neighbors that offer the extension `agent`. */
   readonly partners = new Set<Neighbor>();
@@ -74,6 +77,11 @@ export class ServiceContext {
   /** Whether a member is a neighbor that answers the peer's liveness requests. */
   isAnswering(member: NodeId): boolean {
     return this.neighbors.get(member)?.isAnswering === true;
+  }
+
+  /** Whether the member is a neighbor whose silence may be due to a congested path. */
+  mayBeCongested(member: NodeId): boolean {
+    return this.neighbors.get(member)?.patience.isWaiting === true;
   }
 
   signed(text: string): string {

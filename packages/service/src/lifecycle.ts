@@ -26,13 +26,23 @@ export interface FirstList {
   hasAllReceived(): boolean;
 }
 
+type Phase = 'joining' | 'settled' | 'closing' | 'stopped';
+
 export class Lifecycle {
-  phase: 'joining' | 'settled' | 'closing' | 'stopped' = 'joining';
-  /** These neighbors have yet to send this peer's record back. */
-  readonly unconfirmed = new Set<Neighbor>();
-  /** Each of these times becomes 0 when its wait is over. */
-  joinEndMs: number;
-  meetingEndMs: number;
+  /** Invariant: the phase never returns to `joining`, and never leaves `stopped`. */
+  private current: Phase = 'joining';
+  /** These neighbors have a link, and have yet to send this peer's record back. */
+  private readonly unconfirmed = new Set<Neighbor>();
+  /**
+   * Whether `isConnected` has held at some time. Only the first attempts to connect count, since a
+   * peer retries dead members for as long as it runs.
+   */
+  private hasConnected = false;
+  /** Once a message has found a neighbor or the time is up, no later message waits for one. */
+  private isMeetingOver = false;
+  /** The peer stops waiting for its first connections at this time. */
+  readonly joinEndMs: number;
+  private readonly meetingEndMs: number;
   /** If no member joins until this time, the first list may be complete. */
   private quietMs = 0;
   private readonly waiting: (() => void)[] = [];
@@ -46,6 +56,10 @@ export class Lifecycle {
     this.meetingEndMs = this.nowMs + meetingMs;
   }
 
+  get phase(): Phase {
+    return this.current;
+  }
+
   /** Whether the first lists have arrived, and each chosen neighbor knows this peer or failed. */
   get isConnected(): boolean {
     const { neighbors } = this.host;
@@ -53,18 +67,41 @@ export class Lifecycle {
     return [...neighbors.list()].every((one) => one.hasAnswered || one.kind === 'classic');
   }
 
-  /** Only the first attempts count, since a peer retries dead members for as long as it runs. */
-  isConnecting(): boolean {
-    if (this.joinEndMs === 0) return false;
-    if (this.nowMs >= this.joinEndMs || this.isConnected) this.joinEndMs = 0;
-    return this.joinEndMs > 0;
+  /** Whether the peer still waits for its first connections. */
+  get isConnecting(): boolean {
+    return !this.hasConnected && this.nowMs < this.joinEndMs && !this.isConnected;
   }
 
-  /** Whether a message should still wait for the peer's first neighbor. */
-  isMeeting(): boolean {
-    const hasMet = this.isConnected && [...this.host.neighbors.ids()].length > 0;
-    if (hasMet || this.nowMs >= this.meetingEndMs) this.meetingEndMs = 0;
-    return this.meetingEndMs > 0;
+  /** The service calls this after each event that may have completed the first connections. */
+  recordConnections(): void {
+    this.hasConnected ||= !this.isConnecting;
+  }
+
+  /** This peer has sent its record to the neighbor. */
+  awaitConfirmation(neighbor: Neighbor): void {
+    this.unconfirmed.add(neighbor);
+  }
+
+  /** The neighbor has sent that record back, or has gone. */
+  endConfirmation(neighbor: Neighbor): void {
+    this.unconfirmed.delete(neighbor);
+  }
+
+  /**
+   * Holds a message back while a new peer waits for its first neighbor.
+   * @returns whether the message must wait. Only then is `resume` called.
+   */
+  holdForMeeting(resume: () => void): boolean {
+    if (this.isMeetingOver) return false;
+    const { neighbors } = this.host;
+    const endMeetingIfOver = () => {
+      this.isMeetingOver ||=
+        this.nowMs >= this.meetingEndMs || (this.isConnected && [...neighbors.ids()].length > 0);
+      return this.isMeetingOver;
+    };
+    if (endMeetingIfOver()) return false;
+    this.turn.until(endMeetingIfOver, this.meetingEndMs, resume);
+    return true;
   }
 
   /** A peer that begins to close calls back too. */
@@ -77,7 +114,7 @@ export class Lifecycle {
   awaitList(list: FirstList): void {
     const deadlineMs = this.nowMs + this.limits.memberSettleMsMax;
     this.memberJoined();
-    const isOver = (nowMs: number) => this.phase !== 'joining' || this.hasArrived(list, nowMs);
+    const isOver = (nowMs: number) => this.phase !== 'joining' || this.checkList(list, nowMs);
     this.turn.until(isOver, deadlineMs, () => this.phase === 'joining' && this.enter('settled'));
   }
 
@@ -85,12 +122,13 @@ export class Lifecycle {
     this.quietMs = this.nowMs + this.limits.memberSettleMs;
   }
 
-  enter(phase: Lifecycle['phase']): void {
-    if (this.phase !== 'stopped') this.phase = phase;
+  enter(phase: Phase): void {
+    if (this.phase !== 'stopped') this.current = phase;
     for (const done of this.waiting.splice(0)) done();
   }
 
-  private hasArrived(list: FirstList, nowMs: number): boolean {
+  /** Arranges the next check. @returns whether the first list has arrived. */
+  private checkList(list: FirstList, nowMs: number): boolean {
     const { neighbors, context } = this.host;
     // Such a neighbor sends its list before it confirms this peer's record, so no pause is needed.
     const isConfirmed =

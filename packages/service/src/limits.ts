@@ -29,6 +29,8 @@ export const SERVICE_LIMITS = {
   clockStepMs: 30_000,
   /** Milliseconds between two warnings that other members cannot connect to this peer. */
   unreachableWarningMs: 600_000,
+  /** Milliseconds for which a peer awaits the verdict of a suspect's neighbors. */
+  deferralMs: 120_000,
   /** Former members that a peer names when the lists differ: those that have ended last. */
   toldFormerMembersMax: 64,
   /** Milliseconds for which a member that is dead or has left stays on the list. */
@@ -117,6 +119,11 @@ export const SERVICE_LIMITS = {
    * hold the messages. This outlasts a false death and the new connection after it.
    */
   holderWaitMs: 20_000,
+  /**
+   * Outside of a mesh, a peer that has joined after some messages searches for them until they are
+   * this many milliseconds old. The author's later messages wait meanwhile.
+   */
+  relayWaitMs: 60_000,
   /** Milliseconds for repair to bring a numbered line that an older version has not forwarded. */
   holeMs: 35_000,
   /** Numbered lines of one stream that wait for an earlier one: as many as repair can bring. */

@@ -31,6 +31,7 @@ import { StalledLinks } from './link/stalled-links.js';
 import { CatchUp } from './maps/catch-up.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
+import { DistantSuspects } from './members/distant-suspects.js';
 import { Members } from './members/members.js';
 import { Answers } from './queries/answers.js';
 import { Detours } from './queries/detours.js';
@@ -91,6 +92,7 @@ export class MessagingService implements Service {
   /** This is undefined until a user or a neighbor uses a map. */
   maps: Maps | undefined;
   readonly detours: Detours;
+  private readonly distantSuspects: DistantSuspects;
   private readonly stalledLinks: StalledLinks;
   private readonly topicLists: TopicLists;
   private readonly mapStore: MapStore | undefined;
@@ -112,6 +114,7 @@ export class MessagingService implements Service {
     const runAt = (address: NodeId) => this.members.runAt(address);
     const links = new carriers.Links(context, runAt, this.handleFrame.bind(this));
     this.links = links;
+    this.distantSuspects = new DistantSuspects(context, list, links);
     this.subscriptions = new Subscriptions(context, list, links);
     this.broadcasts = new Broadcasts(context);
     this.stalledLinks = new StalledLinks(context.peer, runAt);
@@ -189,6 +192,7 @@ export class MessagingService implements Service {
   peerChanged(change: PeerChange): void {
     switch (change) {
       case 'turn-ended':
+        this.context.life.recordConnections();
         if (this.subscriptions.budget.renew()) this.streams.inflow.retry();
         return this.context.turn.end();
       case 'started':
@@ -237,7 +241,10 @@ export class MessagingService implements Service {
   neighborChanged(neighbor: Neighbor, change: NeighborChange): void {
     const { links } = this;
     const isAnswer = change === 'answered';
-    if (isAnswer && neighbor.connection !== undefined) links.talkOf(neighbor).hasAnswered = true;
+    if (isAnswer) {
+      this.context.life.recordConnections();
+      this.catchUp.neighborAnswered(neighbor);
+    }
     if (!isAnswer || !links.isActive) this.catchUp.changed();
     if (!isAnswer) this.subscriptions.checkNeedsSoon();
     const hasEnded = change === 'disconnected' || change === 'removed';
@@ -274,6 +281,7 @@ export class MessagingService implements Service {
     // A new connection may lead to a restarted process.
     this.links.disconnected(neighbor);
     this.removePartner(neighbor);
+    this.handover.closingMembers.connected(neighbor);
     const streams = this.links.offerTo(neighbor);
     const agent = this.members.list.isActive ? agentExtension : undefined;
     return [streams, agent].filter((name) => name !== undefined);
@@ -281,6 +289,7 @@ export class MessagingService implements Service {
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
     this.links.offered(neighbor, names);
+    if (!this.links.open.has(neighbor)) this.catchUp.neighborLacksMaps(neighbor);
     if (names.includes(agentExtension)) this.addPartner(neighbor);
     this.catchUp.changed();
     this.oldNodes.look(neighbor);
@@ -290,13 +299,13 @@ export class MessagingService implements Service {
     if (this.context.partners.has(neighbor)) return;
     this.members.list.activate();
     this.context.partners.add(neighbor);
-    if (this.links.open.has(neighbor)) this.context.life.unconfirmed.add(neighbor);
+    if (this.links.open.has(neighbor)) this.context.life.awaitConfirmation(neighbor);
     this.members.list.exchange.greet(neighbor);
     this.bridge.contents.partnerAdded(neighbor);
   }
 
   private removePartner(neighbor: Neighbor): void {
-    this.context.life.unconfirmed.delete(neighbor);
+    this.context.life.endConfirmation(neighbor);
     this.oldNodes.neighborRemoved(neighbor);
     if (this.context.partners.delete(neighbor)) this.bridge.contents.partnerRemoved(neighbor);
   }
@@ -346,6 +355,7 @@ export class MessagingService implements Service {
         return void streams.receiveKeep(sender, message);
       case 'closing':
       case 'staying':
+        if (message.type === 'closing') this.catchUp.neighborCloses();
         return void this.handover.closingMembers.receive(link, message);
       case 'map':
         return this.useMaps().replication.receive(link, message, body)
@@ -353,6 +363,9 @@ export class MessagingService implements Service {
           : 'malformed map message';
       case 'level':
         return void this.catchUp.heard(link, message.level);
+      case 'congested':
+        this.distantSuspects.passOn(message.member);
+        return void this.links.congestion.reported(link.neighbor, message.member);
       case 'detour':
         return void this.detours.receive(link.neighbor, message, body);
       case 'topics':
@@ -438,7 +451,7 @@ export class MessagingService implements Service {
       return members.list.receive(neighbor, message, (merge) =>
         this.topicLists.complete(message, neighbor, () => {
           merge();
-          if (message.profile.hasOldNeighbor) this.oldNodes.arePresent();
+          this.oldNodes.claimMerged(message.profile);
         }),
       );
     }

@@ -46,6 +46,8 @@ export function runOutcomeOf(run: SimulationRun) {
     /** SHA-256 over all log lines in the order of time. */
     traceHash: traceHash.digest(),
     breaches: run.breaches,
+    /** The excuses without which a check would have failed. */
+    excuses: run.safetyChecker.excuses.names,
   };
 }
 

@@ -12,6 +12,7 @@ import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
 import { isFoundDead } from '@hearsay/common/reasons';
+import { PEER_LIMITS } from '@hearsay/peer/limits';
 import { peerDefaults } from '@hearsay/peer/settings/options';
 import { isRunning, type Member } from './cluster/cluster-member.js';
 import { SimulatedCluster } from './cluster/simulated-cluster.js';
@@ -23,6 +24,7 @@ import { faultScheduleOf } from './plans/fault-schedule.js';
 import type { Fault, Plan } from './plans/plan.js';
 import type { DeliveryOracle } from './properties/delivery-oracle.js';
 import { closeMsMax } from './properties/handover-monitor.js';
+import type { LanMonitor } from './properties/lan-monitor.js';
 import { type Breach, nodeLabel, type UnmetProperty } from './properties/properties.js';
 import { unmetProperties } from './properties/recovery-checks.js';
 import { SafetyChecker } from './properties/safety-checker.js';
@@ -134,6 +136,7 @@ export class SimulationRun {
     this.simulator.tapStreams((socket, bytes) => {
       streams.sent(socket, bytes);
       lan?.sent(socket, bytes);
+      this.safetyChecker.lineLoad.sent(socket, bytes);
       this.agent?.sent(socket, bytes);
       observer.sent?.(socket, bytes, this);
     });
@@ -251,7 +254,8 @@ export class SimulationRun {
       (cluster.decidesByMajority ? abstainMs : 0) +
       recoveryMs;
     const withinMs = lan ? lanRecoveryMs : usualMs;
-    yield { withinMs, unmet: () => [...(lan?.wrongLists() ?? []), ...unmetProperties(cluster)] };
+    if (lan) yield* this.lanRecovery(lan);
+    else yield { withinMs, unmet: () => [...unmetProperties(cluster)] };
 
     // The network is whole again, and neighbors repair what others have missed.
     this.phase = 'repair';
@@ -267,8 +271,10 @@ export class SimulationRun {
     // In a mesh, a gap waits for as long as a vanished author may return with its messages.
     const hasVanished = this.faults.some((one) => one.kind === 'crash' && one.death === 'silent');
     const returnMs = cluster.isMesh && hasVanished ? peerDefaults.retentionMs : 0;
-    if (agent)
+    if (agent) {
       yield { withinMs: disseminationMs + returnMs, unmet: () => agent.sequences.incomplete() };
+      yield { withinMs: 0, unmet: () => agent.delays.overdue };
+    }
 
     if (files !== null) {
       this.phase = 'files';
@@ -283,10 +289,12 @@ export class SimulationRun {
       if (lie) return;
       yield { withinMs, unmet: () => components.flatMap((one) => agent.wrongMemberLists(one)) };
       if (endsHere) return;
+      yield { withinMs: plan.agent?.busyMs ?? 0, unmet: () => agent.longPauses() };
       const checks = components.map((one) => agent.sendFinalCalls(one));
       // The publisher of a large message waits this long for peers that it cannot reach.
       const callMs = cluster.limits.deliveryMs + finalMessageMs;
       yield { withinMs: callMs, unmet: () => checks.flatMap((check) => check()) };
+      yield { withinMs: 0, unmet: () => agent.delays.overdue };
     }
 
     if (maps !== undefined) {
@@ -302,6 +310,22 @@ export class SimulationRun {
     yield { withinMs: finalMessageMs, unmet };
     // A late event about an earlier process may have made a list wrong again.
     if (lan) yield { withinMs, unmet: () => lan.wrongLists() };
+  }
+
+  /** A member that has ended in silence behind a narrow link may be found later than others. */
+  private *lanRecovery(lan: LanMonitor): Generator<Demand> {
+    const dueMs = this.nowMs + lanRecoveryMs;
+    const unmet = () => [...lan.wrongLists(), ...unmetProperties(this.cluster)];
+    yield {
+      withinMs: lanRecoveryMs,
+      unmet: () => {
+        const awaited = lan.awaitedBehindNarrowLinks();
+        return awaited.length > 0 ? lan.wrongLists(awaited) : unmet();
+      },
+    };
+    if (lan.awaitedBehindNarrowLinks().length === 0) return;
+    yield { withinMs: dueMs + PEER_LIMITS.patienceMs - this.nowMs, unmet };
+    if (this.nowMs > dueMs) this.safetyChecker.excuses.accept('ended-behind-narrow-link');
   }
 
   /** Checks the next demand again and again. The run ends after the last, or with a breach. */

@@ -24,7 +24,7 @@ test('each type of frame appears in a transcript, unless only a heavy load cause
   const text = names.map((name) => readFileSync(join(folder, name), 'utf8')).join('');
   const shown = new Set([...text.matchAll(/→ peer \d+ +frame (\w+) \{/g)].map(([, type]) => type));
   const missing = knownFrames.filter((name) => !shown.has(name.split('/')[0]));
-  expect(missing.sort()).toEqual(['ack', 'end', 'forgot']);
+  expect(missing.sort()).toEqual(['ack', 'congested', 'end', 'forgot']);
 });
 
 test('playing a story replaces its old lines, and keeps its commands and comments', async () => {

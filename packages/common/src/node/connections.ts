@@ -76,7 +76,7 @@ export class Connection {
   framesSinceHeard = 0;
   /** The part of the next TLS record that had arrived at the last `poll`. */
   withheldBytes = 0;
-  /** A service sets this whenever a transfer advances, which shows that the other side is alive. */
+  /** A service sets this whenever its frames arrive, which shows that the other side is alive. */
   progressMs = Number.NEGATIVE_INFINITY;
   frameHandler: FrameHandler | undefined;
   /** Whether further bytes would have to wait in the queue. */
@@ -97,6 +97,11 @@ export class Connection {
   ) {
     this.decoder = new FrameDecoder(bytesMax);
     this.lastActiveMs = nowMs;
+  }
+
+  /** Whether the bytes that have arrived end inside a binary frame or a TLS record. */
+  get isInFrame(): boolean {
+    return this.decoder.binary !== undefined || this.withheldBytes > 0;
   }
 
   /** A program that ends its messages with a line feed is treated like a Hearsay node. */

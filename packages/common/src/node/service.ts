@@ -95,6 +95,10 @@ export interface Neighbor {
   readonly rttMs: number | undefined;
   readonly hasAnswered: boolean;
   readonly answeredMs: number;
+  /** Whether it has answered a liveness request that followed the last offer on its connection. */
+  readonly hasReadOffer: boolean;
+  /** Whether congestion may explain its silence. peer/src/neighbors/patience.ts has the rule. */
+  readonly patience: { readonly isWaiting: boolean; recordSign(): void; recordHint(): boolean };
   offer(extensions: readonly string[]): void;
   send(line: string): boolean;
   forward(line: string): boolean;
@@ -129,6 +133,8 @@ export interface Neighborhood {
   introduce(ids: readonly NodeId[]): void;
   /** Sends a liveness request if the link rests. */
   check(neighbor: Neighbor): void;
+  /** Sends an extra liveness request over its connection. A missing reply is no strike. */
+  requestReply(neighbor: Neighbor): void;
   /** Another member calls it dead, which saves this peer most of its own probes. */
   accusedByOthers(neighbor: Neighbor): void;
   /** The members have found it dead. A neighbor in the ring is removed if it has a strike here. */

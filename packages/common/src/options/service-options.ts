@@ -86,6 +86,8 @@ export interface ServiceBehavior {
   readonly announcesAtStart: boolean;
   /** A neighbor that answers this peer stays a suspect, although other members call it dead. */
   readonly trustsOwnConnections: boolean;
+  /** The peer waits longer for a silent neighbor if the path to it seems congested. */
+  readonly waitsOutCongestion: boolean;
   /** A large message waits for its receipts unless the caller says otherwise. */
   readonly awaitsLargeReceipts: boolean;
   /**

@@ -26,7 +26,7 @@ export type FrameEvent =
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
-const binaryMark = 0xff;
+export const binaryMark = 0xff;
 export const binaryHeadBytes = 5;
 const beginningBytesMax = 64;
 /**

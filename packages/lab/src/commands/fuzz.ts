@@ -105,7 +105,7 @@ export const fuzzCommand = labCommand(program, async (values, cli) => {
     writeShardFile(corpus, part);
   }
   const summary = fuzzSummary(result, { rng, tookMs, corpus });
-  cli.print([summary.line, ...(shard ? [shardLine(shard, corpus)] : [])]);
+  cli.print([...summary.table, summary.line, ...(shard ? [shardLine(shard, corpus)] : [])]);
   cli.printJson(summary.json);
   return result.failures.length === 0 ? 0 : 1;
 });

@@ -22,6 +22,7 @@ import { joinShards } from '@hearsay/runtime/cli/shard';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
+import { sumOfCounts } from '@hearsay/simulator/fuzz/excuse-counts';
 import { fuzzSummary, planFileOf, sortFailures } from '@hearsay/simulator/fuzz/fuzz-plans';
 import { readShards } from '../read-shards.js';
 import { studies } from '../studies/studies.js';
@@ -128,8 +129,9 @@ async function mergeFuzzShards(found: FoundShards, values: MergeValues, cli: Cli
   const runs = results.reduce((sum, one) => sum + one.runs, 0);
   const tookMs = Math.max(...results.map((one) => one.tookMs));
   const { rng } = shards[0].job;
-  const { line, json } = fuzzSummary({ runs, failures }, { rng, tookMs, corpus });
-  cli.print([line]);
+  const excuses = sumOfCounts(results.map((one) => one.excuses));
+  const { table, line, json } = fuzzSummary({ runs, failures, excuses }, { rng, tookMs, corpus });
+  cli.print([...table, line]);
   cli.printJson(json);
   return failures.length === 0 ? 0 : 1;
 }

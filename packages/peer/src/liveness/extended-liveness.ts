@@ -5,7 +5,8 @@
  *   dead when most witnesses find it silent, and `suspicionIntervals` later whatever they say.
  * - With `--detect fast`, a closed connection starts a fast probe (fast-probes.ts).
  * - In a mesh with `--profile lan`, a link rests after each reply, until watch-ring.ts asks again.
- * - The progress of a transfer of the service counts as a reply.
+ * - The frames of the service count as a reply, since the real one may wait behind them.
+ * - With `--profile lan`, strikes are waived for a while if the path is congested (`Patience`).
  */
 
 import type { PeerContext } from '../context.js';
@@ -107,6 +108,7 @@ export class ExtendedLiveness extends Liveness {
   protected override clearStrikes(watch: Watch): void {
     super.clearStrikes(watch);
     watch.isDeadToOthers = false;
+    watch.neighbor.patience.recordLife();
     this.suspicions?.cancel(watch.neighbor);
   }
 
@@ -115,7 +117,7 @@ export class ExtendedLiveness extends Liveness {
     super.tick(watch, nowMs);
   }
 
-  /** The request or its reply may wait behind the data of a transfer. */
+  /** The request or its reply may wait behind the frames of the service. */
   private excuseIfProgressing(watch: Watch): void {
     const { connections, health, runtime } = this.context;
     const { neighbor } = watch;
@@ -129,11 +131,18 @@ export class ExtendedLiveness extends Liveness {
 
   protected override strike(watch: Watch): void {
     if (watch.isConfirmedByOthers) return;
+    if (this.mayBeCongested(watch.neighbor)) return watch.neighbor.patience.recordWaivedStrike();
     super.strike(watch);
     const { neighbor, strikes } = watch;
     // Members whose links rest need an interval to check a suspect before it is called dead.
     const isNearlyDead = neighbor.isInRing && this.isLastRequest(watch);
     if (strikes >= this.context.limits.suspectStrikes || isNearlyDead) this.suspected(neighbor);
+  }
+
+  /** No queue explains that the neighbor's machine refuses connections. */
+  private mayBeCongested({ id, connection, patience }: Neighbor): boolean {
+    const isRefused = !connection && this.context.connectFailures.get(id) === 'refused';
+    return patience.isWaiting && !isRefused;
   }
 
   /** Asks the witnesses after the last strike, and waits for them if there are any. */

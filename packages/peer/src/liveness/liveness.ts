@@ -105,7 +105,7 @@ export class Liveness {
 
   private requestOverConnection(watch: Watch): void {
     const request = livenessRequest(this.context);
-    if (watch.neighbor.send(request)) watch.onSent(request);
+    if (watch.neighbor.sendLivenessRequest(request)) watch.onSent(request);
   }
 
   /** Sends a request over a separate connection. The next tick looks at the result. */

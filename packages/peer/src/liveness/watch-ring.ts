@@ -119,6 +119,9 @@ export class WatchRing implements ProtocolExtension {
     this.roundMs = nowMs;
     this.roundCount += 1;
     this.awaited.clear();
+    // A resting link has no interval of its own, in which it would notice a slow TLS record.
+    for (const { neighbor } of this.order)
+      if (neighbor.connection !== undefined) this.context.connections.poll(neighbor.connection);
     this.markAdjacent();
     const successor = this.order.find(({ neighbor }) => neighbor.isResting)?.neighbor;
     if (successor !== undefined && successor.progressMs < nowMs - this.msOf(freshIntervals))

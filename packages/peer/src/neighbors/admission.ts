@@ -39,6 +39,7 @@ export class Admission {
     const isBanned = banList.isBanned(banKeyOf(connection.remote.ip, id, fingerprint));
     knownKeys.recordClaim(id, fingerprint);
     const refusal = this.refusalReason(id, connection, isBanned);
+    if (isTagged) classic.recordTaggedRequest(id);
     if (kind === 'hearsay') classic.requesters.delete(id);
     else if (refusal === undefined || refusal === 'full') classic.requesters.setNewest(id, true);
     if (refusal === undefined) classic.recordForm(id, kind === 'hearsay' && !isTagged);

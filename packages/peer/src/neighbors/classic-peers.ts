@@ -17,6 +17,8 @@ export class ClassicPeers {
   readonly requesters: BoundedMap<NodeId, true>;
   /** Peers whose last connection began with a line without the Hearsay tag. */
   private readonly untagged: BoundedMap<NodeId, true>;
+  /** When each peer has last sent a connect request with the tag, which only Hearsay does. */
+  private readonly taggedMs: BoundedMap<NodeId, number>;
 
   constructor(
     private readonly context: PeerContext,
@@ -24,11 +26,16 @@ export class ClassicPeers {
   ) {
     this.requesters = new BoundedMap(context.limits.candidatesRestingMax);
     this.untagged = new BoundedMap(context.limits.candidatesRestingMax);
+    this.taggedMs = new BoundedMap(context.limits.candidatesRestingMax);
   }
 
   recordForm(id: NodeId, isPlainLine: boolean): void {
     if (isPlainLine) this.untagged.setNewest(id, true);
     else this.untagged.delete(id);
+  }
+
+  recordTaggedRequest(id: NodeId): void {
+    this.taggedMs.setNewest(id, this.context.runtime.monotonicMs());
   }
 
   expectedFormAt(id: NodeId, wasNeighbor: boolean): FirstContactOptions['expectedForm'] {
@@ -43,7 +50,14 @@ export class ClassicPeers {
     return isDialedByUs && this.untagged.has(id);
   }
 
+  /**
+   * A Hearsay peer also drops the tag if its first request gets no answer, as from a frozen peer.
+   * When it gives up, it closes both connections without a word, like a classic program.
+   */
   mayBeClassic({ id, hasAnswered }: Neighbor): boolean {
-    return !this.context.settings.refusesClassic && this.untagged.has(id) && !hasAnswered;
+    const { settings, runtime, limits } = this.context;
+    const taggedMs = this.taggedMs.get(id) ?? -Infinity;
+    if (runtime.monotonicMs() < taggedMs + limits.connectAnswerMs) return false;
+    return !settings.refusesClassic && this.untagged.has(id) && !hasAnswered;
   }
 }

@@ -27,13 +27,16 @@ export function attachConnection(
 ): void {
   const { neighbor, connection } = source;
   const offer = () => neighbor.offer(peer.extensionsFor(neighbor));
-  let awaitsOffer = classic.mustOfferFirst(neighbor);
+  const awaitsOffer = classic.mustOfferFirst(neighbor);
   let hasSpoken = false;
   connection.handler = {
     nodeId: neighbor.id,
     messageReceived: (_, text) => {
-      if (awaitsOffer && text.startsWith('Extensions:')) offer();
-      awaitsOffer = false;
+      if (!hasSpoken && text.startsWith('Extensions:')) {
+        // Only Hearsay offers extensions, so the next request to this address needs no other form.
+        classic.recordForm(neighbor.id, false);
+        if (awaitsOffer) offer();
+      }
       hasSpoken = true;
       peer.receive(text, source);
     },

@@ -11,6 +11,7 @@ import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import { banKeyOf } from '../trust/ban-list.js';
 import { ClassicSender } from './classic-sender.js';
+import { Patience } from './patience.js';
 
 /** The source of a text that came over a connection, which may belong to a neighbor. */
 export interface ConnectionSource {
@@ -54,7 +55,14 @@ export class Neighbor {
   isUnlisted = true;
   /** Connections in a row that closed within an interval. */
   shortConnections = 0;
+  readonly patience: Patience;
+  private requestedMs = Number.NEGATIVE_INFINITY;
   private offered: readonly string[] = [];
+  /**
+   * The liveness requests and replies on the present connection, and the number of requests that
+   * preceded the last offer. Invariant: `replies` is at most `requests`.
+   */
+  private counts = { requests: 0, replies: 0, requestsBeforeOffer: 0 };
   private connectedAtMs: number;
   private lastSeenMs: number;
   private identityCheckedAtMs = Number.NEGATIVE_INFINITY;
@@ -68,6 +76,7 @@ export class Neighbor {
   ) {
     this.id = formatAddress(address);
     this.classicSender = kind === 'classic' ? new ClassicSender(context, address) : undefined;
+    this.patience = new Patience(context);
     this.addedAtMs = context.runtime.monotonicMs();
     this.connectedAtMs = this.addedAtMs;
     this.lastSeenMs = this.addedAtMs;
@@ -97,6 +106,19 @@ export class Neighbor {
   offer(names: readonly string[]): void {
     this.offered = [...this.offered, ...names];
     this.send(encode({ kind: 'extensions', names: this.offered }));
+    this.counts.requestsBeforeOffer = this.counts.requests;
+  }
+
+  sendLivenessRequest(request: string): boolean {
+    if (!this.send(request)) return false;
+    this.counts.requests += 1;
+    this.requestedMs = this.context.runtime.monotonicMs();
+    return true;
+  }
+
+  /** A connection keeps the order, so the reply to a later request follows the offer's answer. */
+  get hasReadOffer(): boolean {
+    return this.connection !== undefined && this.counts.replies > this.counts.requestsBeforeOffer;
   }
 
   sendGossip({ text, isOwn, author }: GossipText): boolean {
@@ -136,6 +158,7 @@ export class Neighbor {
       this.context.connections.close(this.connection);
     this.connection = connection;
     this.offered = [];
+    this.counts = { requests: 0, replies: 0, requestsBeforeOffer: 0 };
     this.fingerprint = connection.fingerprint;
     this.connectedAtMs = this.context.runtime.monotonicMs();
   }
@@ -169,6 +192,8 @@ export class Neighbor {
 
   answered(): void {
     this.hasAnswered = true;
+    this.counts.replies = Math.min(this.counts.replies + 1, this.counts.requests);
+    if (this.counts.replies === this.counts.requests) this.patience.recordReply(this.requestedMs);
     this.answeredMs = this.context.runtime.monotonicMs();
     this.lastSeenMs = this.answeredMs;
     if (this.isOlderThanInterval(this.connectedAtMs)) this.isProven = true;
@@ -202,8 +227,8 @@ export class Neighbor {
     if (this.isResting) return this.connection !== undefined;
     const { livenessIntervalMs } = this.context.settings;
     const seenMs = Math.max(this.lastSeenMs, this.progressMs);
-    const isRecent = !this.isOlderThanInterval(seenMs + livenessIntervalMs);
-    return this.connection !== undefined && isRecent;
+    const wasSeenLately = !this.isOlderThanInterval(seenMs + livenessIntervalMs);
+    return this.connection !== undefined && wasSeenLately;
   }
 
   private isOlderThanInterval(atMs: number): boolean {

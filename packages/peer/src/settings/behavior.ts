@@ -23,6 +23,7 @@ const behaviors = {
   course: {
     announcesAtStart: false,
     trustsOwnConnections: false,
+    waitsOutCongestion: false,
     awaitsLargeReceipts: true,
     stretchesTimeouts: false,
     leavesOnStop: false,
@@ -35,6 +36,7 @@ const behaviors = {
   lan: {
     announcesAtStart: true,
     trustsOwnConnections: true,
+    waitsOutCongestion: true,
     awaitsLargeReceipts: false,
     stretchesTimeouts: true,
     leavesOnStop: true,

@@ -9,7 +9,7 @@ import { MessagingService, type ServiceOptions } from '@hearsay/service/service'
 import { failureAt } from '../liveness/refusals.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { recordOffence } from '../neighbors/offences.js';
-import { probeAddress } from '../neighbors/probe.js';
+import { livenessRequest, probeAddress } from '../neighbors/probe.js';
 import { Peer } from '../peer.js';
 import type { PeerOptions } from '../peer-options.js';
 import { type PeerStart, preparePeer } from '../prepare-peer.js';
@@ -62,6 +62,8 @@ export class ServicePeer extends Peer {
         refreshLists: () => discovery.refreshSoon(),
         introduce: (ids) => discovery.introduce?.(ids),
         check: (neighbor: Neighbor) => liveness.ask(neighbor),
+        requestReply: (neighbor: Neighbor) =>
+          neighbor.sendLivenessRequest(livenessRequest(context)),
         accusedByOthers: (neighbor: Neighbor) => liveness.accusedByOthers(neighbor),
         confirmDead: (neighbor: Neighbor) => liveness.confirmDead(neighbor),
         probe: (to, answerTimeoutMs, done) => probeAddress(context, to, done, { answerTimeoutMs }),

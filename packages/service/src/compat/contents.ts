@@ -323,13 +323,13 @@ class BlockTransfer {
 
   /** @param hasAlternative whether a slow transfer is worth giving up. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     readonly neighbor: Neighbor,
     readonly content: Content,
     hasAlternative: () => boolean,
     private readonly onEnd: (result: Result<Buffer, TransferFailure>) => void,
   ) {
-    const { runtime, limits, timers, connections } = context;
+    const { runtime, limits, timers, connections } = peer;
     this.startMs = runtime.monotonicMs();
     this.data = Buffer.alloc(content.size);
     this.blockCount = Math.ceil(content.size / limits.contentBlockBytes);
@@ -345,7 +345,7 @@ class BlockTransfer {
   /** Only the next block is taken. Any other is left over from an earlier transfer. */
   receive(index: number, base64: string): void {
     if (index !== this.receivedCount) return;
-    const { contentBlockBytes } = this.context.limits;
+    const { contentBlockBytes } = this.peer.limits;
     const offset = index * contentBlockBytes;
     const block = this.data.subarray(offset, offset + contentBlockBytes);
     const isWhole = block.write(base64, 'base64') === block.length;
@@ -361,7 +361,7 @@ class BlockTransfer {
   }
 
   private requestMore(): void {
-    const { runtime, limits } = this.context;
+    const { runtime, limits } = this.peer;
     const { id } = this.content;
     const end = Math.min(this.blockCount, this.receivedCount + limits.blockRequestsMax);
     for (; this.requestedCount < end; this.requestedCount += 1) {

@@ -21,7 +21,7 @@ export class TopicLists {
   private readonly wanted = new Map<string, Map<MemberClaim, () => void>>();
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly members: MemberList,
     private readonly answers: Answers,
     private readonly others: OtherTopics,
@@ -37,7 +37,7 @@ export class TopicLists {
     if (known !== undefined) Object.assign(claim, { topicsText: known.topicsText });
     if (known !== undefined || !isLive(claim.status)) return merge();
     const source = knowsDirectLines(entries.get(from)?.claim.profile) ? from : claim.address;
-    if (!this.wanted.has(hash)) this.fetch(hash, [source], this.context.limits.refuteMs);
+    if (!this.wanted.has(hash)) this.fetch(hash, [source], this.peer.limits.refuteMs);
     if (entries.get(claim.address)?.status === 'suspect') merge();
     else this.wanted.get(hash)?.set(claim, merge);
   }
@@ -71,15 +71,15 @@ export class TopicLists {
       this.wanted.delete(hash);
       for (const merge of waiting.values()) merge();
       const holder = this.claimsWith(hash).findLast(({ status }) => isLive(status));
-      const nextMs = Math.min(2 * pauseMs, this.context.limits.repairIntervalMs);
+      const nextMs = Math.min(2 * pauseMs, this.peer.limits.repairIntervalMs);
       if (holder !== undefined) this.fetch(hash, [sources[0], holder.address], nextMs);
     };
-    this.context.timers.create(retry).after(pauseMs);
+    this.peer.timers.create(retry).after(pauseMs);
   }
 
   private send(to: NodeId, text: string): void {
     const head = { kind: 'direct', type: 'Topics', id: '0'.repeat(16) } as const;
-    this.answers.sendMessage(to, { ...head, from: this.context.selfId, body: { text } });
+    this.answers.sendMessage(to, { ...head, from: this.peer.selfId, body: { text } });
   }
 
   private claimsWith(hash: string): MemberClaim[] {

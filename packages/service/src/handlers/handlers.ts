@@ -59,13 +59,13 @@ export class Handlers {
   private isStopped = false;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     agent: Agent,
     private readonly shell: Shell,
   ) {
-    const handlers = context.settings.on;
+    const handlers = peer.settings.on;
     this.self = agent.self;
-    this.unread = new Unread(agent.memory, context.timers);
+    this.unread = new Unread(agent.memory, peer.timers);
     const { share } = this.unread;
     share.bytesMax = Math.max(share.bytesMax, handlers.length * HANDLER_LIMITS.waitingBytesMax);
     this.queues = handlers.map((handler) => {
@@ -133,7 +133,7 @@ export class Handlers {
       event.event === 'message'
         ? this.unread.addMessage(queue, event.message)
         : this.unread.addEvent(queue, event, eventBytes + memoryOfText(JSON.stringify(event)));
-    queue.jobs.push({ event, content, arrivedMs: this.context.runtime.monotonicMs(), reply });
+    queue.jobs.push({ event, content, arrivedMs: this.peer.runtime.monotonicMs(), reply });
     this.unread.makeRoom();
     this.startWaiting();
   }
@@ -147,7 +147,7 @@ export class Handlers {
   private startWaiting(): void {
     for (let queue = this.nextQueue(); queue !== undefined; queue = this.nextQueue()) {
       const job = this.takeOldest(queue);
-      const waitedMs = this.context.runtime.monotonicMs() - job.arrivedMs;
+      const waitedMs = this.peer.runtime.monotonicMs() - job.arrivedMs;
       if (job.event.event === 'query' && waitedMs >= job.event.query.timeoutMs) {
         this.drop(queue, job, 'not run: the query has expired while other handlers ran');
       } else {
@@ -158,7 +158,7 @@ export class Handlers {
 
   /** Among the handlers that may start, this finds the one whose event has waited longest. */
   private nextQueue(): Queue | undefined {
-    const { handlersMax } = this.context.settings;
+    const { handlersMax } = this.peer.settings;
     const isForQueries = ({ handler }: Queue) => handler.event === 'query';
     const running = [...this.runs.values()];
     const ready = this.queues.filter((queue) => {
@@ -171,8 +171,8 @@ export class Handlers {
   }
 
   private start(queue: Queue, job: Job): void {
-    const { runtime } = this.context;
-    const timeoutMs = this.context.settings.handlerTimeoutMs;
+    const { runtime } = this.peer;
+    const timeoutMs = this.peer.settings.handlerTimeoutMs;
     const { on, command } = queue.handler;
     this.lastNumber += 1;
     const [number, startMs] = [this.lastNumber, runtime.monotonicMs()];
@@ -227,8 +227,7 @@ export class Handlers {
 
   private drop(queue: Queue, job: Job, reason: string): void {
     job.reply?.({ text: '', error: reason });
-    if (this.dropRecords.take(this.context.runtime.monotonicMs()))
-      this.recordDrop(queue, job, reason);
+    if (this.dropRecords.take(this.peer.runtime.monotonicMs())) this.recordDrop(queue, job, reason);
     else queue.unlogged += 1;
   }
 
@@ -237,7 +236,7 @@ export class Handlers {
     const reason = queue.unlogged === 0 ? cause : `${cause}; nor were ${queue.unlogged} before it`;
     queue.unlogged = 0;
     const about = subjectOf(job.event);
-    this.context.runtime.record({ event: 'handler-failed', on, command, about, reason });
+    this.peer.runtime.record({ event: 'handler-failed', on, command, about, reason });
   }
 }
 

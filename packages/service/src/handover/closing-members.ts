@@ -5,6 +5,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
 import type { StreamMessage } from '../wire/stream-message.js';
@@ -26,6 +27,11 @@ export class ClosingMembers {
     if (!context.isClosing) return void (isNews && link.send({ type: 'staying' }));
     for (const address of [link.neighbor.id, ...(intent.others ?? [])])
       if (addresses.size < context.peer.limits.memberPeersMax) addresses.add(address);
+  }
+
+  /** A new connection may lead to a restarted process. One that still closes says so again. */
+  connected(neighbor: Neighbor): void {
+    this.context.closing.delete(neighbor);
   }
 
   tell(links: readonly Link[]): void {

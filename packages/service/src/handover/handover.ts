@@ -68,7 +68,7 @@ export class Handover {
 
   flush(timeoutMs: number, done: HandoverDone): void {
     this.begin(false, timeoutMs, done);
-    this.streams.absent.flushedMs = this.nowMs;
+    this.streams.absent.flushed();
   }
 
   /** A further call gets the same result, and can shorten the wait. */
@@ -118,9 +118,8 @@ export class Handover {
     if (messages === 0)
       wait.streams ??= this.streamsOf(isHeld, wait.isClose ? undefined : this.flushed);
     wait.isCopying = false;
-    // A node without streams acknowledges nothing, so it only gets the messages as lines.
-    const hasOnlyOld = heirs.staying.length === 0 && oldNodes.isAnyAnswering;
-    for (const stream of hasOnlyOld ? [] : (wait.streams ?? this.streamsOf(() => false))) {
+    const reliesOnLines = heirs.staying.length === 0 && this.mayRelyOnLines;
+    for (const stream of reliesOnLines ? [] : (wait.streams ?? this.streamsOf(() => false))) {
       const count = stream.unsafeCount(heirs);
       messages += count;
       const demands = count > 0 || waitedMs < copyingMs ? stream.openDemands(heirs, isLate) : [];
@@ -135,6 +134,28 @@ export class Handover {
     return { messages, entries };
   }
 
+  /**
+   * Whether the lines that neighbors without streams have got must do, as they acknowledge nothing.
+   * Any such neighbor but an older version takes only gossip, and may be a misjudged member.
+   */
+  private get mayRelyOnLines(): boolean {
+    const { context, oldNodes } = this;
+    if (oldNodes.hasRelay) return true;
+    const hasSentOnlyGossip = context.counts.published === 0;
+    return oldNodes.isAnyAnswering && hasSentOnlyGossip && !this.mayGetLink([]);
+  }
+
+  /** Whether a link may still open, apart from one to these members. */
+  private mayGetLink(except: readonly NodeId[]): boolean {
+    const { context, streams, oldNodes } = this;
+    if (oldNodes.undecided().length > 0) return true;
+    // Otherwise `expectsOthers` knows. But it counts an old neighbor as a member that is present.
+    if (!oldNodes.isAnyAnswering || oldNodes.hasRelay) return false;
+    return (
+      context.neighbors.isJoining() || streams.absent.awaited.some(([id]) => !except.includes(id))
+    );
+  }
+
   /** This peer's own stream, and the wanted ones of others. */
   private streamsOf(isWanted: (stream: Stream) => boolean, flushed?: number): StreamHandover[] {
     const { context, streams } = this;
@@ -142,7 +163,7 @@ export class Handover {
     own?.seal();
     const foreign = table.values().filter(({ stream }) => isWanted(stream));
     const handoverOf = (stream: Stream, upTo?: number) =>
-      new StreamHandover(context.peer.limits, stream, streams.copiesOf(stream), upTo);
+      new StreamHandover(context.peer, stream, streams.copiesOf(stream), upTo);
     return [
       ...(own ? [handoverOf(own.stream, flushed)] : []),
       ...foreign.map(({ stream }) => handoverOf(stream)),
@@ -217,7 +238,7 @@ export class Handover {
     const { heirs } = this;
     // Even for expired messages, this peer may be the only one that can tell of the gap.
     const known = this.streamsOf(
-      ({ log, activeMs }) => !log.isEmpty || activeMs >= streams.startMs,
+      ({ log, facts }) => !log.isEmpty || facts.activeMs >= streams.startMs,
     );
     const messages = known.reduce((sum, stream) => sum + stream.doubtfulCount(heirs), 0);
     const writers = maps === undefined || maps.isSaved ? [] : [...maps.replica.writers.values()];
@@ -228,9 +249,9 @@ export class Handover {
   }
 
   private get heirs(): Heirs {
-    const { context, streams, oldNodes } = this;
+    const { context, streams } = this;
     const expectsBesides = (addresses: readonly NodeId[]) =>
-      oldNodes.undecided().length > 0 ||
+      this.mayGetLink(addresses) ||
       context.neighbors.expectsOthers(new Set([...this.closingMembers.addresses, ...addresses]));
     const { absent } = streams;
     return {

@@ -1,12 +1,13 @@
 /**
  * Finds out whether a member that stays has one stream up to its present end. In a mesh, the others
- * may have only its position, so the handover demands `Copies`:
+ * may have only its position, and so has any member that has joined after the messages. The
+ * handover therefore demands `Copies`:
  * - one of all that it covers, which `history` needs;
  * - at `close`, a second one of what an absent or late member lacks, in case of a further crash.
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import type { ServiceLimits } from '../limits.js';
+import type { HostContext } from '../host-context.js';
 import type { AbsentMembers } from '../streams/absent-members.js';
 import type { Copies, Demand } from '../streams/copies.js';
 import type { Sender } from '../streams/sender.js';
@@ -32,14 +33,17 @@ export class StreamHandover {
 
   /** @param flushed is given for a flush. The messages up to this one need no further copy. */
   constructor(
-    private readonly limits: ServiceLimits,
+    private readonly peer: HostContext,
     private readonly stream: Stream,
     private readonly copies: Copies,
     private readonly flushed?: number,
   ) {
     this.first = stream.log.first;
     this.last = stream.log.next - 1;
-    this.whole = { from: Math.max(this.first, (flushed ?? 0) + 1), upTo: this.last, holders: 1 };
+    const { runtime, settings, limits } = peer;
+    // A copy is retained from its arrival, so expired messages could be passed on forever.
+    const unexpired = stream.log.firstSince(runtime.monotonicMs() - settings.retentionMs);
+    this.whole = { from: Math.max(unexpired, (flushed ?? 0) + 1), upTo: this.last, holders: 1 };
     this.lacked = { ...this.whole, holders: limits.keepersMax };
   }
 
@@ -48,12 +52,12 @@ export class StreamHandover {
     const { staying, isAnyAbsent, absent } = heirs;
     const { stream, first, last } = this;
     if (staying.length === 0 && !this.isLacked(heirs))
-      return Math.max(0, last - stream.acknowledged);
+      return Math.max(0, last - stream.facts.acknowledged);
     // If all members have come this far, none of them needs the messages any more.
     if (!isAnyAbsent && staying.every((one) => this.lastAt(one) >= last)) return 0;
     const safeUpTo = Math.max(
       // Messages that expire during the wait still need a member that stays, to tell of the gap.
-      Math.min(first - 1, stream.acknowledged),
+      Math.min(first - 1, stream.facts.acknowledged),
       ...(staying.length === 0 ? absent.positionsIn(stream) : []),
       ...staying
         .filter((one) => !this.copies.isLatecomer(one) && !this.hasPassed(one))
@@ -73,10 +77,13 @@ export class StreamHandover {
   openDemands({ staying, absent }: Heirs, isLate: boolean): Demand[] {
     const { stream, copies, whole, lacked, last } = this;
     // An author that stays has its messages, and gives out the copies itself.
-    if (staying.some((one) => one.link.neighbor.id === stream.author && this.lastAt(one) >= last))
-      return [];
+    if (copies.holdersOf(whole).some(({ link }) => link.neighbor.id === stream.author)) return [];
+    const able = staying.filter(({ link }) => link.can.keepCopies && link.neighbor.isAnswering);
+    // After a flush the author stays, so a latecomer needs no copy of what it was never owed.
+    const lacks = (one: Sender, from: number) =>
+      this.flushed === undefined ? copies.lacks(one, from) : copies.hasPassed(one, from);
     const isOpen = (demand: Demand) =>
-      staying.some((one) => copies.hasPassed(one, demand.from) && one.link.neighbor.isAnswering) &&
+      able.some((one) => lacks(one, demand.from)) &&
       copies.holdersOf(demand).length < demand.holders;
     const demands = [whole];
     if (this.flushed === undefined && staying.some((one) => this.hasPassed(one))) {
@@ -110,7 +117,7 @@ export class StreamHandover {
     const [key, first, , , ...passed] = stream.noteOf(false);
     for (const sender of heirs.staying) {
       if (this.asked.has(sender)) continue;
-      if (sender.selection?.untold !== undefined) sender.hurry(stream);
+      if (sender.selection?.leftOutFrom !== undefined) sender.hurry(stream);
       if ((sender.positionIn(stream) ?? Infinity) <= last) continue;
       const notes: Note[] = [
         [key, first, last - 1, true, ...passed],
@@ -126,7 +133,7 @@ export class StreamHandover {
     const { stream, copies, whole, last } = this;
     // A long copy is needless if a neighbor that has yet to answer has the messages.
     const mayHold = (one: Sender) => this.lastAt(one) < last && !copies.lacks(one, whole.from);
-    const isLong = stream.log.bytesFrom(whole.from) > this.limits.streamWindowBytes;
+    const isLong = stream.log.bytesFrom(whole.from) > this.peer.limits.streamWindowBytes;
     if (!isLate && isLong && staying.some(mayHold)) return;
     for (const demand of isLate && open.length === 0 ? [whole] : open)
       copies.require(demand, { isRepeated: isRepeated && isLate });

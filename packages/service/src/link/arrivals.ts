@@ -49,14 +49,14 @@ export class Arrivals {
    */
   add(
     data: readonly { bytes: number; sentMs: number }[],
-    leftMs = Infinity,
+    leftMs: number | undefined,
     nowMs: number,
     roundTripMs: number,
   ): boolean {
     const { atMs, leftMs: leftBeforeMs = atMs, lags } = this.current;
     const isNew = nowMs >= atMs + arrivalMs;
     if (isNew) {
-      const ageMs = nowMs - leftMs;
+      const ageMs = nowMs - (leftMs ?? nowMs);
       // An older neighbor that is busy confirms one pause late, and so once for each such age.
       const ageMinMs = Math.max(atMs - leftBeforeMs, 2 * (nowMs - atMs), roundTripMs + lagMsMin);
       this.previous = this.current;
@@ -65,11 +65,11 @@ export class Arrivals {
     const { current } = this;
     current.pieces += data.length;
     for (const { bytes } of data) current.bytes += bytes;
-    current.leftMs = leftMs < current.atMs ? leftMs : undefined;
+    current.leftMs = leftMs !== undefined && leftMs < current.atMs ? leftMs : undefined;
     if (current.leftMs === undefined) current.lags = 0;
     const lastMs = data.at(-1)?.sentMs;
     if (lastMs === undefined) return isNew;
-    const isOverdue = current.atMs > leftMs + roundTripMs + burstMs;
+    const isOverdue = leftMs !== undefined && current.atMs > leftMs + roundTripMs + burstMs;
     current.splitsBurst = isOverdue && leftMs < lastMs + burstMs && current.bytes < splitBytesMax;
     return isNew;
   }
@@ -77,6 +77,15 @@ export class Arrivals {
   /** @param splitCounts whether the pieces were small, and this process has kept reading. */
   proveNarrow(splitCounts: boolean): boolean {
     return this.previous.lags >= lagsToProve || (splitCounts && this.previous.splitsBurst);
+  }
+
+  /**
+   * Whether the last arrival was small, and has left data behind that was not just sent. This
+   * ignores the path's round trip, which a handshake on a narrow link makes seem far too long.
+   */
+  get isTrickling(): boolean {
+    const { atMs, leftMs = atMs, bytes } = this.current;
+    return atMs > leftMs + burstMs && bytes < splitBytesMax;
   }
 
   /** Whether several pieces were confirmed at once, and two arrivals have left nothing behind. */

@@ -21,8 +21,10 @@ export function featuresOf(named: readonly string[] = []) {
     sync: has('topics', 'sync', 'synced'),
     announceClosing: has('closing', 'staying'),
     exchangeLevels: has('level'),
-    /** The fields `vague` and `offset` came with this frame. */
-    takeSamples: has('forgot'),
+    hearOfCongestion: has('congested'),
+    readSamples: has('forgot'),
+    /** A node of 0.1.2 ignores the fields `vague` and `offset`, which came with that frame. */
+    readVagueAndOffset: has('forgot'),
   };
 }
 

@@ -23,7 +23,7 @@ interface Debts extends Producer {
 
 export class Inflow {
   /** The bytes of the batches that wait for a verdict. */
-  unjudgedBytes = 0;
+  private unjudgedBytes = 0;
   private readonly isBusy = { messages: false, maps: false };
   private readonly debts = new WeakMap<Link, Debts>();
   private readonly heldBack = new Set<Debts>();
@@ -33,18 +33,18 @@ export class Inflow {
 
   /** @param mustWait whether a neighbor's messages must wait for the reader, or for memory. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly mustWait: (link: Link) => boolean,
   ) {
-    this.rates = new BoundedMap(context.limits.countedNeighborsMax);
-    this.rateTimer = context.timers.create(() => this.retry());
+    this.rates = new BoundedMap(peer.limits.countedNeighborsMax);
+    this.rateTimer = peer.timers.create(() => this.retry());
   }
 
   /** Counts a frame against the window. @returns false if the neighbor has ignored the window. */
   count(link: Link, lane: Lane, bytes: number): boolean {
-    const { streamWindowBytes } = this.context.limits;
+    const { streamWindowBytes } = this.peer.limits;
     const openBytes = link.received.openBytes(lane);
-    link.received.counted[lane] += bytes;
+    link.received.count(lane, bytes);
     if (openBytes >= streamWindowBytes) return false;
     if (openBytes + bytes >= streamWindowBytes / 4) this.acknowledge(link, lane);
     if (lane === 'maps') this.charge(link, 1, lane);
@@ -56,6 +56,10 @@ export class Inflow {
     const debts = this.debts.get(link) ?? this.addDebts(link);
     debts.lanes.add(lane);
     link.wake(debts);
+  }
+
+  addUnjudged(bytes: number): void {
+    this.unjudgedBytes += bytes;
   }
 
   setBusy(isBusy: boolean, lane: Lane): void {
@@ -71,7 +75,7 @@ export class Inflow {
 
   /** A neighbor may save its rate up for as long as a partition can be repaired. */
   charge(link: Link, count: number, lane: Lane = 'messages'): void {
-    const { limits } = this.context;
+    const { limits } = this.peer;
     const debts = this.debts.get(link) ?? this.addDebts(link);
     const rate = (link.neighbor.isUnlisted ? this.ratesOf('') : debts.rates)[lane];
     const savedMs = link.connection.lastActiveMs - limits.repairWindowMs;
@@ -111,7 +115,7 @@ export class Inflow {
   }
 
   private takesMore({ link, rates }: Debts, lane: Lane): boolean {
-    const { runtime, limits } = this.context;
+    const { runtime, limits } = this.peer;
     if (this.isBusy[lane]) return false;
     const isJudging = this.unjudgedBytes > limits.streamWindowBytes;
     if (lane === 'messages' && (isJudging || this.mustWait(link))) return false;

@@ -6,9 +6,8 @@
  * take more. That gives backpressure and rate limits without loss. Within the window, the `Pacer`
  * keeps the queues of a narrow link short.
  *
- * Data can still delay a liveness request or its reply. So the progress of a transfer counts as a
- * sign of life at both ends: the reader sees the bytes, and tells the sender so in `read` frames.
- * A neighbor that sends only short lines may be deaf, and must answer the requests.
+ * Frames can still delay a liveness request or its reply, so `Progress` takes them for signs of
+ * life. If the neighbor's bytes trickle in, the link tells `Congestion`.
  *
  * Each end names in its `hello` the frames that it understands, and `can` follows from those.
  */
@@ -17,7 +16,6 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { Connection, FrameHandler } from '@hearsay/common/node/connections';
 import { lengthOf } from '@hearsay/common/node/send-queue';
 import type { Neighbor } from '@hearsay/common/node/service';
-import type { Timer } from '@hearsay/common/node/timers';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
@@ -37,11 +35,14 @@ import { Holdings } from './holdings.js';
 import { Pacer } from './pacer.js';
 import { Pieces } from './pieces.js';
 import { controlRanks, dataRanks, Notices, type Producer, ranks } from './producer.js';
+import { Progress } from './progress.js';
 import { SendLimit, type Uplink } from './send-limit.js';
+import { Trickle } from './trickle.js';
 import { Windows } from './windows.js';
 
 export interface LinkOwner extends Uplink {
-  /** Calls `run` at the end of this turn. */
+  readonly congestion: { observed(neighbor: Neighbor): void };
+  /** Calls `runAtTurnEnd` at the end of this turn. */
   runSoon(link: Link): void;
   /** @returns why the frame was dropped, if the neighbor is to blame. */
   handleFrame(link: Link, message: StreamMessage, body: Buffer, bytes: number): string | undefined;
@@ -65,34 +66,36 @@ export class Link implements FrameHandler {
   readonly holdings = new Holdings();
   readonly received = new Windows();
   private readonly sent = new Windows();
-  /** These wait for frames that the neighbor has not acknowledged yet. */
+  /** Invariant: these wait for frames that the neighbor has not acknowledged yet. */
   private readonly watchers = new Fifo<Watcher>();
-  /** Whether the link will run at the end of this turn. Only its owner changes this. */
-  isDue = false;
+  /** Invariant: this is true exactly while the owner owes a call of `runAtTurnEnd`. */
+  private isDue = false;
   private readonly producers: Producer[] = [];
-  /** The ranks of the producers that may have frames, and of those that wait to hear anything. */
+  /** A set of ranks. Invariant: it contains each producer that has a frame. */
   private woken = 0;
+  /** The ranks of the producers that are woken when any bytes arrive. */
   private listening = 0;
-  private lastDataRank = 0;
+  /** If messages and maps both have frames, the one that has not sent last goes first. */
+  private lastDataRank: number = ranks.maps;
   private isRunning = false;
   private readonly notices = new Notices();
   private readonly pieces: Pieces;
-  private reported = { pieces: 0, atMs: Number.NEGATIVE_INFINITY };
+  private readonly progress: Progress;
+  private readonly trickle = new Trickle();
   private bytesSinceReply = 0;
   private isKnownAsFast = false;
-  private readonly pollTimer: Timer;
 
   /** @param offeredMs when this peer offered the extension. The neighbor answered after that. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly owner: LinkOwner,
     readonly neighbor: Neighbor,
     readonly connection: Connection,
     readonly offeredMs: number,
   ) {
     connection.frameHandler = this;
-    this.pieces = new Pieces(context);
-    this.pollTimer = context.timers.create(() => context.connections.poll(connection));
+    this.pieces = new Pieces(peer);
+    this.progress = new Progress(peer, connection, () => this.reportProgress());
   }
 
   // Greeting
@@ -100,7 +103,7 @@ export class Link implements FrameHandler {
   greet(fields: Omit<Hello, 'type' | 'frames'>): void {
     const { bytes } = frameOf({ type: 'hello', ...fields, frames: knownFrames });
     // No frame may precede this one.
-    if (!this.context.connections.sendBytes(this.connection, bytes, false)) this.closeSoon();
+    if (!this.peer.connections.sendBytes(this.connection, bytes, false)) this.closeSoon();
   }
 
   greeted({ frames, uptimeMs, awakeMs = uptimeMs }: Hello): void {
@@ -109,17 +112,17 @@ export class Link implements FrameHandler {
     this.can = featuresOf(named);
     this.sendable = sendableFrames(named);
     if (!this.can.pace) return;
-    const { context, connection } = this;
-    const roundTripMs = context.runtime.monotonicMs() - this.offeredMs;
-    const limit = new SendLimit(context, this.owner, roundTripMs);
-    this.pacer = new Pacer(context, connection, limit, () => this.drained());
+    const { peer, connection } = this;
+    const roundTripMs = peer.runtime.monotonicMs() - this.offeredMs;
+    const limit = new SendLimit(peer, this.owner, roundTripMs);
+    this.pacer = new Pacer(peer, connection, limit, () => this.drained());
     this.separateWindows();
   }
 
   /** If either end paces its frames, messages and maps have a window each. */
   private separateWindows(): void {
-    this.sent.isShared = false;
-    this.received.isShared = false;
+    this.sent.separate();
+    this.received.separate();
   }
 
   // Sending
@@ -130,7 +133,18 @@ export class Link implements FrameHandler {
     // A producer that is woken already waits for room, or for the end of this turn.
     const isNews = (this.woken & producer.rank) === 0;
     this.woken |= producer.rank;
-    if (isNews && isForTurnEnd && !this.isDue) this.owner.runSoon(this);
+    if (isNews && isForTurnEnd) this.runSoon();
+  }
+
+  private runSoon(): void {
+    if (this.isDue) return;
+    this.isDue = true;
+    this.owner.runSoon(this);
+  }
+
+  runAtTurnEnd(): void {
+    this.run();
+    this.isDue = false;
   }
 
   /** A producer that has just had no frame is asked again when any bytes arrive. */
@@ -149,23 +163,23 @@ export class Link implements FrameHandler {
     if (this.isClosed) return;
     this.notices.add(frameOf(message, part));
     this.sendNow(this.notices);
-    if (this.notices.bytes > this.context.limits.linkQueueBytesMax) this.closeSoon();
+    if (this.notices.bytes > this.peer.limits.linkQueueBytesMax) this.closeSoon();
   }
 
   /** The neighbor reads nothing. The connection's handler must not run inside the present call. */
   private closeSoon(): void {
-    this.context.timers.create(() => this.close()).after(0);
+    this.peer.timers.create(() => this.close()).after(0);
   }
 
   /** Sends a frame behind this peer's own lines. @returns false if it is dropped. */
   forward({ name, bytes }: Frame): boolean {
-    const { connections } = this.context;
+    const { connections } = this.peer;
     return this.sendable.has(name) && connections.sendBytes(this.connection, bytes, true);
   }
 
   /** Whether the connection takes a frame that is no data. */
   get hasRoom(): boolean {
-    return this.context.connections.hasRoom(this.connection, false);
+    return this.peer.connections.hasRoom(this.connection, false);
   }
 
   /** Asks the woken producers for frames, by their ranks. Messages and maps take turns. */
@@ -173,7 +187,7 @@ export class Link implements FrameHandler {
     if (this.isRunning) return;
     this.isRunning = true;
     const { connection, pacer, sent } = this;
-    const { limits } = this.context;
+    const { limits } = this.peer;
     while (this.woken !== 0 && !connection.isClosed) {
       let ready = this.woken & allowedRanks;
       if (connection.isFull) ready &= this.ranksWithRoom();
@@ -194,13 +208,13 @@ export class Link implements FrameHandler {
       this.woken |= rank;
       if (!this.sendable.has(frame.name)) this.recordUnknown(frame);
       else if (rank >= ranks.messages) this.writeData(frame, rank);
-      else this.context.connections.sendBytes(connection, frame.bytes, false);
+      else this.peer.connections.sendBytes(connection, frame.bytes, false);
     }
     this.isRunning = false;
   }
 
   private ranksWithRoom(): number {
-    const hasDataRoom = this.context.connections.hasRoom(this.connection, true);
+    const hasDataRoom = this.peer.connections.hasRoom(this.connection, true);
     return (this.hasRoom ? controlRanks : 0) | (hasDataRoom ? dataRanks : 0);
   }
 
@@ -208,19 +222,18 @@ export class Link implements FrameHandler {
     const bytes = body === undefined ? head : [head, ...body];
     const length = body === undefined ? head.length : lengthOf(bytes);
     this.lastDataRank = rank;
-    if (rank === ranks.maps) this.sent.counted.maps += length - binaryHeadBytes;
-    else this.sent.counted.messages += length - binaryHeadBytes;
+    this.sent.count(rank === ranks.maps ? 'maps' : 'messages', length - binaryHeadBytes);
     if (onAcknowledged !== undefined) this.whenAcknowledged(onAcknowledged);
     if (this.pacer !== undefined) return this.pacer.add(bytes, length);
-    this.context.connections.sendBytes(this.connection, bytes, true);
+    this.peer.connections.sendBytes(this.connection, bytes, true);
     this.bytesSinceReply += length;
     if (this.bytesSinceReply < bytesPerReply) return;
     this.bytesSinceReply = 0;
-    sendUnaskedReply(this.context, this.neighbor);
+    sendUnaskedReply(this.peer, this.neighbor);
   }
 
   private recordUnknown({ name, bytes }: Frame): void {
-    const { log, selfId } = this.context;
+    const { log, selfId } = this.peer;
     log.recordDropped(`${this.neighbor.id} does not know this frame`, name, selfId, bytes.length);
   }
 
@@ -233,7 +246,7 @@ export class Link implements FrameHandler {
   /** The connection, the pacer or a window may have room again. */
   drained(): void {
     if (this.pacer?.hasWork === true) this.pacer.flush();
-    if (this.woken !== 0 && !this.isDue) this.owner.runSoon(this);
+    if (this.woken !== 0) this.runSoon();
   }
 
   /** This peer ends, so only the system's buffers can still deliver what waits. */
@@ -252,7 +265,7 @@ export class Link implements FrameHandler {
   }
 
   close(): void {
-    if (!this.isClosed) this.context.connections.closeAndNotify(this.connection, 'evicted');
+    if (!this.isClosed) this.peer.connections.closeAndNotify(this.connection, 'evicted');
   }
 
   /** @param busy the producers that have frames to send. */
@@ -270,6 +283,7 @@ export class Link implements FrameHandler {
 
   frameReceived(payload: Buffer): void {
     const frame = decodeStreamMessage(payload);
+    if (frame !== undefined) this.progress.frameReceived(frame.message.type);
     let problem: string | undefined;
     if (frame === undefined) problem = 'malformed stream message';
     else if (frame.message.type === 'piece') problem = this.receivePiece(frame.message, frame.part);
@@ -282,7 +296,6 @@ export class Link implements FrameHandler {
   private receivePiece({ more }: StreamMessage<'piece'>, part: Buffer): string | undefined {
     const { pieces, connection } = this;
     if (pieces.count === 0) this.separateWindows();
-    if (part.length > 0) connection.progressMs = connection.lastActiveMs;
     const whole = pieces.add(part, more === true, connection.lastActiveMs);
     if (whole === undefined) return undefined;
     const frame = whole && decodeStreamMessage(whole);
@@ -295,8 +308,8 @@ export class Link implements FrameHandler {
     const before = sent.openBytes('messages');
     sent.apply(ack);
     if (sent.openBytes('messages') < before) {
-      const nowMs = this.context.runtime.monotonicMs();
-      this.isKnownAsFast = nowMs - this.acknowledgedMs < this.context.limits.linkDelayMs;
+      const nowMs = this.peer.runtime.monotonicMs();
+      this.isKnownAsFast = nowMs - this.acknowledgedMs < this.peer.limits.linkDelayMs;
       this.acknowledgedMs = nowMs;
     }
     while (watchers.length > 0 && sent.covers('messages', (watchers.at(0) as Watcher).ack))
@@ -304,8 +317,7 @@ export class Link implements FrameHandler {
   }
 
   private confirmed(read: Read): void {
-    this.readMs = this.context.runtime.monotonicMs();
-    this.connection.progressMs = this.readMs;
+    this.readMs = this.peer.runtime.monotonicMs();
     // A neighbor whose listener is stuck still reads the maps, which is no reason to wait for it.
     if (read.isBusy !== true) this.acknowledgedMs = this.readMs;
     this.pacer?.confirmed(read);
@@ -317,38 +329,28 @@ export class Link implements FrameHandler {
   }
 
   chunkReceived(isBulk: boolean): void {
-    const { connection, pacer, reported } = this;
+    const { pacer, connection } = this;
+    if (this.trickle.add(connection.lastActiveMs, this.heardBytes, connection.isInFrame))
+      this.owner.congestion.observed(this.neighbor);
     // An older reader reports no progress, so any of its bytes must do during a transfer.
-    if (isBulk || (!pacer && this.sent.openBytes('messages') >= bytesPerReply))
-      connection.progressMs = connection.lastActiveMs;
+    if (!pacer && this.sent.openBytes('messages') >= bytesPerReply) this.progress.record();
     this.woken |= this.listening;
     this.listening = 0;
     if (this.woken !== 0 || pacer?.hasWork === true) this.drained();
-    if (isBulk || this.pieces.count !== reported.pieces) this.reportProgress(isBulk);
+    this.progress.chunkReceived(isBulk);
   }
 
-  private reportProgress(isBulk: boolean): void {
-    const { context, reported } = this;
-    const { limits, settings } = context;
+  private reportProgress(): void {
     const { count: pieces } = this.pieces;
-    const nowMs = this.connection.lastActiveMs;
-    if (isBulk && !this.pollTimer.isSet) this.pollTimer.after(limits.stallMs / 2);
-    const pauseMs = Math.min(limits.stallMs, settings.livenessIntervalMs) / 4;
-    if (pieces === reported.pieces && nowMs < reported.atMs + pauseMs) return;
-    this.reported = { pieces, atMs: nowMs };
     const expectsReads = this.pacer !== undefined || (pieces > 0 && this.sendable.has('read'));
-    if (!expectsReads) return sendUnaskedReply(context, this.neighbor);
-    this.notices.read = {
-      type: 'read',
-      pieces,
-      blockedMs: 0,
-      isBusy: this.isHeldBack || undefined,
-    };
+    if (!expectsReads) return sendUnaskedReply(this.peer, this.neighbor);
+    const isBusy = this.isHeldBack || undefined;
+    this.notices.replaceRead({ type: 'read', pieces, blockedMs: 0, isBusy });
     this.sendNow(this.notices);
   }
 
   /** Whether the neighbor must wait for an acknowledgement before it sends more messages. */
   get isHeldBack(): boolean {
-    return this.received.openBytes('messages') >= this.context.limits.streamWindowBytes;
+    return this.received.openBytes('messages') >= this.peer.limits.streamWindowBytes;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The link to each neighbor, and what each neighbor without one is known to speak. A link opens
- * when both ends have offered the extension `streams` over a connection, and ends with that.
+ * The link to each neighbor. A link opens when both ends have offered the extension `streams` over
+ * a connection, and ends with that connection.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -9,27 +9,9 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Step } from '../turn.js';
 import { streamsExtension } from '../wire/stream-message.js';
+import { Congestion } from './congestion.js';
 import type { Holdings } from './holdings.js';
 import { Link, type LinkOwner } from './link.js';
-
-export type LinkState =
-  /** It has no connection, or one end has yet to offer streams. */
-  | 'unknown'
-  | 'open'
-  /** It has not taken this peer's offer, so it is an older version. */
-  | 'lines-only'
-  | 'classic';
-
-/** What has been said over the present connection of a neighbor. */
-interface Talk {
-  offeredMs: number | undefined;
-  /** Any offer of streams precedes the first answer. */
-  hasAnswered: boolean;
-  /** It had no maps at some time on this connection, so its later entries were not missed. */
-  wasWithoutMaps: boolean;
-  /** It has answered a probe, but still not the offer. */
-  ignoresOffer: boolean;
-}
 
 /** A neighbor whose link has ended although it was not closing. It may have crashed since. */
 export interface Departed {
@@ -49,6 +31,7 @@ export class Links implements LinkOwner {
   isActive = false;
   readonly open = new Map<Neighbor, Link>();
   readonly departed: BoundedMap<NodeId, Departed>;
+  readonly congestion: Congestion;
   /** This number grows whenever a link opens or closes. */
   revision = 0;
   /** When the newest link has opened. */
@@ -56,7 +39,8 @@ export class Links implements LinkOwner {
   readonly listeners: LinkListener[] = [];
   /** The producers may share frames until this is called, which follows each run of the links. */
   onRun: (() => void) | undefined;
-  private readonly talks = new WeakMap<Neighbor, Talk>();
+  /** Invariant: an entry is about the neighbor's present connection. */
+  private readonly offerTimes = new WeakMap<Neighbor, number>();
   private due: Link[] = [];
   private readonly step: Step;
 
@@ -66,13 +50,10 @@ export class Links implements LinkOwner {
     readonly handleFrame: LinkOwner['handleFrame'],
   ) {
     this.departed = new BoundedMap(context.peer.limits.absentHoldersMax);
+    this.congestion = new Congestion(context, this.open);
     this.step = context.turn.step('links', () => {
       const { due } = this;
-      for (let at = 0; at < due.length; at += 1) {
-        const link = due[at] as Link;
-        link.run();
-        link.isDue = false;
-      }
+      for (let at = 0; at < due.length; at += 1) (due[at] as Link).runAtTurnEnd();
       this.due = [];
       this.onRun?.();
     });
@@ -87,14 +68,9 @@ export class Links implements LinkOwner {
     return [...this.open.values()].some(({ pacer }) => pacer?.seemsNarrow);
   }
 
-  stateOf(neighbor: Neighbor): LinkState {
-    if (neighbor.kind === 'classic') return 'classic';
-    if (this.open.has(neighbor)) return 'open';
-    const { offeredMs = Infinity, ignoresOffer } = this.talkOf(neighbor);
-    // An earlier answer may have been on its way when the offer was sent.
-    const lateMs = offeredMs + this.context.peer.settings.livenessIntervalMs / 2;
-    const isOld = this.context.partners.has(neighbor) || ignoresOffer;
-    return this.isActive && (isOld || neighbor.answeredMs > lateMs) ? 'lines-only' : 'unknown';
+  /** When this peer offered streams over the neighbor's present connection, if it has. */
+  offeredMsOf(neighbor: Neighbor): number | undefined {
+    return this.offerTimes.get(neighbor);
   }
 
   /**
@@ -110,17 +86,6 @@ export class Links implements LinkOwner {
     return (
       neighbor.answeredMs <= sinceMs && peer.runtime.monotonicMs() < sinceMs + peer.limits.stallMs
     );
-  }
-
-  talkOf(neighbor: Neighbor): Talk {
-    const talk = this.talks.get(neighbor) ?? {
-      offeredMs: undefined,
-      hasAnswered: false,
-      wasWithoutMaps: false,
-      ignoresOffer: false,
-    };
-    this.talks.set(neighbor, talk);
-    return talk;
   }
 
   /** Offers the extension to all neighbors. @param others further names for the same line. */
@@ -139,7 +104,7 @@ export class Links implements LinkOwner {
   offerTo(neighbor: Neighbor): string | undefined {
     const { runtime, connections } = this.context.peer;
     if (!this.isActive || neighbor.connection === undefined) return undefined;
-    this.talkOf(neighbor).offeredMs = runtime.monotonicMs();
+    this.offerTimes.set(neighbor, runtime.monotonicMs());
     connections.acceptBinary(neighbor.connection);
     return streamsExtension;
   }
@@ -148,15 +113,14 @@ export class Links implements LinkOwner {
   offered(neighbor: Neighbor, names: readonly string[]): void {
     const { connection } = neighbor;
     if (this.open.has(neighbor) || connection === undefined) return;
-    const talk = this.talkOf(neighbor);
-    if (names.includes(streamsExtension)) this.activate();
-    else talk.wasWithoutMaps = true;
-    if (!names.includes(streamsExtension) || talk.offeredMs === undefined) return;
-    const link = new Link(this.context.peer, this, neighbor, connection, talk.offeredMs);
+    if (!names.includes(streamsExtension)) return;
+    this.activate();
+    const offeredMs = this.offerTimes.get(neighbor);
+    if (offeredMs === undefined) return;
+    const link = new Link(this.context.peer, this, neighbor, connection, offeredMs);
     this.open.set(neighbor, link);
     this.openedMs = this.context.peer.runtime.monotonicMs();
     this.departed.delete(neighbor.id);
-    this.context.closing.delete(neighbor);
     this.revision += 1;
     for (const listener of this.listeners) listener.opened?.(link);
   }
@@ -164,7 +128,7 @@ export class Links implements LinkOwner {
   /** The connection has closed, or a new one replaces it, which may lead to a restarted process. */
   disconnected(neighbor: Neighbor): void {
     const link = this.open.get(neighbor);
-    this.talks.delete(neighbor);
+    this.offerTimes.delete(neighbor);
     if (link === undefined) return;
     this.open.delete(neighbor);
     this.revision += 1;
@@ -176,7 +140,6 @@ export class Links implements LinkOwner {
   }
 
   runSoon(link: Link): void {
-    link.isDue = true;
     if (this.due.push(link) === 1) this.context.turn.request(this.step);
   }
 

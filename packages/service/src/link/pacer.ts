@@ -28,7 +28,7 @@ const emptyPiece = encodeStreamMessage({ type: 'piece' });
 
 export class Pacer {
   sentPieces = 0;
-  /** This is the sum of `wholeBytes` and the bytes of all flights. */
+  /** Invariant: this is the sum of `wholeBytes` and the bytes of all flights. */
   private bytesInFlight = 0;
   /** The frame that has yet to be sent. The link adds no other one until it is gone. */
   waiting: FrameBytes | undefined;
@@ -44,19 +44,19 @@ export class Pacer {
   /** The place in the waiting frame at which its next piece begins. */
   private offset = binaryHeadBytes;
   private readonly timer: Timer;
-  /** The time of that timer, until it has fired. */
-  private dueMs = Number.POSITIVE_INFINITY;
+  /** The time of that timer. It is undefined once the timer has fired. */
+  private dueMs: number | undefined;
 
   /** @param onDue must call `flush`. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly connection: Connection,
     readonly limit: SendLimit,
     onDue: () => void,
   ) {
-    this.timer = context.timers.create(() => {
+    this.timer = peer.timers.create(() => {
       this.noticeOwnPause();
-      this.dueMs = Number.POSITIVE_INFINITY;
+      this.dueMs = undefined;
       onDue();
     });
   }
@@ -116,7 +116,7 @@ export class Pacer {
         return this.hold(watchMs);
       }
       if (this.offset === binaryHeadBytes && waitingBytes <= pieceBytes) {
-        if (!this.context.connections.sendBytes(connection, waiting, true)) return;
+        if (!this.peer.connections.sendBytes(connection, waiting, true)) return;
         this.wholeBytes += waitingBytes;
         this.bytesInFlight += waitingBytes;
         this.waiting = undefined;
@@ -135,15 +135,15 @@ export class Pacer {
 
   /** Whole frames need a piece behind them now and then, or a growing queue would go unnoticed. */
   private isPieceDue(pieceBytes: number): boolean {
-    const { wholeBytes, context } = this;
+    const { wholeBytes, peer } = this;
     if (wholeBytes >= pieceBytes) return true;
-    const dueMs = this.pieceMs + context.limits.linkDelayMs;
-    return wholeBytes >= packetBytes && context.runtime.monotonicMs() >= dueMs;
+    const dueMs = this.pieceMs + peer.limits.linkDelayMs;
+    return wholeBytes >= packetBytes && peer.runtime.monotonicMs() >= dueMs;
   }
 
   /** The waiting frame goes on with the next confirmation, or on trial also after some time. */
   private hold(forMs: number): void {
-    const { runtime, limits } = this.context;
+    const { runtime, limits } = this.peer;
     const { isOnTrial, isNarrow } = this.limit;
     if (!isOnTrial && !isNarrow) return;
     this.noticeOwnPause();
@@ -161,8 +161,8 @@ export class Pacer {
    */
   private noticeOwnPause(): void {
     const { flights, dueMs } = this;
-    if (dueMs === Number.POSITIVE_INFINITY) return;
-    const lateMs = this.context.runtime.monotonicMs() - dueMs;
+    if (dueMs === undefined) return;
+    const lateMs = this.peer.runtime.monotonicMs() - dueMs;
     if (lateMs <= watchMs) return;
     for (let at = 0; at < flights.length; at += 1) {
       const flight = flights.at(at) as Flight;
@@ -173,16 +173,16 @@ export class Pacer {
   /** A busy process fires its timers late, so a confirmation may come first. */
   private liftIfDue(liftMs: number): void {
     if (!this.limit.isOnTrial) this.liftMs = undefined;
-    else if (!this.isIdle && this.context.runtime.monotonicMs() >= liftMs) this.limit.lift();
+    else if (!this.isIdle && this.peer.runtime.monotonicMs() >= liftMs) this.limit.lift();
   }
 
   /** The confirmation of a piece shows that all earlier lines and frames have arrived too. */
   sendPiece(part?: Uint8Array, more?: true): boolean {
     const piece = part ? encodeStreamMessage({ type: 'piece', more }, part) : emptyPiece;
-    if (!this.context.connections.sendBytes(this.connection, piece, true)) return false;
+    if (!this.peer.connections.sendBytes(this.connection, piece, true)) return false;
     const partBytes = part?.length ?? 0;
     this.bytesInFlight += partBytes;
-    const sentMs = this.context.runtime.monotonicMs();
+    const sentMs = this.peer.runtime.monotonicMs();
     const bytes = this.wholeBytes + partBytes;
     this.flights.push({
       bytes,

@@ -7,13 +7,13 @@ export class Pieces {
   count = 0;
   private joined: { buffer: Buffer; bytes: number; sinceMs: number } | undefined;
 
-  constructor(private readonly context: HostContext) {}
+  constructor(private readonly peer: HostContext) {}
 
   /** @returns the frame that the piece completes, or false if that frame is too long. */
   add(part: Buffer, hasMore: boolean, nowMs: number): Buffer | false | undefined {
     this.count += 1;
     if (part.length === 0) return undefined;
-    const { limits, health } = this.context;
+    const { limits, health } = this.peer;
     const sinceMs = this.joined?.sinceMs ?? nowMs;
     if (nowMs - sinceMs > limits.dialMs) health.recordCongestion();
     const { buffer: before = part.subarray(0, 0), bytes: offset = 0 } = this.joined ?? {};

@@ -35,13 +35,17 @@ export interface Producer {
 export class Notices implements Producer {
   readonly rank = ranks.notices;
   bytes = 0;
-  /** A later `read` replaces an earlier one. */
-  read: Read | undefined;
+  private read: Read | undefined;
   private readonly frames = new Fifo<Frame>();
 
   add(frame: Frame): void {
     this.frames.push(frame);
     this.bytes += frame.bytes.length;
+  }
+
+  /** Only the latest `read` is sent, since it covers the earlier ones. */
+  replaceRead(read: Read): void {
+    this.read = read;
   }
 
   next(): Frame | undefined {

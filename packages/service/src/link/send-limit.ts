@@ -43,7 +43,7 @@ const proofMs = 10_000;
 const busyFactor = 1.5;
 
 export class SendLimit {
-  /** This never falls below `limitBytesMin`. */
+  /** Invariant: this never falls below `limitBytesMin`. */
   bytes = firstLimitBytes;
   readonly path: PathDelay;
   private readonly arrivals = new Arrivals();
@@ -54,11 +54,11 @@ export class SendLimit {
 
   /** @param roundTripMs the time on a link without a queue, as far as it is known. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly uplink: Uplink,
     roundTripMs: number,
   ) {
-    this.path = new PathDelay(roundTripMs, context.limits.linkDelayMs);
+    this.path = new PathDelay(roundTripMs, peer.limits.linkDelayMs);
   }
 
   get isNarrow(): boolean {
@@ -66,24 +66,24 @@ export class SendLimit {
   }
 
   get isOnTrial(): boolean {
-    return !this.isNarrow && this.bytes < this.context.limits.streamWindowBytes;
+    return !this.isNarrow && this.bytes < this.peer.limits.streamWindowBytes;
   }
 
-  /** Whether the link is narrow, or will prove so with the next arrival, which may be far off. */
+  /** Whether the link is narrow, or may prove so with its next arrivals, which may be far off. */
   get seemsNarrow(): boolean {
-    return this.isNarrow || (this.isOnTrial && this.arrivals.current.splitsBurst);
+    return this.isNarrow || (this.isOnTrial && this.arrivals.isTrickling);
   }
 
   /** Ends the trial, since data has waited for `linkDelayMs`. */
   lift(): void {
-    if (!this.uplink.seemsNarrow) this.bytes = this.context.limits.streamWindowBytes;
+    if (!this.uplink.seemsNarrow) this.bytes = this.peer.limits.streamWindowBytes;
   }
 
   /** Begins a new trial if the proof has expired. */
   expire(): void {
-    const { narrowUntilMs, path, context } = this;
+    const { narrowUntilMs, path, peer } = this;
     if (narrowUntilMs === undefined || path.isPaused) return;
-    if (context.runtime.monotonicMs() < narrowUntilMs + path.allowedMs) return;
+    if (peer.runtime.monotonicMs() < narrowUntilMs + path.allowedMs) return;
     this.narrowUntilMs = undefined;
     this.bytes = firstLimitBytes;
   }
@@ -95,7 +95,7 @@ export class SendLimit {
    */
   confirmed(flights: readonly Flight[], leftMs: number | undefined, isHolding: boolean): void {
     const { path, arrivals } = this;
-    const nowMs = this.context.runtime.monotonicMs();
+    const nowMs = this.peer.runtime.monotonicMs();
     const data = flights.filter(({ bytes }) => bytes > 0);
     const isNew = arrivals.add(data, leftMs, nowMs, path.shortestMs);
     // What a split burst has left behind may have arrived just after this process became busy.
@@ -129,7 +129,7 @@ export class SendLimit {
   }
 
   private slowDown(tookMs: number, nowMs: number): void {
-    this.context.health.recordCongestion();
+    this.peer.health.recordCongestion();
     if (!this.path.isPauseDue(nowMs, this.bytes / packetBytes)) return this.shrink(tookMs);
     this.slowestMs = tookMs;
     this.path.beginPause();
@@ -143,7 +143,7 @@ export class SendLimit {
   }
 
   private grow(flight: Flight, tookMs: number, nowMs: number, isHolding: boolean): void {
-    const { limits } = this.context;
+    const { limits } = this.peer;
     const { bytes, path } = this;
     if (flight.isCut || isHolding) {
       const headroom = path.allowedMs / tookMs;

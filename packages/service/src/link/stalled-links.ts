@@ -36,16 +36,16 @@ export class StalledLinks {
   private readonly warnedMs: BoundedMap<NodeId, number>;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly runAt: (address: NodeId) => number | undefined,
   ) {
-    this.failures = new BoundedMap(context.limits.countedNeighborsMax);
-    this.warnedMs = new BoundedMap(context.limits.countedNeighborsMax);
+    this.failures = new BoundedMap(peer.limits.countedNeighborsMax);
+    this.warnedMs = new BoundedMap(peer.limits.countedNeighborsMax);
   }
 
   connected(neighbor: Neighbor): void {
     const { connection } = neighbor;
-    const sinceMs = this.context.runtime.monotonicMs();
+    const sinceMs = this.peer.runtime.monotonicMs();
     if (connection !== undefined) this.open.set(neighbor, { connection, sinceMs });
   }
 
@@ -53,11 +53,11 @@ export class StalledLinks {
     const { connection, sinceMs = 0 } = this.open.get(neighbor) ?? {};
     if (connection === undefined) return;
     this.open.delete(neighbor);
-    const restedMs = neighbor.isResting ? this.context.runtime.monotonicMs() : 0;
+    const restedMs = neighbor.isResting ? this.peer.runtime.monotonicMs() : 0;
     const workedMs = Math.max(neighbor.answeredMs, connection.progressMs, restedMs) - sinceMs;
     // One of the two has ended a connection on purpose if the neighbor still answers.
     if (neighbor.isAnswering) return void this.failures.delete(neighbor.id);
-    const { settings, runtime } = this.context;
+    const { settings, runtime } = this.peer;
     const workingMs = workingIntervals * settings.livenessIntervalMs;
     if (workedMs >= workingMs) return void this.failures.delete(neighbor.id);
     const isSilent = runtime.monotonicMs() - sinceMs >= workingMs;
@@ -65,7 +65,7 @@ export class StalledLinks {
   }
 
   failed(neighbor: NodeId, reason: keyof typeof symptoms): void {
-    const { runtime, limits, log, health } = this.context;
+    const { runtime, limits, log, health } = this.peer;
     if (health.isOverloaded) return;
     const run = this.runAt(neighbor);
     const before = this.failures.get(neighbor);
@@ -79,7 +79,7 @@ export class StalledLinks {
   }
 
   private remedy(neighbor: NodeId, reason: keyof typeof symptoms): string {
-    const { connections, settings } = this.context;
+    const { connections, settings } = this.peer;
     if (connections.failedHandshakes.isSlow(neighbor)) return slowHandshakeRemedy;
     // Older versions refuse a certificate without a word.
     if (reason === 'connections close at once' && settings.ca !== undefined)

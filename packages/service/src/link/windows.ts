@@ -10,10 +10,19 @@ export const lanes = ['messages', 'maps'] as const;
 export type Lane = (typeof lanes)[number];
 
 export class Windows {
+  /** Invariant: windows that are separate stay so. */
   isShared = true;
   readonly counted = { messages: 0, maps: 0 };
-  /** In neither lane does this exceed the counted bytes. */
+  /** Invariant: in neither lane does this exceed the counted bytes. */
   private readonly acknowledged = { bytes: 0, mapBytes: 0 };
+
+  separate(): void {
+    this.isShared = false;
+  }
+
+  count(lane: Lane, bytes: number): void {
+    this.counted[lane] += bytes;
+  }
 
   openBytes(lane: Lane): number {
     const { counted, acknowledged } = this;

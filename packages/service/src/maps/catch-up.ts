@@ -4,13 +4,24 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { Connection } from '@hearsay/common/node/connections';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
+import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Step } from '../turn.js';
-import { atStart, decide, type Facts, type LinkFacts, readyLevel } from './readiness.js';
+import {
+  afterEvent,
+  atStart,
+  decide,
+  type Facts,
+  type LinkFacts,
+  type ReadinessEvent,
+  readyLevel,
+  unknownLevel,
+} from './readiness.js';
 import type { Replica } from './replica.js';
 import type { Replication } from './replication.js';
 
@@ -23,11 +34,21 @@ interface Levels {
 }
 
 export class CatchUp {
+  /** Invariant: this is a result of the pure functions in readiness.ts, and is never edited. */
   private readiness = atStart;
   /** This is undefined until the maps are first used. */
   private maps: { replica: Replica; replication: Replication; isRestored: boolean } | undefined;
   private hasHadNeighbor = false;
+  /** The member list of a closing neighbor may name live members that no neighbor can reach. */
+  private hasMetClosing = false;
   private readonly levels = new WeakMap<Link, Levels>();
+  /** The connections that have brought a liveness reply. Any offer of streams precedes that. */
+  private readonly answered = new WeakSet<Connection>();
+  /**
+   * The connections whose neighbor has shown at some time that it has no maps. Invariant: that
+   * neighbor got all its entries while it was connected, so this peer has missed none of them.
+   */
+  private readonly begunWithoutMaps = new WeakSet<Connection>();
   /** The time at which this peer offered streams only to hear the levels of its neighbors. */
   private askedMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new Set<string>();
@@ -50,6 +71,13 @@ export class CatchUp {
 
   get level(): number {
     return this.readiness.level;
+  }
+
+  /** The level that this peer names to its neighbors. */
+  get namedLevel(): number {
+    const { state, level } = this.readiness;
+    const own = this.maps === undefined && state === 'caught up' ? readyLevel : level;
+    return this.context.isClosing ? Math.min(own, readyLevel - 1) : own;
   }
 
   /** Why the peer has not caught up, if it has not. This changes nothing. */
@@ -100,34 +128,36 @@ export class CatchUp {
     const { links, context, nowMs } = this;
     if (links.isActive || nowMs - this.startMs > context.peer.limits.lostSourceMs) return;
     this.askedMs = nowMs;
-    this.beginAnew();
+    this.apply('levels requested');
     links.activate();
-  }
-
-  /** Maps or streams have come into use, so a contact that was just skipped may have maps. */
-  private awaitSkippedContacts(): void {
-    const { contactSkippedMs } = this.readiness;
-    if (this.nowMs - contactSkippedMs < this.context.peer.limits.lostSourceMs) this.beginAnew();
-  }
-
-  private beginAnew(): void {
-    this.readiness = { ...this.readiness, state: 'new', level: 0, contactSkippedMs: -Infinity };
   }
 
   mapsStarted(maps: CatchUp['maps']): void {
     this.maps = maps;
-    this.awaitSkippedContacts();
-    this.readiness = { ...this.readiness, level: 0, wasAlone: false };
+    this.apply('maps started');
     this.changed();
+  }
+
+  neighborCloses(): void {
+    this.hasMetClosing = true;
+  }
+
+  neighborAnswered({ connection }: Neighbor): void {
+    if (connection !== undefined) this.answered.add(connection);
+  }
+
+  /** The neighbor has offered no streams, or has named a level without maps. */
+  neighborLacksMaps({ connection }: Neighbor): void {
+    if (connection !== undefined) this.begunWithoutMaps.add(connection);
   }
 
   /** @param said is undefined for the greeting. */
   heard(link: Link, said?: number): void {
-    this.awaitSkippedContacts();
+    this.apply('neighbor heard');
     if (said !== undefined) {
       this.levels.set(link, { own: this.levels.get(link)?.own, said });
-      this.links.talkOf(link.neighbor).wasWithoutMaps = true;
-    } else if (link.can.exchangeLevels) this.levels.set(link, { said: -1 });
+      this.neighborLacksMaps(link.neighbor);
+    } else if (link.can.exchangeLevels) this.levels.set(link, { said: unknownLevel });
     else {
       // An older version gives no level, but it sends a note at once if it has maps.
       const assumedFromMs = this.nowMs + this.context.peer.limits.memberSettleMs;
@@ -138,6 +168,10 @@ export class CatchUp {
   }
 
   // Deciding
+
+  private apply(event: ReadinessEvent): void {
+    this.readiness = afterEvent(this.readiness, event, this.nowMs, this.context.peer.limits);
+  }
 
   /** Decides if that is due, and then after each event until the peer is ready. */
   flush(): void {
@@ -169,7 +203,13 @@ export class CatchUp {
     const warningMs = progressMs + peer.limits.unreadyWarningMs;
     if (nowMs >= warningMs) this.warn('not-ready', reason);
     const assumedMs = [...links.open.values()].map((one) => this.levels.get(one)?.assumedFromMs);
-    for (const atMs of [nextMs, warningMs, this.offersAnsweredMs, ...assumedMs])
+    for (const atMs of [
+      nextMs,
+      warningMs,
+      this.offersAnsweredMs,
+      context.life.joinEndMs,
+      ...assumedMs,
+    ])
       if (atMs !== undefined && atMs > nowMs) turn.lookAt(atMs);
     return false;
   }
@@ -180,8 +220,10 @@ export class CatchUp {
     const { entries, isActive } = this.members.list;
     const [first] = neighbors.ids();
     const contacts = neighbors.contacts();
-    const isReached = (id: NodeId) =>
-      neighbors.get(id) || (entries.get(id)?.status ?? 'dead') !== 'dead';
+    const isReached = (id: NodeId) => {
+      const status = entries.get(id)?.status ?? 'dead';
+      return neighbors.get(id) || status === 'left' || (isLive(status) && !this.hasMetClosing);
+    };
     const absent = contacts.filter((id) => !isReached(id));
     return {
       nowMs,
@@ -195,24 +237,46 @@ export class CatchUp {
           ? this.hasAllLinks
           : [...neighbors.list()].every((one) => this.isHeard(one, nowMs)),
       isAlone: first === undefined,
-      whyNotFirst: first === undefined ? neighbors.whyNotFirst() : undefined,
+      whyNotFirst: first === undefined ? this.whyNotFirst() : undefined,
       contactFailures: absent.flatMap(
         (id) => neighbors.failureAt(id) ?? (neighbors.isJoining() ? 'no answer' : []),
       ),
       reachesNoContact: absent.length === contacts.length,
       hasUntriedContact: isActive && absent.some((id) => neighbors.failureAt(id) === undefined),
+      hasDistantElder: contacts.some((id) => !neighbors.get(id) && this.isElder(id)),
     };
   }
 
+  /** Whether a live member started so long before this peer that it has probably caught up. */
+  private isElder(id: NodeId): boolean {
+    const { list } = this.members;
+    const run = list.liveAt(id)?.claim.profile.run ?? Infinity;
+    return run < list.own.run - this.context.peer.limits.memberSettleMsMax;
+  }
+
+  /** A restarted peer without contacts may still be dialing the members that it remembers. */
+  private whyNotFirst(): string | undefined {
+    const { neighbors, life } = this.context;
+    const isDialing = life.isConnecting && neighbors.isJoining();
+    return (
+      neighbors.whyNotFirst() ??
+      (isDialing ? 'this peer is still looking for other peers' : undefined)
+    );
+  }
+
   private factsOf(link: Link, nowMs: number): LinkFacts {
-    const { said = -1, assumedFromMs = -Infinity } = this.levels.get(link) ?? {};
+    const { said = unknownLevel, assumedFromMs = -Infinity } = this.levels.get(link) ?? {};
     const ofMaps = this.maps?.replication.links.get(link);
     return {
       id: link.neighbor.id,
       startMs: link.startMs ?? Infinity,
-      level: this.maps ? (ofMaps?.level ?? -1) : nowMs >= assumedFromMs ? said : -1,
+      level: this.maps
+        ? (ofMaps?.level ?? unknownLevel)
+        : nowMs >= assumedFromMs
+          ? said
+          : unknownLevel,
       hasEntries: Boolean(ofMaps?.said?.sum),
-      mayHaveBrought: !this.links.talkOf(link.neighbor).wasWithoutMaps,
+      mayHaveBrought: !this.begunWithoutMaps.has(link.connection),
       isLeftOut: ofMaps && this.maps?.replication.shortage.concerns(ofMaps),
     };
   }
@@ -220,11 +284,12 @@ export class CatchUp {
   /** Whether a neighbor has a link, or has shown that it will name no level. */
   private isHeard(neighbor: Neighbor, nowMs: number): boolean {
     const { links } = this;
-    if (['open', 'classic'].includes(links.stateOf(neighbor))) return true;
-    if (neighbor.connection === undefined || nowMs < this.offersAnsweredMs) return false;
-    const { wasWithoutMaps, hasAnswered } = links.talkOf(neighbor);
+    const { connection } = neighbor;
+    if (neighbor.kind === 'classic' || links.open.has(neighbor)) return true;
+    if (connection === undefined || nowMs < this.offersAnsweredMs) return false;
+    if (this.begunWithoutMaps.has(connection)) return true;
     const isForUse = links.isActive && this.askedMs === -Infinity;
-    return wasWithoutMaps || (isForUse ? this.oldNodes.has(neighbor) : hasAnswered);
+    return isForUse ? this.oldNodes.has(neighbor) : this.answered.has(connection);
   }
 
   private get offersAnsweredMs(): number {
@@ -233,7 +298,7 @@ export class CatchUp {
 
   private tell(link: Link): void {
     const known = this.levels.get(link);
-    const level = this.readiness.state === 'caught up' ? readyLevel : this.level;
+    const level = this.namedLevel;
     if (this.maps || !known || known.own === level || known.assumedFromMs !== undefined) return;
     link.send({ type: 'level', level });
     known.own = level;

@@ -6,6 +6,7 @@ import type { Link } from '../link/link.js';
 import { type Producer, ranks } from '../link/producer.js';
 import { linesOf, type Part } from '../wire/map-delta.js';
 import { type Frame, frameOf, type MapFrame } from '../wire/stream-message.js';
+import { unknownLevel } from './readiness.js';
 import type { Writer } from './replica.js';
 
 export type Head = Omit<MapFrame, 'type'>;
@@ -47,8 +48,8 @@ export class MapLink implements Producer {
   readonly rank = ranks.maps;
   /** The neighbor's latest checksum and level of readiness, and when it gave them. */
   said: { readonly sum: number; readonly level: number; readonly atMs: number } | undefined;
-  /** The neighbor's level when this peer last caught up with it, or -1 before that. */
-  level = -1;
+  /** The neighbor's level when this peer last caught up with it, or else `unknownLevel`. */
+  level = unknownLevel;
   /** Whether the neighbor's last note has said that it is short of memory. */
   isFull = false;
   nextFetch: NextFetch = { kind: 'none' };

@@ -21,6 +21,7 @@ import * as deltas from '../wire/map-delta.js';
 import type { CatchUp } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
 import { deltaText, type MapStore, replicaText } from './map-file.js';
+import { unknownLevel } from './readiness.js';
 import { type Change, type Entry, memoryOfWrite, Replica } from './replica.js';
 import { Replication, type ReplicationHost } from './replication.js';
 
@@ -108,7 +109,8 @@ export class Maps implements ReplicationHost {
     const sinceMs = this.peer.runtime.monotonicMs();
     const mayWrite = () =>
       replication.shortage.isOn ||
-      (catchUp.hasAllLinks && [...replication.links.values()].every(({ level }) => level >= 0));
+      (catchUp.hasAllLinks &&
+        [...replication.links.values()].every(({ level }) => level !== unknownLevel));
     let problem: string | undefined;
     const isOver = (nowMs: number) => {
       problem = isWrite && mayWrite() ? undefined : catchUp.whyNotReadable();

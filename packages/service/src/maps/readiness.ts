@@ -8,6 +8,9 @@
  * is up to three hops away. They also wait for a lost source and for contacts that may be running,
  * and warn if they give up on those.
  *
+ * A closing peer names at most the level below `readyLevel`. Its neighbors close with it, so it may
+ * have been cut off from later writes. A newcomer takes its state, but also hears all others.
+ *
  * The level begins anew with the first use of maps, and whenever the last link closes. For its
  * users the peer stays caught up, unless it is cut off, meets a network that it has missed, or
  * is short of memory.
@@ -19,6 +22,8 @@ import type { ServiceLimits } from '../limits.js';
 
 /** A peer at this level has caught up. */
 export const readyLevel = 3;
+/** A neighbor has this level until this peer has its state. It is one below the lowest level. */
+export const unknownLevel = -1;
 
 const fetching = 'this peer is still fetching the maps';
 const awaitingNeighbors = 'this peer waits to hear from a neighbor that has caught up';
@@ -28,7 +33,7 @@ const memoryShort = "this peer's memory cannot hold the maps";
 export interface LinkFacts {
   readonly id: NodeId;
   readonly startMs: number;
-  /** The neighbor's level when this peer last had its state, or -1 before that. */
+  /** The neighbor's level when this peer last had its state, or else `unknownLevel`. */
   readonly level: number;
   readonly hasEntries: boolean;
   /** Whether the neighbor may have had those before it connected, so that this peer missed them. */
@@ -53,10 +58,18 @@ export interface Facts {
   readonly contactFailures: readonly string[];
   readonly reachesNoContact: boolean;
   readonly hasUntriedContact: boolean;
+  /** Whether a much older contact is alive but no neighbor. It may be over three hops away. */
+  readonly hasDistantElder: boolean;
 }
 
 export interface Readiness {
+  /**
+   * - `new`: the peer may lack maps that its network had before it joined.
+   * - `caught up`: it has those maps, or knows that there are none.
+   * - `cut off`: it had caught up, and has since lost all neighbors while it expects some.
+   */
   readonly state: 'new' | 'caught up' | 'cut off';
+  /** Invariant: only a peer that has caught up has `readyLevel`. */
   readonly level: number;
   /** Why the peer has not caught up, or has not reached `readyLevel`. */
   readonly reason: string;
@@ -66,6 +79,7 @@ export interface Readiness {
   readonly doubt: string | undefined;
   /** Whether the peer declared itself caught up, and has fetched from no older member since. */
   readonly isFounder: boolean;
+  /** Whether the peer has lost all links, or had no neighbor, since it last had `readyLevel`. */
   readonly wasAlone: boolean;
   /** When each neighbor whose entries have yet to arrive was last connected. */
   readonly sources: ReadonlyMap<NodeId, number>;
@@ -90,6 +104,28 @@ export const atStart: Readiness = {
   waitingMs: undefined,
   contactSkippedMs: -Infinity,
 };
+
+export type ReadinessEvent =
+  /** A user waits for readiness, and the peer has offered streams in order to hear the levels. */
+  | 'levels requested'
+  /** A neighbor has greeted this peer or has named its level, so streams are in use. */
+  | 'neighbor heard'
+  | 'maps started';
+
+/** These events can make an earlier decision void. The next decision must follow soon. */
+export function afterEvent(
+  before: Readiness,
+  event: ReadinessEvent,
+  nowMs: number,
+  { lostSourceMs }: ServiceLimits,
+): Readiness {
+  // Now that maps or streams are in use, a contact that was just skipped may have maps.
+  const beginsAnew = event === 'levels requested' || nowMs - before.contactSkippedMs < lostSourceMs;
+  const next: Readiness = beginsAnew
+    ? { ...before, state: 'new', level: 0, contactSkippedMs: -Infinity }
+    : before;
+  return event === 'maps started' ? { ...next, level: 0, wasAlone: false } : next;
+}
 
 type Draft = { -readonly [Name in keyof Readiness]: Readiness[Name] };
 
@@ -120,9 +156,9 @@ export function decide(before: Readiness, facts: Facts): Readiness {
 function noteSources(next: Draft, { links, startMs, maps, nowMs, limits }: Facts): void {
   const sources = new Map([...next.sources].slice(-limits.countedNeighborsMax));
   next.sources = sources;
-  for (const { level, id } of links) if (level >= 0) sources.delete(id);
+  for (const { level, id } of links) if (level !== unknownLevel) sources.delete(id);
   const holders = links.filter(({ hasEntries }) => hasEntries);
-  const awaited = holders.filter(({ level }) => level < 0);
+  const awaited = holders.filter(({ level }) => level === unknownLevel);
   const oldestMs = Math.min(
     ...awaited.map((one) => one.startMs),
     next.isFounder ? startMs : Infinity,
@@ -145,7 +181,7 @@ function advance(next: Draft, facts: Facts): string | undefined {
     return undefined;
   if (links.some(({ id }) => next.sources.has(id))) return fetching;
   if (next.sources.size > 0) {
-    if (waitsUntil(next, Math.max(...next.sources.values()) + limits.lostSourceMs, nowMs))
+    if (waitUntil(next, Math.max(...next.sources.values()) + limits.lostSourceMs, nowMs))
       return sourceLost;
     next.doubt = sourceLost;
   }
@@ -153,9 +189,9 @@ function advance(next: Draft, facts: Facts): string | undefined {
   if (Math.max(...levels) >= readyLevel) return undefined;
   const absence = next.state === 'new' ? awaitContacts(next, facts) : undefined;
   if (absence !== undefined) return absence;
-  const lowest = facts.hasHeardAll ? Math.min(...levels) : -1;
+  const lowest = facts.hasHeardAll ? Math.min(...levels) : unknownLevel;
   // The neighbors may wait for contacts that this peer has already outlived.
-  const isBack = next.state !== 'new' && next.wasAlone && lowest >= 0;
+  const isBack = next.state !== 'new' && next.wasAlone && lowest !== unknownLevel;
   if (!isBack && lowest + 1 < readyLevel) {
     next.level = Math.max(next.level, lowest + 1);
     return awaitingNeighbors;
@@ -170,26 +206,27 @@ function awaitContacts(next: Draft, facts: Facts): string | undefined {
   const failures = facts.contactFailures.filter(
     (failure) => !['refused', 'self', 'classic'].includes(failure),
   );
-  const waits = (forMs: number) => waitsUntil(next, (next.waitingMs as number) + forMs, nowMs);
+  const waitFor = (forMs: number) => waitUntil(next, (next.waitingMs as number) + forMs, nowMs);
   // Outside a mesh, a peer tries its contacts one after another, and may never need them all.
   if (failures.length === 0)
-    return facts.hasUntriedContact && waits(limits.memberSettleMsMax)
+    return (facts.hasUntriedContact || facts.hasDistantElder) && waitFor(limits.memberSettleMsMax)
       ? awaitingNeighbors
       : undefined;
   const reason = `this peer cannot connect to a peer that may have the maps (${failures[0]})`;
   if (!facts.usesStreams) {
     // A contact that refuses a duplicate is usually dialing this peer itself.
-    if (failures.includes('duplicate') && waits(limits.stallMs)) return reason;
+    if (failures.includes('duplicate') && waitFor(limits.stallMs)) return reason;
     if (failures.some((failure) => failure !== 'full')) next.contactSkippedMs = nowMs;
     return undefined;
   }
   const isShutOut = facts.reachesNoContact || failures.some(isAdmissionFailure);
-  if (waits(isShutOut ? limits.lostSourceMs : limits.silentContactMs)) return reason;
+  if (waitFor(isShutOut ? limits.lostSourceMs : limits.silentContactMs)) return reason;
   next.doubt ??= reason;
   return undefined;
 }
 
-function waitsUntil(next: Draft, endMs: number, nowMs: number): boolean {
+/** Schedules the next decision for the end of a wait. @returns whether the wait goes on. */
+function waitUntil(next: Draft, endMs: number, nowMs: number): boolean {
   if (nowMs < endMs) next.nextMs = endMs;
   return nowMs < endMs;
 }

@@ -59,7 +59,7 @@ import { BrokenAnswers } from './broken-answers.js';
 import type { Confirmations } from './confirmations.js';
 import { Fetch } from './fetch.js';
 import { byTurn, MapLink, mapFrameOf } from './map-link.js';
-import { readyLevel } from './readiness.js';
+import { readyLevel, unknownLevel } from './readiness.js';
 import type { Replica, Writer } from './replica.js';
 import { Shortage } from './shortage.js';
 
@@ -71,7 +71,12 @@ export interface ReplicationHost {
   merge(delta: Delta): void;
   /** This runs at the end of each turn that has changed the maps, and calls `flush` here. */
   flush(): void;
-  readonly catchUp: { readonly level: number; changed(): void; flush(): void };
+  readonly catchUp: {
+    readonly level: number;
+    readonly namedLevel: number;
+    changed(): void;
+    flush(): void;
+  };
 }
 
 /** With more changed writers than this, a note has only the checksum. */
@@ -80,7 +85,7 @@ const notedWritersMax = 512;
 export class Replication {
   readonly links = new Map<Link, MapLink>();
   readonly shortage: Shortage;
-  private readonly context: HostContext;
+  private readonly peer: HostContext;
   private readonly replica: Replica;
   /** The level in the last note to all neighbors. */
   private notedLevel = 0;
@@ -105,17 +110,17 @@ export class Replication {
   private readonly timer: Timer;
 
   constructor(
-    private readonly service: ServiceContext,
+    private readonly context: ServiceContext,
     private readonly host: ReplicationHost,
   ) {
-    this.context = service.peer;
-    this.step = service.turn.step('maps', () => host.flush());
+    this.peer = context.peer;
+    this.step = context.turn.step('maps', () => host.flush());
     this.replica = host.replica;
     this.broken = new BrokenAnswers(host.replica);
-    this.shortage = new Shortage(service, host.replica, () => this.changed([], 0));
-    this.patience = new Backoff(this.context.limits.stallMs, this.context.limits.repairWindowMs);
+    this.shortage = new Shortage(context, host.replica, () => this.changed([], 0));
+    this.patience = new Backoff(this.peer.limits.stallMs, this.peer.limits.repairWindowMs);
     this.auditedMs = this.nowMs;
-    this.timer = this.context.timers.create(() => this.flushSoon());
+    this.timer = this.peer.timers.create(() => this.flushSoon());
   }
 
   /** Greets the neighbors, now and whenever a link opens. */
@@ -128,7 +133,7 @@ export class Replication {
   }
 
   flushSoon(): void {
-    this.service.turn.request(this.step);
+    this.context.turn.request(this.step);
   }
 
   /** Whether all writes of this peer have been sent to at least one neighbor that has room. */
@@ -147,7 +152,7 @@ export class Replication {
   }
 
   /** This must follow each change of the replica. */
-  changed(parts: readonly Part[] = [], noteDelayMs = this.context.limits.noteIntervalMs): void {
+  changed(parts: readonly Part[] = [], noteDelayMs = this.peer.limits.noteIntervalMs): void {
     for (const writer of this.writersOf(parts))
       if (this.unnoted.size <= notedWritersMax) this.unnoted.add(writer);
     this.changedMs = this.nowMs;
@@ -157,18 +162,18 @@ export class Replication {
 
   /**
    * A neighbor answers `missed` with a note if it has the named writes, and else with a fetch.
-   * @param askedMs when the caller has last asked each mapLink.
+   * @param askedMs when the caller has last asked each neighbor.
    */
   askToConfirm(writers: readonly Writer[], askedMs: WeakMap<object, number>): void {
     const { nowMs } = this;
-    const { noteIntervalMs } = this.context.limits;
+    const { noteIntervalMs } = this.peer.limits;
     const named = writers.length > notedWritersMax ? [] : writers;
     for (const mapLink of this.links.values()) {
       if (nowMs < (askedMs.get(mapLink) ?? -Infinity) + noteIntervalMs) continue;
       askedMs.set(mapLink, nowMs);
       mapLink.send(mapFrameOf({ kind: 'missed' }, linesOf(positionsOf(named))));
     }
-    this.service.turn.lookAt(nowMs + noteIntervalMs);
+    this.context.turn.lookAt(nowMs + noteIntervalMs);
   }
 
   fetchFromAll(): void {
@@ -195,7 +200,7 @@ export class Replication {
     }
     // An answer that is never read would keep replaced values in memory.
     for (const { answerMark = Infinity, link } of this.links.values())
-      if (replica.removedBytes - answerMark > this.context.limits.mapBytesMax) link.close();
+      if (replica.removedBytes - answerMark > this.peer.limits.mapBytesMax) link.close();
   }
 
   private look(nowMs: number): void {
@@ -203,15 +208,14 @@ export class Replication {
     const times = links.map((mapLink) => this.compare(mapLink, nowMs));
     this.host.catchUp.changed();
     if (this.noteMs > nowMs) times.push(this.noteMs);
-    if (!this.fetch && nowMs - this.brokenMs > this.context.limits.lostSourceMs)
-      this.broken.clear();
+    if (!this.fetch && nowMs - this.brokenMs > this.peer.limits.lostSourceMs) this.broken.clear();
     this.shortage.hold(this.unmergedBytes);
     this.lookMs = Number.POSITIVE_INFINITY;
     this.lookAt(Math.min(...times));
   }
 
   private linkOpened(link: Link): void {
-    const mapLink = new MapLink(link, this.context.limits);
+    const mapLink = new MapLink(link, this.peer.limits);
     this.links.set(link, mapLink);
     mapLink.send(this.noteOf([]));
     if (this.hasWritten) mapLink.sending = 'skipped';
@@ -236,7 +240,11 @@ export class Replication {
   }
 
   private noteOf(writers: readonly Writer[]): Frame {
-    const head = { kind: 'note', sum: this.replica.sum, level: this.level } as const;
+    const head = {
+      kind: 'note',
+      sum: this.replica.sum,
+      level: this.host.catchUp.namedLevel,
+    } as const;
     const isFull = this.shortage.isOn || undefined;
     return mapFrameOf({ ...head, isFull }, linesOf(positionsOf(writers)));
   }
@@ -262,7 +270,7 @@ export class Replication {
       mapLink.audited = [this.replica.sum, mapLink.said?.sum];
       this.auditedMs = nowMs;
     }
-    this.fetch = new Fetch(mapLink, this.context.limits, nowMs);
+    this.fetch = new Fetch(mapLink, this.peer.limits, nowMs);
     mapLink.nextFetch = { kind: 'none' };
     mapLink.answer = 'awaited';
     mapLink.askedMs = nowMs;
@@ -290,7 +298,7 @@ export class Replication {
     this.shortage.hold(0);
     this.shortage.refuse(mapLink);
     mapLink.nextFetch = { kind: 'urgent' };
-    for (const one of this.links.values()) one.level = -1;
+    for (const one of this.links.values()) one.level = unknownLevel;
     this.lookAt(this.nowMs);
   }
 
@@ -311,7 +319,7 @@ export class Replication {
     }
     if (isEqual || (audited[0] === sum && audited[1] === said.sum)) return Infinity;
     // Checksums differ all the time while writes are on their way, so audits prefer a pause.
-    const { noteIntervalMs, repairWindowMs } = this.context.limits;
+    const { noteIntervalMs, repairWindowMs } = this.peer.limits;
     const quietMs = Math.max(this.changedMs, said.atMs) + 2 * noteIntervalMs;
     return Math.min(quietMs, this.auditedMs + repairWindowMs);
   }
@@ -324,7 +332,8 @@ export class Replication {
     const isValid = this.handle(mapLink, frame, body);
     // Most frames are pushes, which call for a fetch only if they leave a gap.
     if (frame.kind === 'push' && mapLink.nextFetch.kind !== 'urgent') return isValid;
-    const concernsAll = frame.kind === 'answer' || this.level < readyLevel || mapLink.level < 0;
+    const concernsAll =
+      frame.kind === 'answer' || this.level < readyLevel || mapLink.level === unknownLevel;
     this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(mapLink));
     return isValid;
   }
@@ -369,7 +378,7 @@ export class Replication {
     const isOnItsWay = this.writersOf(ahead).filter(this.hasSource).length === ahead.length;
     const mayWait =
       parts.length > 0 && mapLink.nextFetch.kind === 'none' && this.level === readyLevel;
-    const waitMs = isOnItsWay ? this.context.limits.sourcePatienceMs : 0;
+    const waitMs = isOnItsWay ? this.peer.limits.sourcePatienceMs : 0;
     mapLink.nextFetch = mayWait
       ? { kind: 'planned', atMs: nowMs + waitMs, unless: ahead }
       : { kind: 'planned', atMs: nowMs };
@@ -389,7 +398,7 @@ export class Replication {
     if (this.sources.get(writer) !== link)
       mapLink.send(mapFrameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
     // In a mesh the author reaches all members itself, except those that ask for help.
-    const byDefault = this.context.settings.overlay !== 'mesh';
+    const byDefault = this.peer.settings.overlay !== 'mesh';
     if (!isNews || !(byDefault || this.followed.has(writer))) return true;
     let frame: Frame | undefined;
     for (const other of this.links.values()) {
@@ -405,7 +414,8 @@ export class Replication {
     { kind, more, resumes }: MapFrame,
     parts: Part[],
   ): boolean {
-    const { replica, level } = this;
+    const { replica } = this;
+    const level = this.host.catchUp.namedLevel;
     if (mapLink.answerMark !== undefined) return false;
     for (const part of parts)
       for (const writer of this.writersOf([part])) mapLink.seen.set(writer, part.last);
@@ -502,7 +512,7 @@ export class Replication {
   }
 
   private get nowMs(): number {
-    return this.context.runtime.monotonicMs();
+    return this.peer.runtime.monotonicMs();
   }
 }
 

@@ -3,6 +3,9 @@
  * differ. One of them must then step back. Both decide alike from the times in the liveness
  * requests: the clock with fewer supporters is wrong, or else the one that was set, or else that of
  * the younger processes.
+ *
+ * A member that steps back because it is behind judges records by the winning clock. Otherwise it
+ * would pass on none of them, and the members on each side of it would count it for their quorum.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -59,6 +62,11 @@ export class Clocks {
   /** The time of day, or that of the other members if this clock is behind theirs. */
   get latestMs(): number {
     return this.context.peer.runtime.wallMs() + this.behindMs;
+  }
+
+  /** How far this clock is behind the winning one. This is 0 unless this peer steps back. */
+  get lagMs(): number {
+    return this.problem === undefined ? 0 : this.behindMs;
   }
 
   greeted(neighbor: Neighbor, olderMs: number): void {
@@ -132,11 +140,15 @@ export class Clocks {
   }
 
   /**
-   * A peer with one neighbor reads no third clock. But that neighbor passes on no record from its
-   * future, so if it is behind, each further member on the list is behind too.
+   * A peer with one neighbor reads no third clock. But a neighbor that is behind passes on records
+   * from its future only if it has stepped back. Without such a record, all others are behind too.
    */
   private hasDistantSupporter({ aheadMs }: Reading): boolean {
-    return aheadMs < 0 && this.context.partners.size === 1 && this.members.live.size > 2;
+    const { partners, peer } = this.context;
+    if (aheadMs >= 0 || partners.size !== 1) return false;
+    const acceptedMs = peer.runtime.wallMs() + aheadMs + peer.limits.clockSkewMs + errorMs;
+    const [, ...others] = this.members.live;
+    return others.length > 1 && others.every(({ claim }) => claim.incarnation <= acceptedMs);
   }
 
   private agree(a: Reading, b: Reading): boolean {

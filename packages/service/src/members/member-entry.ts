@@ -19,6 +19,8 @@ export interface MemberEntry {
   status: MemberStatus;
   rttMs: number | undefined;
   identity: Identity;
+  /** Congestion may delay the refutation of this claim. Only `DistantSuspects` writes this. */
+  deferral?: { readonly claim: MemberClaim; readonly untilMs: number };
   /** This timer declares a suspect dead, or forgets a former member. */
   readonly timer: Timer;
 }

@@ -9,7 +9,8 @@
  * - A claim on the list gives way only to a higher incarnation, or at the same incarnation to a
  *   later status in the order alive, suspect, dead, left.
  * - An incarnation far ahead of the local clock is the exception to both rules. It is refused when
- *   it arrives, and gives way to any other if the clock was set back.
+ *   it arrives, and gives way to any other if the clock was set back. A peer that knows its clock
+ *   to be behind uses the time of the other members instead (`Clocks`).
  * - Only a live claim adds a member, so peers do not remind each other of dead ones without end.
  *
  * Algorithm:
@@ -25,6 +26,8 @@
  *    dead neighbor, or when another run answers at its address. Users still see a suspect for
  *    `refuteMs`, since after a partition each side calls the other dead.
  *    With `trustsOwnConnections`, that lasts for as long as the member answers this peer.
+ *    A suspect also stays one while this peer waits out a congested path to it, or while its
+ *    neighbors do (`DistantSuspects`).
  * 6. A member that leaves floods `left`. Former members are kept for `formerMemberMs` at most,
  *    and of those that have left only the latest thousand.
  * 7. If a member joins under the name of one other, both are contested, and are probed. An answer
@@ -82,10 +85,14 @@ export class MemberList {
   readonly names = new NameIndex();
   private readonly changeRates: RateLimiter;
 
-  /** @param onContested gets each live member that may be the former run of a namesake. */
+  /**
+   * @param lagMs says how far this clock is known to be behind the other members.
+   * @param onContested gets each live member that may be the former run of a namesake.
+   */
   constructor(
     private readonly context: ServiceContext,
     profile: Profile,
+    lagMs: () => number,
     private readonly onActivated: () => void,
     private readonly onContested: (entry: MemberEntry) => void,
   ) {
@@ -93,7 +100,7 @@ export class MemberList {
     // The entry of this peer is not charged.
     context.memory.shares.members.owners.push(() => (this.entries.size - 1) * entryBytes);
     // While the clock was behind, this peer has refused the records of all others.
-    const own = new OwnRecord(context, profile, () => {
+    const own = new OwnRecord(context, profile, lagMs, () => {
       for (const neighbor of context.partners) {
         this.exchange.sendSum(neighbor);
         context.neighbors.check(neighbor);
@@ -130,7 +137,7 @@ export class MemberList {
   }
 
   setProfile(profile: Profile): void {
-    this.own.claim = { ...this.own.claim, profile };
+    this.own.setProfile(profile);
     this.revision += 1;
     if (this.isActive) this.own.announce();
     else this.activate();
@@ -141,7 +148,7 @@ export class MemberList {
     if (hasOldNeighbor === (this.profile.hasOldNeighbor === true)) return;
     const profile = { ...this.profile, hasOldNeighbor: hasOldNeighbor || undefined };
     if (this.isActive) this.setProfile(profile);
-    else this.own.claim = { ...this.own.claim, profile };
+    else this.own.setProfile(profile);
   }
 
   activate(): void {
@@ -175,7 +182,7 @@ export class MemberList {
     const { runtime, selfId } = this.context.peer;
     // A member learns from this echo that its neighbor knows it.
     const echo = () => claim.address === neighbor.id && this.exchange.send(neighbor, claim);
-    if (claim.record === this.own.claim.record) this.context.life.unconfirmed.delete(neighbor);
+    if (claim.record === this.own.claim.record) this.context.life.endConfirmation(neighbor);
     if (!this.isNews(claim)) {
       if (claim.address === neighbor.id) this.exchange.correct(neighbor, claim);
       return void echo();
@@ -260,6 +267,7 @@ export class MemberList {
   private add(claim: MemberClaim): MemberEntry {
     const timer = this.context.peer.timers.create(() => {
       if (!isLive(entry.status)) this.forget(entry);
+      else if (this.mayBeCongested(entry)) this.setTimer(entry);
       else if (entry.claim.status !== 'dead') this.accuse(claim.address, 'dead');
       else if (this.isStillAnswering(claim.address)) this.setTimer(entry);
       else this.declareDead(entry);
@@ -276,6 +284,12 @@ export class MemberList {
     this.context.memory.shares.members.add(entryBytes);
     this.forgetLeft();
     return entry;
+  }
+
+  private mayBeCongested({ claim, deferral }: MemberEntry): boolean {
+    const { context } = this;
+    if (context.neighbors.get(claim.address)) return context.mayBeCongested(claim.address);
+    return deferral?.claim === claim && context.peer.runtime.monotonicMs() < deferral.untilMs;
   }
 
   private declareDead(entry: MemberEntry): void {

@@ -95,6 +95,8 @@ export class MemberProbes {
     const entry = this.round.pop();
     if (entry === undefined || !isLive(entry.status)) return;
     if ((this.unconnected.get(entry.claim.address) ?? 0) > 0) return;
+    // A handshake would add to the queue, and time out.
+    if (this.context.mayBeCongested(entry.claim.address)) return;
     this.turns += 1;
     const isSkipped = health.isCongested || this.turns % limits.neighborProbeIntervals !== 0;
     if (!this.context.isAnswering(entry.claim.address)) this.probeNow(entry);

@@ -38,7 +38,9 @@ export class Members {
         hasAllReceived: () => context.partners.size > 0 && this.list.pendingCount === 0,
       });
     };
-    this.list = new MemberList(context, profile, start, (entry) => this.probes.probeNow(entry));
+    const lagMs = () => this.clocks.lagMs;
+    const probe = (entry: MemberEntry) => this.probes.probeNow(entry);
+    this.list = new MemberList(context, profile, lagMs, start, probe);
     this.clocks = new Clocks(context, this.list);
     this.unreached = new UnreachedMembers(context, this.list);
     this.list.listeners.add((change) => {

@@ -27,6 +27,7 @@ interface CurrentTopics {
 }
 
 export class OwnRecord {
+  /** Only this class changes the claim. Its profile may be newer than its record. */
   claim: MemberClaim;
   /** `Subscriptions` sets this before the first record is written. */
   currentTopics!: () => CurrentTopics;
@@ -37,12 +38,17 @@ export class OwnRecord {
   private readonly announceRate: TokenBucket;
   private readonly announceTimer: Timer;
   private readonly clockTimer: Timer;
-  private clockOffsetMs = 0;
+  /** The clock's distance from the monotonic time, and its lag, when either last changed. */
+  private checked = { offsetMs: 0, lagMs: 0 };
 
-  /** @param onClockSet is called after the new record has been sent. */
+  /**
+   * @param lagMs says how far this clock is known to be behind the other members.
+   * @param onClockSet is called after the new record has been sent.
+   */
   constructor(
     private readonly context: ServiceContext,
     profile: Profile,
+    private readonly lagMs: () => number,
     private readonly onClockSet: () => void,
   ) {
     const { timers, limits, runtime, selfId: address } = context.peer;
@@ -77,8 +83,13 @@ export class OwnRecord {
     this.claim = { ...this.claim, incarnation, record, profile, topicsText };
     this.context.sendToPartners(encodeAgentMessage(this.claim));
     if (this.clockTimer.isSet) return;
-    this.clockOffsetMs = runtime.wallMs() - nowMs;
+    this.checked = { offsetMs: runtime.wallMs() - nowMs, lagMs: 0 };
     this.clockTimer.after(limits.clockCheckMs);
+  }
+
+  /** The other members learn of the profile with the next record. */
+  setProfile(profile: Profile): void {
+    this.claim = { ...this.claim, profile };
   }
 
   leave(): void {
@@ -89,7 +100,7 @@ export class OwnRecord {
   /** A member could never refute a claim whose incarnation is far ahead of its clock. */
   isFromFuture(incarnation: number): boolean {
     const { runtime, limits } = this.context.peer;
-    return incarnation > runtime.wallMs() + limits.clockSkewMs;
+    return incarnation > runtime.wallMs() + this.lagMs() + limits.clockSkewMs;
   }
 
   /** A record has a short list. For old nodes, it has the start of a long one and its hash. */
@@ -124,9 +135,11 @@ export class OwnRecord {
   private checkClock(): void {
     const { runtime, limits } = this.context.peer;
     this.clockTimer.aboutAfter(limits.clockCheckMs);
-    const offsetMs = runtime.wallMs() - runtime.monotonicMs();
-    if (Math.abs(offsetMs - this.clockOffsetMs) < limits.clockStepMs) return;
-    this.clockOffsetMs = offsetMs;
+    const now = { offsetMs: runtime.wallMs() - runtime.monotonicMs(), lagMs: this.lagMs() };
+    const hasStepped = (key: keyof typeof now) =>
+      Math.abs(now[key] - this.checked[key]) >= limits.clockStepMs;
+    if (!hasStepped('offsetMs') && !hasStepped('lagMs')) return;
+    this.checked = now;
     this.announce();
     this.onClockSet();
   }

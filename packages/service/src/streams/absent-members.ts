@@ -6,28 +6,33 @@ import { Holdings } from '../link/holdings.js';
 import type { Departed, Links } from '../link/links.js';
 import type { Members } from '../members/members.js';
 import type { Hello } from '../wire/stream-message.js';
+import { clockOffsetOf } from './start-time.js';
 import type { Stream } from './stream.js';
 
 export class AbsentMembers {
   /** When the program last asked that its messages be safe. */
-  flushedMs = Number.NEGATIVE_INFINITY;
+  private flushedMs = Number.NEGATIVE_INFINITY;
   /** The live members without a link, as of a revision of the member list and the links. */
   private unconnected = { revision: -1, addresses: [] as NodeId[] };
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly members: Members,
     private readonly links: Links,
   ) {}
 
+  flushed(): void {
+    this.flushedMs = this.peer.runtime.monotonicMs();
+  }
+
   /** A newcomer never hears of dead members, so its neighbors name them with their time away. */
   get awaited(): [address: NodeId, forMs: number][] {
-    const nowMs = this.context.runtime.monotonicMs();
+    const nowMs = this.peer.runtime.monotonicMs();
     return this.stillLost().map(([id, { sinceMs }]) => [id, Math.floor(nowMs - sinceMs)]);
   }
 
   named(awaited: Hello['awaited'] = []): void {
-    const { runtime, selfId, limits } = this.context;
+    const { runtime, selfId, limits } = this.peer;
     for (const [id, forMs] of awaited) {
       const isNews = id !== selfId && !this.links.departed.has(id) && !this.links.to(id);
       if (!isNews || this.links.departed.size >= limits.absentHoldersMax) continue;
@@ -42,8 +47,8 @@ export class AbsentMembers {
 
   /** A dead member counts until the messages that it has missed begin to expire. */
   private stillLost(): [NodeId, Departed][] {
-    const { members, context, flushedMs } = this;
-    const oldestMs = context.runtime.monotonicMs() - context.settings.retentionMs;
+    const { members, peer, flushedMs } = this;
+    const oldestMs = peer.runtime.monotonicMs() - peer.settings.retentionMs;
     return [...this.links.departed].filter(
       ([id, { run, sinceMs }]) =>
         Math.max(sinceMs, flushedMs) > oldestMs && members.mayStillRun(id, run),
@@ -52,12 +57,12 @@ export class AbsentMembers {
 
   /** The members without a link, and the last message that each has acknowledged. */
   awaitedIn(stream: Stream): Map<NodeId, number | undefined> {
-    const { members, links, context } = this;
+    const { members, links, peer } = this;
     const revision = members.list.revision + links.revision;
     if (revision !== this.unconnected.revision) {
       const addresses = [...members.list.live]
         .map(({ claim }) => claim.address)
-        .filter((id) => id !== context.selfId && !links.to(id));
+        .filter((id) => id !== peer.selfId && !links.to(id));
       this.unconnected = { revision, addresses };
     }
     const awaited = new Map<NodeId, number | undefined>();
@@ -67,18 +72,29 @@ export class AbsentMembers {
     return awaited;
   }
 
-  hasAuthorEnded({ author, authorRun = this.members.runAt(author) }: Stream): boolean {
-    return !this.members.mayStillRun(author, authorRun);
+  hasAuthorEnded({ author, facts }: Stream): boolean {
+    return !this.members.mayStillRun(author, facts.authorRun ?? this.members.runAt(author));
   }
 
-  /** Probes the members. @returns whether each that may still run has answered since then. */
-  probeMembers({ author }: Stream, sinceMs: number): boolean {
+  /**
+   * Probes all members except a stream's author.
+   * @returns whether each that may still run has answered since then.
+   */
+  probeMembers(sinceMs: number, stream?: Stream): boolean {
     const { members, links } = this;
+    const author = stream && !this.hasSuccessor(stream) ? stream.author : undefined;
     const silent = [...links.open.values()].filter((link) => !link.probe(sinceMs));
-    const absent = [...members.list.entries.keys()]
-      .filter((id) => id !== author && id !== this.context.selfId && !links.to(id))
+    // A newcomer's list lacks the members that its neighbors take for dead.
+    const absent = [...members.list.entries.keys(), ...this.stillLost().map(([id]) => id)]
+      .filter((id) => id !== author && id !== this.peer.selfId && !links.to(id))
       .filter((id) => members.mayStillRun(id, members.runAt(id)));
     return silent.length + absent.length === 0;
+  }
+
+  /** Whether the member at the author's address is a later process, which may hold a copy. */
+  private hasSuccessor({ author, facts }: Stream): boolean {
+    const beganAt = (facts.beganMs ?? Infinity) + clockOffsetOf(this.peer.runtime);
+    return (this.members.runAt(author) ?? -Infinity) > beganAt;
   }
 
   /** The last message that each lost member has acknowledged, unless its process has ended. */

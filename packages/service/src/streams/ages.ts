@@ -43,7 +43,7 @@ export class Ages {
   private question: { readonly from: number; isRead(): boolean; end(): void } | undefined;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly key: StreamKey,
   ) {}
 
@@ -62,7 +62,7 @@ export class Ages {
 
   /** An older neighbor gives no answer, so the wait also ends when it has read the question. */
   ask(link: Link, dated: Dated, done: () => void): void {
-    const { runtime, timers, limits } = this.context;
+    const { runtime, timers, limits } = this.peer;
     const endMs = runtime.monotonicMs() + patienceMs;
     const end = () => {
       timer.clear();
@@ -83,20 +83,20 @@ export class Ages {
   sendQuestion(link: Link): void {
     if (this.question === undefined) return;
     link.send({ type: 'notes', notes: [], wantsAges: [this.key, this.question.from] });
-    const askedMs = this.context.runtime.monotonicMs();
+    const askedMs = this.peer.runtime.monotonicMs();
     link.probe(askedMs);
     this.question.isRead = () => link.probe(askedMs);
   }
 
   answered(ages: AgeList): void {
     if (this.question === undefined) return;
-    const nowMs = this.context.runtime.monotonicMs();
+    const nowMs = this.peer.runtime.monotonicMs();
     this.told = ages.slice(0, entriesMax).map(([last, ageMs]) => [last, nowMs - ageMs]);
     this.question.end();
   }
 
   private lagMsOf(dated: Dated): number {
-    const publishedAt = this.publishedMsOf(dated) + clockOffsetOf(this.context.runtime);
+    const publishedAt = this.publishedMsOf(dated) + clockOffsetOf(this.peer.runtime);
     return Math.max(0, publishedAt - dated.batch.sentAt);
   }
 }

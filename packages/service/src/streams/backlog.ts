@@ -10,16 +10,29 @@ import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 
-const nobody: readonly Sender[] = [];
+/** How far a neighbor is behind in this peer's own stream. */
+interface Lag {
+  position: number;
+  wasComplete: boolean;
+  /** When the neighbor last moved, or had nothing to read. */
+  movedMs: number;
+  /** The time that the others have waited for it, less the time that they have not. */
+  debtMs: number;
+  /** A neighbor that has used up the others' patience is left behind until it has caught up. */
+  state: 'keeping-up' | 'waited-for' | 'left-behind';
+}
+
+const none: readonly Sender[] = [];
 
 export class Backlog {
-  awaited = nobody;
+  awaited = none;
+  private readonly lags = new WeakMap<Sender, Lag>();
   private checkedMs = 0;
   /** Since when some neighbor has had more than the send buffer to read at each check. */
   private behindSinceMs = Number.POSITIVE_INFINITY;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly senders: Senders,
     private readonly stream: Stream,
     private readonly bufferBytes: number,
@@ -27,26 +40,38 @@ export class Backlog {
 
   /** The bytes that have yet to be sent to the neighbors that still read. */
   get unsentBytes(): number {
-    const nowMs = this.context.runtime.monotonicMs();
-    return this.senders.all.reduce((sum, one) => sum + (this.unreadBytesOf(one, nowMs) ?? 0), 0);
+    const nowMs = this.peer.runtime.monotonicMs();
+    return this.senders.all.reduce((sum, one) => sum + (this.updateLag(one, nowMs) ?? 0), 0);
   }
 
-  /** Usually each neighbor has been sent everything, which needs no further thought. */
-  check(): void {
+  /**
+   * Usually each neighbor has been sent everything, which needs no further thought.
+   * @param isAwaitedByAll whether every neighbor wants the message that is next to be published.
+   */
+  check(isAwaitedByAll: boolean): void {
     const { all } = this.senders;
     const { next } = this.stream.log;
     for (let at = 0; at < all.length; at += 1) {
       const sender = all[at] as Sender;
-      if ((sender.unsentIn(this.stream) ?? 0) < next) return this.weigh();
-      sender.lag.position = next;
-      sender.lag.wasComplete = true;
-      if (sender.lag.state === 'left-behind') sender.lag.state = 'keeping-up';
+      if ((sender.unsentIn(this.stream) ?? 0) < next) return this.weigh(isAwaitedByAll);
+      const lag = this.lagOf(sender);
+      lag.position = next;
+      lag.wasComplete = true;
+      if (lag.state === 'left-behind') lag.state = 'keeping-up';
     }
-    if (this.behindSinceMs < Infinity) this.weigh();
+    if (this.behindSinceMs < Infinity) this.weigh(isAwaitedByAll);
   }
 
-  private weigh(): void {
-    const { runtime, limits } = this.context;
+  private lagOf(sender: Sender): Lag {
+    const known = this.lags.get(sender);
+    if (known !== undefined) return known;
+    const lag: Lag = { position: 1, wasComplete: true, movedMs: 0, debtMs: 0, state: 'keeping-up' };
+    this.lags.set(sender, lag);
+    return lag;
+  }
+
+  private weigh(isAwaitedByAll: boolean): void {
+    const { runtime, limits } = this.peer;
     const { bufferBytes, stream } = this;
     const nowMs = runtime.monotonicMs();
     const behind: Sender[] = [];
@@ -54,8 +79,8 @@ export class Backlog {
     let isAnyReady = false;
     const isWaitLong = nowMs - this.behindSinceMs > limits.holdMs;
     for (const sender of this.senders.all) {
-      const bytes = this.unreadBytesOf(sender, nowMs);
-      const { lag } = sender;
+      const bytes = this.updateLag(sender, nowMs);
+      const lag = this.lagOf(sender);
       const wasWaitedFor = lag.state === 'waited-for';
       lag.debtMs = Math.max(0, lag.debtMs + (wasWaitedFor ? 1 : -1) * (nowMs - this.checkedMs));
       if (wasWaitedFor) lag.state = 'keeping-up';
@@ -64,22 +89,23 @@ export class Backlog {
       else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
       if (lag.state === 'keeping-up' && bytes > stream.retentionBytes / 4) farBehind.push(sender);
       // A neighbor that has wanted no message so far loses nothing while the publisher waits. After
-      // a long wait it counts as a reader, since a waiting message may be on one of its topics.
+      // a long wait it counts as a reader, if a waiting message may be for it.
       const interest = sender.selection?.interest ?? 'shown';
+      const mayWait = interest === 'possible' || isAwaitedByAll;
       if (bytes > bufferBytes) behind.push(sender);
-      else isAnyReady ||= interest === 'shown' || (interest === 'possible' && isWaitLong);
+      else isAnyReady ||= interest === 'shown' || (mayWait && isWaitLong);
     }
     this.checkedMs = nowMs;
     this.behindSinceMs = behind.length > 0 ? Math.min(this.behindSinceMs, nowMs) : Infinity;
     // If all neighbors are slow, none of them is to blame.
-    if (isAnyReady) for (const { lag } of farBehind) lag.state = 'waited-for';
+    if (isAnyReady) for (const one of farBehind) this.lagOf(one).state = 'waited-for';
     this.awaited = isAnyReady ? farBehind : behind;
   }
 
-  /** Undefined for a neighbor that has stopped reading. */
-  private unreadBytesOf(sender: Sender, nowMs: number): number | undefined {
+  /** @returns the bytes that the neighbor has yet to read, or undefined if it has stopped. */
+  private updateLag(sender: Sender, nowMs: number): number | undefined {
     const { log } = this.stream;
-    const { lag } = sender;
+    const lag = this.lagOf(sender);
     const wanted = sender.unsentIn(this.stream);
     const position = wanted || lag.position;
     // The pacer also sends to a silent neighbor, which is no progress of that neighbor.
@@ -90,7 +116,7 @@ export class Backlog {
     lag.wasComplete = position >= log.next;
     if (lag.wasComplete) return 0;
     const activeMs = Math.max(lag.movedMs, wanted ? sender.link.acknowledgedMs : 0);
-    if (nowMs - activeMs > this.context.limits.stallMs) return undefined;
+    if (nowMs - activeMs > this.peer.limits.stallMs) return undefined;
     return log.isEmpty ? log.offset : log.bytesFrom(position);
   }
 }

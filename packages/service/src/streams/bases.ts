@@ -6,24 +6,29 @@ import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
 import type { Stream } from './stream.js';
 import { outlineOf, recentTopicsMax, roomIn } from './topic-outline.js';
 
-/** If messages for the neighbor were evicted, it begins before them, and a gap follows. */
+/**
+ * The neighbor is owed the messages since its start, or since an earlier time if it wants the
+ * history. If some of them are evicted, it begins before them, and a gap follows.
+ */
 export function firstBase(
   runtime: Runtime,
   stream: Stream,
   sinceMs: number,
-  { start, isRecent }: { readonly start: Start; readonly isRecent: boolean },
+  { start, readsVague }: { readonly start: Start; readonly readsVague: boolean },
 ): Base {
-  const span = stream.log.spanSince(start.earliestMs);
+  const span = stream.log.spanSince(sinceMs);
   const base = baseAt(runtime, stream, span?.first ?? stream.log.firstSince(sinceMs));
   const firstMs = span?.firstMs ?? stream.log.find(base.next)?.publishedMs ?? Infinity;
   // If this peer has slept, the messages are older than they seem.
   const sleptMs = sleepIn(clockOffsetOf(runtime) - stream.openedClockMs);
-  if (firstMs - sleptMs >= start.latestMs) return base;
-  return { ...base, vague: true, ...(span && !isRecent && { totals: undefined }) };
+  const historyMs = Math.max(0, start.earliestMs - sinceMs);
+  if (firstMs - sleptMs >= start.latestMs - historyMs) return base;
+  return { ...base, vague: true, ...(span && !readsVague && { totals: undefined }) };
 }
 
 export function baseAt(runtime: Runtime, stream: Stream, next: number): Base {
-  const { log, key, beganMs = -Infinity } = stream;
+  const { log, key } = stream;
+  const { beganMs = -Infinity } = stream.facts;
   const { totals, lastMs, proof } = log.pastOf(next);
   const ages = { ageMs: ageOf(runtime, lastMs), streamAgeMs: ageOf(runtime, beganMs) };
   const marks = log.marks.map(

@@ -13,11 +13,14 @@ import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 
-/** So many neighbors that stay should have the messages from `from` to `upTo`. */
+/**
+ * So many neighbors that stay should have the messages from `from` to `upTo`. Only the class that
+ * has made a demand changes it.
+ */
 export interface Demand {
   from: number;
-  /** With infinity, the keepers also get all later messages until the demand has no holders. */
-  readonly upTo: number;
+  /** An ongoing demand also covers all later messages, until it asks for no holders. */
+  readonly upTo: number | 'ongoing';
   holders: number;
 }
 
@@ -34,7 +37,7 @@ export class Copies {
   private readonly keepers = new WeakMap<Demand, readonly Sender[]>();
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly senders: Senders,
     private readonly stream: Stream,
   ) {}
@@ -64,8 +67,13 @@ export class Copies {
     return this.hasPassed(sender, from) || (isAfter && this.isLatecomer(sender));
   }
 
-  holdersOf({ from, upTo }: Demand): Sender[] {
-    return this.senders.staying.filter((one) => this.lastAt(one) >= upTo && !this.lacks(one, from));
+  holdersOf(demand: Demand): Sender[] {
+    return this.finishedWith(demand).filter((one) => !this.lacks(one, demand.from));
+  }
+
+  /** The neighbors that stay and have come to the end of a demand. An ongoing one has no end. */
+  private finishedWith({ upTo }: Demand): Sender[] {
+    return upTo === 'ongoing' ? [] : this.senders.staying.filter((one) => this.lastAt(one) >= upTo);
   }
 
   keepersOf(demand: Demand): readonly Sender[] {
@@ -74,20 +82,20 @@ export class Copies {
 
   /** Chooses the keepers that a demand lacks, and asks them to fetch the messages. */
   require(demand: Demand, { among, isRepeated, behind }: Request): void {
-    const { stream, context } = this;
+    const { stream, peer } = this;
     const { from, upTo } = demand;
     const holders = this.holdersOf(demand).slice(0, demand.holders);
     // A neighbor gets nothing new while it fetches, so it should have come to the end.
-    const mayFetch = (one: Sender) => this.lastAt(one) >= upTo && this.lacks(one, from);
-    const candidates = among ?? this.senders.staying.filter(mayFetch);
+    const candidates = among ?? this.finishedWith(demand).filter((one) => this.lacks(one, from));
     const former = this.keepersOf(demand);
     const keepers = this.ranked(candidates, former).slice(0, demand.holders - holders.length);
     this.keepers.set(demand, keepers);
     // A further pass would drop a copy before the author has noticed a member that depends on it.
-    const untilMs = context.runtime.monotonicMs() + context.limits.wholeBatchesMs;
+    const untilMs = peer.runtime.monotonicMs() + peer.limits.wholeBatchesMs;
     for (const sender of new Set([...holders, ...former, ...keepers])) {
       if (sender.selection?.stream !== stream) continue;
-      if (upTo === Infinity) sender.selection.isKeeper = keepers.includes(sender);
+      if (upTo === 'ongoing')
+        sender.selection.assign(keepers.includes(sender) ? 'keeper' : 'subscriber');
       else sender.sendWhole(untilMs);
     }
     for (const keeper of keepers) {

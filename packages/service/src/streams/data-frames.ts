@@ -33,7 +33,7 @@ export class DataFrames {
   private readonly outlines = new BoundedMap<string, Outline>(sharedOutlinesMax);
   private readonly excerpts = new Map<Stored, Excerpts>();
 
-  constructor(private readonly context: HostContext) {}
+  constructor(private readonly peer: HostContext) {}
 
   /** A frame has the age of its batch, so it is not kept beyond its turn. */
   clear(): void {
@@ -48,7 +48,7 @@ export class DataFrames {
       if (known.stored === stored && known.offset === offset && known.end === end) return known;
     }
     const { log, last, refused, publishedMs, size, ring, rescued, onSent } = stored;
-    const ageMs = Math.floor(this.context.runtime.monotonicMs() - publishedMs);
+    const ageMs = Math.floor(this.peer.runtime.monotonicMs() - publishedMs);
     const more = end < size || undefined;
     const data: Data = { type: 'data', stream: log.key, last, ageMs, refused, more, offset };
     const line = `${JSON.stringify(data)}\n`;
@@ -86,7 +86,7 @@ export class DataFrames {
   /** A short outline of some messages of this peer. */
   outlineOf(own: StreamLog, from: number, next: number): Outline {
     return this.outlines.getOrCreate(`${from} ${next}`, () =>
-      outlineOf(own.topicsIn(from, next), this.context.limits.passedTopicsMax),
+      outlineOf(own.topicsIn(from, next), this.peer.limits.passedTopicsMax),
     );
   }
 

@@ -2,18 +2,10 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import type { Link } from '../link/link.js';
-import type { Outline } from './topic-outline.js';
 
 export interface Interests {
-  /** The version of this peer's topics at which it has last added one. */
-  readonly own: { readonly addedVersion: number };
   /** This revision grows with each change of the other members' topics. */
   readonly index: { readonly revision: number };
-  /** This peer's subscriptions. `SubscriptionTable` explains both members. */
-  readonly table: {
-    readonly serial: number;
-    within(outline: Outline, afterVersion: number): readonly unknown[];
-  };
   /** The version of a neighbor's topics, unless they are unknown. */
   versionOf(link: Link): number | undefined;
   hasTopics(member: NodeId): boolean;

@@ -33,24 +33,24 @@ export class LateMembers {
   private debts = new Map<NodeId, Debt>();
   /** These have fallen behind as keepers, so their links may be too narrow for that. */
   private readonly slow = new WeakSet<Sender>();
-  private readonly demand: Demand = { from: 1, upTo: Infinity, holders: 0 };
+  private readonly demand: Demand = { from: 1, upTo: 'ongoing', holders: 0 };
   /** The log's end at the last check. */
   private checked = { next: 1, offset: 0 };
   private readonly timer: Timer;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly senders: Senders,
     private readonly absent: AbsentMembers,
     private readonly stream: Stream,
     private readonly copies: Copies,
   ) {
-    this.timer = context.timers.create((nowMs) => this.check(nowMs));
+    this.timer = peer.timers.create((nowMs) => this.check(nowMs));
   }
 
   /** This follows each new batch, and the loss of a neighbor, which may have been a keeper. */
   watch(): void {
-    if (!this.timer.isSet) this.timer.after(this.context.limits.keepCheckMs);
+    if (!this.timer.isSet) this.timer.after(this.peer.limits.keepCheckMs);
   }
 
   private check(nowMs: number): void {
@@ -59,18 +59,18 @@ export class LateMembers {
     const debts = this.debtsAt(nowMs);
     const late = new Map([...debts].filter(([, { isLate }]) => isLate));
     const isKept = this.demandCopies(late);
-    const isUntold = this.senders.staying.some(
+    const isAnyBehind = this.senders.staying.some(
       (one) => (one.positionIn(stream) ?? log.next) < log.next,
     );
     this.debts = debts;
     this.checked = { next: log.next, offset: log.offset };
-    const isSettled = late.size === debts.size && isKept && !isUntold;
+    const isSettled = late.size === debts.size && isKept && !isAnyBehind;
     if (!log.isEmpty && (!isSettled || checked.next < log.next)) this.watch();
   }
 
   /** Copies would add to the load of a member that is reading. An old node acknowledges late. */
   private patienceMsFor(id: NodeId, nowMs: number): number {
-    const { keepCheckMs, stallMs } = this.context.limits;
+    const { keepCheckMs, stallMs } = this.peer.limits;
     const usualMs = patientChecks * keepCheckMs;
     const link = this.senders.to(id)?.link;
     if (link === undefined) return usualMs;
@@ -86,7 +86,7 @@ export class LateMembers {
   private demandCopies(late: ReadonlyMap<NodeId, Debt>): boolean {
     const { stream, copies, demand, isCalm } = this;
     const { log, retentionBytes } = stream;
-    const { limits } = this.context;
+    const { limits } = this.peer;
     if (late.size === 0 && demand.holders === 0) return true;
     for (const one of copies.keepersOf(demand)) {
       const bytes = isCalm ? 0 : log.bytesFrom(one.unsentIn(stream) ?? log.next);
@@ -114,7 +114,7 @@ export class LateMembers {
   private debtsAt(nowMs: number): Map<NodeId, Debt> {
     const { stream } = this;
     const { log } = stream;
-    const { keepCheckMs } = this.context.limits;
+    const { keepCheckMs } = this.peer.limits;
     const debts = new Map<NodeId, Debt>();
     const add = (id: NodeId, had: number, last: number) => {
       const known = this.debts.get(id);
@@ -135,7 +135,7 @@ export class LateMembers {
     for (const sender of this.senders.staying) {
       const { id } = sender.link.neighbor;
       const had = sender.held.get(stream)?.last ?? guessFor(id);
-      add(id, had, (sender.selection?.untold?.from ?? log.next) - 1);
+      add(id, had, (sender.selection?.leftOutFrom ?? log.next) - 1);
     }
     return debts;
   }

@@ -23,6 +23,13 @@ import { add } from './totals.js';
 /** This is told how many more bytes of a message a neighbor has acknowledged. */
 export type SentListener = (bytes: number) => void;
 
+/** The part of `PublishQueue` that this class uses. */
+interface Queue {
+  /** Whether the program's next message has no topic, so that every member gets it. */
+  readonly isNextForAll: boolean;
+  sendWaiting(): void;
+}
+
 const recheckMs = 50;
 /** An open batch leaves when so many turns in a row have brought no message. */
 const idleTurnsMax = 3;
@@ -34,14 +41,14 @@ const closeMs = 10;
 const messagesPerReading = 16;
 
 export class OwnStream {
-  /** Whether some messages must wait. `onRoom` follows when that may have changed. */
+  /** Whether some messages must wait. The `queue` is called when that may have changed. */
   isFull = false;
-  onRoom: (() => void) | undefined;
+  queue: Queue | undefined;
   /** The time of day on the latest batch. */
   sentAt = 0;
   /** The number of the next message. */
   next = 1;
-  private readonly context: HostContext;
+  private readonly peer: HostContext;
   private readonly batch: OpenBatch;
   private readonly backlog: Backlog;
   private topics: Stored['topics'] = '';
@@ -73,7 +80,7 @@ export class OwnStream {
   ) {
     const { peer, turn, signer } = service;
     const { limits, settings } = peer;
-    this.context = peer;
+    this.peer = peer;
     this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
     const fittingBytes = Math.max(this.bufferBytes / 8, limits.framePartBytesMax);
     this.batchBytes = Math.min(limits.batchBytesMax, fittingBytes);
@@ -88,7 +95,6 @@ export class OwnStream {
 
   /** Other topics bring a slow neighbor's messages closer to eviction, so they have a bound. */
   mustWait(topic = ''): boolean {
-    if (this.isTurnOverdue) this.fillTurn();
     if (!this.isFull) return false;
     const isMuch = this.excessBytes > this.stream.retentionBytes / 4;
     if (isMuch || this.turnBytes >= this.bufferBytes / 8) return true;
@@ -96,11 +102,11 @@ export class OwnStream {
   }
 
   /** A loop that computes between its calls of `publish` lets no turn end until a call waits. */
-  private get isTurnOverdue(): boolean {
-    const { turnStartMs, batch, context } = this;
+  limitTurn(): void {
+    const { turnStartMs, batch, peer } = this;
     const isRead = batch.count < messagesPerReading || batch.count % messagesPerReading === 0;
-    if (turnStartMs === undefined || !isRead) return false;
-    return context.runtime.monotonicMs() > turnStartMs + context.limits.turnMs;
+    if (turnStartMs === undefined || !isRead) return;
+    if (peer.runtime.monotonicMs() > turnStartMs + peer.limits.turnMs) this.fillTurn();
   }
 
   /** Whether `add` may be called although the message must wait, to save it a copy. */
@@ -124,18 +130,18 @@ export class OwnStream {
     const wasFull = this.isFull;
     this.turnBytes = 0;
     this.turnStartMs = undefined;
-    this.backlog.check();
+    this.backlog.check(this.queue?.isNextForAll === true);
     this.isFull = this.backlog.awaited.length > 0;
     if (!this.isFull) this.excessBytes = 0;
     else if (!this.timer.isSet) this.timer.after(recheckMs);
-    if (wasFull) this.onRoom?.();
+    if (wasFull) this.queue?.sendWaiting();
   }
 
   // Writing
 
   /** Copies a message into the open batch. @param bytes the size of the content. */
   add(entry: NewEntry, bytes: number, onSent?: SentListener): void {
-    const { runtime, limits } = this.context;
+    const { runtime, limits } = this.peer;
     const { batch } = this;
     const { topic = '' } = entry;
     // A long message never shares its batch.
@@ -163,7 +169,7 @@ export class OwnStream {
 
   /** After a few batches the turn must end, so that a loop cannot starve the sockets. */
   private sealFull(): void {
-    this.turnBytes += Math.max(this.batch.bytes, this.context.limits.framePartBytesMax);
+    this.turnBytes += Math.max(this.batch.bytes, this.peer.limits.framePartBytesMax);
     this.isFull ||= this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
@@ -184,14 +190,14 @@ export class OwnStream {
   private endTurn(): void {
     const { unheld } = this;
     if (this.batch.count === 0) return;
-    if (unheld.count >= unheld.countMax && this.holdsBatch())
+    if (unheld.count >= unheld.countMax && this.tryToHoldBatch())
       return this.service.turn.request(this.batchStep);
     unheld.count += 1;
     this.seal();
   }
 
-  private holdsBatch(): boolean {
-    const { runtime, limits, settings } = this.context;
+  private tryToHoldBatch(): boolean {
+    const { runtime, limits, settings } = this.peer;
     const { unheld, openedMs } = this;
     if (settings.yieldsAfterEachMessage || this.service.isClosing) return false;
     if (openedMs - this.sealedMs > closeMs) return false;
@@ -219,11 +225,10 @@ export class OwnStream {
 
   private store(header: string, position: number, headroom: number): void {
     const { ring } = this.batch;
-    const publishedMs = this.context.runtime.monotonicMs();
+    const publishedMs = this.peer.runtime.monotonicMs();
     const { topics, listeners } = this;
     const batch = { last: this.next - 1, header, topics, publishedMs, refused: undefined };
-    const stored = this.stream.log.append(batch, ring, position, publishedMs);
-    stored.headroom = headroom;
+    const stored = this.stream.log.append(batch, ring, position, publishedMs, headroom);
     if (listeners.length > 0) stored.onSent = reporterFor(listeners.splice(0));
     this.sealedMs = publishedMs;
     this.onStored(stored);

@@ -12,8 +12,10 @@ export interface Past {
   /** When the last of them was published, and the header of its batch. */
   readonly lastMs: number;
   readonly proof: string | undefined;
-  /** Their author in a mesh may still have them. */
+  /** Their author may still have them. */
   readonly isPassed?: boolean;
+  /** No peer on the way has seen them, so it is only a guess that they are too old to be owed. */
+  readonly isGuess?: boolean;
   readonly marks?: readonly Mark[] | undefined;
   /** The topics of the messages from `from` on, none of which was published before `firstMs`. */
   readonly skipped?: { from: number; topics: Outline; firstMs: number } | undefined;
@@ -47,7 +49,13 @@ export interface Span {
 const momentMs = 10;
 
 /** The span to which the next evicted batch belongs. */
-export function spanFor(spans: Span[], first: number, atMs: number, spansMax: number): Span {
+export function spanFor(
+  spans: Span[],
+  first: number,
+  atMs: number,
+  spansMax: number,
+  lastMs = atMs,
+): Span {
   if (atMs >= (spans.at(-1)?.firstMs ?? -Infinity) + momentMs)
     addSpan(
       spans,
@@ -55,7 +63,7 @@ export function spanFor(spans: Span[], first: number, atMs: number, spansMax: nu
       spansMax,
     );
   const span = spans.at(-1) as Span;
-  span.lastMs = Math.max(span.lastMs, atMs);
+  span.lastMs = Math.max(span.lastMs, atMs, lastMs);
   return span;
 }
 

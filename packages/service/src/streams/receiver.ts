@@ -29,7 +29,7 @@ type Claim = Pick<Base, 'next' | 'proof'>;
 const wantsReceipt = (entry: Entry | undefined) => entry?.wantsReceipt;
 
 export class Receiver {
-  private readonly context: HostContext;
+  private readonly peer: HostContext;
   private readonly isClosed: boolean;
   private readonly isSigned: boolean;
 
@@ -37,14 +37,14 @@ export class Receiver {
     private readonly service: ServiceContext,
     private readonly streams: Streams,
   ) {
-    this.context = streams.context;
+    this.peer = streams.peer;
     this.isSigned = service.signer !== undefined;
-    this.isClosed = closedBy(streams.context.settings) !== undefined;
+    this.isClosed = closedBy(streams.peer.settings) !== undefined;
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
   receiveData(link: Link, message: Data, part: Buffer): string | undefined {
-    const { limits } = this.context;
+    const { limits } = this.peer;
     const { transfers } = this.streams;
     if (message.more !== true && message.offset === 0) {
       if (transfers.hasBeenUsed) transfers.end(link, message);
@@ -79,12 +79,12 @@ export class Receiver {
     const isNext = batch.first <= stream.position.next && batch.last >= stream.position.next;
     if (isNext && data.refused && !older && !source.acceptLoss(link, 'refused')) return undefined;
     if (!isNext) return void this.dropEarly(link, stream, source, data.last);
-    if (this.isSigned && !this.isGenuine(stream, batch, neighbor))
+    if (this.isSigned && !this.verify(stream, batch, neighbor))
       return void source.dropped(link, data.last);
     source.brought(link, bytes.length);
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = refused && new Map(refused.map((index) => [index, refusedOnTheWay]));
-    this.add(link, data.ageMs, { stream, batch, bytes, refusals, isCopy: stream === older });
+    this.add(link, data.ageMs, { stream, batch, bytes, refusals });
     return undefined;
   }
 
@@ -92,11 +92,9 @@ export class Receiver {
    * The frames behind a refused `pass` come again too, and precede any later subscription as well.
    * A busy process reads many of them at once, and may subscribe again before it reads the answer.
    */
-  private dropEarly(link: Link, { askedAgain }: Stream, source: Source, last: number): void {
-    const { own, table } = this.streams.subscriptions;
-    const isCurrent = askedAgain.serial === table.serial && askedAgain.version === own.addedVersion;
-    if (isCurrent && link === source.selectingAuthor)
-      askedAgain.last = Math.max(askedAgain.last, last);
+  private dropEarly(link: Link, stream: Stream, source: Source, last: number): void {
+    if (link === source.selectingAuthor)
+      this.streams.reader.positionIn(stream).resendExtended(last);
     source.dropped(link, last);
   }
 
@@ -110,9 +108,9 @@ export class Receiver {
   private add(
     link: Link,
     ageMs: number,
-    fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'passed' | 'isCopy'>,
+    fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'passed'>,
   ): void {
-    const { stream, batch, bytes, refusals, passed, isCopy } = fields;
+    const { stream, batch, bytes, refusals, passed } = fields;
     const { inflow } = this.streams;
     const { neighbor } = link;
     inflow.charge(link, batch.entries.length);
@@ -130,7 +128,6 @@ export class Receiver {
       signer: this.isSigned ? this.service.readSigned(batch.header)?.signer : undefined,
       neighbor,
       refusals,
-      isCopy,
       link,
       isFlooded: false,
       isJudged: false,
@@ -158,13 +155,13 @@ export class Receiver {
       return 'position without proof';
     source.brings(link, next - 1);
     const topics = pass.topics ?? countedTopicsOf(pass) ?? anyTopic;
-    if (from < next && !this.mayPass(stream, source.current, pass, topics)) return undefined;
+    if (from < next && this.requestResend(stream, source.current, pass, topics)) return undefined;
     source.brought(link, bytes.length);
-    const nowMs = this.context.runtime.monotonicMs();
+    const nowMs = this.peer.runtime.monotonicMs();
     const { totals, counts, since, version } = pass;
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
     const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics, version };
-    stream.authorRun ??= this.streams.members.runAt(stream.author);
+    stream.identifyAuthor(this.streams.members.runAt(stream.author));
     if (batch === undefined || next === stream.position.next) stream.pass(passed);
     else this.add(link, ageMs, { stream, batch, bytes, refusals: undefined, passed });
     if (counts !== undefined && stream.log.open) link.send({ type: 'retell', stream: stream.key });
@@ -177,28 +174,25 @@ export class Receiver {
     return !this.isSigned || readSigned(position.proof ?? '')?.signer === neighbor.fingerprint;
   }
 
-  /** Asks for the messages again if this peer may need some that the author has left out. */
-  private mayPass(stream: Stream, author: Supplier, { next, version }: Pass, topics: Outline) {
-    const { subscriptions } = this.streams;
-    const { own, table } = subscriptions;
-    const { askedAgain } = stream;
-    const needed = next - 1 <= askedAgain.last ? askedAgain.version : own.addedVersion;
-    const isComplete = version >= needed || table.within(topics, version).length === 0;
-    const whole = this.streams.needsWhole(stream) || undefined;
-    if (isComplete && !whole) return true;
-    // Later subscriptions do not concern these messages, so the next attempt always gets further.
-    stream.askedAgain = { last: author.last, version: own.addedVersion, serial: table.serial };
+  /** Asks for left-out messages again if this peer may need them. @returns whether it has asked. */
+  private requestResend(stream: Stream, author: Supplier, pass: Pass, topics: Outline): boolean {
+    const { subscriptions, reader, keeper } = this.streams;
+    const position = reader.positionIn(stream);
+    const whole = keeper.needsWhole(stream) || undefined;
+    if (!position.mayNeed(pass.next - 1, topics, pass.version) && !whole) return false;
+    position.resendRequested(author.last);
     subscriptions.flush();
     author.link.send({ type: 'retell', stream: stream.key, from: stream.position.next, whole });
-    return false;
+    return true;
   }
 
-  private isGenuine({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
+  /** Logs a forged batch. @returns whether the batch is genuine. */
+  private verify({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
     const { header, author } = batch;
     const reason = this.service.forgeryReason(header, author, neighbor);
     if (reason === undefined) return true;
     const id = messageIdOf(idOf(batch, 0, idAt));
-    this.context.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
+    this.peer.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
     return false;
   }
 
@@ -209,22 +203,25 @@ export class Receiver {
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
     if (!stream || source?.current?.link !== link) return undefined;
     const { kind } = stream.position;
+    // The frame with the beginning came while this peer had no source, and this one is a loss.
+    if (kind === 'unknown' && !older && base.skipped) return void source.dropped(link, next - 1);
     const isFirst = kind === 'unknown' || (kind === 'tentative' && base.start === true);
     if (isFirst && base.vague) stream.markGapInexact();
     if (next <= stream.position.next) return undefined;
     const provenAt = this.provenTime(stream, base, link.neighbor);
     if (provenAt === undefined) return 'position without proof';
     const isDoubtful = isFirst && this.isAfterStart(provenAt) && link.neighbor.id !== stream.author;
+    const nowMs = this.peer.runtime.monotonicMs();
+    // The source needs this time to tell the author from a later process at its address.
+    if (streamAgeMs !== undefined) stream.beganAt(nowMs - streamAgeMs);
     if (!older && (isDoubtful || !isFirst) && !source.acceptLoss(link, 'missing')) return undefined;
-    const nowMs = this.context.runtime.monotonicMs();
-    if (streamAgeMs !== undefined) stream.beganMs ??= nowMs - streamAgeMs;
     const marks = base.marks?.map(([border, lastAgeMs, nextAgeMs, totals]) => ({
       next: border,
       lastMs: nowMs - lastAgeMs,
       nextMs: nowMs - nextAgeMs,
       totals: new Map(totals),
     }));
-    stream.authorRun ??= this.streams.members.runAt(stream.author);
+    stream.identifyAuthor(this.streams.members.runAt(stream.author));
     const skipped = skippedIn(base, nowMs);
     const totals = base.totals && new Map(base.totals);
     const past = {
@@ -234,6 +231,7 @@ export class Receiver {
       marks,
       skipped,
       isPassed: base.passed === true,
+      isGuess: totals === undefined && !this.namesEarlier(base),
     };
     if (isDoubtful) stream.markGapInexact();
     if (isFirst && !isDoubtful) stream.begin(next, past, base.vague !== true);
@@ -248,7 +246,7 @@ export class Receiver {
     if (stream?.author !== neighbor.id || this.provenTime(stream, end, neighbor) === undefined)
       return;
     const { next, totals, proof } = end;
-    const lastMs = this.context.runtime.monotonicMs();
+    const lastMs = this.peer.runtime.monotonicMs();
     // The author may still send the rest, for as long as its link is open.
     source?.brings(link, next - 1);
     const past = {
@@ -258,6 +256,11 @@ export class Receiver {
       skipped: skippedIn(end, lastMs),
     };
     source?.endsAt(next, () => stream.skipTo(next, past));
+  }
+
+  /** A neighbor that has guessed a beginning can prove it only with a later batch. */
+  private namesEarlier({ next, proof = '' }: Claim): boolean {
+    return (decodeHeader(proof, this.isSigned)?.first ?? next) < next;
   }
 
   /** When the author wrote the proof. Without signatures any position is believed. */
@@ -272,7 +275,7 @@ export class Receiver {
 
   /** In an open network, a neighbor could hide a stream's beginning by calling it too old. */
   private isAfterStart(sentAt: number): boolean {
-    const { runtime } = this.context;
+    const { runtime } = this.peer;
     const startedAt = runtime.wallMs() - (runtime.monotonicMs() - this.streams.startMs);
     return !this.isClosed && sentAt > startedAt + clockToleranceMs;
   }

@@ -38,7 +38,7 @@ export interface Shelf {
 
 export class Retention {
   /** The memory of the messages that wait to be published, which the retention leaves to them. */
-  waitingBytes = 0;
+  private reservedBytes = 0;
   private readonly pages: Buffer[] = [];
   readonly own = this.newShelf();
   readonly spare = this.newShelf();
@@ -48,7 +48,7 @@ export class Retention {
   private bytes = 0;
   /** The size of the largest batch since the shelves were last empty. */
   private largestBytes = 0;
-  private readonly context: HostContext;
+  private readonly peer: HostContext;
   private readonly memory: MemoryBudget;
   private readonly step: Step;
   private readonly timer: Timer;
@@ -58,7 +58,7 @@ export class Retention {
     private readonly service: ServiceContext,
     private readonly isSpare: (stored: Stored) => boolean,
   ) {
-    this.context = service.peer;
+    this.peer = service.peer;
     this.step = service.turn.step('retention', () => this.evict());
     this.memory = service.memory;
     for (const { batches } of [...this.large, this.spare])
@@ -66,10 +66,18 @@ export class Retention {
     this.memory.onGrowth = () => {
       if (this.bytes > 0 && !service.isStopped) service.turn.request(this.step);
     };
-    this.timer = this.context.timers.create(() => {
+    this.timer = this.peer.timers.create(() => {
       this.evict();
       this.pages.length = 0;
     });
+  }
+
+  get waitingBytes(): number {
+    return this.reservedBytes;
+  }
+
+  addWaiting(bytes: number): void {
+    this.reservedBytes += bytes;
   }
 
   private newShelf(): Shelf {
@@ -96,8 +104,7 @@ export class Retention {
     this.charge(stored, 1);
     this.largestBytes = Math.max(this.largestBytes, size);
     const { bytesMax } = this;
-    const isSpareFull =
-      this.spare.bytes > Math.min(this.context.limits.spareBytesMax, bytesMax / 2);
+    const isSpareFull = this.spare.bytes > Math.min(this.peer.limits.spareBytesMax, bytesMax / 2);
     if (isSpareFull || this.bytes > bytesMax || !this.timer.isSet)
       this.service.turn.request(this.step);
   }
@@ -123,13 +130,16 @@ export class Retention {
 
   /** The budget knows of the waiting messages already, but the option covers them too. */
   private get bytesMax(): number {
-    const { retentionBytes } = this.context.settings;
-    return Math.min(this.partOf(retentionBytes, this.waitingBytes), this.partOf(this.sizeBytes, 0));
+    const { retentionBytes } = this.peer.settings;
+    return Math.min(
+      this.partOf(retentionBytes, this.reservedBytes),
+      this.partOf(this.sizeBytes, 0),
+    );
   }
 
   /** Some of the memory is left for the messages that are on their way, and for their garbage. */
   private partOf(sizeBytes: number, waitingBytes: number): number {
-    const { sendBufferBytes, roomyRetentionBytes } = this.context.limits;
+    const { sendBufferBytes, roomyRetentionBytes } = this.peer.limits;
     const framesBytes = Math.min(sizeBytes / 8, sendBufferBytes);
     const otherBytes = waitingBytes + 3 * this.largestBytes;
     const roomBytes = Math.max(0, sizeBytes - roomyRetentionBytes);
@@ -139,21 +149,21 @@ export class Retention {
   /** The newest batch stays for its time even if it is larger than the whole retention. */
   private evict(): void {
     const { large, spare, bytesMax } = this;
-    const spareBytesMax = Math.min(this.context.limits.spareBytesMax, bytesMax / 2);
+    const spareBytesMax = Math.min(this.peer.limits.spareBytesMax, bytesMax / 2);
     const endMs = Math.min(
       this.trim([spare], spareBytesMax),
       this.trim(large, bytesMax - Math.min(spare.bytes, spareBytesMax)),
     );
     // Free pages are memory too, which the other shares may need.
-    if (this.sizeBytes < this.context.settings.retentionBytes)
-      this.pages.splice(pagesFor(this.context.limits.sendBufferBytes + this.largestBytes));
+    if (this.sizeBytes < this.peer.settings.retentionBytes)
+      this.pages.splice(pagesFor(this.peer.limits.sendBufferBytes + this.largestBytes));
     if (endMs === Number.POSITIVE_INFINITY) this.largestBytes = 0;
     else if (!this.timer.isSet) this.timer.set(endMs + stepMs);
   }
 
   /** @returns when the first of the remaining batches expires. */
   private trim(shelves: readonly Shelf[], bytesMax: number): number {
-    const { runtime, settings } = this.context;
+    const { runtime, settings } = this.peer;
     const expiredMs = runtime.monotonicMs() - settings.retentionMs;
     let bytes = shelves.reduce((sum, one) => sum + one.bytes, 0);
     let count = shelves.reduce((sum, one) => sum + one.batches.length, 0);

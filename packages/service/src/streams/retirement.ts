@@ -31,10 +31,7 @@ export class Retirement {
   private check(): void {
     const { neighbors, isClosing } = this.context;
     const senders = this.senders.all;
-    // Another process may have taken the author's address.
-    const hasEnded = ({ stream: { author, activeMs } }: KnownStream) =>
-      activeMs < (this.senders.to(author)?.start?.earliestMs ?? Infinity);
-    const ended = this.table.active().filter(hasEnded);
+    const ended = this.table.active().filter(({ stream }) => !this.senders.toAuthorOf(stream));
     if (ended.length === 0 || isClosing || senders.length !== [...neighbors.ids()].length) return;
     if (neighbors.expectsOthers(new Set())) return;
     for (const known of ended) {
@@ -48,6 +45,7 @@ export class Retirement {
 function isComplete({ stream, source }: KnownStream, senders: readonly Sender[]): boolean {
   const last = stream.log.next - 1;
   const needsNothing = ({ held, start }: Sender) =>
-    (held.get(stream)?.last ?? 0) >= last || stream.activeMs < (start?.earliestMs ?? -Infinity);
+    (held.get(stream)?.last ?? 0) >= last ||
+    stream.facts.activeMs < (start?.earliestMs ?? -Infinity);
   return last >= source.knownLast && !source.isBackfilling && senders.every(needsNothing);
 }

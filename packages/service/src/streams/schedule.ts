@@ -24,12 +24,12 @@ export class Schedule {
   private readonly authorsTimer: Timer;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly senders: Senders,
     private readonly table: StreamTable,
   ) {
-    this.tickTimer = context.timers.create(() => this.tick());
-    this.authorsTimer = context.timers.create(() => this.tellAuthors());
+    this.tickTimer = peer.timers.create(() => this.tick());
+    this.authorsTimer = peer.timers.create(() => this.tellAuthors());
   }
 
   /** The result of `Sender.isEager` may have changed. */
@@ -53,7 +53,7 @@ export class Schedule {
     if (!this.tickTimer.isSet) this.tickSoon();
     if (!hasAuthor) return;
     this.unacknowledged.add(stream);
-    if (!this.authorsTimer.isSet) this.authorsTimer.after(this.context.limits.keepCheckMs);
+    if (!this.authorsTimer.isSet) this.authorsTimer.after(this.peer.limits.keepCheckMs);
   }
 
   /**
@@ -71,7 +71,7 @@ export class Schedule {
   }
 
   tickSoon(): void {
-    if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
+    if (!this.tickTimer.isSet) this.tickTimer.after(this.peer.limits.noteIntervalMs);
   }
 
   tick(): void {
@@ -81,7 +81,7 @@ export class Schedule {
       const source = table.find(stream.key)?.source;
       const isQuiet = source?.isAnnounced === true && source.selectingAuthor !== undefined;
       for (const sender of senders.all) sender.grown(stream, isQuiet);
-      if (source !== undefined) source.isAnnounced = true;
+      source?.announced();
     }
     this.grown.clear();
     this.forgetEager();

@@ -12,6 +12,7 @@ import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Frame, frameOf, type Pass } from '../wire/stream-message.js';
 import { type Interests, wants } from './interests.js';
+import { PassCounts } from './pass-counts.js';
 import type { Stream } from './stream.js';
 import { countsOf, type Stored } from './stream-log.js';
 import {
@@ -22,10 +23,10 @@ import {
   recentTopicsMax,
   roomIn,
 } from './topic-outline.js';
-import { add, type Totals } from './totals.js';
+import type { Totals } from './totals.js';
 
 /** The messages that were left out since the last frame. */
-interface Untold {
+interface LeftOut {
   readonly from: number;
   readonly version: number;
   readonly firstMs: number;
@@ -39,47 +40,70 @@ interface Untold {
 const detailMs = 1_000;
 
 export class Selection {
-  /** The neighbor gets whole batches while it is a keeper, and until a time if it has asked. */
-  isKeeper = false;
-  wholeUntilMs = Number.NEGATIVE_INFINITY;
-  /** Whether an outline had to be cut, and whether the neighbor has asked again since. */
+  /** A keeper gets whole batches for as long as `Copies` needs it. */
+  private role: 'subscriber' | 'keeper' = 'subscriber';
+  /** Any neighbor gets whole batches until this time, if it has asked or holds a copy. */
+  private wholeUntilMs: number | undefined;
+  /**
+   * When the next `pass` frame leaves:
+   * - `later`: with the next wanted message, or at the next tick.
+   * - `position`: at once, if messages were left out.
+   * - `counts`: at once, and with the counts, however many they are. Only such a frame ends this.
+   */
+  private due: 'later' | 'position' | 'counts' = 'later';
+  /** Invariant: these messages end at the sender's cursor, and no frame has named them. */
+  private leftOut: LeftOut | undefined;
+  /** After a frame without counts, the neighbor waits for them, so all batches must be counted. */
+  private lastPass: 'counted' | 'uncounted' = 'counted';
+  private readonly counts: PassCounts;
+  /**
+   * These states follow each other: all outlines were `exact`, one had to be `cut`, and one was
+   * `misleading`, since the neighbor has asked again after it.
+   */
   private outlines: 'exact' | 'cut' | 'misleading' = 'exact';
   private detailedUntilMs = Number.NEGATIVE_INFINITY;
-  private hasWantedAny = false;
-  /** Only this class changes what the neighbor has not been told. */
-  untold: Untold | undefined;
-  /** The messages that the neighbor has yet to count. Without these it needs the totals. */
-  private counts: { readonly since: number; readonly topics: Totals } | undefined;
-  private hasTotals = false;
-  /** The last frame had no counts. */
-  private isOpen = false;
-  private isUrgent = false;
-  /** The counts are due too. */
-  private isTick = false;
   /** The last topic that the neighbor has wanted, and the revision of all members' topics then. */
   private wantedTopic: string | undefined;
   private wantedRevision = 0;
-  /** Whether a `pass` frame is due sooner or later. */
-  hasWork = false;
+  /** Invariant: once the neighbor has wanted a message, this stays `shown`. */
+  private pastInterest: 'none' | 'shown' = 'none';
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly subscriptions: Interests,
     private readonly link: Link,
     readonly stream: Stream,
     private readonly shortOutlineOf: (from: number, next: number) => Outline,
-  ) {}
+  ) {
+    this.counts = new PassCounts(peer.limits, stream.log);
+  }
+
+  /** The first message that was left out, and that no frame has named yet. */
+  get leftOutFrom(): number | undefined {
+    return this.leftOut?.from;
+  }
+
+  /** Whether a `pass` frame is due sooner or later. */
+  get hasWork(): boolean {
+    return this.leftOut !== undefined || this.lastPass === 'uncounted';
+  }
+
+  assign(role: Selection['role']): void {
+    this.role = role;
+  }
+
+  sendWholeUntil(ms: number): void {
+    this.wholeUntilMs = Math.max(this.wholeUntilMs ?? ms, ms);
+  }
 
   /** The neighbor's position has changed in another way than by this object. */
   reset(): void {
-    this.untold = undefined;
-    this.hasWork = this.isOpen;
+    this.leftOut = undefined;
     this.forgetTotals();
   }
 
   forgetTotals(): void {
-    this.counts = undefined;
-    this.hasTotals = false;
+    this.counts.forgetTotals();
   }
 
   /** A short outline may have seemed to match a new subscription. */
@@ -93,36 +117,39 @@ export class Selection {
 
   /** The next frame does not wait for the tick. */
   hurry(): void {
-    this.isUrgent = true;
+    if (this.due === 'later') this.due = 'position';
   }
 
   tick(): void {
-    this.isTick = this.hasWork;
+    if (this.hasWork) this.due = 'counts';
+    else if (this.due === 'counts') this.due = 'position';
   }
 
   /** Whether the neighbor would be sent a message on this topic. */
   mayWant(topic: string): boolean {
-    const isWhole = this.isKeeper || this.nowMs < this.wholeUntilMs;
+    const isWhole = this.role === 'keeper' || this.nowMs < (this.wholeUntilMs ?? -Infinity);
     return isWhole || this.version === undefined || this.isWanted(topic);
   }
 
   readonly isWanted = (topic: string): boolean => wants(this.subscriptions, this.link, topic);
 
-  shareOf({ topics, header }: Stored): 'all' | 'some' | 'none' {
+  /** Chooses how much of the next batch the neighbor gets. */
+  chooseShare({ topics, header }: Stored): 'all' | 'some' | 'none' {
     const { revision } = this.subscriptions.index;
     if (topics === this.wantedTopic && revision === this.wantedRevision) return 'all';
     // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
     if (this.version === undefined || !header.startsWith('Batch')) return 'all';
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
     const firstWanted = all.findIndex(this.isWanted);
-    this.hasWantedAny ||= firstWanted >= 0;
+    if (firstWanted >= 0) this.pastInterest = 'shown';
     this.wantedTopic = all[firstWanted];
     this.wantedRevision = revision;
-    if (this.isKeeper || (firstWanted === 0 && all.slice(1).every(this.isWanted))) return 'all';
-    if (this.wholeUntilMs > Number.NEGATIVE_INFINITY) {
+    const wantsAll = firstWanted === 0 && all.slice(1).every(this.isWanted);
+    if (wantsAll || this.role === 'keeper') return 'all';
+    if (this.wholeUntilMs !== undefined) {
       if (this.nowMs < this.wholeUntilMs) return 'all';
       // A relay that still needs all batches learns of their end only from a frame.
-      this.wholeUntilMs = Number.NEGATIVE_INFINITY;
+      this.wholeUntilMs = undefined;
       this.hurry();
     }
     return firstWanted >= 0 ? 'some' : 'none';
@@ -130,17 +157,17 @@ export class Selection {
 
   /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
   get interest(): 'shown' | 'possible' | 'none' {
-    if (this.hasWantedAny || this.version === undefined) return 'shown';
+    if (this.pastInterest === 'shown' || this.version === undefined) return 'shown';
     return this.subscriptions.hasTopics(this.link.neighbor.id) ? 'possible' : 'none';
   }
 
   sentWhole(stored: Stored): void {
-    if (this.isOpen) this.count(stored);
+    if (this.lastPass === 'uncounted') this.count(stored);
   }
 
   leaveOut(stored: Stored): void {
     const { first: from, publishedMs: firstMs, offset } = stored;
-    this.untold ??= {
+    this.leftOut ??= {
       from,
       version: this.version as number,
       firstMs,
@@ -148,19 +175,18 @@ export class Selection {
       last: stored,
       uncountedTopics: 0,
     };
-    this.untold.last = stored;
-    this.hasWork = true;
+    this.leftOut.last = stored;
     this.count(stored);
   }
 
   /** Messages that the neighbor may ask for again must not wait until they are evicted. */
   get isDue(): boolean {
-    const { untold, isTick } = this;
-    if (untold === undefined) return isTick && this.isOpen;
-    const isLong = untold.last.offset - untold.offset > this.stream.retentionBytes / 16;
+    const { leftOut, due } = this;
+    if (leftOut === undefined) return due === 'counts' && this.lastPass === 'uncounted';
+    const isLong = leftOut.last.offset - leftOut.offset > this.stream.retentionBytes / 16;
     // After a crash of this peer, the others must still know the topics that the neighbor lacks.
-    const isVaried = untold.uncountedTopics > recentTopicsMax / 2 && this.interest !== 'none';
-    return isTick || this.isUrgent || isLong || isVaried;
+    const isVaried = leftOut.uncountedTopics > recentTopicsMax / 2 && this.interest !== 'none';
+    return due !== 'later' || isLong || isVaried;
   }
 
   /**
@@ -168,31 +194,28 @@ export class Selection {
    * @param excerpt has the wanted messages of the one batch that is left out.
    */
   tell(next: number, excerpt?: Buffer): Frame {
-    const { untold, counts, hasTotals, isTick, nowMs } = this;
-    const { key, log } = this.stream;
-    const topicCount = (hasTotals ? counts?.topics.size : log.totals?.size) ?? 0;
+    const { leftOut, counts, due, nowMs } = this;
+    const { key } = this.stream;
     // Beside an excerpt, a frame has no room for many counts.
-    const isCounted = (isTick && !excerpt) || topicCount <= this.context.limits.passedTopicsMax;
+    const isCounted =
+      (due === 'counts' && !excerpt) || counts.topicCount <= this.peer.limits.passedTopicsMax;
     const pass: { -readonly [Name in keyof Pass]: Pass[Name] } = {
       type: 'pass',
       stream: key,
-      from: untold?.from ?? next,
+      from: leftOut?.from ?? next,
       next,
-      version: untold?.version ?? 0,
-      firstAgeMs: Math.floor(nowMs - (untold?.firstMs ?? nowMs)),
-      ageMs: Math.floor(nowMs - (untold?.last.publishedMs ?? nowMs)),
-      proof: excerpt ? undefined : untold?.last.header,
-      ...(isCounted && !hasTotals && { totals: [...(log.pastOf(next).totals ?? [])] }),
-      ...(isCounted && hasTotals && { since: counts?.since, counts: [...(counts?.topics ?? [])] }),
+      version: leftOut?.version ?? 0,
+      firstAgeMs: Math.floor(nowMs - (leftOut?.firstMs ?? nowMs)),
+      ageMs: Math.floor(nowMs - (leftOut?.last.publishedMs ?? nowMs)),
+      proof: excerpt ? undefined : leftOut?.last.header,
+      ...(isCounted && counts.take(next)),
     };
     if (countedTopicsOf(pass) === undefined) pass.topics = this.outlineFor(pass, excerpt?.length);
-    this.untold = undefined;
-    this.isUrgent = false;
-    this.isTick &&= !isCounted;
-    this.isOpen = !isCounted;
-    this.hasWork = this.isOpen;
-    this.hasTotals ||= isCounted;
-    if (isCounted) this.counts = undefined;
+    this.leftOut = undefined;
+    // A neighbor that is catching up must also hear of the messages that are left out after these.
+    const rest = due !== 'later' && next < this.stream.log.next ? 'position' : 'later';
+    if (isCounted || due === 'position') this.due = rest;
+    this.lastPass = isCounted ? 'counted' : 'uncounted';
     return frameOf(pass, excerpt);
   }
 
@@ -207,18 +230,12 @@ export class Selection {
   }
 
   private count(stored: Stored): void {
-    const { countedTopicsMax, passedTopicsMax } = this.context.limits;
+    const { countedTopicsMax } = this.peer.limits;
     const totals = this.stream.log.totals as Totals;
-    const { untold } = this;
-    if (untold !== undefined && totals.size >= countedTopicsMax)
-      for (const [topic] of countsOf(stored)) if (!totals.has(topic)) untold.uncountedTopics += 1;
-    if (!this.hasTotals) return;
-    this.counts ??= { since: stored.first, topics: new Map() };
-    const { topics } = this.counts;
-    for (const [topic, number] of countsOf(stored))
-      if (totals.has(topic)) add(topics, topic, number);
-    // Once most topics have a count, the totals are hardly longer, and need no further counting.
-    if (topics.size > Math.max(passedTopicsMax, 0.75 * totals.size)) this.forgetTotals();
+    const { leftOut } = this;
+    if (leftOut !== undefined && totals.size >= countedTopicsMax)
+      for (const [topic] of countsOf(stored)) if (!totals.has(topic)) leftOut.uncountedTopics += 1;
+    this.counts.add(stored);
   }
 
   private get version(): number | undefined {
@@ -226,6 +243,6 @@ export class Selection {
   }
 
   private get nowMs(): number {
-    return this.context.runtime.monotonicMs();
+    return this.peer.runtime.monotonicMs();
   }
 }

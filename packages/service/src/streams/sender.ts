@@ -35,20 +35,8 @@ interface Cursor {
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
   want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume' | 'awakeMs' | 'since'>;
-  /** The neighbor may have asked for messages from before its start. */
+  /** The next messages may precede the neighbor's start, so its beginning is checked again. */
   mayBeEarly: boolean;
-}
-
-/** How far a neighbor is behind in this peer's own stream. Only `Backlog` uses this. */
-interface Lag {
-  position: number;
-  wasComplete: boolean;
-  /** When the neighbor last moved, or had nothing to read. */
-  movedMs: number;
-  /** The time that the others have waited for it, less the time that they have not. */
-  debtMs: number;
-  /** A neighbor that has used up the others' patience is left behind until it has caught up. */
-  state: 'keeping-up' | 'waited-for' | 'left-behind';
 }
 
 /** The part of `Streams` that a sender uses. The two files may not import each other. */
@@ -60,30 +48,28 @@ export interface SenderHost extends NotesHost {
   };
   /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
   backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean;
-  /** Whether an author in a mesh may still run, and may have the messages just before `next`. */
+  /** Whether the author may still run, and may have the messages just before `next`. */
   authorMayHave(stream: Stream, next: number): boolean;
 }
 
+/** A relay that lags can name only the end of its log, and the next batches may be old as well. */
+const isTentative = ({ log, facts }: Stream, { next }: Base) =>
+  next >= log.next && facts.acknowledged >= log.next;
+
 export class Sender implements Producer {
   readonly rank = ranks.messages;
-  /** This is undefined until the neighbor has sent its `hello`. */
-  start: Start | undefined;
   readonly held: Holdings['streams'];
   readonly notes: StreamNotes;
   /** This bounds the neighbor's requests for streams. */
   readonly requestRate: TokenBucket;
-  readonly lag: Lag = {
-    position: 1,
-    wasComplete: true,
-    movedMs: 0,
-    debtMs: 0,
-    state: 'keeping-up',
-  };
-  wantsHistory = false;
-  /** This is undefined until this peer publishes in a mesh. */
-  selection: Selection | undefined;
+  /** Invariant: the neighbor's first `hello` sets this, and no stream is sent before that. */
+  private greeting: { readonly start: Start; readonly wantsHistory: boolean } | undefined;
+  /** Invariant: this is set once, when this peer first publishes in a mesh. */
+  private ownSelection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
-  /** The first cursor has its turn. */
+  /** When the neighbor first asked for the history of each stream. This outlasts the cursors. */
+  private readonly firstWantMs = new WeakMap<Stream, number>();
+  /** The first one has its turn. Invariant: these are the cursors that have `isReady`. */
   private readonly ready: Cursor[] = [];
   /** The batch of which a part has been sent. No other data may come before its rest. */
   private current: { stream: Stream; stored: Stored; offset: number } | undefined;
@@ -94,15 +80,32 @@ export class Sender implements Producer {
     private readonly host: SenderHost,
     readonly link: Link,
   ) {
-    const { streamRequestsMax, streamRequestsPerSecondMax } = host.context.limits;
+    const { streamRequestsMax, streamRequestsPerSecondMax } = host.peer.limits;
     this.held = link.holdings.streams;
     this.notes = new StreamNotes(host, link);
     this.requestRate = new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax);
   }
 
+  /** When the neighbor's process has started. This is undefined until its `hello` has come. */
+  get start(): Start | undefined {
+    return this.greeting?.start;
+  }
+
+  get wantsHistory(): boolean {
+    return this.greeting?.wantsHistory === true;
+  }
+
+  get selection(): Selection | undefined {
+    return this.ownSelection;
+  }
+
+  greeted(start: Start, wantsHistory: boolean): void {
+    this.greeting = { start, wantsHistory };
+  }
+
   /** The next message that the neighbor will hear of, if it wants the stream. */
   positionIn(stream: Stream): number | undefined {
-    return this.selectionOf(stream)?.untold?.from ?? this.unsentIn(stream);
+    return this.selectionOf(stream)?.leftOutFrom ?? this.unsentIn(stream);
   }
 
   /** The same, but behind the messages that are left out. */
@@ -119,7 +122,7 @@ export class Sender implements Producer {
       if (outline.some(isPrefix)) host.schedule.tellPosition(own, next, this);
       return outline;
     };
-    this.selection = new Selection(host.context, host.subscriptions, link, own, outlineOf);
+    this.ownSelection = new Selection(host.peer, host.subscriptions, link, own, outlineOf);
   }
 
   /** A repeated request never moves back, since the batches in between are on their way. */
@@ -134,6 +137,8 @@ export class Sender implements Producer {
     if (want.from > cursor.next) this.selectionOf(stream)?.reset();
     cursor.next = Math.max(want.from, cursor.next);
     cursor.want = want;
+    if (want.historyMs > 0 && !this.firstWantMs.has(stream))
+      this.firstWantMs.set(stream, this.host.peer.runtime.monotonicMs());
     cursor.mayBeEarly = cursor.next > 0 && want.awakeMs !== undefined;
     this.cursors.set(stream, cursor);
     this.host.schedule.forgetEager();
@@ -146,22 +151,28 @@ export class Sender implements Producer {
     if (this.cursors.has(stream)) this.changed(stream);
   }
 
+  /** Decides anew about the requests that wait for messages which this peer lacks. */
+  retryWaiting(): void {
+    for (const { stream, next } of this.cursors.values())
+      if (next < stream.log.first) this.changed(stream);
+  }
+
   /** The neighbor may now want some of the messages that were just left out. */
   topicsChanged(): void {
     this.selection?.topicsChanged();
-    if (this.selection?.untold?.from !== undefined) this.hurry(this.selection.stream);
+    if (this.selection?.leftOutFrom !== undefined) this.hurry(this.selection.stream);
   }
 
   sendWhole(untilMs: number): void {
     const { selection } = this;
     if (selection === undefined) return;
-    selection.wholeUntilMs = Math.max(selection.wholeUntilMs, untilMs);
-    if (selection.untold !== undefined) this.hurry(selection.stream);
+    selection.sendWholeUntil(untilMs);
+    if (selection.leftOutFrom !== undefined) this.hurry(selection.stream);
   }
 
   /** Answers the frame `retell`. */
   sendAgain(stream: Stream, { from, whole }: Retell): void {
-    const { runtime, limits } = this.host.context;
+    const { runtime, limits } = this.host.peer;
     const [selection, cursor] = [this.selectionOf(stream), this.cursors.get(stream)];
     if (selection === undefined || cursor === undefined) return;
     if (whole) this.sendWhole(runtime.monotonicMs() + limits.wholeBatchesMs);
@@ -221,11 +232,11 @@ export class Sender implements Producer {
     if (cursor?.isReady) this.ready.splice(this.ready.indexOf(cursor), 1);
     this.selectionOf(stream)?.reset();
     this.host.schedule.forgetEager();
-    if (this.current?.stream === stream && this.isRecent) this.endTransfer();
+    if (this.current?.stream === stream && this.link.can.readVagueAndOffset) this.endTransfer();
   }
 
   retire(stream: Stream): void {
-    this.held.delete(stream);
+    this.link.holdings.forgetMessages(stream);
     this.notes.retire(stream);
   }
 
@@ -242,7 +253,7 @@ export class Sender implements Producer {
   end(stream: Stream): void {
     const { key, log } = stream;
     if (this.positionIn(stream) === log.next && this.link.pacer?.isIdle !== false) return;
-    const { runtime } = this.host.context;
+    const { runtime } = this.host.peer;
     const base = baseAt(runtime, stream, log.next);
     const { totals, proof } = base;
     const skipped = skippedBefore(runtime, stream, base, (this.held.get(stream)?.last ?? 0) + 1);
@@ -288,8 +299,9 @@ export class Sender implements Producer {
     const selection =
       want.since === undefined && this.selection?.stream === stream ? this.selection : undefined;
     // Only a numbered line can bring a neighbor into the middle of a batch.
-    const share = (cursor.next === stored.first && selection?.shareOf(stored)) || 'all';
-    if (share !== 'none' && selection?.untold !== undefined) return selection.tell(cursor.next);
+    const share = (cursor.next === stored.first && selection?.chooseShare(stored)) || 'all';
+    if (share !== 'none' && selection?.leftOutFrom !== undefined)
+      return selection.tell(cursor.next);
     cursor.next = stored.last + 1;
     if (share === 'all' || selection === undefined) {
       const { resume } = want;
@@ -333,10 +345,10 @@ export class Sender implements Producer {
   private reposition(cursor: Cursor, stored: Stored | undefined): Frame | 'idle' | undefined {
     const { stream } = cursor;
     const { log } = stream;
-    const { historyMs, acceptsLoss, since } = cursor.want;
+    const { acceptsLoss, since } = cursor.want;
     const isStart = cursor.next === 0;
     if (log.next === 0 || cursor.next >= log.next) return 'idle';
-    const sinceMs = (this.start as Start).earliestMs - historyMs;
+    const sinceMs = this.owedSinceMs(cursor);
     if (cursor.mayBeEarly) return this.correctStart(stream, cursor, sinceMs);
     const copied = since === undefined ? undefined : log.find(since);
     const isMissing = isStart ? copied === undefined && log.evictedMs >= sinceMs : !stored;
@@ -352,7 +364,7 @@ export class Sender implements Producer {
       const isAwaited = since === undefined && this.host.authorMayHave(stream, log.first);
       if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) return 'idle';
     }
-    const { runtime } = this.host.context;
+    const { runtime } = this.host.peer;
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
@@ -361,9 +373,22 @@ export class Sender implements Producer {
     const skipped = neededFrom ? skippedBefore(runtime, stream, base, neededFrom) : undefined;
     if (isStart && this.selectionOf(stream))
       this.host.schedule.tellPosition(stream, base.next, this);
+    if (isStart && since === undefined) cursor.mayBeEarly = isTentative(stream, base);
     cursor.next = base.next;
     this.selectionOf(stream)?.reset();
     return this.baseFrame(stream, { ...base, skipped });
+  }
+
+  /**
+   * A neighbor is owed the history that had not expired when it first asked. With an earlier time,
+   * each newcomer to a busy stream would get a gap. With a later one, a wait could hide a loss.
+   */
+  private owedSinceMs({ stream, want }: Cursor): number {
+    const { earliestMs } = this.start as Start;
+    if (want.since !== undefined) return Number.NEGATIVE_INFINITY;
+    const askedMs = this.firstWantMs.get(stream) ?? Number.POSITIVE_INFINITY;
+    const unexpiredMs = askedMs - this.host.peer.settings.retentionMs + 1;
+    return Math.min(earliestMs, Math.max(earliestMs - want.historyMs, unexpiredMs));
   }
 
   private mayWantAny(topics: Outline): boolean {
@@ -377,7 +402,7 @@ export class Sender implements Producer {
     const isNews = base.next > cursor.next || base.vague;
     if (base.next > cursor.next) this.selectionOf(stream)?.reset();
     cursor.next = Math.max(cursor.next, base.next);
-    cursor.mayBeEarly = false;
+    cursor.mayBeEarly = isTentative(stream, base);
     return isNews ? this.baseFrame(stream, { ...base, start: true }) : undefined;
   }
 
@@ -386,12 +411,7 @@ export class Sender implements Producer {
   }
 
   private startOf(stream: Stream, sinceMs: number): Base {
-    const neighbor = { start: this.start as Start, isRecent: this.isRecent };
-    return firstBase(this.host.context.runtime, stream, sinceMs, neighbor);
-  }
-
-  /** A node of 0.1.2 ignores `vague` and `offset`. */
-  private get isRecent(): boolean {
-    return this.link.can.takeSamples;
+    const neighbor = { start: this.start as Start, readsVague: this.link.can.readVagueAndOffset };
+    return firstBase(this.host.peer.runtime, stream, sinceMs, neighbor);
   }
 }

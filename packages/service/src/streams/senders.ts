@@ -4,6 +4,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Sender } from './sender.js';
+import type { Stream } from './stream.js';
 
 export class Senders {
   /** A change replaces this array. */
@@ -29,6 +30,13 @@ export class Senders {
   to(address: NodeId): Sender | undefined {
     const neighbor = this.service.neighbors.get(address);
     return neighbor && this.byNeighbor.get(neighbor);
+  }
+
+  /** Another process may have taken the author's address, and it has started after the stream. */
+  toAuthorOf({ author, facts }: Stream): Sender | undefined {
+    const sender = this.to(author);
+    const activeMs = Math.max(facts.activeMs, facts.beganMs ?? -Infinity);
+    return activeMs < (sender?.start?.earliestMs ?? Infinity) ? undefined : sender;
   }
 
   /** The senders to the neighbors that are not closing. */

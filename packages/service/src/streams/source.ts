@@ -5,13 +5,25 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import type { Link } from '../link/link.js';
+import type { Note } from '../wire/stream-message.js';
 import type { AbsentMembers } from './absent-members.js';
+import type { Senders } from './senders.js';
 import type { Stream, StreamHost } from './stream.js';
 import type { Transfers } from './transfers.js';
+
+export interface SourceHost extends StreamHost {
+  readonly senders: Senders;
+}
 
 /** What a neighbor has said about the stream, and how well it has served. */
 export interface Supplier {
   readonly link: Link;
+  /**
+   * Whether it has the author's address, and has said in its last note that it seeks no source. A
+   * later process at that address mostly says nothing, or seeks one. An author's handover sends a
+   * seeking note too, but takes it back at once.
+   */
+  isAuthor: boolean;
   first: number;
   last: number;
   /** The times that it was asked in vain since it last brought a batch. */
@@ -20,8 +32,16 @@ export interface Supplier {
   /** It cannot send this message without loss. */
   lacks: number | undefined;
   lackedMs: number;
-  /** It was asked for the messages before this one. */
-  backfilledBefore?: number;
+  /** When it was last asked for the messages before this one. */
+  backfilled?: { readonly before: number; readonly atMs: number };
+}
+
+/** A request for the messages from `since` up to the log. */
+interface BackfillRequest {
+  readonly since: number;
+  mayAsk(link: Link): boolean;
+  /** Whether all neighbors are asked, and again and again, since each can ask its own neighbors. */
+  readonly searches: boolean;
 }
 
 type SourceState =
@@ -31,7 +51,7 @@ type SourceState =
   | { readonly kind: 'following'; readonly from: Supplier }
   /** No neighbor had the message `at`, so this one goes on past what it lacks or has refused. */
   | { readonly kind: 'skipping'; readonly from: Supplier; readonly at: number }
-  /** The neighbor sends the messages before the log into a second stream, which has no reader. */
+  /** The neighbor sends the messages before the log into a copy of the stream. */
   | {
       readonly kind: 'backfilling';
       readonly from: Supplier;
@@ -42,6 +62,14 @@ type SourceState =
     }
   /** This peer has discarded data of that neighbor, so the transfer must begin anew. */
   | { readonly kind: 'interrupted'; readonly from: Supplier };
+
+/** How long a peer that is behind has been patient. */
+interface Wait {
+  /** The source has sent too slowly since then, and is replaced after that time. */
+  slow?: { readonly sinceMs: number; readonly forMs: number };
+  /** No neighbor has the next message of an author that has ended, so the members are probed. */
+  search?: { readonly sinceMs: number; readonly isOver: boolean };
+}
 
 const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, lackedMs: -Infinity };
 const allHistoryMs = Number.MAX_SAFE_INTEGER;
@@ -56,39 +84,35 @@ const lossPenalty = 1.5;
 const authorTriesMax = 5;
 
 export class Source {
-  readonly suppliers = new Map<Link, Supplier>();
-  /** Whether the neighbors were told that this peer has its present source. */
-  isAnnounced = false;
-  /** Its neighbor is one of the suppliers. During a backfill, the timer is always set. */
+  private readonly suppliers = new Map<Link, Supplier>();
+  /** Invariants: its neighbor is one of the suppliers, and a backfill always has the timer set. */
   private state: SourceState = { kind: 'seeking' };
-  /** These three follow from the state. They are fields, because each batch needs them. */
-  current: Supplier | undefined;
-  isBackfilling = false;
-  /** The link to the author, if that is the source and may leave messages out. */
-  selectingAuthor: Link | undefined;
-  /** The bytes of new batches that have arrived. */
+  /** Invariant: this follows from the state. It is stored because each batch needs it. */
+  private selecting: Link | undefined;
+  /** Whether the other neighbors were told that this peer has its present source. */
+  private announcement: 'due' | 'sent' = 'due';
+  /** The bytes of new batches that have arrived. Invariant: this only grows. */
   private bytes = 0;
-  /** The state when the source was given some time to catch up. */
+  /** What this peer had when it last set the timer, and for how long it has set it. */
   private watched = { last: 0, bytes: 0, heardBytes: 0, ms: 0 };
-  private slow: { sinceMs: number; forMs: number } | undefined;
+  /** This is set while the peer is behind. Invariant: it ends when no neighbor is ahead. */
+  private wait: Wait = {};
   /** The author has left. What no other member has up to this message is lost. */
-  private end: { last: number; giveUp: () => void } | undefined;
-  /** Since when no neighbor has had the next message of an author that has ended. */
-  private missingSinceMs: number | undefined;
-  private readonly context: HostContext;
+  private end: { readonly last: number; readonly giveUp: () => void } | undefined;
+  private readonly peer: HostContext;
   private readonly patience: Backoff;
   private readonly timer: Timer;
 
   /** @param earliestMs no neighbor is asked before this time. */
   constructor(
-    private readonly host: StreamHost,
+    private readonly host: SourceHost,
     private readonly transfers: Transfers,
     private readonly absent: AbsentMembers,
     private readonly stream: Stream,
     private readonly earliestMs: number,
   ) {
-    this.context = host.context;
-    const { limits, timers } = host.context;
+    this.peer = host.peer;
+    const { limits, timers } = host.peer;
     this.patience = new Backoff(limits.sourcePatienceMs, limits.sourcePatienceMsMax);
     this.timer = timers.create(() => this.check());
   }
@@ -100,25 +124,56 @@ export class Source {
     return last;
   }
 
-  private enter(state: SourceState): void {
-    this.state = state;
-    this.current = state.kind === 'seeking' ? undefined : state.from;
-    this.isBackfilling = state.kind === 'backfilling';
-    const link = this.current?.link;
-    const isAuthor = link?.neighbor.id === this.stream.author && link.can.select;
-    this.selectingAuthor = isAuthor && this.context.settings.overlay === 'mesh' ? link : undefined;
+  get current(): Supplier | undefined {
+    return this.state.kind === 'seeking' ? undefined : this.state.from;
   }
 
-  noted(link: Link, first: number, last: number): void {
-    const { runtime, limits } = this.context;
-    const supplier = this.suppliers.get(link) ?? { ...untried, link, first, last };
-    this.suppliers.set(link, Object.assign(supplier, { first, last }));
+  get isBackfilling(): boolean {
+    return this.state.kind === 'backfilling';
+  }
+
+  get hasSupplier(): boolean {
+    return this.suppliers.size > 0;
+  }
+
+  /** The link to the author, if that is the source and may leave messages out. */
+  get selectingAuthor(): Link | undefined {
+    return this.selecting;
+  }
+
+  get isAnnounced(): boolean {
+    return this.announcement === 'sent';
+  }
+
+  announced(): void {
+    this.announcement = 'sent';
+  }
+
+  private enter(state: SourceState): void {
+    this.state = state;
+    const { current } = this;
+    const selects = current?.isAuthor === true && current.link.can.select;
+    this.selecting = selects && this.peer.settings.overlay === 'mesh' ? current.link : undefined;
+  }
+
+  private addSupplier(link: Link): Supplier {
+    const supplier = { ...untried, link, isAuthor: false, first: 0, last: 0 };
+    this.suppliers.set(link, supplier);
+    return supplier;
+  }
+
+  noted(link: Link, [, first, last, isSeeking]: Note): void {
+    const { runtime, limits } = this.peer;
+    const supplier = this.suppliers.get(link) ?? this.addSupplier(link);
+    const hasAddress = link.neighbor.id === this.stream.author;
+    Object.assign(supplier, { first, last, isAuthor: hasAddress && !isSeeking });
+    if (hasAddress) this.enter(this.state);
     // A neighbor that has the older messages is better than one that must ask for them itself.
     const asked = this.isBackfilling ? this.current : undefined;
     if (asked && !this.hasOlder(asked) && this.hasOlder(supplier) && this.isUnasked(supplier))
       this.replace();
     const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourcePatienceMsMax;
-    const isAuthor = link.neighbor.id === this.stream.author && isForgiven;
+    const isAuthor = supplier.isAuthor && isForgiven;
     const isAhead = this.isAhead(supplier);
     if (isAuthor && last > 0 && !isAhead) this.stream.settle();
     // A source that is sending writes no notes, so this one has stopped, or was not asked yet.
@@ -135,9 +190,14 @@ export class Source {
   lacked(link: Link): void {
     const supplier = this.suppliers.get(link);
     if (supplier === undefined || supplier !== this.current) return;
+    const isNews = !this.lacksNext(supplier);
     supplier.lacks = this.stream.position.next;
     supplier.lackedMs = this.nowMs;
     this.replace();
+    // The timer has grown for a silent source, but now all neighbors have answered.
+    const { sourcePatienceMs } = this.peer.limits;
+    if (isNews && this.current === undefined && this.watched.ms > sourcePatienceMs)
+      this.timer.after(sourcePatienceMs);
   }
 
   removed(link: Link): void {
@@ -153,14 +213,16 @@ export class Source {
 
   brought(link: Link, bytes: number): void {
     this.bytes += bytes;
-    if (this.current?.link !== link) return;
-    this.current.failures = 0;
-    if (this.state.kind === 'interrupted') this.enter({ kind: 'following', from: this.current });
+    const { current } = this;
+    if (current?.link !== link) return;
+    current.failures = 0;
+    if (this.state.kind === 'interrupted') this.enter({ kind: 'following', from: current });
   }
 
   /** The neighbor has shown that it has the messages up to this one. */
   brings(link: Link, last: number): void {
-    if (this.current?.link === link) this.current.last = Math.max(this.current.last, last);
+    const { current } = this;
+    if (current?.link === link) current.last = Math.max(current.last, last);
   }
 
   dropped(link: Link, last: number): void {
@@ -177,17 +239,16 @@ export class Source {
   acceptLoss(link: Link, cause: 'refused' | 'missing'): boolean {
     const { state, stream, current } = this;
     if (current?.link !== link) return false;
-    const sinceMs = this.nowMs - this.context.limits.sourcePatienceMsMax;
+    const sinceMs = this.nowMs - this.peer.limits.sourcePatienceMsMax;
     const mayHave = (one: Supplier) =>
       one !== current &&
       one.first <= stream.position.next &&
       (cause === 'missing' || Math.max(one.lackedMs, one.failedMs) < sinceMs);
-    if (
+    const isLastResort =
       state.kind === 'skipping' &&
-      (state.at === stream.position.next || !this.ranked().some(mayHave)) &&
-      (cause === 'refused' || this.mayGiveUp())
-    )
-      return true;
+      (state.at === stream.position.next || !this.ranked().some(mayHave));
+    if (isLastResort && cause === 'missing') this.searchHolders();
+    if (isLastResort && (cause === 'refused' || this.mayGiveUp())) return true;
     this.seek(link);
     this.lacked(link);
     return false;
@@ -196,16 +257,33 @@ export class Source {
   /**
    * An author that ends may have handed its messages to a single member, which this peer has not
    * met yet, or which is frozen or cut off. So each member gets the chance to say that it has them.
+   * Without a link to the author's own process, this peer cannot be sure that it has not ended.
    * Outside of a mesh, a neighbor that is ahead has had all messages, and its word is enough.
    */
-  private mayGiveUp(): boolean {
+  private get mayHaveHolder(): boolean {
+    const isMesh = this.peer.settings.overlay === 'mesh';
+    const link = this.host.senders.toAuthorOf(this.stream)?.link;
+    const hasAuthor = link !== undefined && this.suppliers.get(link)?.isAuthor !== false;
+    return this.end !== undefined || (isMesh && !hasAuthor);
+  }
+
+  private searchHolders(): void {
     const { absent, stream, nowMs } = this;
-    const { settings, limits } = this.context;
-    const isMesh = settings.overlay === 'mesh';
-    if (this.end === undefined && !(isMesh && absent.hasAuthorEnded(stream))) return true;
-    this.missingSinceMs ??= nowMs;
-    const isLate = nowMs >= this.missingSinceMs + limits.holderWaitMs;
-    return isLate || absent.probeMembers(stream, this.missingSinceMs);
+    if (!this.mayHaveHolder) return;
+    const sinceMs = this.wait.search?.sinceMs ?? nowMs;
+    const isLate = nowMs >= sinceMs + this.peer.limits.holderWaitMs;
+    // A neighbor with many streams may not have named this one yet, but it answers a seeking note.
+    const unasked = this.host.senders.all.filter(({ link }) => !this.suppliers.has(link));
+    for (const { link } of unasked) {
+      this.addSupplier(link);
+      this.seek(link);
+    }
+    const haveAnswered = absent.probeMembers(sinceMs, stream) && unasked.length === 0;
+    this.wait.search = { sinceMs, isOver: isLate || haveAnswered };
+  }
+
+  private mayGiveUp(): boolean {
+    return !this.mayHaveHolder || this.wait.search?.isOver === true;
   }
 
   checkInvariants(): void {
@@ -220,16 +298,19 @@ export class Source {
    * Fetches the messages before the log, and gives each neighbor one try at that.
    * @returns false if no neighbor is left that may have them.
    */
-  backfill(mayAsk: (link: Link) => boolean, since: number, createOlder: () => Stream) {
+  backfill({ mayAsk, since, searches }: BackfillRequest, createOlder: () => Stream): boolean {
     if (this.state.kind === 'backfilling') return true;
     const { key, log } = this.stream;
+    const repeatMs = searches ? this.nowMs - this.peer.limits.stallMs : -Infinity;
+    const isDue = (one: Supplier) => this.isUnasked(one) || (one.backfilled?.atMs ?? 0) < repeatMs;
     // A source that has joined late too can ask its own source.
+    const rankOf = (one: Supplier) => (this.hasOlder(one) ? 0 : one === this.current ? 1 : 2);
     const [best] = [...this.suppliers.values()]
-      .filter((one) => mayAsk(one.link) && this.isUnasked(one))
-      .filter((one) => this.hasOlder(one) || one === this.current)
-      .sort((a, b) => a.first - b.first);
+      .filter((one) => mayAsk(one.link) && isDue(one))
+      .filter((one) => rankOf(one) < 2 || (searches && one.last > 0))
+      .sort((a, b) => rankOf(a) - rankOf(b) || a.first - b.first);
     if (best === undefined) return false;
-    best.backfilledBefore = log.first;
+    best.backfilled = { before: log.first, atMs: this.nowMs };
     if (this.current !== undefined) this.seek(this.current.link);
     const former = this.current === best ? undefined : this.current?.link;
     this.enter({ kind: 'backfilling', from: best, older: createOlder(), since, former });
@@ -250,8 +331,8 @@ export class Source {
     return first < this.stream.log.first && last >= this.stream.log.first - 1;
   }
 
-  private isUnasked({ backfilledBefore }: Supplier): boolean {
-    return backfilledBefore !== this.stream.log.first;
+  private isUnasked({ backfilled }: Supplier): boolean {
+    return backfilled?.before !== this.stream.log.first;
   }
 
   /** The stream for the older messages, if this neighbor is sending them. */
@@ -265,9 +346,13 @@ export class Source {
     const { state, stream } = this;
     if (state.kind !== 'backfilling' || state.older.log.next < stream.log.first) return;
     const { log } = state.older;
-    const isFromAuthor = state.from.link.neighbor.id === stream.author;
     if (log.next === stream.log.first) stream.log.prepend(log);
-    if (isFromAuthor && stream.log.first > state.since) stream.log.before = 'evicted';
+    if (stream.log.first > state.since) {
+      // In a mesh, a neighbor's word counts for less, because the author is within reach too.
+      const isMesh = this.peer.settings.overlay === 'mesh';
+      if (state.from.isAuthor) stream.log.giveUpOlder('evicted');
+      else if (!isMesh && log.before !== 'passed') stream.log.giveUpOlder('unread');
+    }
     this.replace(state.from);
   }
 
@@ -293,7 +378,7 @@ export class Source {
 
   /** Tells a neighbor to stop sending, and to say at once when it has more. */
   private seek(link: Link): void {
-    this.isAnnounced = false;
+    this.announcement = 'due';
     link.send({ type: 'notes', notes: [this.stream.noteOf(true)] });
   }
 
@@ -318,7 +403,7 @@ export class Source {
   }
 
   private take(supplier: Supplier): void {
-    const { settings } = this.context;
+    const { settings } = this.peer;
     const { state, current } = this;
     if (this.nowMs < this.earliestMs || state.kind === 'backfilling') return;
     const { key, position } = this.stream;
@@ -327,7 +412,7 @@ export class Source {
     if (supplier !== current || state.kind === 'interrupted') {
       if (current !== undefined) this.seek(current.link);
       this.timer.clear();
-      this.isAnnounced = false;
+      this.announcement = 'due';
       this.enter({ kind: 'following', from: supplier });
     }
     if (this.lacksNext(supplier)) this.enter({ kind: 'skipping', from: supplier, at: from });
@@ -349,11 +434,10 @@ export class Source {
     const last = this.knownLast;
     const { isBackfilling } = this;
     if (!isBackfilling && (last === 0 || last < this.stream.position.next)) {
-      this.slow = undefined;
-      this.missingSinceMs = undefined;
+      this.wait = {};
       return this.patience.reset();
     }
-    const ms = isBackfilling ? this.context.limits.stallMs : this.patience.pauseMs;
+    const ms = isBackfilling ? this.peer.limits.stallMs : this.patience.pauseMs;
     const heardBytes = this.current?.link.heardBytes ?? 0;
     this.watched = { last, bytes: this.arrivedBytes, heardBytes, ms };
     this.timer.after(ms);
@@ -361,35 +445,40 @@ export class Source {
 
   private check(): void {
     const { current, watched } = this;
-    const bytesMin = (this.context.limits.contentBytesPerSecondMin * watched.ms) / 1_000;
+    const bytesMin = (this.peer.limits.contentBytesPerSecondMin * watched.ms) / 1_000;
     const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
     const isHeldBack = current?.link.isHeldBack === true;
     if (this.state.kind === 'backfilling') {
       const { from } = this.state;
-      if (!isWorking && !isHeldBack && !this.toleratesSlow(from)) {
+      if (!isWorking && !isHeldBack && !this.grantTimeToSlow(from)) {
         // The author has what it has left out, so it is asked again if the link recovers.
-        if (from.link === this.selectingAuthor) delete from.backfilledBefore;
+        if (from.link === this.selectingAuthor) delete from.backfilled;
         this.replace();
       }
     } else if (this.stream.position.next > watched.last || isWorking) this.patience.reset();
     else if (!isHeldBack) {
       const isKept =
-        current !== undefined && this.mayBeSending(current) && this.toleratesSlow(current);
+        current !== undefined && this.mayBeSending(current) && this.grantTimeToSlow(current);
       if (current !== undefined) this.patience.grow();
       if (current !== undefined && !isKept) {
         current.failures += 1;
         current.failedMs = this.nowMs;
       }
-      const best = isKept ? current : this.choose();
-      if (best !== undefined && this.isWorthAsking(best)) this.take(best);
-      else if (best === undefined && this.end !== undefined && this.mayGiveUp()) this.end.giveUp();
+      this.askOrGiveUp(isKept ? current : this.choose());
     }
     this.watch();
   }
 
-  /** While this peer waits for a silent member, it would only refuse the same loss again. */
-  private isWorthAsking(supplier: Supplier): boolean {
-    return !this.lacksNext(supplier) || this.missingSinceMs === undefined || this.mayGiveUp();
+  private askOrGiveUp(best: Supplier | undefined): void {
+    const isMissing =
+      best === undefined
+        ? this.end !== undefined
+        : this.lacksNext(best) && this.wait.search !== undefined;
+    if (isMissing) this.searchHolders();
+    // While this peer waits for a silent member, it would only refuse the same loss again.
+    if (isMissing && !this.mayGiveUp()) return;
+    if (best === undefined) this.end?.giveUp();
+    else this.take(best);
   }
 
   /** The author has all that others have heard of, even if its last note is older. */
@@ -397,25 +486,23 @@ export class Source {
     const [best] = this.ranked();
     if (best === undefined || !this.lacksNext(best)) return best;
     const isUntriedAuthor = (one: Supplier) =>
-      one.link.neighbor.id === this.stream.author &&
-      one.failures < authorTriesMax &&
-      !this.lacksNext(one);
+      one.isAuthor && one.failures < authorTriesMax && !this.lacksNext(one);
     return [...this.suppliers.values()].find(isUntriedAuthor) ?? best;
   }
 
   private mayBeSending(source: Supplier): boolean {
-    const hasMore = this.isAhead(source) || source.link.neighbor.id === this.stream.author;
+    const hasMore = this.isAhead(source) || source.isAuthor;
     return hasMore && this.state.kind !== 'interrupted';
   }
 
-  /** Whether bytes still arrive from the source, and its time as a slow one is not yet over. */
-  private toleratesSlow({ link }: Supplier): boolean {
+  /** A source from which bytes still arrive gets some time. @returns false if it gets no more. */
+  private grantTimeToSlow({ link }: Supplier): boolean {
     const { watched, nowMs } = this;
     if (link.heardBytes - watched.heardBytes < (slowBytesPerSecondMin * watched.ms) / 1_000)
       return false;
-    this.slow ??= { sinceMs: nowMs, forMs: slowSourceMs };
-    if (nowMs < this.slow.sinceMs + this.slow.forMs) return true;
-    this.slow = { sinceMs: nowMs, forMs: 2 * this.slow.forMs };
+    this.wait.slow ??= { sinceMs: nowMs, forMs: slowSourceMs };
+    if (nowMs < this.wait.slow.sinceMs + this.wait.slow.forMs) return true;
+    this.wait.slow = { sinceMs: nowMs, forMs: 2 * this.wait.slow.forMs };
     return false;
   }
 
@@ -427,13 +514,15 @@ export class Source {
   }
 
   private get nowMs(): number {
-    return this.context.runtime.monotonicMs();
+    return this.peer.runtime.monotonicMs();
   }
 
+  /** Among equals the author comes first, since a relay in a mesh must fetch all topics. */
   private ranked(): Supplier[] {
+    const hops = (one: Supplier) => (one.isAuthor ? 1 : 2);
     const penalty = (one: Supplier) => one.failures + (this.lacksNext(one) ? lossPenalty : 0);
     const ahead = [...this.suppliers.values()].filter((one) => this.isAhead(one));
-    return ahead.sort((a, b) => penalty(a) - penalty(b) || a.first - b.first);
+    return ahead.sort((a, b) => penalty(a) - penalty(b) || a.first - b.first || hops(a) - hops(b));
   }
 
   private isAhead({ last }: Supplier): boolean {

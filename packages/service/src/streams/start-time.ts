@@ -70,7 +70,12 @@ export class StartTime {
     // If both wall clocks agree, the neighbor's clock was not set: its machine has really slept.
     const isConfirmed = Math.abs(toldMs - witnessedMs) <= clockToleranceMs;
     const latestMs = (isConfirmed ? toldMs : offeredMs - awakeMs) + sleepIn(nowMs - offeredMs);
-    return new Start(this.runtime, toldMs - sleepIn(toldMs - witnessedMs), latestMs);
+    if (isConfirmed || startedAt === undefined) return new Start(this.runtime, toldMs, latestMs);
+    // A wrong clock can hide a pause. So the neighbor's own clock counts too, and so does that of
+    // this peer before it was set back.
+    const earliestAt = Math.min(startedAt, (wallMs ?? Infinity) - uptimeMs);
+    const earliestMs = earliestAt - Math.max(this.offsetMs, clockOffsetOf(this.runtime));
+    return new Start(this.runtime, toldMs - sleepIn(toldMs - earliestMs), latestMs);
   }
 }
 

@@ -32,6 +32,10 @@ export interface NewBatch {
   readonly refused: readonly number[] | undefined;
 }
 
+/**
+ * Each field that changes has one writer. The log sets `log`, `Sender` counts the `readers`,
+ * `DataFrames` uses up the `headroom`, `OwnStream` sets `onSent`, and `Retention` writes the rest.
+ */
 export interface Stored extends NewBatch {
   log: StreamLog;
   /** The batch may begin before `first`, if the log had those messages already. */
@@ -78,8 +82,16 @@ export interface Skipped {
   readonly proof: string | undefined;
 }
 
+/**
+ * Why a log lacks the messages before its first one:
+ * - `unread`: this peer has begun after them, or has skipped them.
+ * - `passed`: it has done without them, and their author may still have them.
+ * - `evicted`: it has dropped them, or their author has, so it does not fetch them again.
+ */
+type Absence = 'unread' | 'passed' | 'evicted';
+
 export class StreamLog {
-  /** The number of the next message. It is 0 until the peer knows where it begins to read. */
+  /** The next message. Invariant: this only grows, and is 0 until the beginning is known. */
   next = 0;
   /**
    * These count the messages before `next`, or before `open.first`. They are undefined if a count
@@ -90,11 +102,10 @@ export class StreamLog {
   open: { readonly first: number; readonly arrived: Totals; readonly version: number } | undefined;
   /** The bytes that the log has taken so far. */
   offset = 0;
-  /** Why the log lacks the messages before `first`. The author may have those that it passed. */
-  before: 'unread' | 'passed' | 'evicted' = 'unread';
-  /** These hold all messages from `first` to before `next`. */
+  private absence: Absence = 'unread';
+  /** Invariant: these hold all messages from `first` to before `next`. */
   private batches = new Fifo<Stored>();
-  /** These cover all messages before `first`. */
+  /** Invariant: these cover all messages before `first`. */
   private spans: Span[] = [];
   private pastTopics = new PastTopics();
 
@@ -106,6 +117,15 @@ export class StreamLog {
   /** The number of the oldest message that is retained, or `next`. */
   get first(): number {
     return this.batches.at(0)?.first ?? this.next;
+  }
+
+  get before(): Absence {
+    return this.absence;
+  }
+
+  /** A neighbor has said that the author no longer has the messages before the log. */
+  giveUpOlder(absence: 'unread' | 'evicted'): void {
+    if (this.absence !== 'evicted') this.absence = absence;
   }
 
   /** Drops all batches, and goes on at another number. */
@@ -121,8 +141,8 @@ export class StreamLog {
       sinceMs = nextMs;
     }
     this.skipTo(next, past, sinceMs);
-    if (isPassed) this.before = 'passed';
-    else if (this.before === 'passed') this.before = 'unread';
+    if (isPassed) this.absence = 'passed';
+    else if (this.absence === 'passed') this.absence = 'unread';
   }
 
   /** Drops all batches, and goes on after messages that were not sent or not all sent. */
@@ -132,14 +152,13 @@ export class StreamLog {
     const told = totals && new Map(totals);
     if (next > this.next) {
       this.evictUpTo(this.next);
-      const span = spanFor(this.spans, this.next, firstMs, this.limits.pastSpansMax);
-      span.lastMs = Math.max(span.lastMs, lastMs);
+      const span = spanFor(this.spans, this.next, firstMs, this.limits.pastSpansMax, lastMs);
       span.proof = proof;
       for (const entry of passed.topics) this.pastTopics.add(entry, next - 1);
       const added = this.open ? undefined : (counts ?? difference(told, this.totals, Infinity));
       if (added === undefined) span.totals = undefined;
       for (const [topic, number] of added ?? []) if (span.totals) add(span.totals, topic, number);
-      this.before = 'passed';
+      this.absence = 'passed';
     }
     this.totals = told ?? this.totals;
     const isCounted = totals !== undefined || counts !== undefined;
@@ -182,11 +201,11 @@ export class StreamLog {
     this.batches = batches;
     this.spans = spans;
     if (pastTopics.lastUnknown < this.pastTopics.lastUnknown) this.pastTopics = pastTopics;
-    if (before === 'evicted') this.before = before;
+    if (before === 'evicted') this.absence = before;
   }
 
   /** @param batch must have the message `next`. Its bytes reach to the end of the ring. */
-  append(batch: NewBatch, ring: Ring, position: number, storedMs: number): Stored {
+  append(batch: NewBatch, ring: Ring, position: number, storedMs: number, headroom = 0): Stored {
     const size = ring.end - position;
     const { last, header, topics, publishedMs, refused } = batch;
     const stored: Stored = {
@@ -204,7 +223,7 @@ export class StreamLog {
       offset: this.offset,
       readers: 0,
       rescued: undefined,
-      headroom: 0,
+      headroom,
       cost: 0,
       onSent: undefined,
     };
@@ -231,7 +250,7 @@ export class StreamLog {
 
   /** Does nothing if the batch was dropped by `restart` or `pass`. */
   evict({ last }: Stored, cause: 'passed' | 'evicted'): void {
-    if (last >= this.first) this.before = cause;
+    if (last >= this.first) this.absence = cause;
     this.evictUpTo(last);
   }
 

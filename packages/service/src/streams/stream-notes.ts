@@ -8,7 +8,7 @@ import type { Stream } from './stream.js';
 
 /** The part of `Streams` that the notes use. The two files may not import each other. */
 export interface NotesHost {
-  readonly context: HostContext;
+  readonly peer: HostContext;
   readonly schedule: { forgetEager(): void; tickSoon(): void };
   noteOf(stream: Stream, link: Link): Note;
 }
@@ -67,7 +67,7 @@ export class StreamNotes implements Producer {
 
   /** Names more streams, at a pace that leaves the neighbor room for its requests. */
   announceMore(): void {
-    const { streamRequestsPerSecondMax, noteIntervalMs } = this.host.context.limits;
+    const { streamRequestsPerSecondMax, noteIntervalMs } = this.host.peer.limits;
     const count = Math.ceil((streamRequestsPerSecondMax * noteIntervalMs) / 1_000 / 3);
     if (this.unannounced.length === 0) return;
     if (this.link.neighbor.isAnswering)

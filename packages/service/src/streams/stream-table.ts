@@ -7,6 +7,8 @@
  * - A forgotten stream leaves its position behind for a while, and goes on from there.
  * - The latest forgotten streams are named to each neighbor, as samples of all earlier ones. A
  *   neighbor that has missed a sample reports a gap of unknown size, and passes the samples on.
+ * - A neighbor that wants the history is owed all streams that are younger than the retention, and
+ *   so it hears of them or of their samples, even if their messages are gone.
  * - When a position is lost too, messages that the reader may have had become a gap (`Doubt`).
  */
 
@@ -21,11 +23,12 @@ import {
   streamKeyOf,
 } from '../wire/stream-message.js';
 import type { AbsentMembers } from './absent-members.js';
+import { MissedStreams, type StreamEnd, samplesMax } from './missed-streams.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
-import { Source } from './source.js';
+import { Source, type SourceHost } from './source.js';
 import { clockToleranceMs, type Start } from './start-time.js';
-import { type Doubt, noDoubt, type SavedPosition, Stream, type StreamHost } from './stream.js';
+import { type Doubt, noDoubt, type SavedPosition, Stream } from './stream.js';
 import type { Transfers } from './transfers.js';
 
 export interface KnownStream {
@@ -33,10 +36,8 @@ export interface KnownStream {
   readonly source: Source;
 }
 
-interface Forgotten {
-  /** The messages up to this one were delivered, reported or not owed. */
-  readonly last: number;
-  readonly activeMs: number;
+/** The messages up to its end were delivered, reported or not owed. */
+interface Forgotten extends StreamEnd {
   /** A peer has this only if it has read the stream itself. */
   readonly position?: SavedPosition | undefined;
   /** No member lacked anything of it, so no neighbor is told of it. */
@@ -45,7 +46,6 @@ interface Forgotten {
 
 /** The history waits, so that a program can still subscribe when its peer has joined. */
 const historyDelayMs = 1_000;
-const samplesMax = 256;
 /** No known member lacks a retired stream, so a few samples of them are enough. */
 const retiredSamplesMax = 4;
 /** While streams change, one pass over the table weighs them after this many milliseconds. */
@@ -59,36 +59,28 @@ export class StreamTable {
   /** The known streams that are not retired (`Retirement`). */
   private readonly unretired = new Set<KnownStream>();
   private readonly forgotten: BoundedMap<StreamKey, Forgotten>;
-  /** Another neighbor gets some time to bring these streams. */
-  private readonly missed = new BoundedMap<StreamKey, Forgotten & { isOwed: boolean }>(
-    samplesMax,
-    ({ isOwed }) => {
-      this.hasLostTrack ||= isOwed;
-    },
-  );
-  private hasLostTrack = false;
+  private readonly missed: MissedStreams;
   /** Samples up to this time were passed on already, and must not go round in circles. */
   private passedOnMs = Number.NEGATIVE_INFINITY;
   private doubt = noDoubt;
   private newest: Stream | undefined;
   private readsFromMs: number | undefined;
-  private readonly timer: Timer;
   private readonly weighTimer: Timer;
   private readonly charge: Charge;
 
   constructor(
-    private readonly host: StreamHost,
+    private readonly host: SourceHost,
     private readonly senders: Senders,
     private readonly transfers: Transfers,
     private readonly absent: AbsentMembers,
     share: Share,
   ) {
-    const { limits, timers } = host.context;
+    const { limits, timers } = host.peer;
     this.known = new BoundedMap(limits.streamsMax, (one) => this.forget(one));
     this.forgotten = new BoundedMap(limits.forgottenStreamsMax, ({ position }) => {
       this.doubt = widest(this.doubt, position?.doubt ?? noDoubt);
     });
-    this.timer = timers.create(() => this.giveUp());
+    this.missed = new MissedStreams(host, absent, this);
     this.weighTimer = timers.create(() => this.weigh());
     this.charge = new Charge(share);
     // Each weighing counts all streams anew.
@@ -124,10 +116,11 @@ export class StreamTable {
     const key = streamKeyOf(author, run);
     const found = this.known.get(key);
     if (found !== undefined) return found;
-    const { settings } = this.host.context;
+    const { settings } = this.host.peer;
     const position = this.forgotten.get(key)?.position;
     this.forgotten.delete(key);
-    const stream = new Stream(this.host, author, run, position?.isGapExact ? noDoubt : this.doubt);
+    const doubt = position?.isGapExact ? noDoubt : this.doubt;
+    const stream = new Stream(this.host, author, run, { doubt, identity: position?.identity });
     this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
     const source = new Source(this.host, this.transfers, this.absent, stream, this.readsFromMs);
     const known = { stream, source };
@@ -157,22 +150,23 @@ export class StreamTable {
 
   // Telling neighbors
 
-  /** A new neighbor hears of the newest streams at once, and later of all since its start. */
+  /** A new neighbor hears of the newest streams at once, and later of all that it is owed. */
   announce(sender: Sender): void {
-    const isOwed = ({ activeMs }: Stream) => activeMs >= (sender.start as Start).earliestMs;
-    const isNamed = (one: KnownStream) =>
-      this.unretired.has(one) ||
-      isOwed(one.stream) ||
-      (sender.wantsHistory && !one.stream.log.isEmpty);
+    const isHistory = (activeMs: number) => sender.wantsHistory && this.isUnexpired(activeMs);
+    const isOwed = ({ facts: { activeMs } }: Stream) =>
+      activeMs >= (sender.start as Start).earliestMs || isHistory(activeMs);
+    const isNamed = (one: KnownStream) => this.unretired.has(one) || isOwed(one.stream);
     const all = oldestFirst(this.values().filter(isNamed));
     const retired = this.values().filter((one) => !isNamed(one));
-    for (const stream of all.splice(-this.host.context.limits.announcedStreamsMax))
+    for (const stream of all.splice(-this.host.peer.limits.announcedStreamsMax))
       sender.notes.sendSoon(stream);
     sender.notes.announceLater(all.filter(isOwed));
     // A neighbor that is too young for the other streams may meet a peer that is not.
     const omitted = all.filter((stream) => !isOwed(stream)).slice(-samplesMax);
     omitted.push(...oldestFirst(retired).slice(-retiredSamplesMax));
-    const forgotten = [...this.forgotten].filter(([, { wasRetired }]) => !wasRetired);
+    const forgotten = [...this.forgotten].filter(
+      ([, one]) => !one.wasRetired || isHistory(one.activeMs),
+    );
     this.tell(sender, [...forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
   }
@@ -180,19 +174,36 @@ export class StreamTable {
   /** The newest streams without messages in which none of these neighbors has a position yet. */
   unknownTo(senders: readonly Sender[]): Stream[] {
     return oldestFirst(this.active())
-      .slice(-this.host.context.limits.announcedStreamsMax)
+      .slice(-this.host.peer.limits.announcedStreamsMax)
       .filter(({ log }) => log.isEmpty && log.next > 1)
-      .filter((stream) => !senders.some(({ held }) => held.has(stream)));
+      .filter((stream) => !senders.some(({ held }) => held.get(stream)));
   }
 
-  /** What only this peer knows is forgotten when it leaves. */
+  /**
+   * What only this peer knows is forgotten when it leaves. The members that have joined lately have
+   * not heard of the retired streams, but must be able to tell a newcomer that history is missing.
+   */
   leave(staying: readonly Sender[]): void {
     const samples = this.unknownTo(staying).map(sampleOf);
-    for (const sender of staying) this.tell(sender, samples);
+    const retired = this.values().filter((one) => !this.unretired.has(one));
+    const forgotten = [...this.forgotten].filter(([, { wasRetired }]) => wasRetired);
+    for (const sender of staying) {
+      const startMs = sender.start?.earliestMs ?? -Infinity;
+      const isNews = ([, { activeMs }]: [StreamKey, Forgotten]) =>
+        activeMs < startMs && this.isUnexpired(activeMs);
+      this.tell(sender, retired.map(({ stream }) => sampleOf(stream)).filter(isNews));
+      this.tell(sender, forgotten.filter(isNews));
+      this.tell(sender, samples);
+    }
   }
 
-  private tell({ link, start }: Sender, all: (readonly [StreamKey, Forgotten])[]): void {
-    if (start === undefined || !link.can.takeSamples) return;
+  /** Whether a message of that time belongs to the history. */
+  private isUnexpired(publishedMs: number): boolean {
+    return publishedMs > this.nowMs - this.host.peer.settings.retentionMs;
+  }
+
+  private tell({ link, start }: Sender, all: readonly (readonly [StreamKey, StreamEnd])[]): void {
+    if (start === undefined || !link.can.readSamples) return;
     const streams = all
       .filter(([, { last, activeMs }]) => last > 0 && activeMs > -Infinity)
       .sort(([, a], [, b]) => a.activeMs - b.activeMs)
@@ -225,7 +236,7 @@ export class StreamTable {
   /** The member list has the other half of the memory for ended processes. */
   private forgetRetired(): void {
     const retired = this.values().filter((one) => !this.unretired.has(one));
-    let roomBytes = this.host.context.limits.endedBytesMax / 2;
+    let roomBytes = this.host.peer.limits.endedBytesMax / 2;
     for (const known of retired.reverse()) {
       // The counters of retained messages must not cost a newcomer the history of other authors.
       roomBytes -= known.stream.log.isEmpty ? memoryOf(known) : overheadBytes.known;
@@ -253,28 +264,28 @@ export class StreamTable {
   }
 
   private condense(): void {
-    if (this.known.size <= this.host.context.limits.detailedStreamsMax) return;
+    if (this.known.size <= this.host.peer.limits.detailedStreamsMax) return;
     const silent = oldestFirst(this.values().filter(({ stream }) => stream.log.isEmpty));
-    for (const { log } of silent.slice(0, -this.host.context.limits.detailedStreamsMax))
+    for (const { log } of silent.slice(0, -this.host.peer.limits.detailedStreamsMax))
       log.condense();
   }
 
   private forget(known: KnownStream): void {
     const { stream, source } = known;
     const wasRetired = !this.unretired.delete(known);
-    const { key, log, activeMs } = stream;
+    const { key, log } = stream;
+    const { activeMs, acknowledged } = stream.facts;
     this.known.delete(key);
     const { next } = log;
     // The neighbor that has named the last messages may have left since.
-    const last = Math.max(source.knownLast, stream.acknowledged, stream.position.next - 1);
-    if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
+    const last = Math.max(source.knownLast, acknowledged, stream.position.next - 1);
+    if (last > 0 && last >= next) this.missed.add(key, { last, activeMs: this.nowMs }, true);
     source.release();
     stream.stop();
     // The batches would keep the whole log in memory until they expire.
     if (wasRetired) log.dropBatches();
     this.host.retention.dropped();
-    if (wasRetired || log.counterCount > this.host.context.limits.passedTopicsMax)
-      log.dropCounters();
+    if (wasRetired || log.counterCount > this.host.peer.limits.passedTopicsMax) log.dropCounters();
     const entry = { last: next - 1, activeMs, position: stream.save(), wasRetired };
     if (next > 0) this.forgotten.setNewest(key, entry);
     for (const sender of this.senders.all) {
@@ -286,42 +297,32 @@ export class StreamTable {
 
   /** A neighbor can no longer serve these streams. */
   receiveSamples(samples: readonly Sample[]): void {
-    for (const [key, last, ageMs, isOwed] of samples) {
+    const { selfId, settings } = this.host.peer;
+    for (const [key, last, ageMs, isSinceStart] of samples) {
       const author = parseStreamKey(key)?.author;
       if (author === undefined || this.accountsFor(key, last)) continue;
-      this.miss(
-        key,
-        { last, activeMs: this.nowMs - ageMs },
-        isOwed && author !== this.host.context.selfId,
-      );
+      const activeMs = this.nowMs - ageMs;
+      const isOwed = isSinceStart || (settings.wantsHistory && this.isUnexpired(activeMs));
+      this.missed.add(key, { last, activeMs }, isOwed && author !== selfId);
     }
   }
 
-  private accountsFor(key: StreamKey, last: number): boolean {
+  accountsFor(key: StreamKey, last: number): boolean {
     const next = this.known.get(key)?.stream.position.next ?? 0;
     return last < next || last <= (this.forgotten.get(key)?.last ?? 0);
   }
 
-  private miss(key: StreamKey, entry: Forgotten, isOwed: boolean): void {
-    const known = this.missed.get(key);
-    const later = known !== undefined && known.last > entry.last ? known : entry;
-    this.missed.set(key, { ...later, isOwed: isOwed || known?.isOwed === true });
-    if (!this.timer.isSet) this.timer.after(this.host.context.limits.stallMs);
+  progressIn(key: StreamKey) {
+    const { stream, source } = this.known.get(key) ?? {};
+    return { next: stream?.position.next ?? 0, offeredLast: source?.knownLast ?? 0 };
   }
 
-  private giveUp(): void {
-    const lost = [...this.missed].filter(([key, { last }]) => !this.accountsFor(key, last));
-    this.missed.clear();
-    for (const [key, { last, activeMs, isOwed }] of lost) {
-      this.forgotten.setNewest(key, {
-        last,
-        activeMs,
-        position: this.forgotten.get(key)?.position,
-      });
-      this.hasLostTrack ||= isOwed;
+  /** These streams will not come, so the other neighbors must hear of them too. */
+  giveUp(lost: readonly (readonly [StreamKey, StreamEnd])[]): void {
+    for (const [key, { last, activeMs }] of lost) {
+      const position = this.forgotten.get(key)?.position;
+      this.forgotten.setNewest(key, { last, activeMs, position });
     }
-    if (this.hasLostTrack) this.host.reader.gaps?.lostTrack();
-    this.hasLostTrack = false;
     const newestMs = Math.max(...lost.map(([, { activeMs }]) => activeMs));
     if (newestMs <= this.passedOnMs + clockToleranceMs) return;
     this.passedOnMs = newestMs;
@@ -329,7 +330,7 @@ export class StreamTable {
   }
 
   private get nowMs(): number {
-    return this.host.context.runtime.monotonicMs();
+    return this.host.peer.runtime.monotonicMs();
   }
 }
 
@@ -338,11 +339,11 @@ function memoryOf({ stream }: KnownStream): number {
 }
 
 function oldestFirst(all: readonly KnownStream[]): Stream[] {
-  return all.map(({ stream }) => stream).sort((a, b) => a.activeMs - b.activeMs);
+  return all.map(({ stream }) => stream).sort((a, b) => a.facts.activeMs - b.facts.activeMs);
 }
 
-function sampleOf({ key, log, activeMs }: Stream): [StreamKey, Forgotten] {
-  return [key, { last: log.next - 1, activeMs }];
+function sampleOf({ key, log, facts }: Stream): [StreamKey, Forgotten] {
+  return [key, { last: log.next - 1, activeMs: facts.activeMs }];
 }
 
 function widest(a: Doubt, b: Doubt): Doubt {

@@ -23,6 +23,7 @@ import {
   StreamLog,
   topicsOf,
 } from './stream-log.js';
+import { anyTopic, type Outline } from './topic-outline.js';
 import { sumOf } from './totals.js';
 
 /** A verified batch with the facts of its arrival. */
@@ -45,8 +46,7 @@ export interface Arrived {
   readonly isFlooded: boolean;
   /** The reason for each message that is refused, by its index. The reader's `judge` adds to it. */
   refusals: Map<number, string> | undefined;
-  /** The batch is only fetched for others, and may have been judged before. */
-  readonly isCopy?: boolean | undefined;
+  /** Only `Stream` sets this, when the reader's verdict has come. */
   isJudged: boolean;
   /** The subscriptions up to this serial may begin at the batch. The reader's `judge` sets it. */
   serial: number;
@@ -63,9 +63,20 @@ export interface StreamReader {
    * @returns the next `start`, if the reader has paused. It then calls `resume` in a later turn.
    */
   deliver(arrived: Arrived, start: number, resume: () => void): number | undefined;
-  readonly gaps?: GapReader;
+  readonly gaps: GapReader;
   /** Whether `judge` must see topics to which the reader has not subscribed. */
-  judgesOtherTopics?(): boolean;
+  judgesOtherTopics(): boolean;
+  positionIn(stream: Stream): PassReader;
+}
+
+/** Decides whether the reader can do without messages that an author in a mesh has left out. */
+export interface PassReader {
+  /** @param version the version of the reader's topics by which the author has chosen. */
+  mayNeed(last: number, topics: Outline, version: number): boolean;
+  /** The author was asked to send the messages up to this one again. */
+  resendRequested(last: number): void;
+  /** Further messages were on their way before that request, so they come again too. */
+  resendExtended(last: number): void;
 }
 
 export interface GapReader {
@@ -75,15 +86,15 @@ export interface GapReader {
   lostTrack(): void;
 }
 
-/** This is `Streams`, or a stand-in without a reader for the older messages of a backfill. */
+/** The part of `Streams` that a stream uses. The two files may not import each other. */
 export interface StreamHost {
-  readonly context: HostContext;
+  readonly peer: HostContext;
   readonly reader: StreamReader;
   readonly retention: Retention;
   readonly startMs: number;
-  readonly inflow: { unjudgedBytes: number; retry(): void };
-  /** The shelf of the retention for the stream's next batch. */
-  shelfFor(stream: Stream, nowMs: number): Shelf;
+  readonly inflow: { addUnjudged(bytes: number): void; retry(): void };
+  /** This chooses the shelf of the retention for the stream's next batch. */
+  readonly keeper: { shelfFor(stream: Stream, nowMs: number): Shelf };
   /** The log has another end, and with `stored` a new batch. */
   changed(stream: Stream, stored?: Stored): void;
 }
@@ -99,7 +110,7 @@ export interface Doubt {
 
 export const noDoubt: Doubt = { sentAt: -Infinity, untilMs: -Infinity };
 
-/** How far this peer has received a stream. Only `Stream` changes it. */
+/** How far this peer has received a stream. */
 interface Position {
   /**
    * The states follow each other in this order:
@@ -108,18 +119,22 @@ interface Position {
    * - `settled`: the reader has passed a message, or the author has confirmed the beginning.
    */
   kind: 'unknown' | 'tentative' | 'settled';
-  /** The first message that has not arrived. It is 0 exactly while the position is unknown. */
+  /** The first message that has not arrived. Invariant: it only grows, and is 0 while `unknown`. */
   next: number;
   /** This is false if the next messages may precede this peer's start, or were delivered before. */
   isGapExact: boolean;
-  /** If the beginning was only a guess, lines before this number are delivered as they come. */
-  orderedFrom: number;
+  /**
+   * If the beginning was only a guess, the reader may be owed the messages before this one, and has
+   * not heard of them. Otherwise this is 0.
+   */
+  guessedFrom: number;
 }
 
 /** What a peer needs to go on with a stream that it has forgotten. */
 export interface SavedPosition extends Pick<Position, 'next' | 'isGapExact'> {
   readonly past: Past;
   readonly doubt: Doubt;
+  readonly identity: object;
 }
 
 /** A move to a later message. The reader hears of a gap, unless this is its beginning. */
@@ -129,55 +144,75 @@ interface Jump {
   readonly isStart: boolean;
 }
 
+/** This hears of each move of a stream's position, and of the end of the stream. */
+export interface StreamObserver {
+  advanced(): void;
+  stopped(): void;
+}
+
+/** What this peer has learned about a stream. Each fact only becomes more complete. */
+interface Facts {
+  /** When its first message was published, if that is known. */
+  beganMs: number | undefined;
+  /** When its last known message was published. Invariant: it only grows. */
+  activeMs: number;
+  /** The highest time on any of its batches, by the author's clock. Invariant: it only grows. */
+  sentAt: number;
+  /** The last message that any neighbor has had. Invariant: it only grows. */
+  acknowledged: number;
+  /** The start time that identifies the author's process. Invariant: once set, it never changes. */
+  authorRun: number | undefined;
+}
+
 export class Stream {
   readonly key: StreamKey;
   readonly log: StreamLog;
+  readonly ages: Ages;
   readonly idAt: (number: number) => string;
-  /** When its first message was published, if that is known, and when its last one was. */
-  beganMs: number | undefined;
-  activeMs = Number.NEGATIVE_INFINITY;
-  /** The highest time on any of its batches, by the author's clock. */
-  private sentAt = Number.NEGATIVE_INFINITY;
   /** The difference between this peer's clocks when it heard of the stream. Sleep increases it. */
   readonly openedClockMs: number;
-  /** The last message that any neighbor has had. */
-  acknowledged = 0;
-  /** This peer's subscriptions up to this serial have begun in the stream. It only grows. */
-  begun = 0;
-  /** Whether a sink of this process has had one of its messages. */
-  hasDelivered = false;
+  /** A copy collects older messages for a backfill. They are judged, but never delivered. */
+  readonly isCopy: boolean;
+  /** A stream that is forgotten and opened again keeps this, and so the reader keeps its place. */
+  readonly identity: object;
+  private readonly doubt: Doubt;
+  private readonly known: Facts = {
+    beganMs: undefined,
+    activeMs: Number.NEGATIVE_INFINITY,
+    sentAt: Number.NEGATIVE_INFINITY,
+    acknowledged: 0,
+    authorRun: undefined,
+  };
+  /** Invariant: the log ends at this position whenever no step is waiting. */
+  private readonly at: Position = { kind: 'unknown', next: 0, isGapExact: true, guessedFrom: 0 };
+  /** Other classes see both through these read-only views, so this class is their only writer. */
+  readonly facts: Readonly<Facts> = this.known;
+  readonly position: Readonly<Position> = this.at;
   /**
-   * The messages up to `last` were asked for again when this peer's topics had this version, and
-   * its newest subscription this serial. Later subscriptions begin after those messages.
+   * These steps lead from the log's end to the position. Invariant: the first one waits only for a
+   * verdict, or for the reader to finish `unread`.
    */
-  askedAgain = { last: 0, version: 0, serial: 0 };
-  readonly ages: Ages;
-  /** The start time of the author's process, if it has left messages out. */
-  authorRun: number | undefined;
-  /** The batches that arrive until this time are kept for other members. */
-  keptUntilMs = Number.NEGATIVE_INFINITY;
-  /** This holds the flooded lines that have come too early, if any ever did. */
-  earlyLines: { release(): void; clear(): void } | undefined;
-  /** Only this class changes the position. */
-  readonly position: Position = { kind: 'unknown', next: 0, isGapExact: true, orderedFrom: 0 };
-  /** These lead from the log's end to the position. They wait only for a verdict or `unread`. */
   private waiting = new Fifo<Arrived | Jump | Passed>();
   /** The log's last batch, while the reader has paused in it. */
   private unread: { readonly arrived: Arrived; readonly start: number } | undefined;
+  private observer: StreamObserver | undefined;
   private isAdvancing = false;
 
   constructor(
     private readonly host: StreamHost,
     readonly author: NodeId,
     readonly run: number,
-    private readonly doubt = noDoubt,
+    { doubt = noDoubt, isCopy = false, identity = {} } = {},
   ) {
-    const { limits, runtime } = host.context;
+    this.doubt = doubt;
+    this.isCopy = isCopy;
+    this.identity = identity;
+    const { limits, runtime } = host.peer;
     this.key = streamKeyOf(author, run);
     this.idAt = idsOfStream(this.key);
     this.openedClockMs = clockOffsetOf(runtime);
     this.log = new StreamLog(limits, this.key);
-    this.ages = new Ages(host.context, this.key);
+    this.ages = new Ages(host.peer, this.key);
   }
 
   /** The memory that the batches of all streams may take at present. */
@@ -193,55 +228,78 @@ export class Stream {
   noteOf(isSeeking: boolean): Note {
     const { key, log } = this;
     const note = [key, log.first, Math.max(0, log.next - 1), isSeeking] as const;
-    return log.before === 'passed' ? [...note, true] : note;
+    const hasPassed = log.before === 'passed' && this.host.peer.settings.overlay === 'mesh';
+    return hasPassed ? [...note, true] : note;
+  }
+
+  observe(observer: StreamObserver): void {
+    this.observer = observer;
+  }
+
+  /** The first message was published at this time, unless this peer knows better. */
+  beganAt(ms: number): void {
+    this.known.beganMs ??= ms;
+  }
+
+  /** @param run the process that is now listed at the author's address, if any. */
+  identifyAuthor(run: number | undefined): void {
+    this.known.authorRun ??= run;
   }
 
   /** A neighbor has shown that it has these messages. */
   heldBy({ holdings }: Link, first: number, last: number, hasPassed = false): void {
     if (last === 0) return;
-    this.acknowledged = Math.max(this.acknowledged, last);
-    const known = holdings.streams.get(this);
-    if (known === undefined) return void holdings.streams.set(this, { first, last, hasPassed });
-    known.first = hasPassed ? first : Math.min(known.first, first);
-    known.last = Math.max(known.last, last);
-    known.hasPassed = hasPassed;
+    this.known.acknowledged = Math.max(this.known.acknowledged, last);
+    holdings.addMessages(this, first, last, hasPassed);
   }
 
   /** Sets the first message for the reader, or corrects it while the position is tentative. */
-  begin(next = 1, past = emptyPast(), isGapExact = this.position.isGapExact): void {
-    this.position.isGapExact = isGapExact;
-    // A neighbor has no totals if it has guessed, or if the author has yet to count its passes.
-    const isGuess = past.totals === undefined && past.isPassed !== true;
-    this.position.orderedFrom = isGuess ? next : 0;
+  begin(next = 1, past = emptyPast(), isGapExact = this.at.isGapExact): void {
+    this.at.isGapExact = isGapExact;
+    this.at.guessedFrom = past.isGuess ? next : 0;
     this.jump({ next, past, isStart: true });
+  }
+
+  /**
+   * The reader was owed this message, although it precedes the guessed beginning. The later ones
+   * may have been delivered, so it is too late for it, and for all up to that beginning.
+   */
+  guessFailed(number: number): void {
+    const count = this.at.guessedFrom - number;
+    if (count <= 0) return;
+    this.at.guessedFrom = number;
+    const nowMs = this.host.peer.runtime.monotonicMs();
+    const times = { firstMs: nowMs, lastMs: nowMs, proof: undefined };
+    const lost = { count, counts: undefined, topics: anyTopic };
+    this.host.reader.gaps.skipped(this, { ...lost, ...times }, false);
   }
 
   /** From now on, no source may correct the beginning. */
   settle(): void {
-    if (this.position.kind === 'tentative') this.position.kind = 'settled';
+    if (this.at.kind === 'tentative') this.at.kind = 'settled';
   }
 
   markGapInexact(): void {
-    this.position.isGapExact = false;
+    this.at.isGapExact = false;
   }
 
   /** Gives up the messages before `next`. Without a beginning, any of them may have been owed. */
   skipTo(next: number, past: Past): void {
-    if (this.position.kind === 'unknown') this.begin(1, emptyPast(), false);
+    if (this.at.kind === 'unknown') this.begin(1, emptyPast(), false);
     this.jump({ next, past, isStart: false });
   }
 
   private jump(jump: Jump): void {
-    if (jump.next <= this.position.next) return;
-    if (this.position.kind === 'unknown') this.position.kind = 'tentative';
-    this.activeMs = Math.max(this.activeMs, jump.past.lastMs);
+    if (jump.next <= this.at.next) return;
+    if (this.at.kind === 'unknown') this.at.kind = 'tentative';
+    this.known.activeMs = Math.max(this.known.activeMs, jump.past.lastMs);
     this.enqueue(jump, jump.next);
     this.advance();
   }
 
   /** Goes on after messages that the reader has not subscribed to. */
   pass(passed: Passed): void {
-    this.activeMs = Math.max(this.activeMs, passed.lastMs);
+    this.known.activeMs = Math.max(this.known.activeMs, passed.lastMs);
     this.enqueue(passed, passed.next);
     this.advance();
   }
@@ -261,15 +319,15 @@ export class Stream {
 
   judge(arrived: Arrived): void {
     const { inflow, reader } = this.host;
-    inflow.unjudgedBytes += arrived.bytes.length;
+    inflow.addUnjudged(arrived.bytes.length);
     if (!reader.judge(arrived, this.judgedLater)) return;
     arrived.isJudged = true;
-    inflow.unjudgedBytes -= arrived.bytes.length;
+    inflow.addUnjudged(-arrived.bytes.length);
   }
 
   private readonly judgedLater = (arrived: Arrived): void => {
     arrived.isJudged = true;
-    this.host.inflow.unjudgedBytes -= arrived.bytes.length;
+    this.host.inflow.addUnjudged(-arrived.bytes.length);
     this.host.inflow.retry();
     this.advance();
   };
@@ -277,30 +335,32 @@ export class Stream {
   /** Drops what waits, so that the reader gets nothing after the end of the log. */
   stop(): void {
     this.waiting = new Fifo();
-    this.earlyLines?.clear();
+    this.observer?.stopped();
   }
 
   save(): SavedPosition {
-    const { log, sentAt, activeMs } = this;
+    const { log } = this;
+    const { sentAt, activeMs } = this.known;
     // A batch seems younger by the time that it has spent on the way.
-    const doubt = { sentAt, untilMs: activeMs + this.host.context.limits.repairWindowMs };
+    const doubt = { sentAt, untilMs: activeMs + this.host.peer.limits.repairWindowMs };
     return {
       next: log.next,
       past: log.pastOf(log.next),
       doubt,
-      isGapExact: this.position.isGapExact,
+      identity: this.identity,
+      isGapExact: this.at.isGapExact,
     };
   }
 
   restore({ next, past, doubt, isGapExact }: SavedPosition): void {
     this.jump({ next, past, isStart: true });
-    this.sentAt = doubt.sentAt;
-    this.position.isGapExact = isGapExact;
-    if (this.sentAt > -Infinity) this.settle();
+    this.known.sentAt = doubt.sentAt;
+    this.at.isGapExact = isGapExact;
+    if (this.known.sentAt > -Infinity) this.settle();
   }
 
   checkInvariants(): void {
-    const { kind, next } = this.position;
+    const { kind, next } = this.at;
     const step = this.waiting.at(0);
     invariant((kind === 'unknown') === (next === 0), 'only an unknown position is 0');
     invariant(step ? this.log.next <= next : this.log.next === next, 'a log follows the position');
@@ -311,7 +371,7 @@ export class Stream {
 
   private enqueue(step: Arrived | Jump | Passed, next: number): void {
     this.waiting.push(step);
-    this.position.next = next;
+    this.at.next = next;
   }
 
   /** Moves what is ready into the log. The reader may call back into the stream meanwhile. */
@@ -327,7 +387,7 @@ export class Stream {
       else this.commitPass(step);
     }
     this.isAdvancing = false;
-    this.earlyLines?.release();
+    this.observer?.advanced();
   };
 
   private commit(arrived: Arrived): void {
@@ -340,21 +400,21 @@ export class Stream {
     let stored: Stored | undefined;
     if (passed) log.pass(passed, countsOf({ topics, first: log.next, last: added.last }));
     else {
-      const shelf = host.shelfFor(this, arrivedMs);
+      const shelf = host.keeper.shelfFor(this, arrivedMs);
       const position = shelf.ring.claim(bytes.length);
       shelf.ring.write(position, bytes, bytes.length);
       stored = log.append(added, shelf.ring, position, arrivedMs);
       host.retention.add(shelf, stored);
     }
-    if (this.position.kind === 'tentative') this.settle();
-    if (batch.first === 1) this.beganMs = publishedMs;
-    this.activeMs = Math.max(this.activeMs, publishedMs);
-    this.sentAt = Math.max(this.sentAt, batch.sentAt);
+    if (this.at.kind === 'tentative') this.settle();
+    if (batch.first === 1) this.known.beganMs = publishedMs;
+    this.known.activeMs = Math.max(this.known.activeMs, publishedMs);
+    this.known.sentAt = Math.max(this.known.sentAt, batch.sentAt);
     const mayBeRepeated = batch.sentAt <= doubt.sentAt && publishedMs <= doubt.untilMs;
-    this.position.isGapExact = !mayBeRepeated;
+    this.at.isGapExact = !mayBeRepeated;
     if (mayBeRepeated) this.withhold(arrived, start);
-    else this.deliver(arrived, start);
-    if (stored && link && !arrived.isCopy) this.heldBy(link, stored.first, stored.last);
+    else if (!this.isCopy) this.deliver(arrived, start);
+    if (stored && link && !this.isCopy) this.heldBy(link, stored.first, stored.last);
     host.changed(this, stored);
   }
 
@@ -364,7 +424,7 @@ export class Stream {
     const counts = new Map(countsOf({ topics: topicsOf(batch, start), ...range }));
     const lost = { count: sumOf(counts), counts, topics: [...counts.keys()] };
     const times = { firstMs: publishedMs, lastMs: publishedMs, proof: batch.header };
-    this.host.reader.gaps?.skipped(this, { ...lost, ...times }, false);
+    this.host.reader.gaps.skipped(this, { ...lost, ...times }, false);
   }
 
   private deliver(arrived: Arrived, from: number): void {
@@ -374,20 +434,20 @@ export class Stream {
 
   private commitPass(passed: Passed): void {
     this.settle();
-    if (this.log.next === 1) this.beganMs = passed.firstMs;
+    if (this.log.next === 1) this.known.beganMs = passed.firstMs;
     this.log.pass(passed);
     this.host.changed(this);
   }
 
   private commitJump({ next, past, isStart }: Jump): void {
-    const { log, host, position: at, doubt } = this;
-    if (isStart) at.isGapExact &&= doubt.untilMs <= (this.beganMs ?? -Infinity);
+    const { log, host, at, doubt } = this;
+    if (isStart) at.isGapExact &&= doubt.untilMs <= (this.known.beganMs ?? -Infinity);
     else {
       this.settle();
-      host.reader.gaps?.skipped(this, log.skippedUpTo(next, past), at.isGapExact);
+      if (!this.isCopy) host.reader.gaps.skipped(this, log.skippedUpTo(next, past), at.isGapExact);
       at.isGapExact = past.lastMs >= doubt.untilMs;
     }
-    log.restart(next, past, this.beganMs);
+    log.restart(next, past, this.known.beganMs);
     host.changed(this);
   }
 }

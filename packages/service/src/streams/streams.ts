@@ -41,9 +41,9 @@
  *    the messages before it, and after `holeMs` the hole becomes a gap (`EarlyLines`).
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
  *    (`Selection`). The neighbor has them sent again if a new subscription may match (`Receiver`).
- *    While a member is behind or away, a few neighbors get all messages (`Copies`). A peer that
- *    has passed messages, or has begun after them, lets no neighbor give them up while their author
- *    may return.
+ *    While a member is behind or away, a few neighbors get all messages (`Copies`).
+ * 11. A peer that has passed messages, or has begun after them, lets no neighbor give them up while
+ *    their author may return. Meanwhile it repeats its backfill.
  *
  * Limits: A peer reports only the loss of messages that some member has heard of. So the last
  * messages of an author that crashes can vanish without a gap.
@@ -76,16 +76,17 @@ import { agesIn } from './ages.js';
 import { Copies } from './copies.js';
 import { DataFrames } from './data-frames.js';
 import type { Interests } from './interests.js';
+import { Keeper } from './keeper.js';
 import { LateMembers } from './late-members.js';
 import { OwnStream } from './own-stream.js';
 import { emptyPast } from './past.js';
-import { Retention, type Shelf } from './retention.js';
+import { Retention } from './retention.js';
 import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
 import { Sender } from './sender.js';
 import { Senders } from './senders.js';
 import { StartTime } from './start-time.js';
-import { Stream, type StreamHost, type StreamReader } from './stream.js';
+import { Stream, type StreamReader } from './stream.js';
 import type { Stored } from './stream-log.js';
 import { StreamTable } from './stream-table.js';
 import { Transfers } from './transfers.js';
@@ -103,10 +104,11 @@ const runsMax = 999_983;
 
 /** Keeps the streams, and a sender for each link. */
 export class Streams {
-  readonly context: HostContext;
+  readonly peer: HostContext;
   readonly senders: Senders;
   readonly frames: DataFrames;
   readonly schedule: Schedule;
+  readonly keeper: Keeper;
   readonly absent: AbsentMembers;
   readonly subscriptions: Interests;
   readonly table: StreamTable;
@@ -131,9 +133,9 @@ export class Streams {
     private readonly service: ServiceContext,
     options: StreamsOptions,
   ) {
-    const { peer: context, signer } = service;
-    const { runtime, settings } = context;
-    this.context = context;
+    const { peer, signer } = service;
+    const { runtime, settings } = peer;
+    this.peer = peer;
     this.reader = options.reader;
     this.members = options.members;
     this.senders = new Senders(service);
@@ -142,17 +144,18 @@ export class Streams {
     this.subscriptions = options.subscriptions;
     this.links = options.links;
     this.inflow = options.inflow;
+    this.keeper = new Keeper(service, this);
     this.retention = new Retention(service, ({ log, storedMs }) => {
       const stream = this.table.find(log.key)?.stream;
-      return stream?.log === log && this.shelfFor(stream, storedMs) === this.retention.spare;
+      return stream?.log === log && this.keeper.shelfFor(stream, storedMs) === this.retention.spare;
     });
-    this.frames = new DataFrames(context);
-    this.absent = new AbsentMembers(context, this.members, this.links);
+    this.frames = new DataFrames(peer);
+    this.absent = new AbsentMembers(peer, this.members, this.links);
     const mayMix = signer === undefined || closedBy(settings) !== undefined;
     this.transfers = new Transfers(service, mayMix, () => this.inflow.retry());
     const { members: share } = service.memory.shares;
     this.table = new StreamTable(this, this.senders, this.transfers, this.absent, share);
-    this.schedule = new Schedule(context, this.senders, this.table);
+    this.schedule = new Schedule(peer, this.senders, this.table);
     this.retirement = new Retirement(service, this.senders, this.table);
     this.links.listeners.push({
       opened: (link) => this.linkOpened(link),
@@ -167,14 +170,14 @@ export class Streams {
   /** Begins the stream of this peer, if it has none yet. */
   openOwn(): OwnStream {
     if (this.own !== undefined) return this.own;
-    const { context, service, senders, absent } = this;
-    const { runtime, selfId, settings } = context;
+    const { peer, service, senders, absent } = this;
+    const { runtime, selfId, settings } = peer;
     let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
     while (this.formerRuns.has(run) || this.table.find(streamKeyOf(selfId, run)))
       run = 1 + (run % runsMax);
     const stream = new Stream(this, selfId, run);
     stream.log.restart(1, emptyPast());
-    stream.beganMs = runtime.monotonicMs();
+    stream.beganAt(runtime.monotonicMs());
     const { retention, schedule } = this;
     this.own = new OwnStream(service, senders, stream, retention.own.ring, (stored) => {
       retention.add(retention.own, stored);
@@ -182,7 +185,7 @@ export class Streams {
       this.lateMembers?.watch();
     });
     if (settings.overlay === 'mesh')
-      this.lateMembers = new LateMembers(context, senders, absent, stream, this.copiesOf(stream));
+      this.lateMembers = new LateMembers(peer, senders, absent, stream, this.copiesOf(stream));
     // The neighbors would ask for it anyway, and a program may end right after its first message.
     for (const sender of this.senders.all) {
       this.introduce(stream, sender);
@@ -193,7 +196,7 @@ export class Streams {
   }
 
   copiesOf(stream: Stream): Copies {
-    const copies = this.copies.get(stream) ?? new Copies(this.context, this.senders, stream);
+    const copies = this.copies.get(stream) ?? new Copies(this.peer, this.senders, stream);
     this.copies.set(stream, copies);
     return copies;
   }
@@ -205,6 +208,7 @@ export class Streams {
 
   changed(stream: Stream, stored?: Stored): void {
     const known = this.table.find(stream.key);
+    if (stream.isCopy) return known?.source.olderChanged();
     if (known !== undefined) this.table.changed(known);
     this.schedule.changed(stream, known?.source.selectingAuthor !== undefined);
     if (stored === undefined) this.retention.dropped();
@@ -221,53 +225,30 @@ export class Streams {
   backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean {
     const source = this.table.find(stream.key)?.source;
     if (source === undefined || stream.log.before === 'evicted') return false;
-    const { context, retention, startMs, reader } = this;
-    const host: StreamHost = {
-      context,
-      retention,
-      startMs,
-      inflow: { unjudgedBytes: 0, retry: () => {} },
-      shelfFor: () => retention.fetched,
-      reader: { judge: reader.judge.bind(reader), deliver: () => undefined },
-      changed: () => source.olderChanged(),
-    };
-    return source.backfill(mayAsk, since, () => new Stream(host, stream.author, stream.run));
-  }
-
-  /** A batch is spare while its author has it, and has not asked this peer to keep it. */
-  shelfFor(stream: Stream, storedMs: number): Shelf {
-    const { spare, kept } = this.retention;
-    const source = this.table.find(stream.key)?.source;
-    const author = source?.selectingAuthor?.neighbor;
-    if (author === undefined || source?.isBackfilling) return kept;
-    stream.authorRun ??= this.members.runAt(author.id);
-    const isKept = storedMs <= stream.keptUntilMs || this.service.closing.has(author);
-    return isKept || this.isRelayed(stream) ? kept : spare;
-  }
-
-  private isRelayed(stream: Stream): boolean {
-    return this.schedule.eagerFor(stream).some((one) => one.unsentIn(stream) !== undefined);
-  }
-
-  /** Whether this peer needs even the messages that it has not subscribed to. */
-  needsWhole(stream: Stream): boolean {
-    if (this.context.settings.overlay !== 'mesh' || this.reader.judgesOtherTopics?.()) return true;
-    return this.isRelayed(stream);
+    const createCopy = () => new Stream(this, stream.author, stream.run, { isCopy: true });
+    // Outside of a mesh, the way to the messages may lead through several peers that joined late.
+    const isMesh = this.peer.settings.overlay === 'mesh';
+    const searches = !isMesh && this.authorMayHave(stream, stream.log.first);
+    return source.backfill({ mayAsk, since, searches }, createCopy);
   }
 
   authorMayHave(stream: Stream, next: number): boolean {
-    const { log, author, authorRun } = stream;
-    const { runtime, settings } = this.context;
-    if (settings.overlay !== 'mesh' || this.service.isClosing) return false;
-    const isRetained = runtime.monotonicMs() - log.evictedMs < settings.retentionMs;
-    if (next <= log.first && !(log.before === 'passed' && isRetained)) return false;
-    return stream === this.own?.stream || this.members.mayStillRun(author, authorRun);
+    const { log } = stream;
+    const { runtime, settings, limits } = this.peer;
+    if (this.service.isClosing) return false;
+    // Outside of a mesh a relay has all later messages, which must not expire during the wait.
+    const relayWaitMs = Math.min(limits.relayWaitMs, settings.retentionMs / 2);
+    const waitMs = settings.overlay === 'mesh' ? settings.retentionMs : relayWaitMs;
+    const isAwaited = log.before === 'passed' && runtime.monotonicMs() - log.evictedMs < waitMs;
+    if (next <= log.first && !isAwaited) return false;
+    return stream === this.own?.stream || !this.absent.hasAuthorEnded(stream);
   }
 
-  /** Sends all that could wait, and tells the authors what this peer has received. */
+  /** A closing peer sends all that could wait, and tells the authors what it has received. */
   hurry(): void {
     this.own?.seal();
     this.schedule.tick();
+    for (const sender of this.senders.all) sender.retryWaiting();
   }
 
   leave(): void {
@@ -287,7 +268,7 @@ export class Streams {
     const sender = new Sender(this, link);
     this.senders.add(sender);
     const runs = this.table.runsAt(neighbor.id);
-    const { wantsHistory, overlay } = this.context.settings;
+    const { wantsHistory, overlay } = this.peer.settings;
     const awaited = overlay === 'mesh' ? this.absent.awaited : [];
     link.greet({
       ...this.startTime.greeting,
@@ -304,8 +285,7 @@ export class Streams {
     if (sender.start !== undefined) return;
     sender.link.greeted(hello);
     this.absent.named(hello.awaited);
-    sender.wantsHistory = hello.noHistory !== true;
-    sender.start = this.startTime.read(hello, sender.link.offeredMs);
+    sender.greeted(this.startTime.read(hello, sender.link.offeredMs), hello.noHistory !== true);
     if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);
     this.table.announce(sender);
     sender.link.wake(sender);
@@ -330,6 +310,8 @@ export class Streams {
     if (want.awakeMs !== undefined) sender.start?.correctByUptime(want.awakeMs);
     const stream = this.find(want.stream);
     if (stream !== undefined) sender.wanted(stream, want);
+    // This peer has forgotten the stream since its last note, so the neighbor must not wait for it.
+    else sender.link.send({ type: 'notes', notes: [[want.stream, 0, 0, true]] });
     return undefined;
   }
 
@@ -340,9 +322,9 @@ export class Streams {
   receiveKeep(sender: Sender, { stream: key, from = 1, behind = [] }: Keep): void {
     const stream = this.table.find(key)?.stream;
     if (stream === undefined) return;
-    stream.keptUntilMs = this.context.runtime.monotonicMs() + this.context.limits.wholeBatchesMs;
+    this.keeper.keep(stream);
     if (from < stream.log.first) this.backfill(stream, (one) => one === sender.link, from);
-    for (const member of behind.slice(0, this.context.limits.absentHoldersMax))
+    for (const member of behind.slice(0, this.peer.limits.absentHoldersMax))
       this.senders.to(member)?.grown(stream, false);
   }
 
@@ -355,7 +337,7 @@ export class Streams {
   private tellAges(sender: Sender, key: StreamKey, from: number): void {
     const log = this.find(key)?.log;
     if (log === undefined || !this.takeRequest(sender)) return;
-    const ages = agesIn(log, from, this.context.runtime.monotonicMs());
+    const ages = agesIn(log, from, this.peer.runtime.monotonicMs());
     sender.link.send({ type: 'notes', notes: [], ages: [key, ages] });
   }
 
@@ -364,7 +346,7 @@ export class Streams {
   }
 
   private noted(sender: Sender, note: Note): boolean {
-    const [key, first, last] = note;
+    const [key, , last] = note;
     if (key === this.own?.stream.key) {
       sender.noted(this.own.stream, note);
       return true;
@@ -377,11 +359,11 @@ export class Streams {
       known = this.table.open(name.author, name.run);
     }
     sender.noted(known.stream, note);
-    known.source.noted(sender.link, first, last);
+    known.source.noted(sender.link, note);
     return true;
   }
 
   private takeRequest({ requestRate }: Sender): boolean {
-    return requestRate.take(this.context.runtime.monotonicMs());
+    return requestRate.take(this.peer.runtime.monotonicMs());
   }
 }

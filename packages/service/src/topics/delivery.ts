@@ -10,13 +10,19 @@ import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Answers } from '../queries/answers.js';
 import { clockToleranceMs } from '../streams/start-time.js';
-import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
+import {
+  type Arrived,
+  refusedOnTheWay,
+  type Stream,
+  type StreamReader,
+} from '../streams/stream.js';
 import { add, type Totals } from '../streams/totals.js';
 import { idOf } from '../wire/batch.js';
 import { topicIn } from '../wire/topic-key.js';
 import { Gaps } from './gaps.js';
 import { copyOf, messageOf } from './message-object.js';
 import { type Moment, momentOf } from './moment.js';
+import { ReaderPosition } from './reader-position.js';
 import type { Run } from './sink.js';
 import type { SubscriptionTable } from './subscription-table.js';
 import type { Subscriptions } from './subscriptions.js';
@@ -33,6 +39,7 @@ export class Delivery implements StreamReader {
   /** The IDs that earlier processes have stored. A batch has that of its first message. */
   private readonly formerIds: ReadonlySet<string>;
   private readonly table: SubscriptionTable;
+  private readonly positions = new WeakMap<object, ReaderPosition>();
 
   /** @param onGossip is called for gossip that has come in a stream, before it is delivered. */
   constructor(
@@ -43,10 +50,18 @@ export class Delivery implements StreamReader {
     private readonly onGossip: (arrived: Arrived) => void,
   ) {
     this.table = subscriptions.table;
-    this.gaps = new Gaps(context, this.table);
+    this.gaps = new Gaps(context, this.table, (one) => this.positionIn(one).begunSerial);
     this.validation = new Validation(context);
     this.limiter = new TopicLimiter(context.peer, members, subscriptions.index);
     this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
+  }
+
+  positionIn({ identity }: Stream): ReaderPosition {
+    const known = this.positions.get(identity);
+    if (known !== undefined) return known;
+    const position = new ReaderPosition(this.subscriptions);
+    this.positions.set(identity, position);
+    return position;
   }
 
   judgesOtherTopics(): boolean {
@@ -56,10 +71,12 @@ export class Delivery implements StreamReader {
   }
 
   judge(arrived: Arrived, done: (arrived: Arrived) => void): boolean {
-    const { stream, batch, link, isFlooded, isCopy } = arrived;
-    const { askedAgain, ages } = stream;
-    arrived.serial = batch.first <= askedAgain.last ? askedAgain.serial : this.table.serial;
-    const mayBegin = link !== undefined && !isFlooded && !isCopy && stream.begun < arrived.serial;
+    const { stream, batch, link, isFlooded } = arrived;
+    const { ages, isCopy } = stream;
+    const position = this.positionIn(stream);
+    arrived.serial = position.serialAt(batch.first);
+    const isLive = link !== undefined && !isFlooded && !isCopy;
+    const mayBegin = isLive && position.begunSerial < arrived.serial;
     const asks = mayBegin && ages.observe(arrived) && this.mayBeginTooEarly(arrived);
     const hasLimits = this.subscriptions.index.hasTerms && this.hasLimitedTopic(arrived);
     const validates = hasLimits || !this.validation.isIdle;
@@ -77,15 +94,16 @@ export class Delivery implements StreamReader {
 
   /** Whether the batch matches a new subscription that its author's clock dates long after it. */
   private mayBeginTooEarly({ stream, batch }: Arrived): boolean {
+    const { begunSerial } = this.positionIn(stream);
     const isMuchLater = ({ serial, wallMs }: Moment) =>
-      serial > stream.begun && wallMs > batch.sentAt + clockToleranceMs;
+      serial > begunSerial && wallMs > batch.sentAt + clockToleranceMs;
     const topics = new Set(batch.entries.map((one) => one?.topic ?? ''));
     return this.table.within([...topics]).some(isMuchLater);
   }
 
   /** A copy may hold messages that have counted against their topic's rate already. */
-  private isLimited({ isCopy }: Arrived, topic: string | undefined): topic is string {
-    return topic !== undefined && isCopy !== true && this.limiter.isLimited(topic);
+  private isLimited({ stream }: Arrived, topic: string | undefined): topic is string {
+    return topic !== undefined && !stream.isCopy && this.limiter.isLimited(topic);
   }
 
   private hasLimitedTopic(arrived: Arrived): boolean {
@@ -142,8 +160,13 @@ export class Delivery implements StreamReader {
     // An earlier process at this address has published it, and this peer only passes it on.
     if (batch.author === context.peer.selfId) return;
     if (form === 'Gossip') this.onGossip(arrived);
-    if (context.peer.peerStore !== undefined && this.isRepeated(arrived, start)) return;
-    const published = stream.begun < table.serial ? this.momentOf(arrived) : undefined;
+    const position = this.positionIn(stream);
+    if (context.peer.peerStore !== undefined && !this.remember(arrived)) {
+      // No message comes twice. That moves the beginning, or after a first message makes a gap.
+      if (position.hasDelivered) stream.withhold(arrived, start);
+      return;
+    }
+    const published = position.begunSerial < table.serial ? this.momentOf(arrived) : undefined;
     const refused: Totals | undefined = refusals && new Map();
     let receipts: Receipt[] | undefined;
     let run: Run | undefined;
@@ -162,8 +185,7 @@ export class Delivery implements StreamReader {
         // A flooded line never waits, because no window would bound the lines behind it.
         if (budget.mustYield() && form === 'Batch') break;
         if (run?.messages.length) table.deliver(run);
-        run = table.match(name, 'member', stream.begun, published);
-        stream.begun = run.begun;
+        run = position.openRun(name, published);
       }
       key = topic;
       if (name !== undefined && run.owed.length === 0) continue;
@@ -173,7 +195,7 @@ export class Delivery implements StreamReader {
         // Gossip has a record of its own.
         if (form !== 'Gossip') this.record(message);
         run.messages.push(message);
-        stream.hasDelivered = true;
+        position.delivered();
       } else if (refused && !isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
       if (entry.wantsReceipt && !context.isClosing) receipts = withReceipt(receipts, index, error);
@@ -192,15 +214,14 @@ export class Delivery implements StreamReader {
     return momentOf(this.context.peer.runtime, serial, publishedMs, batch.sentAt);
   }
 
-  /** No message comes twice. That moves the beginning, or after a first message makes a gap. */
-  private isRepeated(arrived: Arrived, start: number): boolean {
-    const { stream, batch } = arrived;
+  /** Stores the batch's ID. @returns false if an earlier process has stored it already. */
+  private remember(arrived: Arrived): boolean {
+    const { batch } = arrived;
     const { id } = envelopeOf(arrived, 0);
-    const isRepeated = this.formerIds.has(id);
-    if (isRepeated && stream.hasDelivered) stream.withhold(arrived, start);
-    if (!isRepeated && batch.form !== 'Gossip')
+    if (this.formerIds.has(id)) return false;
+    if (batch.form !== 'Gossip')
       this.context.peer.peerStore?.saveMessage({ hash: id, stampMs: batch.sentAt });
-    return isRepeated;
+    return true;
   }
 
   private sendReceipts(arrived: Arrived, receipts: readonly Receipt[]): void {

@@ -7,9 +7,9 @@
 import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import { unknownPast } from '../streams/past.js';
-import type { Arrived, Stream } from '../streams/stream.js';
+import type { Arrived, Stream, StreamObserver } from '../streams/stream.js';
 
-export class EarlyLines {
+export class EarlyLines implements StreamObserver {
   /** These are sorted by number. `dueMs` is the time at which a hole before a line is given up. */
   private readonly lines: { first: number; arrived: Arrived; dueMs: number }[] = [];
   /** The beginning that the peer will choose if no neighbor names one. */
@@ -18,12 +18,15 @@ export class EarlyLines {
   private watchedNext = 0;
   private readonly timer: Timer;
 
+  /** @param isAllOwed is asked late, because an author's lines can overtake its member record. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly stream: Stream,
     private readonly startMs: number,
+    private readonly isAllOwed: () => boolean,
   ) {
-    this.timer = context.timers.create(() => this.giveUpHole());
+    this.timer = peer.timers.create(() => this.giveUpHole());
+    stream.observe(this);
   }
 
   /**
@@ -39,7 +42,7 @@ export class EarlyLines {
   /** @param hasSource whether a neighbor will send the line again if it is dropped here. */
   add(arrived: Arrived, hasSource: boolean): void {
     const { lines } = this;
-    const { limits, runtime } = this.context;
+    const { limits, runtime } = this.peer;
     const { first } = arrived.batch;
     const before = lines.findLastIndex((line) => line.first <= first);
     const isFull = lines.length >= limits.earlyMessagesMax;
@@ -47,15 +50,14 @@ export class EarlyLines {
     lines.splice(before + 1, 0, { first, arrived, dueMs: runtime.monotonicMs() + limits.holeMs });
     this.stream.judge(arrived);
     if (isFull) this.giveUpHole();
-    else this.release();
+    else this.advanced();
   }
 
   /** Gives the stream the lines that it has reached, and drops those that it has passed. */
-  release(): void {
+  advanced(): void {
     const { lines, stream, timer } = this;
     if (lines.length === 0) return timer.clear();
-    if (stream.log.next !== this.watchedNext || !timer.isSet)
-      timer.after(this.context.limits.holeMs);
+    if (stream.log.next !== this.watchedNext || !timer.isSet) timer.after(this.peer.limits.holeMs);
     this.watchedNext = stream.log.next;
     const reached: Arrived[] = [];
     let { next } = stream.position;
@@ -69,7 +71,7 @@ export class EarlyLines {
     if (reached.length > 0) stream.addEarly(reached);
   }
 
-  clear(): void {
+  stopped(): void {
     this.lines.length = 0;
     this.timer.clear();
   }
@@ -78,11 +80,12 @@ export class EarlyLines {
     const { lines, stream } = this;
     if (stream.position.kind === 'unknown') {
       // The guess holds only for this peer. A neighbor that is older may have missed messages.
+      const past = { ...unknownPast, lastMs: this.startMs - 1, isGuess: true };
       if (stream.position.isGapExact)
-        return stream.begin(this.guess, { ...unknownPast, lastMs: this.startMs - 1 });
+        return this.isAllOwed() ? stream.begin() : stream.begin(this.guess, past);
       stream.begin();
     }
-    const lastMs = this.context.runtime.monotonicMs();
+    const lastMs = this.peer.runtime.monotonicMs();
     if (lines[0] !== undefined) stream.skipTo(lines[0].first, { ...unknownPast, lastMs });
     // The next hole has waited as well. Otherwise each hole would add to the delay.
     if (lines[0] !== undefined) this.timer.set(lines[0].dueMs);

@@ -21,7 +21,7 @@ interface Lost extends Pick<Gap, 'author' | 'reason'>, Pick<Skipped, 'countMax' 
   /** This is false if the counts may include messages that were not owed to this peer. */
   readonly isExact: boolean;
   /** The subscriptions up to this serial had begun before. */
-  readonly begun: number;
+  readonly begunSerial: number;
   /** When the first and the last of the messages were published. */
   readonly first: Moment;
   readonly last: Moment;
@@ -31,9 +31,11 @@ export class Gaps implements GapReader {
   constructor(
     private readonly context: ServiceContext,
     private readonly table: SubscriptionTable,
+    private readonly begunSerialIn: (stream: Stream) => number,
   ) {}
 
-  skipped({ author, begun, log }: Stream, skipped: Skipped, isExact: boolean): void {
+  skipped(stream: Stream, skipped: Skipped, isExact: boolean): void {
+    const { author, log } = stream;
     const { runtime, selfId } = this.context.peer;
     if (author === selfId) return;
     const { topics: outline, firstMs, lastMs, proof } = skipped;
@@ -53,15 +55,16 @@ export class Gaps implements GapReader {
     const first = momentOf(runtime, this.table.serial, earliestMs + clockToleranceMs);
     const last = momentOf(runtime, this.table.serial, lastMs, this.sentAtOf(proof));
     const others = { count, outline };
-    const times = { begun, first, last };
+    const times = { begunSerial: this.begunSerialIn(stream), first, last };
     this.report({ ...skipped, author, reason: 'expired', counts, others, isExact, ...times });
   }
 
   /** @param counts the refused messages on each topic. This call empties it. */
-  refused({ author, begun }: Stream, counts: Totals): void {
+  refused(stream: Stream, counts: Totals): void {
     if (counts.size === 0) return;
+    const { author } = stream;
     const others = { count: 0, outline: [] };
-    const times = { begun, first: always, last: always };
+    const times = { begunSerial: this.begunSerialIn(stream), first: always, last: always };
     this.report({ author, reason: 'refused', counts, others, isExact: true, ...times });
     counts.clear();
   }
@@ -117,7 +120,7 @@ class SinkLoss {
 
 /** The gap of each sink that is concerned. `all` has the gap of all sinks together. */
 function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
-  const { counts, others, begun, first, last, version = Infinity } = lost;
+  const { counts, others, begunSerial, first, last, version = Infinity } = lost;
   const losses = new Map<Sink | 'all', SinkLoss>();
   const add = (sink: Sink, topic: string | undefined, isExact: boolean) => {
     for (const one of [sink, 'all'] as const) {
@@ -127,11 +130,11 @@ function gapsOf(table: SubscriptionTable, lost: Lost): Map<Sink | 'all', Gap> {
   };
   const starts = new Map<string | undefined, (subscription: Subscription) => Moment>();
   const hasBegunBy = (moment: Moment, subscription: Subscription, topic: string | undefined) => {
-    if (subscription.serial <= begun) return true;
+    if (subscription.serial <= begunSerial) return true;
     const startOf = starts.get(topic) ?? table.startsOn(topic);
     starts.set(topic, startOf);
     const start = startOf(subscription);
-    return start.serial <= begun || !precedes(moment, start);
+    return start.serial <= begunSerial || !precedes(moment, start);
   };
   for (const [topic, count] of counts) {
     if (count === 0) continue;

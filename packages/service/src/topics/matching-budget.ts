@@ -14,7 +14,7 @@ export class MatchingBudget {
   readonly waiting = new Set<() => void>();
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly ours: Pick<PatternMap<unknown>, 'steps'>,
     private readonly theirs: Pick<PatternMap<unknown>, 'steps'>,
   ) {}
@@ -22,8 +22,8 @@ export class MatchingBudget {
   /** If the budget is spent, this also sees to it that `renew` follows. */
   mustYield(): boolean {
     const steps = this.ours.steps + this.theirs.steps;
-    if (steps === 0 || steps < this.context.limits.matchingStepsMax) return false;
-    this.context.runtime.requestBatchEnd();
+    if (steps === 0 || steps < this.peer.limits.matchingStepsMax) return false;
+    this.peer.runtime.requestBatchEnd();
     return true;
   }
 

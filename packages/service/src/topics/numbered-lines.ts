@@ -24,11 +24,12 @@ import { hasUsualRate } from './publish-rate.js';
 /** Gossip that is older when it comes in a stream has been flooded long ago. */
 const freshMs = 1_000;
 
-/** A line is `unordered` if it has no number, or precedes a beginning that was only guessed. */
+/** A line is `unordered` only if it has no number. Any other reaches users through its stream. */
 export type Placement = 'new' | 'known' | 'unordered';
 
 export class NumberedLines {
   private readonly startedAt: number;
+  private readonly earlyLines = new WeakMap<Stream, EarlyLines>();
 
   constructor(
     private readonly context: ServiceContext,
@@ -88,17 +89,20 @@ export class NumberedLines {
     const head = decodeHeader(line, this.context.signer !== undefined);
     if (head === undefined || head.author === selfId) return 'unordered';
     const { author, run, first } = head;
-    const isYounger = (this.members.runAt(author) ?? 0) >= this.startedAt;
     const { stream, source } = this.streams.table.open(author, run);
     this.streams.links.activate();
-    const canAsk = source.suppliers.size > 0 || (neighbor && this.streams.links.open.has(neighbor));
+    const canAsk = source.hasSupplier || (neighbor && this.streams.links.open.has(neighbor));
+    const owedFrom = this.startedAt - (settings.wantsHistory ? settings.retentionMs : 0);
+    const seemsOwed = head.sentAt >= owedFrom;
     if (stream.position.kind === 'unknown') {
       // Old nodes do not keep the order, and repair brings the history only after some seconds.
       const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
-      if (first === 1 || (isYounger && !canAsk)) stream.begin();
+      // Repair also brings lines from before this peer's start, which a neighbor can rule out.
+      const isStart = canAsk ? first === 1 && seemsOwed : first === 1 || this.isYounger(stream);
+      if (isStart) stream.begin();
       else this.earlyLinesOf(stream).awaitBeginning(first, waitMs, canAsk === true);
     }
-    if (first < stream.position.orderedFrom) return 'unordered';
+    if (seemsOwed) stream.guessFailed(first);
     return first < stream.position.next ? 'known' : 'new';
   }
 
@@ -134,9 +138,18 @@ export class NumberedLines {
     return true;
   }
 
+  /** This peer is owed all messages of an author that has started after it. */
+  private isYounger({ author }: Stream): boolean {
+    return (this.members.runAt(author) ?? 0) >= this.startedAt;
+  }
+
   private earlyLinesOf(stream: Stream): EarlyLines {
-    stream.earlyLines ??= new EarlyLines(this.context.peer, stream, this.streams.startMs);
-    return stream.earlyLines as EarlyLines;
+    const { context, streams, earlyLines } = this;
+    const lines =
+      earlyLines.get(stream) ??
+      new EarlyLines(context.peer, stream, streams.startMs, () => this.isYounger(stream));
+    earlyLines.set(stream, lines);
+    return lines;
   }
 
   /** Gossip that has come only in its stream is still logged, and forwarded to classic programs. */

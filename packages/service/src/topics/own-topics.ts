@@ -45,7 +45,7 @@ export class OwnTopics {
   private repeatableBytes = 0;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly run: number,
     private readonly sign: (text: string) => string,
   ) {}
@@ -119,7 +119,7 @@ export class OwnTopics {
   /** @returns the bytes of the subscriptions that must be repeated. */
   private dropOldPages(): number {
     const { log, unwritten } = this;
-    const { topicPageBytes } = this.context.limits;
+    const { topicPageBytes } = this.peer.limits;
     let repeatedBytes = 0;
     // What earlier changes have saved up must not make this one large.
     const savedBytesMax = 2 * topicPageBytes + repeatFactor * 256 * unwritten.size;
@@ -139,7 +139,7 @@ export class OwnTopics {
 
   private writePages(topics: Iterable<string>): void {
     const { log, run, version, size } = this;
-    const { selfId: member, limits } = this.context;
+    const { selfId: member, limits } = this.peer;
     const programVersion = this.programVersion < version ? this.programVersion : undefined;
     const [add, remove]: [Subscription[], string[]] = [[], []];
     let bytes = 0;

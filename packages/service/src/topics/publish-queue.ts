@@ -61,6 +61,10 @@ export class PublishQueue {
     this.timer = context.peer.timers.create(this.sendWaiting);
   }
 
+  get isNextForAll(): boolean {
+    return this.ofProgram.length > 0 && this.ofProgram.at(0)?.topic === undefined;
+  }
+
   /** Counts a message against the allowance, unless it comes too early. */
   takeTurn(): boolean {
     const allowance = this.allowance();
@@ -78,7 +82,7 @@ export class PublishQueue {
     }
     const isFirst =
       !this.isSending && !this.holdsAll && (isOfClient || this.ofProgram.length === 0);
-    const hold = isFirst ? this.holdOf(message) : 'all';
+    const hold = isFirst ? this.checkHold(message) : 'all';
     if (hold === undefined) this.sendAtOnce(message);
     else if (hold === 'subscribers' && this.mayGoAhead(message)) this.sendAhead(message);
     else this.enqueue(message, isFirst);
@@ -119,7 +123,7 @@ export class PublishQueue {
 
   private charge(message: Checked, sign: 1 | -1): void {
     const { content, bytes } = message;
-    this.streams.retention.waitingBytes += sign * (bytes + overheadBytes);
+    this.streams.retention.addWaiting(sign * (bytes + overheadBytes));
     if (typeof content === 'string') this.share.add(sign * memoryOf(message));
     else this.share.add(sign * overheadBytes, sign * bytes);
   }
@@ -174,19 +178,20 @@ export class PublishQueue {
     }
   }
 
-  private readonly sendWaiting = (): void => {
+  readonly sendWaiting = (): void => {
     if (this.isSending) return;
     const { callers, streams } = this;
     this.isSending = true;
     this.holdsAll = false;
     for (const held of this.heldResults.splice(0)) {
+      streams.own?.limitTurn();
       if (streams.own?.mustWait(held.topic)) this.heldResults.push(held);
       else held.release();
     }
     // A caller that is added again moves to the end, and is visited again.
     for (const waiting of callers) {
       const message = waiting.at(0) as Checked;
-      const hold = this.holdOf(message);
+      const hold = this.checkHold(message);
       if (hold === 'all') break;
       if (hold !== undefined) continue;
       waiting.shift();
@@ -200,19 +205,24 @@ export class PublishQueue {
   };
 
   /** If the message must wait, this arranges to go on when it is due. */
-  private holdOf(message: Checked): Hold {
-    const { life, turn } = this.context;
+  private checkHold(message: Checked): Hold {
+    const { life } = this.context;
     const { own } = this.streams;
     const { waitsForTurn } = message.options;
-    if (waitsForTurn && life.meetingEndMs > 0 && life.isMeeting())
-      turn.until(() => !life.isMeeting(), life.meetingEndMs, this.sendWaiting);
-    else if (life.phase === 'joining' && !this.publisher.isGossip(message))
+    own?.limitTurn();
+    if (waitsForTurn && life.holdForMeeting(this.sendWaiting)) return this.holdAll();
+    if (life.phase === 'joining' && !this.publisher.isGossip(message))
       this.members.whenSettled(this.sendWaiting);
     else if (own?.mustWait(message.topic)) {
-      own.onRoom = this.sendWaiting;
+      own.queue = this;
       return 'subscribers';
     } else if (!waitsForTurn || this.takeTurn()) return undefined;
     else this.timer.set(this.allowance()?.bucket.readyAtMs(this.nowMs) ?? 0);
+    return this.holdAll();
+  }
+
+  /** A closing peer waits only for its subscribers, so it refuses what waits for anything else. */
+  private holdAll(): Hold {
     this.holdsAll = true;
     if (this.closing !== undefined) this.refuseAll(this.closing);
     return 'all';

@@ -4,7 +4,8 @@
  * rely on them. Delivery does not, since the streams bring each message in any case.
  *
  * So a caller waits long only for a neighbor that concerns it: one whose messages it gets, or one
- * that is sending. A silent bystander gets a moment, and next to none if it has missed one lately.
+ * that is sending. Any other neighbor may be frozen, so the caller waits for it only until it has
+ * been silent for 100 ms, or for 5 ms if that has happened in the last ten seconds.
  * All calls of one turn share a `sync` frame, to which each neighbor answers with `synced`.
  */
 
@@ -17,9 +18,9 @@ import type { Streams } from '../streams/streams.js';
 import { type Frame, frameOf, type Sync, type Synced } from '../wire/stream-message.js';
 import type { Subscriptions } from './subscriptions.js';
 
-/** A bystander may be silent for so long beyond its round trip, or for less after it has missed. */
+/** A caller stops waiting for any other neighbor after its round trip and this silence. */
 const silenceMs = { usual: 100, afterMiss: 5 };
-/** A miss is remembered for this long, since a member that is busy now and then stays so. */
+/** A member that was too busy to answer will probably be so again, so that counts for this long. */
 const missMs = 10_000;
 
 /** The round trips with one neighbor, by their numbers. */
@@ -60,7 +61,7 @@ export class RoundTrips {
     for (const trips of open) trips.link.wake(trips);
     const [{ number }, startMs] = [this, peer.runtime.monotonicMs()];
     const isOver = (nowMs: number) => {
-      open = open.filter((trips) => this.waitsFor(trips, number, { startMs, nowMs, authors }));
+      open = open.filter((trips) => this.continueWait(trips, number, { startMs, nowMs, authors }));
       return open.length === 0;
     };
     turn.until(isOver, Infinity, done);
@@ -116,7 +117,8 @@ export class RoundTrips {
     return frameOf(owed.answer);
   }
 
-  private waitsFor(
+  /** @returns whether the call still waits for this neighbor. */
+  private continueWait(
     trips: Trips,
     number: number,
     call: { startMs: number; nowMs: number; authors: ReadonlyMap<NodeId, unknown> | undefined },

@@ -24,7 +24,7 @@ export interface Run {
   /** They come from another member, from this peer's program, or from a client of its port. */
   readonly origin: 'member' | 'program' | 'client';
   /** The subscriptions up to this serial begin before these messages. */
-  readonly begun: number;
+  readonly begunSerial: number;
   /** The subscriptions that were owed the messages at one revision of the table. */
   owed: readonly Subscription[];
   revision: number;

@@ -57,13 +57,13 @@ export class SubscriptionTable {
 
   /** @param onChanged follows each change of a key's subscriptions. `endTurn` must follow that. */
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly own: OwnTopics,
     private readonly share: Share,
     private readonly onChanged: (key: string) => void,
   ) {
-    const untilMs = context.runtime.monotonicMs() + historySubscriptionMs;
-    this.historyUntilMs = context.settings.wantsHistory ? untilMs : -Infinity;
+    const untilMs = peer.runtime.monotonicMs() + historySubscriptionMs;
+    this.historyUntilMs = peer.settings.wantsHistory ? untilMs : -Infinity;
     const memoryOfAll = (all: readonly Subscription[]) =>
       sumOf(all, (one) => memoryOf(one, one === all[0]));
     share.owners.push(() => sumOf(this.live.lists, memoryOfAll));
@@ -147,7 +147,7 @@ export class SubscriptionTable {
   }
 
   private nextMoment(): Moment {
-    const { runtime } = this.context;
+    const { runtime } = this.peer;
     const nowMs = runtime.monotonicMs();
     this.serial += 1;
     const monotonicMs = nowMs < this.historyUntilMs ? -Infinity : nowMs;
@@ -174,7 +174,7 @@ export class SubscriptionTable {
   *matchAll(keys: Iterable<string>) {
     const { live } = this;
     for (const key of keys) {
-      const hasTime = live.patterns.steps < 2 * this.context.limits.matchingStepsMax;
+      const hasTime = live.patterns.steps < 2 * this.peer.limits.matchingStepsMax;
       const name = hasTime && !isPrefix(key) ? this.nameOf(key) : undefined;
       if (key === '') yield { key, name: key, matching: none };
       else if (name !== undefined) yield { key, name, matching: live.matching(name) };
@@ -224,29 +224,34 @@ export class SubscriptionTable {
 
   /**
    * Finds the subscriptions that are owed the next messages on a topic.
-   * @param begun the result of the stream's last run. Without a stream, all have begun.
+   * @param begunSerial the result of the stream's last run. Without a stream, all have begun.
    * @param published the latest moment at which the stream's author may have published them.
    */
-  match(topic: Run['topic'], origin: Run['origin'], begun = this.serial, published?: Moment): Run {
+  match(
+    topic: Run['topic'],
+    origin: Run['origin'],
+    begunSerial = this.serial,
+    published?: Moment,
+  ): Run {
     const all = topic === undefined ? none : this.live.matching(topic);
-    const run = { topic, messages: [], origin, begun, owed: all, revision: this.revision };
-    if (published === undefined || begun === this.serial) return run;
-    return all.every(({ serial }) => serial <= begun) ? run : this.begin(run, published);
+    const run = { topic, messages: [], origin, begunSerial, owed: all, revision: this.revision };
+    if (published === undefined || begunSerial === this.serial) return run;
+    return all.every(({ serial }) => serial <= begunSerial) ? run : this.begin(run, published);
   }
 
   /** Lets the subscriptions begin that were made before the run was published. */
   private begin({ ...run }: Run, published: Moment): Run {
-    const { owed: all, topic, begun } = run;
+    const { owed: all, topic, begunSerial } = run;
     const startOf = this.startsOn(topic);
     for (const one of all) {
       const start = precedes(published, one) ? startOf(one) : one;
-      if (start.serial > begun && precedes(published, start)) continue;
+      if (start.serial > begunSerial && precedes(published, start)) continue;
       // A pattern that takes a recent message over begins on all its topics, so it sees no hole.
-      const isRecent = !precedes(laterBy(recentMs, published), one);
-      const beginsWhole = isRecent && typeof one.selector !== 'string';
-      run.begun = Math.max(run.begun, (beginsWhole ? one : start).serial);
+      const isJustBefore = !precedes(laterBy(recentMs, published), one);
+      const beginsWhole = isJustBefore && typeof one.selector !== 'string';
+      run.begunSerial = Math.max(run.begunSerial, (beginsWhole ? one : start).serial);
     }
-    run.owed = this.owedOn(topic as string, run.begun);
+    run.owed = this.owedOn(topic as string, run.begunSerial);
     return run;
   }
 
@@ -254,16 +259,16 @@ export class SubscriptionTable {
   stillOwed(run: Run): readonly Subscription[] {
     if (run.revision === this.revision || run.topic === undefined) return run.owed;
     run.revision = this.revision;
-    run.owed = this.owedOn(run.topic, run.begun);
+    run.owed = this.owedOn(run.topic, run.begunSerial);
     return run.owed;
   }
 
-  /** The present subscriptions that are owed a run with this topic and this `begun`. */
-  private owedOn(topic: string, begun: number): readonly Subscription[] {
+  /** The present subscriptions that are owed a run with this topic and this `begunSerial`. */
+  private owedOn(topic: string, begunSerial: number): readonly Subscription[] {
     const all = this.live.matching(topic);
-    if (all.every(({ serial }) => serial <= begun)) return all;
+    if (all.every(({ serial }) => serial <= begunSerial)) return all;
     const startOf = this.startsOn(topic);
-    return all.filter((one) => startOf(one).serial <= begun);
+    return all.filter((one) => startOf(one).serial <= begunSerial);
   }
 
   /** Whether `deliver` would call any sink. */

@@ -74,14 +74,14 @@ export class TopicExchange {
   private readonly retryTimer: Timer;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly own: OwnTopics,
     private readonly run: number,
     private readonly known: KnownLists,
     private readonly flushSoon: () => void,
   ) {
-    this.needs = context.settings.overlay === 'mesh' ? [] : 'all';
-    this.retryTimer = context.timers.create(() => this.askSoon());
+    this.needs = peer.settings.overlay === 'mesh' ? [] : 'all';
+    this.retryTimer = peer.timers.create(() => this.askSoon());
   }
 
   /** The process at the other end of a neighbor's link, if it exchanges logs. */
@@ -93,11 +93,11 @@ export class TopicExchange {
     if (!link.can.exchangeTopics || this.exchanges.has(link.neighbor)) return;
     const { own, run } = this;
     // Notes on members that never appear must not crowd out later ones.
-    const offers = new BoundedMap<NodeId, ListNote>(this.context.limits.memberPeersMax);
+    const offers = new BoundedMap<NodeId, ListNote>(this.peer.limits.memberPeersMax);
     const exchange: Exchange = new Exchange(link, offers, () => this.nextFrame(exchange));
     this.exchanges.set(link.neighbor, exchange);
     // The neighbor may have most of a long log from an earlier connection.
-    const { topicWindowBytes } = this.context.limits;
+    const { topicWindowBytes } = this.peer.limits;
     if (own.log.bytes < topicWindowBytes) exchange.own.creditBytes = topicWindowBytes;
     exchange.dueFields = { run, needs: this.needs.length > 0 ? this.needs : undefined };
     this.sendNow(exchange);
@@ -178,7 +178,7 @@ export class TopicExchange {
     const { member, run, version, size } = page;
     const [exchange, list] = [this.exchanges.get(link.neighbor), this.known.lists.get(member)];
     if (exchange === undefined) return;
-    exchange.heardMs = this.context.runtime.monotonicMs();
+    exchange.heardMs = this.peer.runtime.monotonicMs();
     const isWanted =
       list?.run === run &&
       (member === link.neighbor.id || this.sources.get(list) === exchange) &&
@@ -193,7 +193,7 @@ export class TopicExchange {
     const [member, run, version] = note;
     const list = this.known.lists.get(member);
     exchange.offers.delete(member);
-    if (member === this.context.selfId || (list?.run === run && !list.isBehind(version))) return;
+    if (member === this.peer.selfId || (list?.run === run && !list.isBehind(version))) return;
     exchange.offers.set(member, note);
     this.offering.add(exchange);
     this.askSoon();
@@ -219,7 +219,7 @@ export class TopicExchange {
   }
 
   private answer(exchange: Exchange, wants: readonly ListWant[]): void {
-    const { selfId, limits } = this.context;
+    const { selfId, limits } = this.peer;
     const creditBytes = limits.topicWindowBytes;
     for (const [member, run, next] of wants)
       if (member === selfId && run === this.run) exchange.own = { next, creditBytes };
@@ -250,7 +250,7 @@ export class TopicExchange {
   }
 
   private retryLater(): void {
-    if (!this.retryTimer.isSet) this.retryTimer.after(this.context.limits.stallMs / 2);
+    if (!this.retryTimer.isSet) this.retryTimer.after(this.peer.limits.stallMs / 2);
   }
 
   /** The pages come first, so that the frame which ends an answer follows them. */
@@ -274,9 +274,7 @@ export class TopicExchange {
     const { own, known } = this;
     const { dueNotes, dueFields, isOwnNoteDue } = exchange;
     const isBehind = isOwnNoteDue && own.version > 0 && exchange.own.next < own.log.next;
-    const notes: ListNote[] = isBehind
-      ? [[this.context.selfId, this.run, own.version, own.size]]
-      : [];
+    const notes: ListNote[] = isBehind ? [[this.peer.selfId, this.run, own.version, own.size]] : [];
     for (const member of dueNotes) {
       const { run, version, size = 0, log } = known.lists.get(member) ?? {};
       if (log && run !== undefined && version !== undefined)
@@ -291,7 +289,7 @@ export class TopicExchange {
   }
 
   private ask(exchange: Exchange): void {
-    const { runtime, limits } = this.context;
+    const { runtime, limits } = this.peer;
     const nowMs = runtime.monotonicMs();
     if (exchange.asked !== undefined) return;
     const wanted = new Map<MemberTopics, ListWant>();

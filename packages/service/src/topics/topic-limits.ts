@@ -30,22 +30,22 @@ export class TopicLimiter {
   private readonly rates: Record<Way, RateLimiter>;
 
   constructor(
-    private readonly context: HostContext,
+    private readonly peer: HostContext,
     private readonly members: MemberList,
     private readonly index: TopicIndex,
   ) {
-    const { topicMessagesPerSecondMax, contentBytesMax } = context.limits;
+    const { topicMessagesPerSecondMax, contentBytesMax } = peer.limits;
     this.unlimited = {
       rate: { value: topicMessagesPerSecondMax },
       size: { value: contentBytesMax },
     };
-    const counter = () => new RateLimiter(1, 1, context.limits.countedMakersMax);
+    const counter = () => new RateLimiter(1, 1, peer.limits.countedMakersMax);
     this.rates = { own: counter(), stream: counter(), line: counter() };
   }
 
   /** Counts a message of this peer, unless it exceeds a limit. */
   takeOwn(topic: string, name: string, bytes: number) {
-    const { runtime, selfId } = this.context;
+    const { runtime, selfId } = this.peer;
     const { rate, size } = this.limitsOf(topic);
     const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
     if (bytes > size.value) {
@@ -71,7 +71,7 @@ export class TopicLimiter {
 
   /** Counts a message of another peer at a time. @returns the limit that it exceeds. */
   take(way: Way, topic: string, bytes: number, author: NodeId, atMs: number): string | undefined {
-    const { limits } = this.context;
+    const { limits } = this.peer;
     const { rate, size } = this.limitsOf(topic);
     if (bytes > size.value) return 'too large for its topic';
     const burst = 2 + (rate.value * limits.topicBurstMs) / 1_000;

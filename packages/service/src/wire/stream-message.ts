@@ -132,7 +132,7 @@ const frames = {
     vague: is.mark,
     /** The messages before `next` are older than the receiver. */
     start: is.mark,
-    /** In a mesh, the author may still have them, so the receiver lets no neighbor give them up. */
+    /** The author may still have them, so the receiver lets no neighbor give them up. */
     passed: is.mark,
     /** Earlier positions, with the ages of the messages before and at each, and their totals. */
     marks: is.optional(is.listOf(is.tupleOf(is.count, is.count, is.count, areTotals))),
@@ -215,6 +215,11 @@ const frames = {
     /** The sender takes no more messages for now. */
     isBusy: is.mark,
   },
+  /**
+   * The sender's link to this member is congested, so either of the two may be slow to answer.
+   * While the member is suspected, each peer outside of a mesh passes this on once.
+   */
+  congested: { member: isAddress },
   /** The sender has no maps, and this is its level of readiness. */
   level: { level: is.count },
   topics: topicsFields,

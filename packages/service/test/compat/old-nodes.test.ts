@@ -156,3 +156,39 @@ test('a peer tells its source of a large message that an old relay has brought',
   cluster.burst(1, [Buffer.from('2')]).wait(5_000);
   expect(cluster.streamAt(4)).toEqual(['1', '2']);
 });
+
+describe('if an old relay brings lines after a later one of their author', () => {
+  function behindRelay(settings = {}) {
+    const cluster = new StreamCluster().line({ ...subscriber, settings }).wait(10_000);
+    const relay = cluster.script(2, 1, 'repair,agent');
+    const lineOf = (number: number, ageMs = 0) =>
+      cluster
+        .broadcast('Topic', 9, number, { topic, text: `${number}`, run: 7 })
+        .replace(/[\d.]+/, ((cluster.simulator.wallMs - ageMs) / 1_000).toFixed(3));
+    const send = (...lines: string[]) => {
+      for (const line of lines) relay.sendLine(line);
+      return cluster.wait(2_000).streamAt(1);
+    };
+    return { cluster, lineOf, send };
+  }
+
+  test('a peer ignores those that precede its start', () => {
+    const { lineOf, send } = behindRelay();
+    send(lineOf(4));
+    expect(send(lineOf(2, 20_000), lineOf(3, 20_000), lineOf(5))).toEqual(['4', '5']);
+  });
+
+  test('a peer that has guessed the beginning reports the others in one gap', () => {
+    const { lineOf, send } = behindRelay();
+    send(lineOf(4));
+    expect(send(lineOf(2, 5_000), lineOf(3, 5_000), lineOf(5))).toEqual(['4', 2, '5']);
+  });
+
+  test("a peer waits for them if the author's record shows that it has started later", () => {
+    const { cluster, lineOf, send } = behindRelay();
+    const run = cluster.simulator.wallMs - 5_000;
+    const record = `Member:alive:${idAt(9)}:${run}:${JSON.stringify({ version: '0.1.1', run })}`;
+    expect(send(lineOf(3), record)).toEqual([]);
+    expect(send(lineOf(1, 5_000), lineOf(2, 5_000))).toEqual(['1', '2', '3']);
+  });
+});

@@ -9,8 +9,18 @@ export class LanCluster extends AgentCluster {
   private readonly changes = new Map<number, string[]>();
   private runs = 0;
 
-  /** Each run has a new key. @param given options that override the profile. */
-  join(port: number, name: string, through: number[], given: Partial<PeerValues> = {}): this {
+  /**
+   * Each run has a new key.
+   * @param given options that override the profile.
+   * @param neighbors the ports of its fixed neighbors, if it has any.
+   */
+  join(
+    port: number,
+    name: string,
+    through: number[],
+    given: Partial<PeerValues> = {},
+    neighbors?: number[],
+  ): this {
     this.runs += 1;
     const values = { ...peerDefaults, preset: 'lan', ...given } as const;
     const {
@@ -23,6 +33,7 @@ export class LanCluster extends AgentCluster {
       profile: { version: '1.2.3', name },
       signer: hasKey ? testSigner(given.key ?? `run ${this.runs}`) : undefined,
       connect: through.map(addressAt),
+      ...(neighbors && { neighbors: neighbors.map(addressAt) }),
       settings,
     });
     const changes: string[] = [];

@@ -93,6 +93,47 @@ describe('at 64 kbit/s', () => {
   });
 });
 
+describe('short frames that wait on a link that was fast', () => {
+  /** Peer 1 publishes a short message every 5 ms, each in a frame of its own. */
+  function chatter(cluster: MapCluster, forMs: number): MapCluster {
+    for (let ms = 0; ms < forMs; ms += 5) cluster.burst(1, ['x'.repeat(100)]).wait(5);
+    return cluster;
+  }
+  const warmPair = () => pair().burst(1, [large, large]).wait(200);
+
+  test.each([8_000, 1_000])('cause no strike at either end at %i bytes a second', (rate) => {
+    const cluster = warmPair();
+    cluster.simulator.narrow(cluster.peerAt(1), rate);
+    expect(strikesIn(chatter(cluster, 2_000).wait(8_000))).toEqual([]);
+  });
+
+  test('do not delay the report of a frozen reader', () => {
+    const cluster = warmPair();
+    cluster.simulator.narrow(cluster.peerAt(1), 8_000);
+    chatter(cluster, 2_000).peerAt(2).suspend();
+    cluster.wait(4_100);
+    expect(recordsOf(cluster.peerAt(1), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
+  });
+
+  test('are reported no longer than they arrive, even over a long path', () => {
+    const cluster = pair();
+    cluster.simulator.options.latencyMs = 400;
+    const frames = chatter(cluster, 1_000).wait(10_000).tapFrames();
+    cluster.wait(5_000);
+    expect(frames.filter(({ type }) => type === 'read')).toEqual([]);
+  });
+});
+
+test('a narrow link is paced from the start although its handshake has met a queue', () => {
+  const cluster = new MapCluster({ peer });
+  cluster.simulator.options.latencyMs = 200;
+  cluster.line({}, subscriber).wait(3_000).burst(1, ['0']).wait(3_000);
+  cluster.simulator.options.latencyMs = 1;
+  cluster.wait(500).simulator.narrow(cluster.peerAt(1), 4_000);
+  cluster.burst(1, [large]).wait(10_000);
+  expect(cluster.ask(1, 'q', { timeoutMs: 3_000 }).silent).toEqual([]);
+});
+
 describe('a link is not taken for a narrow one', () => {
   test.each([1, 2])('if the program of peer %i blocks it again and again', (port) => {
     const cluster = pair().burst(1, Array(10).fill(large));

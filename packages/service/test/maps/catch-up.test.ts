@@ -104,6 +104,31 @@ test('a member that was cut off is ready again only with what it has missed', ()
   expect(cluster.write(1, ['new'], 1).heal().countWhenReady(2)).toBe(31);
 });
 
+test('a closing neighbor that has missed a write does not make a newcomer ready without it', () => {
+  const cluster = withHolder().start(2, [1]).start(3, [2]).wait(3_000).cut([1], [2, 3]);
+  cluster.write(1, ['missed'], 1).write(2, ['last'], 1);
+  for (const port of [2, 3]) cluster.agent(port).handOver(() => {}, 60_000);
+  cluster.wait(10_000).peerAt(1).suspend();
+  cluster.simulator.at(cluster.simulator.nowMs + 700, () => cluster.peerAt(1).resume());
+  expect(cluster.start(4, [1, 2]).countWhenReady(4)).toBe(32);
+});
+
+test('a newcomer waits for a silent contact, although a closing neighbor lists it as alive', () => {
+  const cluster = new Cluster({ peer: { livenessIntervalMs: 13_000 } }).start(1).start(2, [1]);
+  cluster.write(1, ['known'], 1).wait(3_000).cut([1], [2, 3]);
+  cluster.write(1, ['missed'], 1).write(2, ['last'], 1).wait(10);
+  cluster.agent(2).handOver(() => {});
+  cluster.simulator.at(cluster.simulator.nowMs + 10_000, () => cluster.heal());
+  expect(cluster.start(3, [1, 2]).countWhenReady(3)).toBe(3);
+});
+
+test('a newcomer becomes ready with the state of its only neighbor, which closes', () => {
+  const cluster = withHolder().start(2, [1]).wait(3_000).cut([1], [2]).write(1, ['last'], 1);
+  cluster.peerAt(1).interrupt();
+  expect(cluster.start(3, [1]).countWhenReady(3, 2_000)).toBe(31);
+  expect(recordsOf(cluster.peerAt(3), 'maps-incomplete')).toEqual([]);
+});
+
 test.each([{}, named])('the first use of a map leaves all members ready (%j)', (profile) => {
   const cluster = new Cluster().line(profile, profile, profile).write(1, ['key'], 1);
   expect(cluster.staysReady([1, 2, 3], 3_000)).toBe(true);

@@ -62,3 +62,28 @@ test('the older of two clocks counts again when the third member of a line has d
   cluster.wait(30_000);
   expect(unreadyOf([1, 2])).toEqual([2]);
 });
+
+test('a member whose clock is behind does not split a line into two sides with a quorum', () => {
+  const cluster = new AgentCluster({ latencyMs: 20 });
+  const ports = numbered(1, 5).map(Number);
+  for (const port of ports) cluster.wait(1_000).start(port, port === 1 ? [] : [port - 1]);
+  cluster.peerAt(3).clock.jump(-600_000);
+  cluster.agent(1).watchMembers();
+  cluster.wait(7_000);
+  const ownersOf = (key: string) =>
+    ports.filter(
+      (port) => cluster.agent(port).useOwners().of(key, { quorum: 3 })?.address === idAt(port),
+    );
+  expect(Math.max(...numbered(1, 30).map((key) => ownersOf(key).length))).toBe(1);
+  expect(ports.filter((port) => cluster.agent(port).whyNotCaughtUp())).toEqual([3]);
+  expect(cluster.memberAt(1, 5)).toMatchObject({ status: 'alive' });
+});
+
+test('the records that such a member passes on do not count as support for its clock', () => {
+  const cluster = new AgentCluster({ latencyMs: 20 });
+  for (const port of [1, 2, 3]) cluster.wait(1_000).start(port, port === 1 ? [] : [port - 1]);
+  cluster.peerAt(2).clock.jump(-600_000);
+  cluster.agent(1).watchMembers();
+  expect(cluster.wait(7_000).memberAt(1, 3)).toMatchObject({ status: 'alive' });
+  expect(cluster.agent(1).whyNotCaughtUp()).toBeUndefined();
+});

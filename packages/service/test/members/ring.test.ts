@@ -34,6 +34,19 @@ function expectDeaths(cluster: LanCluster, size: number, dead: number[], withinM
   expect(others.map((port) => deathsAt(cluster, port))).toEqual(others.map(() => expected));
 }
 
+test('a member whose link rests reports a TLS record that is still arriving', () => {
+  const cluster = new LanCluster().form(12).wait(5_000);
+  const reader = cluster.peerAt(near);
+  const { connection } = reader.node.neighbors.get(idAt(far)) ?? {};
+  const { nowMs } = cluster.simulator;
+  const withheldBytes = (id: number) =>
+    id === connection?.id ? cluster.simulator.nowMs - nowMs : 0;
+  Object.assign(reader, { withheldBytes });
+  const lines = cluster.tapLines();
+  cluster.wait(1_100);
+  expect(lines.filter((line) => line.includes('"type":"read"'))).not.toEqual([]);
+});
+
 describe('the cost', () => {
   test('at rest is below a kilobyte a second, and about the same with 6 and 30 members', {
     tags: 'slow',

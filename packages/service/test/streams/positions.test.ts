@@ -1,6 +1,7 @@
 /** What a subscriber is owed follows from its position, and each gap tells the truth. */
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
 
@@ -146,6 +147,20 @@ describe.each([
   });
 });
 
+test.each([
+  ['the clock of that author was set back', 0, -3_600_000],
+  ['the clock of its first neighbor was ahead', 3_600_000, 0],
+])('a paused peer misses nothing of a new author although %s', (_, witnessMs, authorMs) => {
+  const cluster = new StreamCluster().line({});
+  cluster.peerAt(1).clock.jump(witnessMs);
+  cluster.start(2, [1], subscriber).wait(5_000).peerAt(2).sleep();
+  cluster.wait(20_000).peerAt(1).kill();
+  cluster.start(3, [2]).burst(3, ['1']).wait(60_000).peerAt(3).clock.jump(authorMs);
+  cluster.peerAt(2).wakeUp();
+  cluster.peerAt(2).clock.jump(-80_000);
+  expect(cluster.wait(90_000).streamAt(2)).toEqual(['1']);
+});
+
 test('a peer whose machine is paused before it has met a neighbor misses nothing', () => {
   const cluster = new StreamCluster().line({}).cut([1], [2]).start(2, [1], subscriber).wait(5_000);
   cluster.burst(1, ['1']).peerAt(2).sleep();
@@ -229,3 +244,29 @@ test.each(['tcp', 'tls'] as const)(
     expect(frames.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(810_000);
   },
 );
+
+describe('a relay that has joined after some messages, and is cut off from their author', () => {
+  function cutOff() {
+    const cluster = new StreamCluster().line({}, {}, {}, subscriber).burst(1, ['1']).wait(500);
+    cluster.peerAt(3).kill();
+    cluster.wait(100).burst(1, ['2']).wait(2_000).cut([3], [4]).start(3, [2, 4]).wait(500);
+    cluster.burst(1, ['3']).wait(500).peerAt(2).kill();
+    return cluster.heal().wait(30_000);
+  }
+
+  test('lets its neighbor wait for them, until a way through another late relay opens', () => {
+    const cluster = cutOff();
+    expect(cluster.streamAt(4)).toEqual(['1']);
+    expect(cluster.start(2, [1, 3]).wait(20_000).streamAt(4)).toEqual(['1', '2', '3']);
+  });
+
+  test('relayWaitMs: gives them up in time to deliver the later ones', () => {
+    expect(cutOff().wait(SERVICE_LIMITS.relayWaitMs).streamAt(4)).toEqual(['1', 1, '3']);
+  });
+
+  test('hands the later messages over when it closes, behind a gap', () => {
+    const cluster = cutOff();
+    expect(cluster.finish((done) => cluster.agent(3).handOver(done))).toBeUndefined();
+    expect(cluster.wait(100).streamAt(4)).toEqual(['1', 1, '3']);
+  });
+});

@@ -308,6 +308,14 @@ test('sendBufferBytes: the only subscriber slows the publisher, however many oth
   expect(cluster.wait(1_000).messagesAt(2)).toHaveLength(8_001);
 });
 
+test('a slow subscriber does not hold up a message without a topic for a member that has none', () => {
+  const cluster = new Mesh(['a', ''], { retentionBytes: 1_000_000 }).send('a0').wait(500);
+  cluster.simulator.narrow(cluster.peerAt(2), 16_000);
+  cluster.send(...on('a', 1, 300_000)).wait(100);
+  cluster.burst(1, [Buffer.alloc(200_000)], {});
+  expect(cluster.wait(3_000).messagesAt(3)).toHaveLength(1);
+});
+
 test('a slow subscriber does not hold up a rare topic of another member', () => {
   const cluster = new Mesh(['a', 'b', ''], { retentionBytes: 4_000_000 }).send('a0', 'b0');
   cluster.wait(3_000).simulator.narrow(cluster.peerAt(2), 100_000);

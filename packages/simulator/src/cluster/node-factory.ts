@@ -11,7 +11,7 @@ import { withPreset } from '@hearsay/peer/settings/presets';
 import { type ServicePeer, startPeer } from '@hearsay/peer/with-service/service-peer';
 import { type Seed, startSeed } from '@hearsay/seed/seed';
 import type { AllLimits } from '../all-limits.js';
-import type { Plan } from '../plans/plan.js';
+import { type Plan, wantsHistory } from '../plans/plan.js';
 import type { Member, PeerMember, SeedMember } from './cluster-member.js';
 import { lanName } from './simulated-lan.js';
 import { withoutStreams } from './without-streams.js';
@@ -19,6 +19,8 @@ import { withoutStreams } from './without-streams.js';
 /** A member of a `lan` cluster, or a stranger. It has a secret if it has a key. */
 interface LanPeer {
   readonly address: Address;
+  /** A stranger has no name in the plan. */
+  readonly name?: string;
   readonly memberName: string;
   readonly index: number;
   readonly signer: Signer | undefined;
@@ -53,7 +55,7 @@ export class NodeFactory {
     this.values = {
       ...peerDefaults,
       ...plan.peer,
-      ...agentSettingsOf(plan),
+      ...plan.agent?.settings,
       ...(plan.isClosed && { secretFile: placeholder }),
       indirectProbes,
       transport,
@@ -89,48 +91,51 @@ export class NodeFactory {
     const [isUdp, isMesh] = [plan.transport === 'udp', plan.overlay === 'mesh'];
     const isFixed = isUdp || plan.graph !== undefined;
     const rng = this.random.below(2 ** 31);
-    return startPeer(this.values, {
-      runtime,
-      rng,
-      self: address,
-      limits,
-      seeds: isFixed || isMesh ? undefined : this.seeds,
-      neighbors: isFixed ? known : [],
-      connect: isMesh ? known : [],
-      // A restarted process may count from 1 within the same second, so it needs another name.
-      udp: { secret: String(rng), name: `${id}#${processNumber}`, utcOffsetMsAt: () => 0 },
-      signer: member.signer,
-      readSigned: this.readSigned,
-      hashCache: this.hashCache,
-      peerStore: member.peerStore,
-      mapStore: member.disk?.openMaps(limits),
-      lastMessageNumber,
-      files: folder && {
-        store: folder,
-        downloadTarget: folder,
-        port: address.port,
-        namedPeers: [],
-        secret: `${plan.rng} ${processNumber}`,
+    return startPeer(
+      { ...this.values, wantsHistory: wantsHistory(plan, member.name) },
+      {
+        runtime,
+        rng,
+        self: address,
+        limits,
+        seeds: isFixed || isMesh ? undefined : this.seeds,
+        neighbors: isFixed ? known : [],
+        connect: isMesh ? known : [],
+        // A restarted process may count from 1 within the same second, so it needs another name.
+        udp: { secret: String(rng), name: `${id}#${processNumber}`, utcOffsetMsAt: () => 0 },
+        signer: member.signer,
+        readSigned: this.readSigned,
+        hashCache: this.hashCache,
+        peerStore: member.peerStore,
+        mapStore: member.disk?.openMaps(limits),
+        lastMessageNumber,
+        files: folder && {
+          store: folder,
+          downloadTarget: folder,
+          port: address.port,
+          namedPeers: [],
+          secret: `${plan.rng} ${processNumber}`,
+        },
+        // Here a plan differs from the command, so that stored plans replay as they were recorded.
+        settings: {
+          forwardsOnly: index - plan.seeds >= (plan.talkers ?? Number.POSITIVE_INFINITY),
+          startsEarly: plan.peer.startsEarly,
+          neighborsMin: isFixed ? Math.max(1, known.length) : plan.peer.neighborsMin,
+          neighborsMax: plan.peer.neighborsMax,
+          refusesClassic: isUdp,
+          logsLiveness: false,
+          logsNewRows: false,
+        },
+        carriers: member.isOld ? withoutStreams : undefined,
+        // The trace hash covers the first record, so a simulation keeps these fields.
+        started: {
+          ...startFactsOf(member),
+          ...(isUdp ? { given: known.map(formatAddress) } : { gossipIntervalMs, gossipCount }),
+          ...(isMesh && { connect: known.map(formatAddress), alpha }),
+          ...(indirectProbes && { indirectProbes }),
+        },
       },
-      // Here a plan differs from the command, so that stored plans replay as they were recorded.
-      settings: {
-        forwardsOnly: index - plan.seeds >= (plan.talkers ?? Number.POSITIVE_INFINITY),
-        startsEarly: plan.peer.startsEarly,
-        neighborsMin: isFixed ? Math.max(1, known.length) : plan.peer.neighborsMin,
-        neighborsMax: plan.peer.neighborsMax,
-        refusesClassic: isUdp,
-        logsLiveness: false,
-        logsNewRows: false,
-      },
-      carriers: member.isOld ? withoutStreams : undefined,
-      // The trace hash covers the first record, which has always had these fields in a simulation.
-      started: {
-        ...startFactsOf(member),
-        ...(isUdp ? { given: known.map(formatAddress) } : { gossipIntervalMs, gossipCount }),
-        ...(isMesh && { connect: known.map(formatAddress), alpha }),
-        ...(indirectProbes && { indirectProbes }),
-      },
-    });
+    );
   }
 
   /** @param ips what the host name stands for at the start. */
@@ -143,7 +148,8 @@ export class NodeFactory {
       overlay,
       neighborsMin: plan.peer.neighborsMin,
       network,
-      ...agentSettingsOf(plan),
+      ...plan.agent?.settings,
+      ...(wantsHistory(plan, peer.name ?? '') && { wantsHistory: true }),
     };
     const values = { ...peerDefaults, ...given, ...closure, preset: 'lan', quiet: true } as const;
     return startPeer(
@@ -170,10 +176,6 @@ export class NodeFactory {
       let isGenuine: boolean | undefined;
       return signed && { ...signed, isGenuine: () => (isGenuine ??= signed.isGenuine()) };
     });
-}
-
-function agentSettingsOf({ agent }: Plan) {
-  return { ...agent?.settings, ...(agent?.subscriptions?.history && { wantsHistory: true }) };
 }
 
 function startFactsOf({ index }: Pick<Member, 'index'>) {

@@ -37,6 +37,10 @@ export class SimulatedLan {
     return this.random.shuffle([...this.records].flatMap(([ip, count]) => (count > 0 ? ip : [])));
   }
 
+  hasRecord(ip: string): boolean {
+    return (this.records.get(ip) ?? 0) > 0;
+  }
+
   /** An address that has not been used. They do not come in ascending order. */
   newAddress(): Address {
     this.addressCount += 1;

@@ -12,7 +12,9 @@ import type { Plan } from '../plans/plan.js';
 import { randomMajorityPlan, randomPlans } from '../plans/random-plan.js';
 import { shrinkPlan } from '../plans/shrink-plan.js';
 import { type Breach, breachLines } from '../properties/properties.js';
+import type { RunOutcome } from '../run-outcome.js';
 import type { WorkerPool } from '../threads/worker-pool.js';
+import { type ExcuseCounts, excuseLines, sumOfCounts } from './excuse-counts.js';
 
 /** Maximum runs to shrink a plan; most need a few dozen. */
 const shrinkRunsMax = 300;
@@ -57,7 +59,12 @@ export interface FuzzResult {
   readonly failures: readonly FailedRun[];
   /** The number of further runs that failed as the corpus expects. */
   readonly knownFailures?: number;
+  /** The runs that have needed each excuse. The parts of earlier versions lack this. */
+  readonly excuses?: ExcuseCounts;
 }
+
+/** A run that has broken its thread has told no excuses. */
+type Verdict = Pick<RunOutcome, 'breaches'> & Partial<Pick<RunOutcome, 'excuses'>>;
 
 /** Runs the simulations. Plans are saved as soon as they fail, since shrinking can be stopped. */
 export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
@@ -65,18 +72,20 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
   const { number, count } = options.shard ?? { number: 1, count: 1 };
   const planOf = options.isMajority ? randomMajorityPlan : randomPlans[options.profile ?? 'course'];
   const failures: FailedRun[] = [];
+  const excuses = { ...sumOfCounts([]) };
   let [next, done, knownFailures] = [number - 1, 0, 0];
 
   /** A run that breaks its thread, for example by using all memory, has also failed. */
-  const breachOf = async (plan: Plan): Promise<Breach | undefined> => {
+  const outcomeOf = async (plan: Plan): Promise<Verdict> => {
     try {
-      return (await pool.run({ plan })).outcome.breaches[0];
+      return (await pool.run({ plan })).outcome;
     } catch (error) {
       if (signal.aborted) throw error;
       const found = (error as Error).message;
-      return { property: 'never-throws', atMs: 0, nodes: [], found };
+      return { breaches: [{ property: 'never-throws', atMs: 0, nodes: [], found }] };
     }
   };
+  const breachOf = async (plan: Plan) => (await outcomeOf(plan)).breaches[0];
 
   const fail = async (failure: FailedRun): Promise<void> => {
     const { rng, breach } = failure;
@@ -94,7 +103,9 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
     while (next < options.runsMax && !options.mustEnd() && !signal.aborted) {
       const rng = (options.rng + next) % 2 ** 31;
       next += count;
-      const breach = await breachOf(planOf(rng));
+      const outcome = await outcomeOf(planOf(rng));
+      const [breach] = outcome.breaches;
+      for (const name of outcome.excuses ?? []) excuses[name] = (excuses[name] ?? 0) + 1;
       done += 1;
       options.onRun(done, failures.length);
       if (breach === undefined) continue;
@@ -112,6 +123,7 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
     runs: done,
     failures: sortFailures(failures),
     ...(knownFailures > 0 && { knownFailures }),
+    excuses,
   };
 }
 
@@ -137,21 +149,23 @@ function isKnown({ rng, breach }: FailedRun, corpus: string): boolean {
   return known.some((one) => one.rng === rng && one.properties.includes(breach.property));
 }
 
-/** The result as `--json` prints it, and the line for the terminal. */
+/** The result as `--json` prints it, and as a table of excuses and a line for the terminal. */
 export function fuzzSummary(
-  { runs, failures, knownFailures }: FuzzResult,
+  { runs, failures, knownFailures, excuses = {} }: FuzzResult,
   { rng, tookMs, corpus }: { rng: number; tookMs: number; corpus: string },
-): { readonly line: string; readonly json: object } {
+): { readonly table: readonly string[]; readonly line: string; readonly json: object } {
   const failed = failures.length === 0 ? 'none failed' : `${failures.length} failed`;
   const seconds = (tookMs / 1_000).toFixed(0);
   const known = knownFailures ? `, apart from ${pluralize(knownFailures, 'known failure')}` : '';
   return {
+    table: excuseLines(excuses, runs),
     line: `${pluralize(runs, 'run')} from ${rng} on in ${seconds} s: ${failed}${known}`,
     json: {
       runs,
       tookMs,
       failures: failures.map((one) => ({ ...one, again: commandFor(one, corpus) })),
       ...(knownFailures && { knownFailures }),
+      excuses,
     },
   };
 }

@@ -267,9 +267,11 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
     const { cuts } = this.network;
     if (!cuts.hasAny) return this.schedule(segment);
     const other = this.other as SimulatedSocket;
+    // After a power failure, only the restarted machine sends anything, which is a reset.
+    const isAfterRestart = this.hasLostPower;
     cuts.whenReachable(this.owner.id, other.owner.id, () => {
       // A machine without power does not retransmit what a cut has blocked.
-      if (!this.hasLostPower) this.schedule(segment);
+      if (!this.hasLostPower || isAfterRestart) this.schedule(segment);
     });
   }
 

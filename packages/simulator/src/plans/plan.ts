@@ -170,7 +170,10 @@ const subscriptions = z.strictObject({
     .describe('share of the changes that concern topics without messages'),
   patterns: z.boolean().default(false).describe('whether some subscriptions are patterns'),
   redisClients: z.int().min(0).max(100).default(0).describe('Redis clients of each peer'),
-  history: z.boolean().default(false).describe('whether all peers have `--history`'),
+  history: z
+    .union([z.boolean(), z.array(peerNode)])
+    .default(false)
+    .describe('whether all peers have `--history`, or a list of those that have it'),
 });
 
 const agent = z.strictObject({
@@ -572,6 +575,12 @@ export function nodesIn(fault: Fault): readonly string[] {
 export function hasNode(size: { seeds: number; peers: number }, name: string): boolean {
   const [role, number] = name.split(' ');
   return Number(number) <= (role === 'seed' ? size.seeds : size.peers);
+}
+
+/** Whether the processes of this peer have `--history`. */
+export function wantsHistory({ agent }: Plan, name: string): boolean {
+  const history = agent?.subscriptions?.history ?? false;
+  return typeof history === 'boolean' ? history : history.includes(name);
 }
 
 /** The default limits with those of the plan. */

@@ -21,14 +21,16 @@ import {
   strangerKinds,
 } from './plan.js';
 import { withServiceFaults } from './service-faults.js';
+import { turnoverPlan } from './turnover.js';
 
 export const randomLanPlan = (rng: number) =>
   withChangingSubscriptions(withServiceFaults(lanPlan(rng)));
-/** Every sixteenth of these plans has a busy process. */
-export const randomStreamsPlan = (rng: number) =>
-  rng % 16 === 9
-    ? busyProcessPlan(rng)
-    : withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
+/** Of sixteen such plans, one has a busy process, and two have a turnover of members. */
+export function randomStreamsPlan(rng: number): Plan {
+  if (rng % 16 === 9) return busyProcessPlan(rng);
+  if (rng % 16 === 5 || rng % 16 === 12) return turnoverPlan(rng);
+  return withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
+}
 export const randomMapsPlan = (rng: number) => withServiceFaults(mapsPlan(rng));
 
 /** By the value of `lab fuzz --profile`. */

@@ -1,15 +1,30 @@
-/** Tells when a peer cannot avoid a gap, and when it cannot know what the gap consists of. */
+/**
+ * Tells when a peer cannot avoid a gap, and when it cannot know what the gap consists of. Each
+ * public method returns the first excuse that applies, or undefined.
+ */
+import type { Gap } from '@hearsay/common/api';
 import { peerDefaults } from '@hearsay/peer/settings/options';
+import { faultGraceMs } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
-import { clockRateMax } from '../plans/plan.js';
+import { wantsHistory } from '../plans/plan.js';
 import type { Claims } from './claims.js';
+import type { Excuse } from './excuses.js';
+import type { Station } from './routes.js';
 import type { SafetyChecker } from './safety-checker.js';
 import { meetingMs } from './troubles.js';
-import type { Publication, Sink, User } from './user.js';
+import { type Publication, type Sink, spam, type User } from './user.js';
 
 /** With more peers or longer messages, the way around a ring takes longer than a peer waits. */
 const shortRingPeersMax = 5;
 const shortBytesMax = 100_000;
+/** A retained message takes at most this much memory beside its content. */
+const messageOverheadBytes = 1_000;
+/** A peer uses at least this share of `retentionBytes` for the messages that it must keep. */
+const retainedShareMin = 0.4;
+/** The manual's time for which a subscriber waits for members that may hold the messages. */
+const holderWaitMs = 20_000;
+/** The manual's time for which it waits outside of a mesh. */
+const relayWaitMs = 60_000;
 
 const hasHeard = (user: User, author: User) =>
   author.published.some(({ receivers }) => receivers.includes(user));
@@ -18,34 +33,58 @@ const hasHeard = (user: User, author: User) =>
 export class GapExcuses {
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly checker: Pick<SafetyChecker, 'troubles' | 'handovers'>,
+    private readonly checker: Pick<SafetyChecker, 'troubles' | 'routes' | 'handovers'>,
     private readonly claims: Claims,
     private readonly users: readonly User[],
+    private readonly publications: readonly Publication[],
   ) {}
 
+  /** @param covered the messages that a gap with the reason `refused` can stand for. */
+  mayRefuse(user: User, covered: readonly Publication[], gap: Gap): Excuse | undefined {
+    const [first] = covered;
+    if (first === undefined) return undefined;
+    const route = this.routeOf(user, first);
+    const hasLiar = route.some(({ isLiar }) => isLiar);
+    // A liar can delay the subscriber until only other neighbors retain the messages.
+    const isDiverted = hasLiar && this.mayBeEvicted(user, first) !== undefined;
+    const relays = isDiverted ? [...route, ...user.station.neighborsSince(first.calledMs)] : route;
+    const validators = this.users.filter((one) => one.validates && relays.includes(one.station));
+    const spamOn = (topic: string) =>
+      covered.filter((one) => one.topic === topic && one.name.startsWith(spam)).length;
+    const isSpam = Object.entries(gap.topics).every(([topic, count]) => count <= spamOn(topic));
+    if (isSpam && validators.some((one) => one !== user)) return 'validator-refuses';
+    const posesAsValidator = hasLiar && this.cluster.plan.agent?.lie === 'refuses';
+    if (!posesAsValidator) return undefined;
+    const { routes } = this.checker;
+    const hasDetour =
+      routes.relayCount(first.author.station, user.station, first.calledMs) !== undefined;
+    return !hasDetour || this.isDetourSlow(route) ? 'liar-refuses' : undefined;
+  }
+
   /** A liar looks like a validator, and no peer can wait forever for a way around it. */
-  get mayRefuse(): boolean {
+  private isDetourSlow(route: readonly Station[]): boolean {
     const { agent, graph, peers } = this.cluster.plan;
     const { nowMs } = this.cluster.simulator;
-    const hasFaults = this.checker.troubles.since(nowMs).length > 0;
+    if (this.checker.routes.isHindered(route, nowMs - faultGraceMs)) return true;
     // A peer that has found no way while the network formed waits before it searches again.
     const searchMs = meetingMs + this.cluster.limits.sourcePatienceMsMax;
-    const isMeeting = !graph && this.users.some(({ startMs }) => nowMs < startMs + searchMs);
+    if (!graph && route.some(({ startMs }) => nowMs < startMs + searchMs)) return true;
     const hasLarge = [agent?.largeBytes ?? 0].flat().some((bytes) => bytes > shortBytesMax);
-    const isLongRing = graph === 'ring' && (peers > shortRingPeersMax || hasLarge);
-    const isDetourSlow = hasFaults || isMeeting || isLongRing;
-    return (agent?.lie === 'refuses' && isDetourSlow) || this.users.some((one) => one.validates);
+    const isOpenRing = route.some(({ isOld, stays }) => isOld || !stays);
+    return graph === 'ring' && (peers > shortRingPeersMax || hasLarge || isOpenRing);
   }
 
   /**
-   * Whether a peer may report messages from before its start although they are retained. Its store
-   * does not say whether the earlier process has delivered them. In an open network, an author's
-   * clock that is ahead looks like a relay that hides messages.
+   * A peer may report messages from before its start although they are retained. Its store does not
+   * say whether the earlier process has delivered them. In an open network, an author's clock that
+   * is ahead looks like a relay that hides messages.
    */
-  mayDoubtOlder(user: User, [oldest]: readonly Publication[]): boolean {
-    if (oldest === undefined || oldest.calledMs >= user.startMs) return false;
-    if (user.remembers && hasHeard(user, oldest.author)) return true;
-    return this.isOpen && this.checker.troubles.haveClocksDisagreed;
+  mayDoubtOlder(user: User, [oldest]: readonly Publication[]): Excuse | undefined {
+    if (oldest === undefined || oldest.calledMs >= user.startMs) return undefined;
+    if (user.remembers && hasHeard(user, oldest.author)) return 'delivered-before-restart';
+    const isClockWrong = () =>
+      this.claims.clockFaultsFor(user, oldest.author, oldest.calledMs).length > 0;
+    return this.isOpen && isClockWrong() ? 'start-by-wrong-clock' : undefined;
   }
 
   private get isOpen(): boolean {
@@ -53,9 +92,9 @@ export class GapExcuses {
     return transport === 'tls' && !isClosed && !lan;
   }
 
-  /** Whether there have been more streams than a peer can remember. */
-  get mayForget(): boolean {
-    return this.streamCount > this.cluster.limits.streamsMax;
+  /** There have been more streams than a peer can remember. */
+  get mayForget(): Excuse | undefined {
+    return this.streamCount > this.cluster.limits.streamsMax ? 'streams-forgotten' : undefined;
   }
 
   private get streamCount(): number {
@@ -65,25 +104,44 @@ export class GapExcuses {
     return plan.agent?.burstMax && !plan.agent.lie ? authors.length : processCount;
   }
 
-  /** The only neighbor may have mere samples of older streams, or may have forged its copies. */
-  get mayLoseTrack(): boolean {
-    const { limits, plan } = this.cluster;
-    return this.mayForget || this.streamCount > limits.announcedStreamsMax || !!plan.agent?.lie;
+  /** A neighbor may have mere samples of older streams, or may have forged its copies. */
+  mayLoseTrack(user: User): Excuse | undefined {
+    const { station } = user;
+    if (this.mayForget) return this.mayForget;
+    if (this.streamCount > this.cluster.limits.announcedStreamsMax) return 'streams-unannounced';
+    if (this.publications.some((one) => this.isUncountedHistory(user, one)))
+      return 'history-uncounted';
+    return station.neighborsSince(0).some(({ isLiar }) => isLiar) ? 'liar-miscounts' : undefined;
   }
 
-  /** Whether the peer may be unable to tell how many of these messages were for the sink. */
-  mayBeVague(sink: Sink, uncovered: readonly Publication[], missed = 1): boolean {
-    const { agent } = this.cluster.plan;
-    // Old peers count no topics, a liar's counts are false, and a full table has lost its counts.
-    if (agent?.old || agent?.lie || this.mayForget) return true;
-    return (
-      this.checker.troubles.haveClocksDisagreed ||
-      this.mayDoubtOlder(sink.user, uncovered) ||
-      this.mayKnowOnlyLines(uncovered) ||
-      this.mayLackCounts(sink, uncovered) ||
-      this.hasSubscribedAmong(sink, uncovered) ||
-      this.hasStartedAmong(sink.user, uncovered, missed)
-    );
+  /** A member that has joined after an author's end knows at most a sample of its stream. */
+  private isUncountedHistory(user: User, message: Publication): boolean {
+    const { author, calledMs } = message;
+    const { plan, isMesh } = this.cluster;
+    if (!isMesh || !wantsHistory(plan, user.peer.name) || author.station.stays) return false;
+    if (calledMs > user.startMs || hasHeard(user, author)) return false;
+    const { nowMs } = this.cluster.simulator;
+    const hasCounted = (one: Station) =>
+      one.stays &&
+      one.startMs <= calledMs &&
+      one.wasLinkedTo(user.station, nowMs - meetingMs, nowMs);
+    if (user.station.neighborsSince(nowMs).some(hasCounted)) return false;
+    return this.mayLose(user, message) !== undefined;
+  }
+
+  /** The peer may be unable to tell how many of these messages were for the sink. */
+  mayBeVague(sink: Sink, uncovered: readonly Publication[], missed = 1): Excuse | undefined {
+    const [{ user }, [first]] = [sink, uncovered];
+    if (first === undefined) return this.mayForget;
+    if (this.hasSubscribedSince(sink, uncovered, first)) return 'subscribed-within-gap';
+    if (this.hasStartedAmong(user, uncovered, missed)) return 'started-within-gap';
+    const route = this.routeOf(user, first);
+    if (this.mayLackTime(sink, uncovered, route)) return 'subscribed-before-young-relay';
+    if (this.mayLackCounts(sink, first, route)) return 'many-topics';
+    if (this.mayKnowOnlyLines(uncovered)) return 'only-lines-left';
+    if (route.some(({ isOld }) => isOld)) return 'counts-behind-old-relay';
+    if (route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
+    return this.mayDoubtOlder(user, uncovered) ?? this.mayForget;
   }
 
   /** A flooded line has no counts, and it may be all that is left of an author that has died. */
@@ -98,61 +156,149 @@ export class GapExcuses {
    * An author with many topics does not count each. That is no excuse if it has only crashed, and
    * has published on no topic like those of the sink.
    */
-  private mayLackCounts(sink: Sink, uncovered: readonly Publication[]): boolean {
-    const [{ limits }, { troubles }, [first]] = [this.cluster, this.checker, uncovered];
-    const topics = new Set(first?.author.published.map(({ topic }) => topic));
-    if (!first || topics.size <= Math.min(limits.countedTopicsMax, limits.passedTopicsMax))
-      return false;
-    const wasHindered = troubles.since(first.calledMs).some(({ kind }) => kind !== 'crash');
-    if (wasHindered || troubles.areConstant || !this.cluster.isMesh) return true;
+  private mayLackCounts(sink: Sink, { author, calledMs }: Publication, route: readonly Station[]) {
+    const [{ limits, isMesh }, { routes, troubles }] = [this.cluster, this.checker];
+    const topics = new Set(author.published.map(({ topic }) => topic));
+    const countedMax = Math.min(
+      limits.countedTopicsMax,
+      isMesh ? limits.passedTopicsMax : Infinity,
+    );
+    if (topics.size <= countedMax) return false;
+    const sinceMs = calledMs - faultGraceMs;
+    const wasHindered =
+      routes.faultsOn(route, sinceMs).some(({ kind }) => kind !== 'crash') ||
+      routes.pausedMs(route, sinceMs) > 0;
+    if (wasHindered || troubles.isNetworkBad || !isMesh) return true;
     return [...sink.intervals.keys()].some((topic) =>
-      first.author.mayOutline(topic, limits.passedTopicsMax),
+      author.mayOutline(topic, limits.passedTopicsMax),
     );
   }
 
   /** No bounded log knows the time of each evicted message, so a call among them is uncertain. */
-  private hasSubscribedAmong({ user, intervals }: Sink, uncovered: readonly Publication[]) {
+  private hasSubscribedSince(sink: Sink, uncovered: readonly Publication[], since?: Publication) {
+    const { user, intervals } = sink;
     return uncovered.some(({ topic }) => {
       const calledMs = intervals.get(topic)?.calledMs ?? user.startMs;
-      return calledMs > user.startMs && calledMs >= (uncovered[0] as Publication).calledMs;
+      return calledMs > user.startMs && calledMs >= (since?.calledMs ?? 0);
     });
+  }
+
+  /** A relay that has started after a message knows only that it has followed the previous one. */
+  private mayLackTime(sink: Sink, uncovered: readonly Publication[], route: readonly Station[]) {
+    const { author, index, calledMs } = uncovered[0] as Publication;
+    const isYoungRelay = (one: Station) =>
+      one !== author.station && one !== sink.user.station && one.startMs > calledMs;
+    const previous = author.published[index - 1];
+    return route.some(isYoungRelay) && this.hasSubscribedSince(sink, uncovered, previous);
   }
 
   /** The same holds for the start of a process. */
   private hasStartedAmong(user: User, uncovered: readonly Publication[], missed: number): boolean {
-    const [{ limits }, [first]] = [this.cluster.plan, uncovered];
-    if (!first || first.calledMs > user.startMs + this.claims.doubtMs(user, user.startMs))
-      return false;
+    const [{ limits }, first] = [this.cluster.plan, uncovered[0] as Publication];
+    const { author, calledMs } = first;
     // A peer that has delivered a message of the author knows where the stream begins for it.
-    if (hasHeard(user, first.author)) return false;
+    if (hasHeard(user, author)) return false;
+    if (calledMs > user.startMs + this.claims.doubtMs(user, author, user.startMs)) return false;
     // A relay may have no signature that proves an evicted message to be older than this peer.
-    if (this.isOpen && user.undated.has(first.author) && this.mayBeEvicted(first)) return true;
-    const recent = uncovered.filter((one) => !this.claims.isBeforeStart(user, one));
+    if (this.isOpen && user.undated.has(author) && this.mayBeEvicted(user, first)) return true;
     const hasFewSpans = (limits.pastSpansMax ?? limits.detailedStreamsMax) !== undefined;
-    return hasFewSpans || missed <= recent.length;
+    if (hasFewSpans) return true;
+    return missed <= uncovered.filter((one) => !this.claims.isBeforeStart(user, one)).length;
   }
 
-  /** A small retention may be full at any time. */
-  mayBeEvicted({ calledMs }: Publication): boolean {
+  /** The time or the size of the retention may have removed the message. */
+  mayBeEvicted(user: User, message: Publication): Excuse | undefined {
     const { plan, simulator } = this.cluster;
     const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
-    const rate = this.checker.troubles.haveClocksDisagreed ? clockRateMax : 1;
-    return retentionBytes !== undefined || rate * (simulator.nowMs - calledMs) >= retentionMs;
+    const ageMs = simulator.nowMs - message.calledMs;
+    if (ageMs >= retentionMs) return 'retention-time';
+    if (retentionBytes && this.bytesAfter(message) >= retainedShareMin * retentionBytes)
+      return 'retention-size';
+    const rateOf = (one: { kind: string; rate?: number }) => Math.max(1, one.rate ?? 1);
+    const isFastEnough = (one: { kind: string }) => rateOf(one) * ageMs >= retentionMs;
+    const mayBeFast =
+      this.checker.troubles.since(message.calledMs).some(isFastEnough) &&
+      this.claims.clockFaultsFor(user, message.author, message.calledMs).some(isFastEnough);
+    return mayBeFast ? 'retention-time' : undefined;
   }
 
-  /** Whether the subscriber could still get all these messages, if it waited for them. */
-  isAvailable({ instance }: User, [oldest]: readonly Publication[]): boolean {
-    const { troubles, handovers } = this.checker;
-    if (oldest === undefined || this.mayBeEvicted(oldest)) return false;
-    // An old relay cannot be asked, and a peer that has lost its position must not risk duplicates.
-    if (this.cluster.plan.agent?.old || this.mayForget) return false;
-    if (!instance?.isDead && !instance?.isClosing) return true;
-    // A subscriber cannot wait for a member that it does not reach, since that may be dead.
-    const isWhole = troubles.since(oldest.calledMs).every(({ kind }) => kind === 'narrow');
-    if (!isWhole || troubles.areConstant || !this.cluster.isMesh) return false;
-    const living = this.users.flatMap((one) =>
-      one.instance?.isClosing || one.instance?.isDead ? [] : one.instance,
-    );
-    return handovers.isInherited('messages', instance, living);
+  /** The memory of this message, and of those that a peer can have stored after it. */
+  private bytesAfter({ calledMs }: Publication): number {
+    const { routes, troubles } = this.checker;
+    // An older message can arrive later if a fault has held it up, or if it is fetched as history.
+    const isUnordered =
+      troubles.isNetworkBad ||
+      this.cluster.plan.agent?.subscriptions?.history ||
+      routes.pausedMs(routes.all, calledMs) > 0;
+    const faultsMs = troubles.since(calledMs).map(({ atMs }) => atMs);
+    const sinceMs = isUnordered ? 0 : Math.min(calledMs, ...faultsMs) - meetingMs;
+    return this.publications
+      .filter((one) => one.calledMs >= sinceMs)
+      .reduce((sum, { bytes }) => sum + bytes + messageOverheadBytes, 0);
+  }
+
+  /** The subscriber may be unable to get this message, even if it waits for it. */
+  mayLose(user: User, message: Publication): Excuse | undefined {
+    const excuse = this.mayBeEvicted(user, message) ?? this.mayLoseWithAuthor(user, message);
+    if (excuse !== undefined) return excuse;
+    const { author, calledMs } = message;
+    const { routes } = this.checker;
+    const route = this.routeOf(user, message);
+    // An old relay cannot be asked for a message that it has not forwarded.
+    const hasOwnPath =
+      routes.relayCount(author.station, user.station, calledMs) !== undefined &&
+      !routes.isHindered(route, calledMs);
+    const hasOld = route.some(({ isOld }) => isOld);
+    if (hasOld && !hasOwnPath) return 'lost-by-old-relay';
+    const laterCount = author.published.length - message.index - 1;
+    if (hasOld && laterCount >= this.cluster.limits.earlyMessagesMax)
+      return 'overtaken-by-old-relay';
+    // A peer that has lost its position must not risk duplicates.
+    return (hasOwnPath ? undefined : this.mayEndWait(user, message, route)) ?? this.mayForget;
+  }
+
+  /** A relay that lacks a message waits for its author, but must not lose the later messages. */
+  private mayEndWait(user: User, { author, calledMs }: Publication, route: readonly Station[]) {
+    const { plan, isMesh } = this.cluster;
+    const { nowMs } = this.cluster.simulator;
+    const { routes, handovers } = this.checker;
+    // In a mesh, a subscriber asks all members for the messages of an author that has ended.
+    if (isMesh && !author.station.stays) return undefined;
+    const hasPath =
+      routes.relayCount(author.station, user.station, nowMs - meetingMs) !== undefined;
+    if (hasPath && !routes.isHindered(route, nowMs - faultGraceMs)) return undefined;
+    const lacking = route
+      .filter((one) => one !== author.station && one !== user.station)
+      .filter(({ startMs }) => isMesh || startMs + meetingMs > calledMs);
+    const hasClosed = ({ instance }: Station) =>
+      calledMs <= handovers.closedMsOf(instance) && handovers.closedMsOf(instance) <= nowMs;
+    if (lacking.some(hasClosed)) return 'relay-closes';
+    const { retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
+    const hasWaited = nowMs - calledMs >= Math.min(relayWaitMs, retentionMs / 2);
+    return !isMesh && hasWaited && lacking.length > 0 ? 'relay-has-waited' : undefined;
+  }
+
+  private mayLoseWithAuthor(user: User, message: Publication): Excuse | undefined {
+    const { routes, handovers } = this.checker;
+    const { author, calledMs } = message;
+    if (author.station.stays) return undefined;
+    const staying = this.users.filter(({ station }) => station.stays);
+    const processes = staying.map(({ instance }) => instance);
+    const excuse = handovers.mayLose('messages', author.instance, processes);
+    if (excuse !== undefined) return excuse;
+    const route = this.routeOf(user, message);
+    const isHindered = routes.isHindered(route, calledMs - faultGraceMs);
+    if (!this.cluster.isMesh) {
+      const hasChanged = (one: Station) =>
+        one !== author.station && (!one.stays || one.startMs + meetingMs > calledMs);
+      return isHindered || route.some(hasChanged) ? 'holder-is-no-neighbor' : undefined;
+    }
+    const missedMs = Math.max(handovers.closedMsOf(author.instance), user.startMs);
+    const hasWaited = this.cluster.simulator.nowMs - missedMs >= 0.9 * holderWaitMs;
+    return isHindered && hasWaited ? 'holder-unreachable' : undefined;
+  }
+
+  private routeOf(user: User, { author, calledMs }: Publication): Station[] {
+    return this.checker.routes.between(author.station, user.station, calledMs);
   }
 }

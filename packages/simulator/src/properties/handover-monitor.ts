@@ -7,10 +7,11 @@ import type { Loss } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { contactsOf } from '@hearsay/peer/with-service/expected-peers';
 import type { MessagingService } from '@hearsay/service/service';
-import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
+import { faultGraceMs, isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
-import type { ReportBreach, UnmetProperty } from './properties.js';
-import type { Troubles } from './troubles.js';
+import type { Excuse } from './excuses.js';
+import type { Judging } from './judging.js';
+import type { UnmetProperty } from './properties.js';
 
 type Process = PeerMember['instance'];
 
@@ -24,6 +25,8 @@ interface Close {
   told?: Loss;
   /** The processes that may have confirmed the handover. They are known at the exit. */
   heirs?: readonly Process[];
+  /** Whether an honest neighbor with streams has stayed, and nothing has hindered the two. */
+  hasSoundHeir?: boolean;
 }
 
 /** A healthy close takes a few round trips. A peer that has just started may join first. */
@@ -39,8 +42,7 @@ export class HandoverMonitor {
 
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly troubles: Troubles,
-    private readonly report: ReportBreach,
+    private readonly checker: Judging,
   ) {
     if (!cluster.plan.agent && !cluster.plan.maps && !cluster.lan) return;
     cluster.onPeerStarted.push(({ instance }) => this.processes.push(instance));
@@ -68,22 +70,40 @@ export class HandoverMonitor {
       close.neighbors.includes(one) ||
       (!one.hasExited && !close.ended.includes(one) && areNeighbors(one, peer.instance));
     close.heirs = this.processes.filter((one) => one !== peer.instance && mayConfirm(one));
+    close.hasSoundHeir = close.neighbors.some((one) => this.isSound(one, peer.instance, close));
+    this.checkLoss(peer, close);
     this.checkDuration(peer, close);
     this.checkEntries(peer, close);
   }
 
   /** Whether one of these processes must have what that one has handed over. */
   isInherited(what: keyof Loss, process: Process, group: readonly Process[]): boolean {
-    // A version without streams confirms nothing, and hands nothing over.
-    if (this.cluster.plan.agent?.old) return false;
+    return this.mayLose(what, process, group) === undefined;
+  }
+
+  /** The excuse for a group that lacks what this process has accepted before its end. */
+  mayLose(what: keyof Loss, process: Process, group: readonly Process[]): Excuse | undefined {
+    const { routes } = this.checker;
     const chain = new Set([process]);
     for (const one of chain) {
       if (group.includes(one)) continue;
+      const station = routes.stationOf(one);
+      if (station.isOld) return 'handover-with-old-peers';
+      if (station.isLiar) return 'liar-miscounts';
       const { heirs, told } = this.closes.get(one) ?? {};
-      if (heirs === undefined || told?.[what]) return false;
-      for (const heir of heirs) chain.add(heir);
+      if (told?.[what]) return 'close-warned';
+      if (heirs === undefined) return one === process ? 'author-crashed' : 'holders-gone';
+      // An old peer confirms nothing, so it counts only if no other neighbor has stayed.
+      const isOld = (heir: Process) => routes.stationOf(heir).isOld;
+      const hasCurrent = this.closes.get(one)?.hasSoundHeir;
+      for (const heir of heirs) if (!hasCurrent || !isOld(heir)) chain.add(heir);
     }
-    return group.some((one) => chain.has(one));
+    return group.some((one) => chain.has(one)) ? undefined : 'holders-gone';
+  }
+
+  /** When a process was asked to close. */
+  closedMsOf(process: Process): number {
+    return this.closes.get(process)?.sinceMs ?? Infinity;
   }
 
   unfinished(): UnmetProperty[] {
@@ -94,36 +114,64 @@ export class HandoverMonitor {
 
   /**
    * The other may still list the former process at this address as its neighbor. The new process
-   * cannot know of it if the name server does not have its IP yet.
+   * cannot know of it if the name server or the seeds have not named it.
    */
   private canFind(process: Process, other: Process): boolean {
-    if (!this.cluster.lan || !process || areNeighbors(process, other)) return true;
+    if (!process || areNeighbors(process, other)) return true;
     return contactsOf(process.node).includes(other?.id ?? '');
   }
 
-  private checkDuration(peer: PeerMember, { sinceMs, neighbors, told }: Close): void {
-    const tookMs = this.cluster.simulator.nowMs - sinceMs;
-    const faults = this.troubles.since(sinceMs);
-    // A process that stands still or has a slow clock cannot keep a deadline.
-    const isHeldUp = faults.some(({ kind }) => ['stop', 'slow', 'sleep', 'clock'].includes(kind));
-    // A neighbor whose table of streams is full cannot take over more of them.
-    const hasRoom = this.processes.length <= this.cluster.limits.streamsMax;
-    const isHealthy =
-      hasRoom && faults.length === 0 && !this.troubles.areConstant && neighbors.some(stays);
-    if (isHealthy && told)
-      this.report('closes-in-time', [peer], 'it reports a loss although a neighbor stays');
-    else if (!isHeldUp && tookMs > (isHealthy ? healthyCloseMs : closeMsMax))
-      this.report('closes-in-time', [peer], `it has taken ${tookMs} ms`);
+  private isSound(heir: Process, process: Process, { sinceMs }: Close): boolean {
+    const { routes } = this.checker;
+    const station = routes.stationOf(heir);
+    if (!station.stays || station.isOld || station.isLiar) return false;
+    const closing = routes.stationOf(process);
+    // A process that has neighbors of its own need not find those of the former one at its address.
+    if (closing.links.size > 0 && !closing.links.has(station)) return false;
+    return !routes.isHindered([station, closing], sinceMs - faultGraceMs);
   }
 
-  private checkEntries(peer: PeerMember, { values, told, heirs = [] }: Close): void {
-    // A data file keeps the entries, and they end with a cluster.
-    if (told?.entries || peer.disk || !heirs.some(stays)) return;
+  /** A neighbor whose table of streams is full cannot take over more of them. */
+  private get mayLackRoom(): Excuse | undefined {
+    return this.processes.length > this.cluster.limits.streamsMax ? 'streams-forgotten' : undefined;
+  }
+
+  private checkLoss(peer: PeerMember, { told, hasSoundHeir }: Close): void {
+    const { excuses, report } = this.checker;
+    if (told && hasSoundHeir && !excuses.accept(this.mayLackRoom))
+      report('closes-in-time', [peer], 'it reports a loss although a neighbor stays');
+  }
+
+  private checkDuration(peer: PeerMember, { sinceMs, hasSoundHeir }: Close): void {
+    const { routes, excuses, report } = this.checker;
+    const tookMs = this.cluster.simulator.nowMs - sinceMs;
+    const station = routes.stationOf(peer.instance);
+    // A peer waits for each neighbor that is behind, so all of them must be sound.
+    const around = [station, ...station.neighborsSince(sinceMs - faultGraceMs)];
+    const isHealthy =
+      hasSoundHeir &&
+      !around.some(({ isLiar }) => isLiar) &&
+      !routes.isHindered(around, sinceMs - faultGraceMs);
+    if (tookMs <= (isHealthy ? healthyCloseMs : closeMsMax)) return;
+    // A process that stands still or has a slow clock cannot keep a deadline.
+    const faults = routes.faultsOn([station], sinceMs);
+    if (faults.some(({ kind }) => ['stop', 'slow', 'sleep', 'clock'].includes(kind))) return;
+    if (excuses.accept(tookMs <= closeMsMax && this.mayLackRoom)) return;
+    report('closes-in-time', [peer], `it has taken ${tookMs} ms`);
+  }
+
+  private checkEntries(peer: PeerMember, { values, told, neighbors, heirs = [] }: Close): void {
+    // The entries end with their cluster.
+    if (told?.entries || !heirs.some(stays)) return;
     const held = new Set(heirs.flatMap(valuesOf));
     const lost = valuesOf(peer.instance).filter(
       (value) => values.includes(value) && !held.has(value) && !this.isContested(value),
     );
-    if (lost.length > 0) this.report('handed-over', [peer], `no other peer has the writes ${lost}`);
+    if (lost.length === 0) return;
+    const { excuses, report } = this.checker;
+    // A peer that knows of no other member leaves its entries in its data file.
+    if (!excuses.accept(peer.disk && !neighbors.some(stays) && 'entries-in-data-file'))
+      report('handed-over', [peer], `no other peer has the writes ${lost}`);
   }
 }
 

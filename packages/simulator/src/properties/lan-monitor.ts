@@ -3,14 +3,20 @@
  * nothing to strangers.
  */
 import type { MemberInfo } from '@hearsay/common/api';
+import { PEER_LIMITS } from '@hearsay/peer/limits';
 import { isLive } from '@hearsay/service/members/member-entry';
 import type { MemberEventName } from '@hearsay/service/types';
-import { faultGraceMs, isRunning, type PeerMember } from '../cluster/cluster-member.js';
+import {
+  faultGraceMs,
+  isRunning,
+  type Member,
+  type PeerMember,
+} from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
-import type { ReportBreach, UnmetProperty } from './properties.js';
+import type { Judging } from './judging.js';
+import type { Property, UnmetProperty } from './properties.js';
 import type { Reachability } from './reachability.js';
-import type { Troubles } from './troubles.js';
 
 export class LanMonitor {
   /** For the current process of each member: the last event about each name. */
@@ -19,8 +25,7 @@ export class LanMonitor {
   constructor(
     private readonly cluster: SimulatedCluster,
     private readonly reachability: Reachability,
-    private readonly troubles: Troubles,
-    private readonly report: ReportBreach,
+    private readonly checker: Judging,
   ) {
     cluster.onPeerStarted.push((peer, { agent }) => {
       this.lastEvents.set(peer, new Map());
@@ -40,27 +45,61 @@ export class LanMonitor {
     // A member without a network name does not greet, so it sends its request before it is refused.
     const dialsUnaware = direction === 'out' && cluster.plan.lan?.network === undefined;
     if (dialsUnaware && cluster.strangers.get(counterpart.owner) === 'other-network') return;
-    this.report('strangers-stay-out', [sender], `it sent "${text}" to ${counterpart.owner.id}`);
+    this.checker.report(
+      'strangers-stay-out',
+      [sender],
+      `it sent "${text}" to ${counterpart.owner.id}`,
+    );
   }
 
-  /** Member lists and last events that differ from the peers that run. */
-  wrongLists(): UnmetProperty[] {
+  /**
+   * Member lists and last events that differ from the peers that run.
+   * @param spared addresses of ended members that may still count as alive.
+   */
+  wrongLists(spared: readonly string[] = []): UnmetProperty[] {
     const living = this.cluster.running(this.cluster.peers);
     const expected = living.map(({ memberName, id }) => `${memberName} ${id} alive`).sort();
     return living.flatMap((peer): UnmetProperty[] => {
       const listed = (peer.instance?.node.agent.members() ?? [])
-        .filter(({ status }) => isLive(status))
+        .filter(({ status, address }) => isLive(status) && !spared.includes(address))
         .map(({ name, address, status }) => `${name} ${address} ${status}`);
       const lacking = expected.filter((one) => !listed.includes(one));
       const surplus = listed.filter((one) => !expected.includes(one));
-      if (lacking.length + surplus.length === 0) return this.wrongLastEvents(peer);
+      if (lacking.length + surplus.length === 0) return this.wrongLastEvents(peer, spared);
       const found = `its list lacks [${lacking.join(', ')}] and has [${surplus.join(', ')}]`;
       return [{ property: 'members-agree', members: [peer], found }];
     });
   }
 
-  private wrongLastEvents(peer: PeerMember): UnmetProperty[] {
+  /** The addresses of ended members whose strikes a peer waives, if a narrow link explains that. */
+  awaitedBehindNarrowLinks(): string[] {
+    const { cluster } = this;
+    const living = cluster.running(cluster.peers);
+    return living.flatMap((peer) =>
+      [...(peer.instance?.node.neighbors.list() ?? [])]
+        .filter(({ id, patience }) => patience.isWaiting && !living.some((one) => one.id === id))
+        .map(({ id }) => id)
+        .filter((id) => this.mayShareNarrowLink(peer, id)),
+    );
+  }
+
+  /** The narrow link of a third member counts only if the ended one could not refute the hint. */
+  private mayShareNarrowLink(peer: PeerMember, address: string): boolean {
+    // The member may have restarted at another address since.
+    const ended = this.checker.routes.all.findLast((one) => one.address === address)?.peer;
+    if (ended === undefined) return false;
+    const { peers, simulator } = this.cluster;
+    const wasNarrow = (members: readonly Member[], fromMs: number) =>
+      this.checker.troubles.among(members, fromMs).some(({ kind }) => kind === 'narrow');
+    return (
+      wasNarrow([peer, ended], simulator.nowMs - PEER_LIMITS.patienceMs) ||
+      wasNarrow(peers, ended.changedAtMs - faultGraceMs)
+    );
+  }
+
+  private wrongLastEvents(peer: PeerMember, spared: readonly string[]): UnmetProperty[] {
     return this.cluster.peers.flatMap((other): UnmetProperty | [] => {
+      if (spared.includes(other.id)) return [];
       const last = this.lastEvents.get(peer)?.get(other.memberName);
       const saysAlive = last === 'join' || last === 'update';
       if (other === peer || saysAlive === isRunning(other)) return [];
@@ -81,20 +120,25 @@ export class LanMonitor {
     this.lastEvents.get(peer)?.set(about.name, event);
     const other = peers.find(({ memberName }) => memberName === about.name);
     const found = `it reports ${event} for ${about.name} at ${about.address}`;
-    if (other === undefined) return this.report('strangers-stay-out', [peer], found);
+    if (other === undefined) return this.checker.report('strangers-stay-out', [peer], found);
     const isCurrent = isRunning(other) && other.id === about.address;
     if (event === 'dead' && !isCurrent && this.listsAsAlive(peer, other))
-      return this.report('last-event-true', [peer, other], `${found}, which has moved`);
+      return this.checker.report('last-event-true', [peer, other], `${found}, which has moved`);
     // Silence looks like death, unless a third member still hears both.
-    const mayMiss =
-      this.troubles.mayStarveOldPeers || this.reachability.mayMissEachOther(peer, other);
-    if (!isCurrent || (mayMiss && !this.troubles.isMeshWhole(simulator.nowMs))) return;
-    if (event === 'dead') return this.report('dead-if-unreachable', [peer, other], found);
+    const { troubles, routes, excuses } = this.checker;
+    const mayMiss = this.reachability.mayMissEachOther(peer, other);
+    if (!isCurrent || (mayMiss && !troubles.isMeshWhole(simulator.nowMs))) return;
+    const fail = (property: Property) => {
+      // Any member may have raised the accusation.
+      const excuse = peers.map((one) => routes.mayStarve(one, other)).find(Boolean);
+      if (!excuses.accept(excuse)) this.checker.report(property, [peer, other], found);
+    };
+    if (event === 'dead') return fail('dead-if-unreachable');
     if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;
     // Any member may have raised the suspicion, and a short pause is enough for one.
     const maySuspect = (one: PeerMember) =>
       one.pausedUntilMs + faultGraceMs > simulator.nowMs ||
       this.reachability.mayMissEachOther(one, other);
-    if (!peers.some(maySuspect)) this.report('no-flapping', [peer, other], found);
+    if (!peers.some(maySuspect)) fail('no-flapping');
   }
 }

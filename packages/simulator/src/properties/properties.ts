@@ -47,11 +47,14 @@ export const properties = {
   'begins-at-call':
     'where the clocks agree, a subscription without `history` gets no message from much more ' +
     'than a second before its call',
+  // This is also checked in the end, for the messages of which a running member has heard.
+  'history-owed':
+    'a process with `history` gets the messages that are younger than the retention time, or a gap',
   'no-needless-resend':
     'in a healthy mesh, an author sends a message again only after a subscription to its topics',
   'no-needless-gap':
-    'only a validator causes a gap while the author, or the member to which it has handed over, ' +
-    'retains the messages',
+    'only a validator on the route causes a gap while the author, or the member to which it has ' +
+    'handed over, retains the messages',
   'gaps-true':
     "a gap counts only the subscriber's topics and no messages from before its start, and is " +
     'vague only if the peer cannot know better; it disconnects only clients that it can concern',
@@ -68,6 +71,10 @@ export const properties = {
   'in-time':
     'with `steady`, each message, answer and map change arrives by the deadline, even if a ' +
     'process is busy',
+  // Each relay may add a second to these bounds.
+  'arrives-in-time':
+    'a message of a running author arrives within 3 seconds, or within 15 seconds after the ' +
+    'faults on its route have ended',
   'deleted-stays-deleted': 'a value that a peer has seen deleted or replaced never returns to it',
   // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret, a narrow link,
   // one cut link of a mesh and a pause of up to five seconds are no exceptions.

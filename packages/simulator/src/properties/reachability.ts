@@ -6,8 +6,11 @@ import type { NodeId } from '@hearsay/common/address';
 import { faultGraceMs, type Member } from '../cluster/cluster-member.js';
 import type { Simulator } from '../simulator.js';
 
+/** Milliseconds for which a late packet is remembered. No check looks back further. */
+const memoryMs = 30_000;
+
 export class Reachability {
-  /** Until when each pair of nodes is excused by a late packet, the oldest entry first. */
+  /** When the last late packet between each pair of nodes arrives, the oldest entry first. */
   private readonly untilMs = new Map<string, number>();
 
   constructor(private readonly simulator: Simulator) {
@@ -20,14 +23,18 @@ export class Reachability {
     const isAffected = (member: Member) =>
       member.activeFaults > 0 || member.suspectUntilMs >= nowMs || member.instance?.isClosing;
     if (isAffected(one) || isAffected(other)) return true;
-    return (this.untilMs.get(pairOf(one.id, other.id)) ?? 0) >= nowMs;
+    return this.lateUntilMs(one.id, other.id) + faultGraceMs >= nowMs;
+  }
+
+  lateUntilMs(one: NodeId, other: NodeId): number {
+    return this.untilMs.get(pairOf(one, other)) ?? -Infinity;
   }
 
   private addDelay(pair: string, arrivalMs: number): void {
-    const laterMs = Math.max(this.untilMs.get(pair) ?? 0, arrivalMs + faultGraceMs);
+    const laterMs = Math.max(this.untilMs.get(pair) ?? 0, arrivalMs);
     this.untilMs.delete(pair);
     for (const [old, untilMs] of this.untilMs) {
-      if (untilMs >= this.simulator.nowMs) break;
+      if (untilMs + memoryMs >= this.simulator.nowMs) break;
       this.untilMs.delete(old);
     }
     this.untilMs.set(pair, laterMs);

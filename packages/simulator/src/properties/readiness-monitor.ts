@@ -3,14 +3,12 @@
  * another ready owner. The monitor asks each newcomer in the way that `peer.ready()` does.
  */
 import type { LogRecord } from '@hearsay/common/log/records';
-import { contactsOf } from '@hearsay/peer/with-service/expected-peers';
-import type { PeerMember } from '../cluster/cluster-member.js';
+import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { serviceOf, stays, valuesOf } from './handover-monitor.js';
-import type { ReportBreach, UnmetProperty } from './properties.js';
-import type { Troubles } from './troubles.js';
-
-type Process = NonNullable<PeerMember['instance']>;
+import type { UnmetProperty } from './properties.js';
+import { type Process, ReadinessExcuses, type Start } from './readiness-excuses.js';
+import type { SafetyChecker } from './safety-checker.js';
 
 const keys = Array.from({ length: 12 }, (_, n) => `job-${n}`);
 const ownerCheckMs = 1_000;
@@ -18,23 +16,22 @@ const ownerCheckMs = 1_000;
 const noticeMs = 5_000;
 
 export class ReadinessMonitor {
-  /** These processes have reported that they may lack entries, or could not know of them. */
-  private readonly excused = new WeakSet<Process>();
+  private readonly excuses: ReadinessExcuses;
   private agreedMs = 0;
 
   /** @param isContested whether another write may have replaced a value. */
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly troubles: Troubles,
+    private readonly checker: Pick<SafetyChecker, 'report' | 'excuses' | 'troubles'>,
     private readonly isContested: (value: unknown) => boolean,
-    private readonly report: ReportBreach,
   ) {
+    this.excuses = new ReadinessExcuses(cluster);
     cluster.onPeerStarted.push((peer) => this.watchNewcomer(peer));
     this.watchOwners();
   }
 
-  recorded({ instance }: PeerMember, { event }: LogRecord): void {
-    if (event === 'maps-incomplete' && instance) this.excused.add(instance);
+  recorded(peer: PeerMember, record: LogRecord): void {
+    this.excuses.recorded(peer, record);
   }
 
   /** A peer without neighbors cannot tell whether it is cut off, so it need not be ready. */
@@ -50,45 +47,49 @@ export class ReadinessMonitor {
 
   /** A newcomer is owed the values that all ready peers had at its start. */
   private watchNewcomer(peer: PeerMember): void {
-    const { simulator, peers } = this.cluster;
-    const process = peer.instance as Process;
-    const cuts = this.troubles.since(simulator.nowMs).filter(({ kind }) => kind === 'cut');
-    // A peer that is cut off may be the last survivor, so its state must be enough too.
-    const isCutOff = ({ instance, joinedMs }: PeerMember) =>
-      stays(instance) &&
-      joinedMs !== undefined &&
-      (instance?.node.neighbors.size === 0 || cuts.some(({ atMs }) => atMs > joinedMs));
-    // The same holds for a peer that has the state of its side, but is still joining or closing.
-    const hasItsSide = ({ instance }: PeerMember) =>
-      cuts.length > 0 && instance?.isDead === false && !instance.node.agent.whyNotCaughtUp();
-    const elders = peers
-      .filter((one) => one !== peer && (isReady(one) || isCutOff(one) || hasItsSide(one)))
-      .map(processOf);
-    const [first = [], ...others] = elders.map(valuesOf);
+    const { simulator } = this.cluster;
+    const start = this.startOf(peer);
+    const { newcomer } = start;
+    const [first = [], ...others] = start.holders.map((one) => start.values.get(one) ?? []);
     const owed = first.filter((value) => others.every((values) => values.includes(value)));
     const startMs = simulator.nowMs;
     const check = () => {
-      if (!stays(process)) return;
-      if (simulator.nowMs === startMs) process.run(() => process.node.agent.watchReadiness());
+      if (!stays(newcomer)) return;
+      if (simulator.nowMs === startMs) newcomer.run(() => newcomer.node.agent.watchReadiness());
       const pauseMs = Math.ceil((simulator.nowMs - startMs + 1) / 100);
       if (!isReady(peer)) return simulator.at(simulator.nowMs + pauseMs, check);
-      const held = valuesOf(process);
-      const lacked = owed.filter((value) => !held.includes(value) && !this.isContested(value));
-      if (lacked.length > 0 && this.couldKnow(process, elders))
-        this.report('ready-means-caught-up', [peer], `it is ready without the writes ${lacked}`);
-      else if (lacked.length > 0) this.excused.add(process);
+      const held = valuesOf(newcomer);
+      const lacked = owed
+        .filter((value) => !held.includes(value) && !this.isContested(value))
+        .filter((value) => !this.checker.excuses.accept(this.excuses.grant(start, value)));
+      if (lacked.length === 0) return;
+      const found = `it is ready without the writes ${lacked}`;
+      this.checker.report('ready-means-caught-up', [peer], found);
     };
     if (owed.length > 0) simulator.at(startMs, check);
   }
 
-  /** Whether a running holder is among its contacts, and no ready neighbor has misled it. */
-  private couldKnow(process: Process, elders: readonly Process[]): boolean {
-    const group = [process, ...this.cluster.peers.flatMap(({ instance }) => instance ?? [])].filter(
-      (one) => one === process || process.node.neighbors.has(one.id),
-    );
-    if (group.some((one) => this.excused.has(one))) return false;
-    const contacts = group.flatMap(({ node }) => contactsOf(node));
-    return elders.some((one) => stays(one) && contacts.includes(one.id));
+  private startOf(peer: PeerMember): Start {
+    const { simulator, peers } = this.cluster;
+    const others = peers.filter((one) => one !== peer && isRunning(one));
+    const cuts = this.checker.troubles.since(simulator.nowMs).filter(({ kind }) => kind === 'cut');
+    const isCutOff = ({ instance, joinedMs }: PeerMember) => {
+      if (instance === undefined || !stays(instance)) return false;
+      // A peer can have the maps of its side of a cut while it still tries to join the other side.
+      if (cuts.length > 0 && !instance.node.agent.whyNotCaughtUp()) return true;
+      if (joinedMs === undefined) return false;
+      return instance.node.neighbors.size === 0 || cuts.some(({ atMs }) => atMs > joinedMs);
+    };
+    const ready = others.filter(isReady).map(processOf);
+    const cutOff = others.filter(isCutOff).map(processOf);
+    return {
+      newcomer: processOf(peer),
+      // If no peer is ready, those that are cut off may be the last survivors.
+      holders: ready.length > 0 ? ready : cutOff,
+      cutOff,
+      alone: others.filter(({ joinedMs }) => joinedMs === undefined).map(processOf),
+      values: new Map(others.map(processOf).map((one) => [one, valuesOf(one)])),
+    };
   }
 
   /** Any fault but a wrong clock can keep the news of a member from some others. */
@@ -97,13 +98,17 @@ export class ReadinessMonitor {
     const { nowMs } = simulator;
     const quorum = Math.floor(peers.length / 2) + 1;
     const isCalm =
-      !this.troubles.areConstant &&
-      this.troubles.since(nowMs).every(({ kind }) => kind === 'clock');
+      !this.checker.troubles.areConstant &&
+      this.checker.troubles.since(nowMs).every(({ kind }) => kind === 'clock');
     const key = isCalm && keys.find((one) => ownersOf(one, peers, quorum).length > 1);
     const sinceMs = Math.max(this.agreedMs, ...peers.map(({ changedAtMs }) => changedAtMs));
     if (!key) this.agreedMs = nowMs;
     else if (nowMs - sinceMs > 2 * plan.peer.livenessIntervalMs + noticeMs)
-      return this.report('one-owner', ownersOf(key, peers, quorum), `each of them owns ${key}`);
+      return this.checker.report(
+        'one-owner',
+        ownersOf(key, peers, quorum),
+        `each of them owns ${key}`,
+      );
     if (nowMs < plan.forMs) simulator.at(nowMs + ownerCheckMs, () => this.watchOwners());
   }
 }

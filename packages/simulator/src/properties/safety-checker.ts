@@ -10,11 +10,14 @@ import { isRunning, type Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
 import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
+import { UsedExcuses } from './excuses.js';
 import { FileMonitor } from './file-monitor.js';
 import { HandoverMonitor } from './handover-monitor.js';
 import { LanMonitor } from './lan-monitor.js';
+import { LineLoad } from './line-load.js';
 import { type Breach, nodeLabel, type ReportBreach } from './properties.js';
 import { Reachability } from './reachability.js';
+import { Routes } from './routes.js';
 import { StreamMonitor } from './stream-monitor.js';
 import { Troubles } from './troubles.js';
 import { VoteMonitor } from './vote-monitor.js';
@@ -22,8 +25,12 @@ import { VoteMonitor } from './vote-monitor.js';
 /** Maximum number of breaches that are kept, since the first ones explain most. */
 const breachesMax = 20;
 
+/** The lines for old peers may be written later, so `SequenceChecker` checks what users publish. */
+const isPublished = ({ message }: { message: string }) => message.includes(':message ');
+
 export class SafetyChecker {
   readonly breaches: Breach[] = [];
+  readonly excuses = new UsedExcuses();
   readonly oracle: DeliveryOracle;
   readonly streams: StreamMonitor;
   readonly datagrams: DatagramMonitor;
@@ -32,6 +39,8 @@ export class SafetyChecker {
   readonly votes: VoteMonitor | undefined;
   readonly lan: LanMonitor | undefined;
   readonly troubles: Troubles;
+  readonly routes: Routes;
+  readonly lineLoad: LineLoad;
   readonly handovers: HandoverMonitor;
   private readonly reachability: Reachability;
 
@@ -40,14 +49,15 @@ export class SafetyChecker {
     this.oracle = new DeliveryOracle(cluster);
     this.reachability = new Reachability(simulator);
     this.troubles = new Troubles(cluster);
-    this.handovers = new HandoverMonitor(cluster, this.troubles, this.report);
+    this.routes = new Routes(cluster, this.troubles, this.reachability);
+    this.lineLoad = new LineLoad(cluster);
+    this.handovers = new HandoverMonitor(cluster, this);
     this.streams = new StreamMonitor(cluster, this.report);
     this.datagrams = new DatagramMonitor(cluster, this.report);
     this.files = new FileMonitor(cluster, this.report);
     if (cluster.decidesByMajority)
       this.votes = new VoteMonitor(cluster, this.reachability, this.report);
-    this.lan =
-      cluster.lan && new LanMonitor(cluster, this.reachability, this.troubles, this.report);
+    this.lan = cluster.lan && new LanMonitor(cluster, this.reachability, this);
     simulator.tapDatagrams((from, to, bytes) => {
       const monitor = plan.files !== null && isFileMessage(bytes) ? this.files : this.datagrams;
       monitor.sent(from, to, bytes);
@@ -64,14 +74,15 @@ export class SafetyChecker {
   recorded(member: Member, { record }: LogEntry): void {
     const { limits } = this.cluster;
     if (member.role === 'seed') this.votes?.recorded(member, record);
-    else this.handovers.recorded(member, record);
+    else {
+      this.routes.recorded(member, record);
+      this.handovers.recorded(member, record);
+    }
     switch (record.event) {
       case 'gossip-made':
-        return this.oracle.addMessage(member, record);
+        return isPublished(record) ? undefined : this.oracle.addMessage(member, record);
       case 'gossip-received':
-        // The lines for old peers may be written later, so their users check these messages.
-        if (record.message.includes(':message ')) return;
-        return this.checkDelivery(member, record);
+        return isPublished(record) ? undefined : this.checkDelivery(member, record);
       case 'removed':
         return this.checkRemoval(member, record);
       case 'neighbor-lost':
@@ -102,7 +113,6 @@ export class SafetyChecker {
         ? reason === 'dead' || reason === 'connection lost, but the peer answers'
         : reason === 'dead' && this.cluster.isMesh;
     if (!isGivenUp || other === undefined) return;
-    if (this.troubles.mayStarveOldPeers) return;
     // In a `lan` cluster, the events that users get are checked instead.
     if (this.lan !== undefined) return;
     if (!isRunning(other) || this.reachability.mayMissEachOther(member, other)) return;
@@ -110,6 +120,8 @@ export class SafetyChecker {
     const { livenessIntervalMs, strikesMax } = this.cluster.plan.peer;
     const { nowMs } = this.cluster.simulator;
     if (nowMs - (other.joinedMs ?? nowMs) < (strikesMax + 1) * livenessIntervalMs) return;
+    const excuse = this.routes.mayStarve(member, other) ?? this.lineLoad.mayStarve(member, other);
+    if (this.excuses.accept(excuse)) return;
     this.report('removed-if-unreachable', [member, other], 'it takes a running neighbor for dead');
   }
 

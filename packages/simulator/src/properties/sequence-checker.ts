@@ -6,22 +6,20 @@
  * It sees only what users see. A gap names an address, at which several processes may have run, so
  * the checker follows every reading of the events until a later event rules that reading out.
  *
- * Beside the exceptions in those two files, the checks have these:
- *
- * - Peers of a version without streams acknowledge nothing. If a plan has such peers, the handover
- *   of a closing peer's messages is not checked. A subscriber that started after an author may then
- *   also miss the first messages without a gap, or get them late.
- * - In random plans, a neighbor lies about where a stream begins only in an open network with TLS,
- *   because the peers of other networks believe their neighbors.
+ * In random plans, a neighbor lies about where a stream begins only in an open network with TLS,
+ * because the peers of other networks believe their neighbors.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap } from '@hearsay/common/api';
+import { faultGraceMs } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { connectedComponents } from '../cluster/static-graph.js';
 import { Claims } from './claims.js';
+import type { Excuse } from './excuses.js';
 import { GapExcuses } from './gap-excuses.js';
 import type { Property, ReportBreach, UnmetProperty } from './properties.js';
 import type { SafetyChecker } from './safety-checker.js';
+import { meetingMs } from './troubles.js';
 import type { Publication, Sink, User } from './user.js';
 
 /**
@@ -32,9 +30,16 @@ type Place = readonly [min: number, max: number];
 /** A place for each process that has run at one address. */
 type Reading = readonly Place[];
 
+const isHistory = ({ user }: Sink, { calledMs }: Publication) => calledMs < user.startMs;
+
+/** An author has told each neighbor of a message after this time, even if it has left it out. */
+const noticeMs = 3_000;
+
 export class SequenceChecker {
   /** All honest processes with streams that have ever run. */
   readonly users: User[] = [];
+  /** The messages of all processes, in the order of their calls. */
+  readonly publications: Publication[] = [];
   private readonly report: ReportBreach;
   private readonly claims: Claims;
   private readonly excuses: GapExcuses;
@@ -43,17 +48,19 @@ export class SequenceChecker {
 
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly checker: Pick<SafetyChecker, 'report' | 'troubles' | 'handovers'>,
+    private readonly checker: Pick<
+      SafetyChecker,
+      'report' | 'excuses' | 'troubles' | 'routes' | 'handovers'
+    >,
   ) {
     this.report = checker.report;
-    this.claims = new Claims(cluster.plan, checker.troubles);
-    this.excuses = new GapExcuses(cluster, checker, this.claims, this.users);
+    this.claims = new Claims(cluster, checker);
+    this.excuses = new GapExcuses(cluster, checker, this.claims, this.users, this.publications);
   }
 
   checkMessage(sink: Sink, message: Publication): void {
     const { author, name, receivers, index, topic } = message;
     const { user } = sink;
-    const { guesses } = user;
     const fail = (property: Property, problem: string) =>
       this.report(property, [user.peer, author.peer], `${name} reaches ${sink.name} ${problem}`);
     const interval = sink.intervals.get(topic);
@@ -62,16 +69,15 @@ export class SequenceChecker {
     if (!receivers.includes(user)) receivers.push(user);
     const run = this.runsAt(author.address).indexOf(author);
     if (run < 0 || !this.users.includes(user)) return;
-    // Behind an old relay, a peer cannot tell what an older author has published for it.
-    const mayGuess = this.cluster.plan.agent?.old && user.startMs > author.startMs;
-    if (mayGuess && !guesses.has(author)) guesses.set(author, index);
-    if (index < (guesses.get(author) ?? 0)) return;
+    if (!user.guesses.has(author))
+      user.guesses.set(author, this.mayGuess(user, author) ? index : 0);
     // Repair may bring the plain gossip of an earlier process at the same address.
     if (topic === '' && author.address === user.address) return;
     if (message.isRefused || user.ignores(message) || author.address === user.address)
       return fail('in-order-or-gap', 'although it is not for this process');
-    if (author.instance?.isDead || this.excuses.mayBeEvicted(message)) user.undated.add(author);
-    if (this.claims.of(sink, message) === 'none') {
+    if (author.instance?.isDead || this.excuses.mayBeEvicted(user, message))
+      user.undated.add(author);
+    if (this.claims.isEarly(sink, message) && !this.accept(this.claims.mayBeEarly(sink, message))) {
       const earlyMs = Math.round(interval.calledMs - message.endedMs);
       fail('begins-at-call', `although it was published ${earlyMs} ms before the subscription`);
     }
@@ -79,11 +85,40 @@ export class SequenceChecker {
     const readings = this.readingsOf(sink, author.address);
     const skippedIn = (one: Reading) => this.firstOwed(sink, author, one[run] as Place, index);
     const fitting = readings.filter((one) => (one[run] as Place)[0] <= index && !skippedIn(one));
-    const skipped = skippedIn(readings[0] as Reading)?.name;
+    const skipped = skippedIn(readings[0] as Reading);
     if (fitting.length === 0)
-      return fail('in-order-or-gap', skipped ? `without ${skipped}` : 'too late');
+      return skipped
+        ? fail(
+            isHistory(sink, skipped) ? 'history-owed' : 'in-order-or-gap',
+            `without ${skipped.name}`,
+          )
+        : fail('in-order-or-gap', 'too late');
+    const covered = Math.max(...fitting.map((one) => (one[run] as Place)[1]));
+    for (const missed of this.promisedIn(sink, author, covered, index))
+      this.accept(this.claims.mayMiss(sink, missed));
     const next = fitting.map((one) => one.with(run, [index + 1, index + 1]));
     this.keep(sink, author.address, next);
+  }
+
+  /** Behind an old relay, a peer cannot tell what an older author has published for it. */
+  private mayGuess({ station, startMs }: User, author: User): boolean {
+    const { routes } = this.checker;
+    if (startMs <= author.startMs || !this.cluster.plan.agent?.old) return false;
+    return routes.between(author.station, station, startMs).some(({ isOld }) => isOld);
+  }
+
+  get mayForget(): Excuse | undefined {
+    return this.excuses.mayForget;
+  }
+
+  /** Whether a sink still waits for this message or a gap for it. */
+  lacks(sink: Sink, message: Publication): boolean {
+    const { author, index } = message;
+    if (!this.claims.isPromised(sink, message)) return false;
+    const run = this.runsAt(author.address).indexOf(author);
+    const isCovered = (reading: Reading) => run < 0 || (reading[run] as Place)[1] > index;
+    if (this.readingsOf(sink, author.address).some(isCovered)) return false;
+    return this.claims.isOwed(sink, message);
   }
 
   checkGap(user: User, gap: Gap): void {
@@ -93,7 +128,8 @@ export class SequenceChecker {
       this.report(property, [user.peer], `${JSON.stringify(gap)} ${problem}`);
     if (gap.unknown) {
       user.unknownGapMs = this.cluster.simulator.nowMs;
-      if (!excuses.mayLoseTrack) fail('gaps-true', 'comes although no table has overflowed');
+      if (!this.accept(excuses.mayLoseTrack(user)))
+        fail('gaps-true', 'comes although no table has overflowed');
       return;
     }
     const runs = this.runsAt(gap.author);
@@ -102,48 +138,55 @@ export class SequenceChecker {
         const place = reading[run] as Place;
         const [min, max] = this.placeAfter(sink, author, place, gap);
         const uncovered = author.published.slice(place[0]);
-        return min <= max ? { author, uncovered, next: reading.with(run, [min, max]) } : [];
+        const covered = author.published.slice(place[0], max);
+        const next = reading.with(run, [min, max]);
+        return min <= max
+          ? { uncovered, covered, lost: gap.exact ? author.published[min - 1] : uncovered[0], next }
+          : [];
       }),
     );
+    // A guessed beginning can turn out to be too late when later messages are already delivered.
+    const isLate = !gap.exact && runs.some((one) => gap.missed <= (user.guesses.get(one) ?? 0));
+    const readings = fitting.map(({ next }) => next);
+    if (isLate && gap.missed > 0 && this.accept('gap-behind-old-relay'))
+      return this.keep(sink, gap.author, [...this.readingsOf(sink, gap.author), ...readings]);
     const total = Object.values(gap.topics).reduce((sum, count) => sum + count, 0);
     if (fitting.length === 0 || gap.missed < 1 || total !== (gap.exact ? gap.missed : 0))
       return fail('in-order-or-gap', 'does not fit the messages');
     if (Object.keys(gap.topics).some((topic) => !sink.intervals.has(topic)))
       fail('gaps-true', 'counts another topic');
-    if (
-      !gap.exact &&
-      !fitting.some(({ uncovered }) => excuses.mayBeVague(sink, uncovered, gap.missed))
-    )
-      fail('gaps-true', 'is vaguer than it needs to be');
-    const isRefusal = gap.reason === 'refused' && excuses.mayRefuse;
-    const isNeedless = ({ author, uncovered }: (typeof fitting)[number]) =>
-      excuses.isAvailable(author, uncovered) &&
-      (gap.exact || !excuses.mayDoubtOlder(user, uncovered));
-    if (!isRefusal && fitting.every(isNeedless))
-      fail('no-needless-gap', 'is about messages that are still retained');
-    this.keep(
-      sink,
-      gap.author,
-      fitting.map(({ next }) => next),
-    );
+    const excuseOf = (may: (one: (typeof fitting)[number]) => Excuse | undefined) =>
+      fitting.map(may).find(Boolean);
+    const whyVague = () =>
+      excuseOf(({ uncovered }) => excuses.mayBeVague(sink, uncovered, gap.missed));
+    if (!gap.exact && !this.accept(whyVague())) fail('gaps-true', 'is vaguer than it needs to be');
+    const whyLost = excuseOf(({ uncovered, covered, lost }) => {
+      if (gap.reason === 'refused') return excuses.mayRefuse(user, covered, gap);
+      if (lost === undefined) return excuses.mayForget;
+      const excuse = excuses.mayLose(user, lost);
+      return gap.exact ? excuse : (excuse ?? excuses.mayDoubtOlder(user, uncovered));
+    });
+    if (!this.accept(whyLost)) fail('no-needless-gap', 'is about messages that are still retained');
+    this.keep(sink, gap.author, readings);
   }
 
   /** RESP has no gaps, so a client is disconnected instead. @param sinks its subscriptions. */
   checkDisconnect(user: User, sinks: readonly Sink[]): void {
     const { excuses, claims } = this;
-    if (sinks.length > 0 && excuses.mayLoseTrack) return;
     const mayHaveLost = (sink: Sink, author: User) => {
       const run = this.runsAt(author.address).indexOf(author);
       const starts = this.readingsOf(sink, author.address).map((one) => (one[run] as Place)[0]);
       const uncovered = author.published.slice(Math.min(...starts));
-      if (excuses.mayDoubtOlder(user, uncovered)) return true;
-      const concerning = excuses.mayBeVague(sink, uncovered)
-        ? uncovered
-        : uncovered.filter((one) => claims.of(sink, one) !== 'none');
-      return concerning.length > 0 && !excuses.isAvailable(author, concerning);
+      const oldest = excuses.mayBeVague(sink, uncovered)
+        ? uncovered[0]
+        : uncovered.find((one) => claims.isAllowed(sink, one));
+      if (oldest === undefined) return undefined;
+      return excuses.mayLose(user, oldest) ?? excuses.mayDoubtOlder(user, uncovered);
     };
     const authors = this.users.filter(({ address }) => address !== user.address);
-    if (sinks.some((sink) => authors.some((author) => mayHaveLost(sink, author)))) return;
+    const found = sinks.flatMap((sink) => authors.map((author) => mayHaveLost(sink, author)));
+    if (this.accept(found.find(Boolean) ?? (sinks.length > 0 && excuses.mayLoseTrack(user))))
+      return;
     const names = sinks.map(({ name }) => name).join(', ') || 'a client without subscriptions';
     this.report('gaps-true', [user.peer], `${names} is disconnected, but has lost nothing`);
   }
@@ -154,8 +197,10 @@ export class SequenceChecker {
     const graph = living.map(({ instance }) =>
       living.flatMap(({ address }, n) => (instance?.node.neighbors.get(address) ? n : [])),
     );
-    return connectedComponents(graph, [...living.keys()]).flatMap((places) => {
-      const group = places.map((n) => living[n] as User);
+    const groups = connectedComponents(graph, [...living.keys()]).map((places) =>
+      places.map((n) => living[n] as User),
+    );
+    const unmet = groups.flatMap((group) => {
       const isHeld = ({ author, receivers }: Publication) =>
         group.some((one) => one === author || receivers.includes(one));
       const processes = group.map(({ instance }) => instance);
@@ -164,8 +209,51 @@ export class SequenceChecker {
       const sinks = group.flatMap((user) => [...user.sinks]);
       const unreported = sinks.flatMap((sink) => this.unheard(sink, 'nothing-unreported', isHeld));
       if (unreported.length > 0) return unreported;
-      return sinks.flatMap((sink) => this.unheard(sink, 'handed-over', isHandedOver));
+      const lost = sinks.flatMap((sink) => this.unheard(sink, 'handed-over', isHandedOver));
+      if (lost.length > 0) return lost;
+      const isKnown = (message: Publication) => this.isKnownTo(group, message);
+      return sinks.flatMap((sink) => this.unheard(sink, 'nothing-unreported', isKnown));
     });
+    if (unmet.length === 0) for (const group of groups) this.acceptSilentLosses(group);
+    return unmet;
+  }
+
+  /** Whether a member of the group has heard of the message, or is the heir of one that has. */
+  private isKnownTo(group: readonly User[], message: Publication): boolean {
+    const { routes, handovers } = this.checker;
+    const { author, calledMs, endedMs, isAccepted } = message;
+    if (!isAccepted) return false;
+    const toldMs = endedMs + noticeMs;
+    // An author that closes tells its neighbors before it exits.
+    const linkedMs = Math.min(toldMs, handovers.closedMsOf(author.instance));
+    const wasTold = ({ station, instance }: User) =>
+      handovers.closedMsOf(instance) > toldMs &&
+      author.station.wasLinkedTo(station, calledMs - meetingMs, linkedMs) &&
+      !routes.isHindered([author.station, station], calledMs - faultGraceMs, toldMs);
+    const processes = group.map(({ instance }) => instance);
+    return this.users.some(
+      (one) => wasTold(one) && handovers.isInherited('messages', one.instance, processes),
+    );
+  }
+
+  /** Counts the excuses for the promised messages of which a sink will never hear. */
+  private acceptSilentLosses(group: readonly User[]): void {
+    const processes = group.map(({ instance }) => instance);
+    for (const sink of group.flatMap((user) => [...user.sinks])) {
+      for (const author of this.users) {
+        const run = this.runsAt(author.address).indexOf(author);
+        const ends = this.readingsOf(sink, author.address).map((one) => (one[run] as Place)[1]);
+        const [first] = this.promisedIn(sink, author, Math.max(...ends), Infinity);
+        if (!first?.isAccepted) continue;
+        const { handovers } = this.checker;
+        this.accept(
+          this.claims.mayMiss(sink, first) ??
+            (author.station.stays
+              ? 'holders-gone'
+              : handovers.mayLose('messages', author.instance, processes)),
+        );
+      }
+    }
   }
 
   private unheard(sink: Sink, property: Property, exists: (message: Publication) => boolean) {
@@ -174,18 +262,30 @@ export class SequenceChecker {
       const lacking = this.readingsOf(sink, address).map((reading) =>
         this.runsAt(address).flatMap((author, run) => {
           const end = author.published.findLastIndex(exists) + 1;
-          return this.firstOwed(sink, author, reading[run] as Place, end)?.name ?? [];
+          return this.firstOwed(sink, author, reading[run] as Place, end) ?? [];
         }),
       );
-      if (lacking.some((names) => names.length === 0)) return [];
-      const found = `${sink.name} has neither ${lacking[0]?.[0]} nor a gap for it`;
-      return { property, members: [sink.user.peer, other], found };
+      const message = lacking[0]?.[0];
+      if (message === undefined || lacking.some((messages) => messages.length === 0)) return [];
+      const found = `${sink.name} has neither ${message.name} nor a gap for it`;
+      return {
+        property: isHistory(sink, message) ? 'history-owed' : property,
+        members: [sink.user.peer, other],
+        found,
+      };
     });
   }
 
   private firstOwed(sink: Sink, author: User, [, max]: Place, end: number) {
-    const start = Math.max(max, sink.user.guesses.get(author) ?? 0);
-    return author.published.slice(start, end).find((one) => this.claims.of(sink, one) === 'owed');
+    return author.published.slice(max, end).find((one) => this.claims.isOwed(sink, one));
+  }
+
+  private promisedIn(sink: Sink, { published }: User, start: number, end: number): Publication[] {
+    return published.slice(start, end).filter((one) => this.claims.isPromised(sink, one));
+  }
+
+  private accept(excuse: Excuse | undefined | false): boolean {
+    return this.checker.excuses.accept(excuse);
   }
 
   /**
@@ -203,12 +303,11 @@ export class SequenceChecker {
     };
     const [unexplained, unused] = [countsOf(), countsOf()];
     const last = published.findIndex((one, index) => {
-      if (index >= min && (!gap.exact || this.claims.of(sink, one) !== 'none'))
-        take(unexplained, one);
+      if (index >= min && (!gap.exact || this.claims.isAllowed(sink, one))) take(unexplained, one);
       return unexplained.size === 0;
     });
     const beyond = published.findIndex(
-      (one, index) => index >= max && this.claims.of(sink, one) === 'owed' && !take(unused, one),
+      (one, index) => index >= max && this.claims.isOwed(sink, one) && !take(unused, one),
     );
     const end = beyond < 0 ? published.length : beyond;
     // A peer that has lost its position may count messages again that it has had.

@@ -6,7 +6,7 @@ import { faultGraceMs, type Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { mayCauseTimeouts } from '../faults/fault-injector.js';
 import { faultScheduleOf } from '../plans/fault-schedule.js';
-import type { Fault } from '../plans/plan.js';
+import { type Fault, nodesIn } from '../plans/plan.js';
 
 /** A healthy cluster goes through these without trouble. */
 const routine: readonly Fault['kind'][] = ['close', 'deploy', 'job', 'rotate', 'stranger'];
@@ -15,7 +15,17 @@ const delaying: readonly Fault['kind'][] = ['cut', 'stop', 'slow', 'sleep', 'nar
 /** Milliseconds in which new members meet all others, once they know of one. */
 export const meetingMs = 3_000;
 
+/** A process of this member, and the time of its start. */
+interface Started {
+  readonly peer: Member;
+  readonly startMs: number;
+}
+
+export const isClockFault = ({ kind }: Fault) => kind === 'clock' || kind === 'sleep';
+
 export class Troubles {
+  /** Whether the network may delay any packet until the faults end. */
+  readonly isNetworkBad: boolean;
   /** Whether the network or some peers may hold anything up for any time, in the whole run. */
   readonly areConstant: boolean;
   /** When the network was first complete. */
@@ -24,7 +34,8 @@ export class Troubles {
 
   constructor(private readonly cluster: SimulatedCluster) {
     const { old, lie, busyMs } = cluster.plan.agent ?? {};
-    this.areConstant = Boolean(old || lie || busyMs) || mayCauseTimeouts(cluster.simulator.options);
+    this.isNetworkBad = mayCauseTimeouts(cluster.simulator.options);
+    this.areConstant = Boolean(old || lie || busyMs) || this.isNetworkBad;
     this.faults = faultScheduleOf(cluster.plan).filter(({ kind }) => !routine.includes(kind));
   }
 
@@ -36,46 +47,35 @@ export class Troubles {
     );
   }
 
-  /** Whether any clock has jumped, drifted or stood still so far. */
-  get haveClocksDisagreed(): boolean {
-    return this.since(0).some(({ kind }) => kind === 'clock' || kind === 'sleep');
+  /** The faults that have acted on these members, or between them, within that time. */
+  among(members: readonly Member[], fromMs: number, toMs = this.cluster.simulator.nowMs): Fault[] {
+    const hasAny = (names: readonly string[]) => members.some(({ name }) => names.includes(name));
+    return this.faults.filter((fault) => {
+      // The next process at this place is not affected by the time for which its place was empty.
+      const isEnd = fault.kind === 'crash' || fault.kind === 'leave';
+      if (fault.atMs > toMs || (isEnd ? fault.atMs : this.endOf(fault)) < fromMs) return false;
+      if (fault.kind === 'cut') return hasAny(fault.from) && hasAny(fault.to);
+      if (fault.kind === 'disconnect') return hasAny([fault.node]) && hasAny([fault.other]);
+      return fault.kind === 'weather' || hasAny(nodesIn(fault));
+    });
   }
 
-  /**
-   * Whether a peer may be unable to date a message of that time. A slow author dates its batch long
-   * after the call. Only a round trip tells a late frame from a clock that was set back, and on a
-   * narrow link or in a slow process the answer is late too. A relay does not know how long its
-   * own copy was on the way, and a version without streams cannot be asked.
-   */
-  mayMisdate(atMs: number): boolean {
-    const isSlow = this.since(atMs).some(({ kind }) => kind === 'slow' || kind === 'narrow');
-    return isSlow || !this.cluster.isMesh || this.areConstant;
-  }
-
-  /** A version without streams lets its liveness replies wait behind data on a narrow link. */
-  get mayStarveOldPeers(): boolean {
-    const { plan, simulator } = this.cluster;
-    return !!plan.agent?.old && this.since(simulator.nowMs).some(({ kind }) => kind === 'narrow');
-  }
-
-  /** By how much a peer may misjudge the age of something that happened at that time. */
-  ageErrorMs(atMs: number, { peer, startMs }: { peer: Member; startMs: number }): number {
-    if (this.areConstant) return Infinity;
+  /** By how much these faults can make a process misjudge the age of a message. */
+  ageErrorMs(faults: readonly Fault[], { peer, startMs }: Started): number {
     const errorOf = (fault: Fault) => {
-      const forMs = this.endOf(fault) - fault.atMs;
-      if (fault.kind === 'clock') return Math.abs(fault.jumpMs) + Math.abs(fault.rate - 1) * forMs;
+      if (fault.kind === 'clock') return Math.abs(fault.jumpMs) + this.driftMs([fault]);
       // A process that starts behind a cut has no connection in which a frame could wait.
       if (fault.kind === 'cut' && `${fault.from}` === peer.name && fault.atMs < startMs) return 0;
-      return delaying.includes(fault.kind) ? forMs : 0;
+      return delaying.includes(fault.kind) ? this.endOf(fault) - fault.atMs : 0;
     };
-    return this.since(atMs).reduce((sum, fault) => sum + errorOf(fault), 0);
+    return faults.reduce((sum, fault) => sum + errorOf(fault), 0);
   }
 
   /**
    * If both clocks of a machine stand still before its peer has met a neighbor, that peer looks
-   * exactly like a later one whose clock is behind. A clock that drifts misjudges a start too.
+   * exactly like a later one whose clock is behind. @returns the length of such a pause, or 0.
    */
-  apparentStartMs({ peer, startMs }: { peer: Member; startMs: number }): number {
+  pauseAtStartMs({ peer, startMs }: Started): number {
     const pause = this.faults.find(
       (one) =>
         one.kind === 'sleep' &&
@@ -84,15 +84,15 @@ export class Troubles {
         one.atMs >= startMs &&
         one.atMs < startMs + meetingMs,
     );
-    return startMs + (pause ? this.endOf(pause) - pause.atMs : 0) + this.driftMs;
+    return pause ? this.endOf(pause) - pause.atMs : 0;
   }
 
-  /** By how much a clock that drifts may misjudge a duration. */
-  get driftMs(): number {
-    const drifts = this.faults.map((one) =>
-      one.kind === 'clock' ? Math.abs(one.rate - 1) * this.cluster.plan.forMs : 0,
-    );
-    return Math.max(0, ...drifts);
+  /** By how much the clocks that these faults make drift have gone wrong so far. */
+  driftMs(faults: readonly Fault[]): number {
+    const untilMs = Math.min(this.cluster.simulator.nowMs, this.cluster.plan.forMs);
+    const driftOf = (one: Fault) =>
+      one.kind === 'clock' ? Math.abs(one.rate - 1) * (untilMs - one.atMs) : 0;
+    return faults.reduce((sum, one) => sum + driftOf(one), 0);
   }
 
   /** Whether a mesh had formed by that time, and has lost at most one link that others replace. */
@@ -110,8 +110,13 @@ export class Troubles {
   }
 
   private endOf(fault: Fault): number {
-    // A clock stays wrong until all faults end.
-    const forMs = fault.kind === 'clock' ? Infinity : 'forMs' in fault ? (fault.forMs ?? 0) : 0;
-    return Math.min(this.cluster.plan.forMs, fault.atMs + forMs);
+    return Math.min(this.cluster.plan.forMs, fault.atMs + lengthOf(fault));
   }
+}
+
+function lengthOf(fault: Fault): number {
+  // Only a jump of a clock can be undone before all faults end.
+  if (fault.kind === 'clock') return (fault.rate === 1 ? fault.forMs : undefined) ?? Infinity;
+  if (fault.kind === 'sleep') return fault.forMs + fault.behindMs;
+  return 'forMs' in fault ? (fault.forMs ?? 0) : 0;
 }

@@ -6,12 +6,14 @@ import type { NodeId } from '@hearsay/common/address';
 import type { Tags, TopicSelector } from '@hearsay/common/api';
 import type { Agent } from '@hearsay/service/agent';
 import type { PeerMember } from '../cluster/cluster-member.js';
+import type { Station } from './routes.js';
 
 /** Validators ignore the messages that begin with this word. */
 export const spam = 'spam';
 
 /** One process of a peer, as author and as subscriber. Times are virtual milliseconds. */
 export class User {
+  readonly peer: PeerMember;
   readonly instance: PeerMember['instance'];
   readonly address: NodeId;
   readonly startMs: number;
@@ -25,7 +27,7 @@ export class User {
    * one of their messages has arrived when they no longer had it.
    */
   readonly undated = new Set<User>();
-  /** The index at which it may have guessed that an author's stream begins. */
+  /** The index at which it may have guessed that an author's stream begins, or else 0. */
   readonly guesses = new Map<User, number>();
   /** Whether it remembers messages of an earlier process, which it must not deliver again. */
   readonly remembers: boolean;
@@ -39,12 +41,13 @@ export class User {
    * @param allTopics all topics of the run.
    */
   constructor(
-    readonly peer: PeerMember,
+    readonly station: Station,
     readonly agent: Agent,
     readonly validates: boolean,
     readonly allTopics: readonly string[],
   ) {
-    [this.instance, this.address, this.startMs] = [peer.instance, peer.id, peer.changedAtMs];
+    const { peer, instance, address, startMs } = station;
+    [this.peer, this.instance, this.address, this.startMs] = [peer, instance, address, startMs];
     this.remembers = (peer.peerStore?.messages.length ?? 0) > 0;
     this.program.begin('', this.startMs);
   }
@@ -100,6 +103,7 @@ export class Publication {
     readonly author: User,
     readonly topic: string,
     readonly calledMs: number,
+    readonly bytes: number,
   ) {
     this.index = author.published.length;
   }

@@ -19,6 +19,7 @@ import { lyingPeer } from '../faults/lying-peer.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
 import type { Plan } from '../plans/plan.js';
 import { DatingMonitor } from '../properties/dating-monitor.js';
+import { DelayMonitor } from '../properties/delay-monitor.js';
 import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
 import { SequenceChecker } from '../properties/sequence-checker.js';
@@ -36,6 +37,7 @@ export class AgentWorkload {
   /** Messages and queries that were sent, their deliveries, and the answers that came back. */
   readonly counts = { messages: 0, largeMessages: 0, deliveries: 0, queries: 0, answers: 0 };
   readonly sequences: SequenceChecker;
+  readonly delays: DelayMonitor;
   readonly subscriptions: SubscriptionWorkload | undefined;
   private readonly dating: DatingMonitor;
   private readonly publications = new Map<string, Publication>();
@@ -54,6 +56,7 @@ export class AgentWorkload {
     this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
     this.sequences = new SequenceChecker(cluster, checker);
     this.dating = new DatingMonitor(cluster, this.sequences.users);
+    this.delays = new DelayMonitor(cluster, checker, this.sequences);
     this.subscriptions =
       options.subscriptions &&
       new SubscriptionWorkload(
@@ -129,6 +132,18 @@ export class AgentWorkload {
     });
   }
 
+  /** The programs that will read nothing for so long that a receipt may rightly time out. */
+  longPauses(): UnmetProperty[] {
+    const { cluster, options } = this;
+    const lateMs = cluster.simulator.nowMs + cluster.limits.deliveryMs / 2;
+    const members = cluster.running(cluster.peers).filter((peer) => {
+      const pause = this.checker.routes.stationOf(peer.instance).pauses.at(-1);
+      return pause?.untilMs === Infinity && pause.sinceMs + options.busyMs > lateMs;
+    });
+    const found = 'their programs do not read';
+    return members.length > 0 ? [{ property: 'agent-reaches-all', members, found }] : [];
+  }
+
   /**
    * Sends a message on a topic, a large message and a query to the honest peers of a component.
    * @returns a function that tells what is still missing.
@@ -165,7 +180,12 @@ export class AgentWorkload {
     const { validators, burstMax, lie } = this.options;
     const validates = validators > 0 && this.random.fraction() < validators;
     const allTopics = [...this.topics, finalTopic, ...(this.subscriptions?.topics ?? [])];
-    const user = new User(peer, agent, validates, allTopics);
+    const user = new User(
+      this.checker.routes.stationOf(peer.instance),
+      agent,
+      validates,
+      allTopics,
+    );
     this.users.set(peer, user);
     if (lie && peer.instance && peer === this.cluster.peers[0])
       peer.instance.tamper = lyingPeer(lie, new Random(peer.processNumber), peer.signer);
@@ -209,10 +229,14 @@ export class AgentWorkload {
     return this.publish(user, `message ${this.counts.messages}`, { topic }).name;
   }
 
-  private stopReading({ agent, instance }: User): void {
-    const readAgain = () => instance?.run(() => agent.setBusy(false));
-    agent.setBusy(true);
-    this.cluster.simulator.clock.after(this.options.busyMs, readAgain);
+  private stopReading({ agent, instance, station }: User): void {
+    const { simulator } = this.cluster;
+    const setReading = (isReading: boolean) => {
+      station.setReading(isReading, simulator.nowMs);
+      agent.setBusy(!isReading);
+    };
+    setReading(false);
+    simulator.clock.after(this.options.busyMs, () => instance?.run(() => setReading(true)));
   }
 
   /** Texts and bytes of mixed sizes, with and without topics and receipts. */
@@ -253,9 +277,11 @@ export class AgentWorkload {
     const name = nameOf(content, peer.id, topic);
     const { nowMs } = this.cluster.simulator;
     oracle.addBroadcast(peer, name);
-    const publication = new Publication(name, user, topic ?? '', nowMs);
+    const publication = new Publication(name, user, topic ?? '', nowMs, Buffer.byteLength(content));
     published.push(publication);
     this.publications.set(name, publication);
+    this.sequences.publications.push(publication);
+    this.delays.published(publication);
     agent.publish(content, { ...options, waitsForTurn: this.options.burstMax > 0 }, (result) => {
       publication.endedMs = this.cluster.simulator.nowMs;
       // A call that ends without `unconfirmed` in its error has sent nothing.

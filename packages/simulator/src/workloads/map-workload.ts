@@ -53,7 +53,7 @@ export class MapWorkload {
     private readonly checker: SafetyChecker,
   ) {
     this.report = checker.report;
-    this.readiness = new ReadinessMonitor(cluster, checker.troubles, this.isContested, this.report);
+    this.readiness = new ReadinessMonitor(cluster, checker, this.isContested);
     checker.handovers.isContested = this.isContested;
     this.random = new Random(cluster.plan.rng ^ 0x3a95);
     cluster.onPeerStarted.push((peer, { agent }) =>

@@ -135,6 +135,17 @@ describe('a connection', () => {
     simulator.run({ forMs: 100 });
     expect(dialer.node.callNamesOf(out)).toEqual(['opened', 'closed']);
   });
+
+  test('is reset by a restarted machine while two other nodes are cut off', () => {
+    const { simulator, dialer, out, listener } = startPair();
+    const [from, to] = [new Set(['127.0.0.1:6003']), new Set(['127.0.0.1:6004'])];
+    simulator.cuts.add({ from, to, isOneWay: false });
+    listener.kill('silent');
+    spawn(simulator, 6002);
+    dialer.node.send(out, 'hello?');
+    simulator.run({ forMs: 100 });
+    expect(dialer.node.callNamesOf(out)).toEqual(['opened', 'closed']);
+  });
 });
 
 describe('a slow process', () => {

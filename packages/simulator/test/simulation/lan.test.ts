@@ -55,8 +55,9 @@ test.each<[string, FaultInput[], RegExp, number]>([
   [
     'a clock is a day behind at the start',
     [{ kind: 'clock', atMs: 0, node: 'peer 2', jumpMs: -86_400_000, forMs: 15_000 }],
-    /09:30:1[5-9].* change=join name=peer-[13]/,
-    2,
+    // Peer 2 lists both others at once, as they list each other.
+    /09:30:00.* change=join name=peer-[13]/,
+    4,
   ],
 ])('all properties hold if %s, and the logs show it', (_, faults, pattern, times) => {
   const { breaches, count } = play(planWith(...faults));

@@ -44,7 +44,7 @@ test('files: peers share files and fetch them', () => {
 });
 
 test('agent: users subscribe, publish and ask', () => {
-  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"59b74c29d42f2618"`);
+  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"3e1c4cae9ad47eac"`);
 });
 
 test('faults: a cut, a crash and a suspended process', () => {

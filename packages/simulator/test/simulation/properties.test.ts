@@ -217,6 +217,8 @@ test('every property has a test that violates it', () => {
     ...['handed-over', 'closes-in-time', 'gaps-true', 'calls-succeed', 'in-time'],
     // These are in subscriptions.test.ts.
     ...['begins-at-call', 'no-needless-resend'],
+    // These are in excuses.test.ts.
+    ...['arrives-in-time', 'history-owed'],
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

@@ -180,7 +180,7 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
     () => {
       replace(ExtendedLiveness.prototype, 'excuseIfProgressing', () => {});
       vi.spyOn(Pacer.prototype, 'add').mockImplementation(function (this: Pacer, frame) {
-        Reflect.get(this, 'context').connections.sendBytes(
+        Reflect.get(this, 'peer').connections.sendBytes(
           Reflect.get(this, 'connection'),
           frame,
           true,

@@ -12,6 +12,13 @@ import { Provider } from './provider.js';
 
 const checkIntervalMs = 20;
 
+export interface DownloadFailure {
+  /** A `local` failure, such as a full disk, is not the fault of a provider. */
+  readonly kind: 'local' | 'providers-lost' | 'wrong-data';
+  /** The text for the user. */
+  readonly reason: string;
+}
+
 export class Download {
   private readonly providers = new Map<string, Provider>();
   /** Bytes that an earlier attempt has written. */
@@ -28,13 +35,13 @@ export class Download {
   private wholeFileSender: NodeId | undefined;
   private hasEnded = false;
 
-  /** @param onEnd gets the reason of a failure, or undefined if the file is complete. */
+  /** @param onEnd gets the failure, or undefined if the file is complete. */
   constructor(
     private readonly context: FileContext,
     readonly file: RemoteFile,
     private readonly partialFile: PartialFile,
     private readonly blockBytes: number,
-    private readonly onEnd: (problem: string | undefined) => void,
+    private readonly onEnd: (failure: DownloadFailure | undefined) => void,
   ) {
     this.fromBytes = partialFile.resumeOffset;
     this.blocks = Math.ceil((file.size - this.fromBytes) / blockBytes);
@@ -71,7 +78,7 @@ export class Download {
     this.wholeFileSender = from;
     const problem = this.partialFile.append(contents.subarray(this.bytes));
     this.nextBlock = this.blocks;
-    if (problem !== undefined) this.end(problem);
+    if (problem !== undefined) this.end({ kind: 'local', reason: problem });
   }
 
   /** @returns false if the block belongs to another download. */
@@ -119,7 +126,7 @@ export class Download {
       const bytes = this.earlyBlocks.get(this.nextBlock);
       if (bytes === undefined) return;
       const problem = this.partialFile.append(bytes);
-      if (problem !== undefined) return this.end(problem);
+      if (problem !== undefined) return this.end({ kind: 'local', reason: problem });
       this.earlyBlocks.delete(this.nextBlock);
       this.nextBlock += 1;
     }
@@ -160,14 +167,14 @@ export class Download {
     for (const block of provider.takeLost()) this.lostBlocks.add(block);
     this.providers.delete(provider.key);
     if (this.providers.size > 0 || this.nextBlock === this.blocks) return;
-    this.end(fileChangedReason);
+    this.end({ kind: 'providers-lost', reason: fileChangedReason });
   }
 
   private checkProgress(nowMs: number): void {
     this.checkTimer.set(nowMs + checkIntervalMs);
     if (this.nextBlock === this.blocks) return this.checkFile();
     if (nowMs - this.lastReceivedMs >= this.context.limits.transferSilenceMs) {
-      return this.end(senderSilentReason);
+      return this.end({ kind: 'providers-lost', reason: senderSilentReason });
     }
     for (const provider of this.providers.values()) {
       for (const block of provider.checkTimeouts(nowMs)) this.lostBlocks.add(block);
@@ -178,16 +185,16 @@ export class Download {
   private checkFile(): void {
     const status = this.partialFile.check();
     if (status === 'whole') this.end(undefined);
-    else if (status === 'wrong') this.end(wrongHashReason);
-    else if (status !== 'checking') this.end(status.error);
+    else if (status === 'wrong') this.end({ kind: 'wrong-data', reason: wrongHashReason });
+    else if (status !== 'checking') this.end({ kind: 'local', reason: status.error });
   }
 
-  private end(problem: string | undefined): void {
+  private end(failure: DownloadFailure | undefined): void {
     this.stop();
-    this.onEnd(problem);
+    this.onEnd(failure);
   }
 }
 
-export const senderSilentReason = 'all providers stopped answering: fetch it again to continue';
-export const fileChangedReason = 'the file was changed or removed at the provider: fetch it again';
+const senderSilentReason = 'all providers stopped answering: fetch it again to continue';
+const fileChangedReason = 'the file was changed or removed at the provider: fetch it again';
 export const wrongHashReason = 'the received data does not match the SHA-256: fetch it again';

@@ -8,7 +8,7 @@ import { quote } from '@hearsay/common/control-characters';
 import type { DownloadTarget, RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
 import { bytesText } from '@hearsay/common/sizes';
-import { Download, fileChangedReason, senderSilentReason, wrongHashReason } from './download.js';
+import { Download, type DownloadFailure } from './download.js';
 import type { FileContext } from './file-context.js';
 import type { FileBlock } from './file-message.js';
 import { type FileOffer, type FindProviders, ProviderSearch } from './provider-search.js';
@@ -134,26 +134,24 @@ export class FileFetch {
     const isLocal = this.search.offers.every(({ address }) => isLoopbackIp(address.ip));
     const length = isLocal ? localBlockBytes : blockBytes;
     this.participants = [];
-    this.download = new Download(this.context, file, partialFile.value, length, (problem) =>
-      this.downloadEnded(problem, partialFile.value.resumeOffset > 0),
+    this.download = new Download(this.context, file, partialFile.value, length, (failure) =>
+      this.downloadEnded(failure, partialFile.value.resumeOffset > 0),
     );
     return this.download;
   }
 
   /** @param wasResumed whether an earlier attempt had written a part. */
-  private downloadEnded(problem: string | undefined, wasResumed: boolean): void {
+  private downloadEnded(failure: DownloadFailure | undefined, wasResumed: boolean): void {
     const { file, senders } = this.download as Download;
     const tookMs = this.context.runtime.monotonicMs() - this.startedAtMs;
-    if (problem === undefined) return this.end({ ...file, senders, tookMs });
-    // For a local problem, such as a full disk, no provider is excluded.
-    if (![wrongHashReason, senderSilentReason, fileChangedReason].includes(problem))
-      return this.end(problem);
-    const isWrong = problem === wrongHashReason;
+    if (failure === undefined) return this.end({ ...file, senders, tookMs });
+    if (failure.kind === 'local') return this.end(failure.reason);
+    const isWrong = failure.kind === 'wrong-data';
     // The part of the earlier attempt may have been wrong. It is deleted now.
     if (!isWrong || !wasResumed) this.excludeProviders(isWrong);
     this.download = undefined;
     for (const offer of this.search.offers) this.addProvider(offer);
-    if (this.download === undefined) this.end(problem);
+    if (this.download === undefined) this.end(failure.reason);
   }
 
   private excludeProviders(isWrong: boolean): void {

@@ -1,14 +1,13 @@
-# A link suddenly becomes narrow, and a running neighbor is taken for dead before the link is paced.
+# On a narrow link, a stream's beginning arrives while the peer has no source, and a loss follows it.
 {
-  "rng": 2266,
+  "rng": 1220,
   "transport": "tls",
   "overlay": "mesh",
-  "isClosed": false,
   "seeds": 0,
-  "peers": 4,
-  "forMs": 16480,
-  "joinMs": 707,
-  "talkers": 0,
+  "peers": 3,
+  "forMs": 7559,
+  "joinMs": 0,
+  "talkers": null,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
@@ -27,9 +26,7 @@
     "probeIntervalMs": 60000,
     "statusIntervalMs": 10000
   },
-  "limits": {
-    "passedTopicsMax": 1
-  },
+  "limits": {},
   "network": {
     "latencyMs": [
       1,
@@ -44,15 +41,21 @@
     ],
     "bytesPerSecond": null
   },
-  "lan": null,
+  "lan": {
+    "isMesh": true,
+    "dnsDelayMs": [
+      0,
+      20000
+    ]
+  },
   "churn": null,
   "files": null,
   "agent": {
-    "topics": 4,
-    "callIntervalMs": 500,
+    "topics": 1,
+    "callIntervalMs": 300,
     "largeBytes": [
-      150000,
-      300000
+      5000,
+      60000
     ],
     "burstMax": 0,
     "validators": 0,
@@ -60,29 +63,35 @@
     "busyMs": 0,
     "requests": true,
     "subscriptions": {
-      "rooms": 12,
-      "publishIntervalMs": 42,
+      "rooms": 1,
+      "publishIntervalMs": 83,
       "changeIntervalMs": [
         10,
-        165
+        617
       ],
-      "unused": 0.9,
+      "unused": 0,
       "patterns": true,
       "redisClients": 2,
       "history": false
     },
     "settings": {
-      "retentionMs": 3500,
-      "messageRate": 10000000
+      "retentionMs": 1223
     }
   },
   "troublesPerMinute": 0,
   "faults": [
     {
       "kind": "narrow",
-      "atMs": 4099,
-      "forMs": 12381,
-      "node": "peer 1",
+      "atMs": 2899,
+      "forMs": 12219,
+      "node": "peer 2",
+      "bytesPerSecond": 8000
+    },
+    {
+      "kind": "narrow",
+      "atMs": 2899,
+      "forMs": 12219,
+      "node": "peer 3",
       "bytesPerSecond": 8000
     }
   ]

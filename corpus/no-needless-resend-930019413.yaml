@@ -1,12 +1,11 @@
-# A restarted peer is ready although it lacks a write to a map. The cause is unknown.
+# no-needless-resend: an author put off telling a newcomer of the last messages that it had left out, so the newcomer chose a relay
 {
-  "rng": 732001198,
+  "rng": 930019413,
   "transport": "tcp",
-  "overlay": "ranked",
-  "graph": "ring",
+  "overlay": "mesh",
   "seeds": 0,
-  "peers": 7,
-  "forMs": 8639,
+  "peers": 5,
+  "forMs": 5092,
   "joinMs": 0,
   "talkers": 0,
   "peer": {
@@ -45,38 +44,28 @@
   "lan": null,
   "churn": null,
   "files": null,
-  "agent": null,
-  "maps": {
-    "keys": 3,
+  "agent": {
+    "topics": 2,
     "callIntervalMs": [
       10,
-      1728
+      4000
     ],
-    "dataDir": true
+    "largeBytes": 0,
+    "burstMax": 3,
+    "validators": 0,
+    "old": 0,
+    "busyMs": 0,
+    "subscriptions": {
+      "rooms": 2,
+      "publishIntervalMs": 600,
+      "changeIntervalMs": 60000,
+      "unused": 0,
+      "patterns": false,
+      "redisClients": 0,
+      "history": true
+    },
+    "settings": {}
   },
   "troublesPerMinute": 0,
-  "faults": [
-    {
-      "kind": "job",
-      "atMs": 4739,
-      "keepsState": false,
-      "moves": false,
-      "node": "peer 1",
-      "runs": 1
-    },
-    {
-      "kind": "close",
-      "atMs": 4746,
-      "keepsState": false,
-      "moves": false,
-      "forMs": 990,
-      "nodes": [
-        "peer 7",
-        "peer 2",
-        "peer 4",
-        "peer 5",
-        "peer 3"
-      ]
-    }
-  ]
+  "faults": []
 }

@@ -1,21 +1,22 @@
-# A gap has `unknown: true` although no table has overflowed. The cause is unknown.
+# arrives-in-time: a message of a running author arrives within 3 seconds, or within 15 seconds after the faults on its route have ended
+# after 41.893 s at peer 1 (127.0.0.1:6001), peer 2 (127.0.0.1:6002): the program waits from 14800 ms on for over 20500 ms for message 721 (a4f60621e8686078) of 127.0.0.1:6002 on room:a0, although its route has been sound since 20300 ms
 {
-  "rng": 731001279,
-  "transport": "tls",
+  "rng": 900001192,
+  "transport": "tcp",
   "overlay": "mesh",
   "seeds": 0,
-  "peers": 4,
-  "forMs": 26193,
-  "joinMs": 5808,
-  "talkers": null,
+  "peers": 3,
+  "forMs": 15893,
+  "joinMs": 0,
+  "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 1000,
+    "livenessIntervalMs": 4000,
     "strikesMax": 3,
-    "neighborsMin": 3,
-    "neighborsMax": 512,
+    "neighborsMin": 4,
+    "neighborsMax": 64,
     "statusIntervalMs": 10000,
     "alpha": 0.5
   },
@@ -41,73 +42,66 @@
     ],
     "bytesPerSecond": null
   },
-  "lan": {
-    "isMesh": true,
-    "dnsDelayMs": [
-      0,
-      20000
-    ]
-  },
+  "lan": null,
   "churn": null,
   "files": null,
   "agent": {
     "topics": 1,
     "callIntervalMs": [
-      9339,
-      9839
+      10,
+      3179
     ],
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
-    "old": 0,
+    "old": 0.3,
     "busyMs": 0,
     "requests": true,
     "subscriptions": {
       "rooms": 1,
-      "publishIntervalMs": 66,
+      "publishIntervalMs": 40,
       "changeIntervalMs": [
         10,
-        262
+        795
       ],
-      "unused": 0.9,
+      "unused": 0.3,
       "patterns": false,
       "redisClients": 0,
       "history": false
     },
-    "settings": {}
+    "settings": {
+      "retentionMs": 1055
+    }
   },
   "troublesPerMinute": 0,
   "faults": [
     {
       "kind": "cut",
-      "atMs": 8839,
-      "forMs": 17354,
+      "atMs": 3014,
+      "forMs": 90451,
       "from": [
-        "peer 2"
+        "peer 3",
+        "peer 1"
       ],
       "to": [
-        "peer 1",
-        "peer 3",
-        "peer 4"
+        "peer 2"
       ],
       "isOneWay": false
     },
     {
-      "kind": "crash",
-      "atMs": 10839,
-      "forMs": null,
+      "kind": "sleep",
+      "atMs": 3130,
+      "forMs": 8763,
       "node": "peer 3",
-      "keepsState": false,
-      "death": "silent"
+      "behindMs": 4000
     },
     {
-      "kind": "close",
-      "atMs": 19516,
+      "kind": "crash",
+      "atMs": 3630,
+      "forMs": 100,
+      "node": "peer 2",
       "keepsState": false,
-      "forMs": null,
-      "nodes": [
-        "peer 4"
-      ]
+      "death": "ended"
     }
   ]
 }

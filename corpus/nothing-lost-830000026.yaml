@@ -1,19 +1,19 @@
-# A gap is needless, and vaguer than it needs to be. The cause is unknown.
+# A job publishes a text without a topic, which is also gossip, and outlives the run.
 {
-  "rng": 4084,
+  "rng": 830000026,
   "transport": "tcp",
   "overlay": "ranked",
   "graph": "line",
   "seeds": 0,
-  "peers": 10,
-  "forMs": 19683,
+  "peers": 2,
+  "forMs": 4279,
   "joinMs": 0,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 4000,
+    "livenessIntervalMs": 1000,
     "strikesMax": 3,
     "neighborsMin": 4,
     "neighborsMax": 64,
@@ -49,43 +49,31 @@
     "topics": 1,
     "callIntervalMs": [
       10,
-      9841
+      1500
     ],
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
-    "subscriptions": {
-      "rooms": 12,
-      "publishIntervalMs": 263,
-      "changeIntervalMs": [
-        10,
-        394
-      ],
-      "unused": 0.3,
-      "patterns": true,
-      "redisClients": 2,
-      "history": false
-    },
+    "requests": true,
     "settings": {}
   },
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "disconnect",
-      "atMs": 13214,
-      "node": "peer 6",
-      "other": "peer 7",
-      "isHeardByBoth": true
+      "kind": "job",
+      "atMs": 3505,
+      "keepsState": true,
+      "moves": false,
+      "node": "peer 2",
+      "runs": 2
     },
     {
-      "kind": "crash",
-      "atMs": 11023,
-      "forMs": 249,
-      "node": "peer 6",
-      "keepsState": true,
-      "death": "ended"
+      "kind": "stop",
+      "atMs": 3680,
+      "forMs": 5444,
+      "node": "peer 2"
     }
   ]
 }

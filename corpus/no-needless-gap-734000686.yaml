@@ -1,20 +1,19 @@
-# removed-if-unreachable: a seed, or a peer of a mesh, removes only peers that were unreachable
-# after 12.776 s at peer 1 (127.0.0.1:6001), peer 2 (127.0.0.1:6002): it takes a running neighbor for dead
+# A relay has restarted after some messages, and its source is killed while their author lives.
 {
-  "rng": 97002050,
-  "transport": "tls",
-  "overlay": "mesh",
-  "isClosed": true,
+  "rng": 734000686,
+  "transport": "tcp",
+  "overlay": "ranked",
+  "graph": "line",
   "seeds": 0,
   "peers": 4,
-  "forMs": 18891,
-  "joinMs": 1189,
+  "forMs": 5711,
+  "joinMs": 0,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 1000,
+    "livenessIntervalMs": 4000,
     "strikesMax": 3,
     "neighborsMin": 4,
     "neighborsMax": 64,
@@ -47,23 +46,22 @@
   "churn": null,
   "files": null,
   "agent": {
-    "topics": 4,
-    "callIntervalMs": 500,
-    "largeBytes": [
-      150000,
-      300000
+    "topics": 1,
+    "callIntervalMs": [
+      10,
+      1428
     ],
+    "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
-    "requests": true,
     "subscriptions": {
       "rooms": 1,
-      "publishIntervalMs": 48,
+      "publishIntervalMs": 39,
       "changeIntervalMs": [
         10,
-        945
+        286
       ],
       "unused": 0.9,
       "patterns": false,
@@ -75,11 +73,31 @@
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "narrow",
-      "atMs": 5023,
-      "forMs": 13868,
-      "node": "peer 1",
-      "bytesPerSecond": 8000
+      "kind": "crash",
+      "atMs": 2935,
+      "forMs": 1603,
+      "node": "peer 2",
+      "keepsState": false,
+      "death": "ended"
+    },
+    {
+      "kind": "stop",
+      "atMs": 599,
+      "forMs": 262,
+      "node": "peer 2"
+    },
+    {
+      "kind": "leave",
+      "atMs": 1558,
+      "forMs": 135,
+      "node": "peer 3",
+      "keepsState": true
+    },
+    {
+      "kind": "stop",
+      "atMs": 1666,
+      "forMs": 134,
+      "node": "peer 1"
     }
   ]
 }

@@ -1,14 +1,14 @@
-# Behind an old relay, messages arrive out of order, probably because repair brings lines from
-# before the start of the stream.
+# in-order-or-gap: a subscriber gets an author's messages in order, and a gap in place of those that it misses
+# after 7.139 s at peer 10 (127.0.0.1:6010), peer 3 (127.0.0.1:6003): message 489 (a007dee343d6a65a) of 127.0.0.1:6003 on room:a0 reaches the program without message 424 (54445f12eec32af4) of 127.0.0.1:6003 on room:a0
 {
-  "rng": 11000480,
+  "rng": 900002526,
   "transport": "tcp",
   "overlay": "ranked",
   "graph": "line",
   "seeds": 0,
-  "peers": 5,
-  "forMs": 4932,
-  "joinMs": 2490,
+  "peers": 12,
+  "forMs": 8611,
+  "joinMs": 756,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
@@ -48,7 +48,10 @@
   "files": null,
   "agent": {
     "topics": 1,
-    "callIntervalMs": 500,
+    "callIntervalMs": [
+      10,
+      1722
+    ],
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
@@ -56,15 +59,15 @@
     "busyMs": 0,
     "requests": true,
     "subscriptions": {
-      "rooms": 1,
-      "publishIntervalMs": 50,
+      "rooms": 3,
+      "publishIntervalMs": 22,
       "changeIntervalMs": [
         10,
-        987
+        87
       ],
-      "unused": 0.3,
+      "unused": 1,
       "patterns": false,
-      "redisClients": 0,
+      "redisClients": 2,
       "history": false
     },
     "settings": {}
@@ -73,8 +76,24 @@
   "faults": [
     {
       "kind": "crash",
-      "atMs": 1767,
-      "forMs": 146,
+      "atMs": 1540,
+      "forMs": 3895,
+      "node": "peer 6",
+      "keepsState": true,
+      "death": "silent"
+    },
+    {
+      "kind": "crash",
+      "atMs": 3018,
+      "forMs": 1271,
+      "node": "peer 8",
+      "keepsState": true,
+      "death": "reset"
+    },
+    {
+      "kind": "crash",
+      "atMs": 4111,
+      "forMs": 100,
       "node": "peer 3",
       "keepsState": false,
       "death": "ended"

@@ -1,4 +1,4 @@
-# A link suddenly becomes narrow, and a running neighbor is taken for dead before the link is paced.
+# On a narrow link, short frames delay the liveness lines, which must not cause a death.
 {
   "rng": 6392,
   "transport": "tls",

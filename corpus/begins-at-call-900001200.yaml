@@ -1,21 +1,20 @@
-# A gap is about messages that are still retained. The cause is unknown.
+# An author sleeps before it has met a neighbor, so its two clocks disagree about its messages.
 {
-  "rng": 734000686,
-  "transport": "tcp",
+  "rng": 900001200,
+  "transport": "tls",
   "overlay": "ranked",
-  "graph": "line",
   "seeds": 0,
   "peers": 4,
-  "forMs": 5711,
+  "forMs": 7299,
   "joinMs": 0,
-  "talkers": 0,
+  "talkers": null,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 4000,
+    "livenessIntervalMs": 1000,
     "strikesMax": 3,
-    "neighborsMin": 4,
+    "neighborsMin": 2,
     "neighborsMax": 64,
     "statusIntervalMs": 10000,
     "alpha": 0.5
@@ -42,28 +41,36 @@
     ],
     "bytesPerSecond": null
   },
-  "lan": null,
+  "lan": {
+    "isMesh": false,
+    "network": "shop",
+    "dnsDelayMs": [
+      0,
+      5000
+    ]
+  },
   "churn": null,
   "files": null,
   "agent": {
     "topics": 1,
     "callIntervalMs": [
       10,
-      1428
+      1460
     ],
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
     "old": 0,
     "busyMs": 0,
+    "requests": true,
     "subscriptions": {
       "rooms": 1,
-      "publishIntervalMs": 39,
+      "publishIntervalMs": 19,
       "changeIntervalMs": [
         10,
-        286
+        365
       ],
-      "unused": 0.9,
+      "unused": 0,
       "patterns": false,
       "redisClients": 0,
       "history": false
@@ -73,31 +80,11 @@
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "crash",
-      "atMs": 2935,
-      "forMs": 1603,
+      "kind": "sleep",
+      "atMs": 3299,
+      "forMs": 2000,
       "node": "peer 2",
-      "keepsState": false,
-      "death": "ended"
-    },
-    {
-      "kind": "stop",
-      "atMs": 599,
-      "forMs": 262,
-      "node": "peer 2"
-    },
-    {
-      "kind": "leave",
-      "atMs": 1558,
-      "forMs": 135,
-      "node": "peer 3",
-      "keepsState": true
-    },
-    {
-      "kind": "stop",
-      "atMs": 1666,
-      "forMs": 134,
-      "node": "peer 1"
+      "behindMs": 0
     }
   ]
 }

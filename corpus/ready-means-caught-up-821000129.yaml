@@ -1,19 +1,19 @@
-# After a freeze, a closing peer takes its neighbor for a classic program. It hands no stream over,
-# and reports no loss.
+# A restarted member of a mesh has no contact, but dials a member that its store remembers.
 {
-  "rng": 320,
-  "transport": "tcp",
-  "overlay": "ranked",
-  "seeds": 1,
-  "peers": 3,
-  "forMs": 13411,
-  "joinMs": 1740,
+  "rng": 821000129,
+  "transport": "tls",
+  "overlay": "mesh",
+  "isClosed": true,
+  "seeds": 0,
+  "peers": 2,
+  "forMs": 4831,
+  "joinMs": 0,
   "talkers": 0,
   "peer": {
     "gossipIntervalMs": 5000,
     "gossipCount": 10,
     "startsEarly": false,
-    "livenessIntervalMs": 1000,
+    "livenessIntervalMs": 4000,
     "strikesMax": 3,
     "neighborsMin": 4,
     "neighborsMax": 64,
@@ -45,42 +45,24 @@
   "lan": null,
   "churn": null,
   "files": null,
-  "agent": {
-    "topics": 1,
+  "agent": null,
+  "maps": {
+    "keys": 20,
     "callIntervalMs": [
       10,
-      2682
+      1500
     ],
-    "largeBytes": 0,
-    "burstMax": 0,
-    "validators": 0,
-    "old": 0,
-    "busyMs": 0,
-    "requests": true,
-    "settings": {}
+    "dataDir": false
   },
   "troublesPerMinute": 0,
   "faults": [
     {
-      "kind": "stop",
-      "atMs": 502,
-      "forMs": 6543,
-      "node": "peer 1"
-    },
-    {
-      "kind": "disconnect",
-      "atMs": 711,
-      "node": "peer 2",
-      "other": "peer 1",
-      "isHeardByBoth": true
-    },
-    {
       "kind": "job",
-      "atMs": 4853,
+      "atMs": 3884,
       "keepsState": true,
       "moves": false,
       "node": "peer 1",
-      "runs": 1
+      "runs": 3
     }
   ]
 }

@@ -1,0 +1,74 @@
+# no-needless-resend: in a healthy mesh, an author sends a message again only after a subscription to its topics
+# after 3.624 s at peer 1 (127.0.0.1:6001), peer 2 (127.0.0.1:6002): message 11 (835b172ce53470f5) of 127.0.0.1:6001 on room:a0 was sent again
+{
+  "rng": 900002492,
+  "transport": "tcp",
+  "overlay": "mesh",
+  "seeds": 0,
+  "peers": 5,
+  "forMs": 5703,
+  "joinMs": 0,
+  "talkers": 0,
+  "peer": {
+    "gossipIntervalMs": 5000,
+    "gossipCount": 10,
+    "startsEarly": false,
+    "livenessIntervalMs": 1000,
+    "strikesMax": 3,
+    "neighborsMin": 4,
+    "neighborsMax": 64,
+    "statusIntervalMs": 10000,
+    "alpha": 0.5
+  },
+  "seed": {
+    "decide": "alone",
+    "dataDir": false,
+    "trustReports": false,
+    "probeIntervalMs": 60000,
+    "statusIntervalMs": 10000
+  },
+  "limits": {},
+  "network": {
+    "latencyMs": [
+      1,
+      20
+    ],
+    "loss": 0,
+    "duplication": 0,
+    "reordering": 0,
+    "lateMs": [
+      1,
+      100
+    ],
+    "bytesPerSecond": null
+  },
+  "lan": null,
+  "churn": null,
+  "files": null,
+  "agent": {
+    "topics": 2,
+    "callIntervalMs": [
+      10,
+      4000
+    ],
+    "largeBytes": 0,
+    "burstMax": 0,
+    "validators": 0,
+    "old": 0,
+    "busyMs": 0,
+    "subscriptions": {
+      "rooms": 2,
+      "publishIntervalMs": 600,
+      "changeIntervalMs": 60000,
+      "unused": 0,
+      "patterns": false,
+      "redisClients": 0,
+      "history": [
+        "peer 5"
+      ]
+    },
+    "settings": {}
+  },
+  "troublesPerMinute": 0,
+  "faults": []
+}

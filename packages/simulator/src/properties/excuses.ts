@@ -1,0 +1,171 @@
+/**
+ * The list of excuses. An excuse lets a run pass a check that it would otherwise fail, because the
+ * manual states that limit. Each holds only for the nodes and the time that its cause can reach.
+ */
+
+/** The page of the manual that states a limit, and the sentence on that page. */
+interface Limit {
+  readonly page: string;
+  readonly sentence: string;
+}
+
+const on = (page: string) => (sentence: string) => ({ page: `docs/${page}.md`, sentence });
+const limits = on('reference/limits');
+const library = on('guides/library');
+const security = on('reference/security');
+const withinGap = limits(
+  'A gap is inexact if the peer or the subscription has started among the lost messages.',
+);
+
+export const excuses = {
+  // A peer is ready without some map entries.
+
+  'maps-given-up': limits(
+    'Then they warn with `MAPS_INCOMPLETE`, and become ready without the entries.',
+  ),
+  'maps-holder-unknown': limits(
+    'A new peer waits only for members that its `connect` or its seeds name, and that still run.',
+  ),
+  'maps-of-neighbor': limits(
+    'A new peer is ready with the maps of one ready neighbor, even if that neighbor was cut off or became ready without some entries.',
+  ),
+
+  // A subscriber gets a gap in place of messages.
+
+  'retention-time': library('Peers retain messages in memory for five minutes (`retentionTime`)'),
+  'retention-size': limits('The oldest is dropped. A subscriber that lacks it gets a `gap`.'),
+  'validator-refuses': limits(
+    "`refused`: a topic's limit or another peer's validator has stopped them.",
+  ),
+  'liar-refuses': security(
+    'It can also pose as a validator, which causes a gap unless another path is quick.',
+  ),
+  'author-crashed': library(
+    "An author's crash can lose the messages that it has not [flushed](#flushing-and-closing).",
+  ),
+  'close-warned': library('`close()` waits in the same way, but then closes anyway and warns.'),
+  'holder-unreachable': limits(
+    'A subscriber waits about 20 seconds for unreachable members that may hold the messages.',
+  ),
+  'holder-is-no-neighbor': limits(
+    'Outside of a full mesh, it waits at most a minute, or half of `retentionTime`, and asks only its neighbors.',
+  ),
+  'relay-has-waited': limits(
+    'Outside of a full mesh, it waits at most a minute, or half of `retentionTime`',
+  ),
+  'relay-closes': limits('If the peer through which it waits closes, it gets the gap at once.'),
+  'lost-by-old-relay': limits(
+    'A relay of such a version cannot be asked for a message that it has not forwarded.',
+  ),
+  'overtaken-by-old-relay': limits(
+    'If it lets 4,096 later messages overtake one, that message becomes a gap.',
+  ),
+  'delivered-before-restart': limits(
+    'A peer also skips messages in this way if it cannot rule out that it has already delivered them.',
+  ),
+
+  // A gap is not exact.
+
+  'subscribed-within-gap': withinGap,
+  'started-within-gap': withinGap,
+  'subscribed-before-young-relay': limits(
+    'The same holds for a subscription just before them, if only a relay that has started later can tell of them.',
+  ),
+  'start-by-wrong-clock': limits(
+    "If clocks disagree, a gap at a subscription's start can be inexact, and can cover older messages.",
+  ),
+  'many-topics': limits(
+    'If an author uses many topics, an inexact gap can also reach the subscribers of similar names.',
+  ),
+  'only-lines-left': limits(
+    'A gap is also inexact if only a short text without a topic is left of an author that has died.',
+  ),
+  'counts-behind-old-relay': limits('Other counts are then upper bounds'),
+  'liar-miscounts': security(
+    'A neighbor that is the only path can also withhold them, and understate the loss.',
+  ),
+  'streams-forgotten': limits(
+    "The oldest are forgotten, so gaps become less exact, and their authors' messages can be late.",
+  ),
+  'history-uncounted': limits(
+    'That gap also has `unknown: true` if all members that have counted the messages are gone.',
+  ),
+  'streams-unannounced': limits(
+    'Members remember about a thousand authors that have left, so the messages of earlier ones become a gap with `unknown: true`.',
+  ),
+
+  // A loss goes unreported.
+
+  'gap-behind-old-relay': limits("a gap for an author's first messages can follow its later ones."),
+  'history-before-restart': limits(
+    'With `--known-peers`, a restarted peer skips the history that had reached it before.',
+  ),
+  'holders-gone': limits('All peers that knew of the message are gone'),
+  'paused-at-start': limits(
+    "A virtual machine is paused in its peer's first three seconds, before the peer has a neighbor.",
+  ),
+  'sleep-behind-wrong-clock': limits(
+    "The subscriber's machine sleeps, and a wrong clock hides that sleep and dates the message before the subscription.",
+  ),
+  'clock-drifts': limits(
+    'A clock that runs too fast or too slowly dates the message before the subscription.',
+  ),
+  'start-behind-old-relay': limits(
+    "The only path leads through such a version, and the message is its author's first or last.",
+  ),
+  'handover-with-old-peers': limits(
+    'These versions confirm no handover, so a peer that has only such neighbors closes without a warning.',
+  ),
+  'entries-in-data-file': limits(
+    'A peer that closes without a neighbor leaves its map entries only in its file.',
+  ),
+
+  // A subscription begins too early.
+
+  'age-unknown': limits(
+    'Older messages can arrive if a forwarding peer has delayed them, or if their sender is silent for five seconds when asked for their age.',
+  ),
+  'age-by-wrong-clock': limits(
+    'If clocks disagree, or a machine has slept, a message that had to wait for a connection counts as new.',
+  ),
+  'age-behind-old-relay': limits('Older messages can arrive if a forwarding peer has delayed them'),
+
+  // A message or a liveness reply is late.
+
+  'delayed-by-liar': security(
+    "With TLS, a neighbor cannot change, repeat or reorder another author's messages, but can delay them by seconds.",
+  ),
+  'starved-by-old-peer': limits(
+    'On a narrow link, their messages can delay liveness replies until a live member counts as dead.',
+  ),
+  'starved-by-lines': limits(
+    'If they alone overload the link, they can delay liveness replies until a live member counts as dead.',
+  ),
+
+  // An ended member still counts as alive.
+
+  'ended-behind-narrow-link': limits(
+    'So they find a frozen or cut-off member up to two minutes later than usual.',
+  ),
+} as const satisfies Record<string, Limit>;
+
+export type Excuse = keyof typeof excuses;
+
+/** The excuses that have decided a verdict in one run. */
+export class UsedExcuses {
+  private readonly used = new Set<Excuse>();
+
+  get names(): Excuse[] {
+    return [...this.used].sort();
+  }
+
+  /**
+   * Call this only when a check is about to fail.
+   * @param excuse the one that applies, if any does.
+   * @returns whether the check passes after all.
+   */
+  accept(excuse: Excuse | undefined | false): boolean {
+    if (excuse) this.used.add(excuse);
+    return Boolean(excuse);
+  }
+}

@@ -154,6 +154,14 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     expect(run({}, '.ci/search soon')).toMatchObject({ status: 1, calls: '' });
   });
 
+  test('compares with the last release in the gate, the suite fuzz and a search', () => {
+    const comparisons = (...args: Parameters<typeof run>) =>
+      run(...args).calls.match(/(?<=run compare -- ).*/g);
+    expect(comparisons()).toEqual(['--rng 1 --runs 80', '--rng 1 --runs 1000']);
+    expect(comparisons({}, '.ci/search 7')).toEqual(['--rng 7 --runs 1000']);
+    expect(comparisons({ CI_SKIP: 'history' })).toBeNull();
+  });
+
   test('runs the memory tests with Node 24, unless that version is skipped', () => {
     const call = /^node .*vitest.* test\/e2e\/memory$/m;
     expect(run({}, '.ci/run platforms').calls).toMatch(call);
@@ -249,6 +257,8 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['run lint', 'gate'],
     ['assignment.yaml', 'gate'],
     ['black-box.js', 'gate'],
+    ['run compare', 'gate'],
+    ['--runs 1000', 'fuzz'],
     ['npm test', 'gate'],
     ['test/released', 'gate'],
     ['--runs 90', 'fuzz'],

@@ -1,12 +1,11 @@
-/** Builds the library of a release from Git's history, so that its peers can join today's. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+/** Gives a test the library of a release, so that its peers can join today's. */
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
-import { readJson, root } from './harness.js';
+import { buildModule, isInHistory } from './git-history.js';
+import { root } from './harness.js';
 
 export interface Message {
   readonly text: string;
@@ -73,7 +72,8 @@ export function releasedLibrary(release: string): Library {
   const folder = mkdtempSync(join(tmpdir(), 'released-'));
   let library: Library;
   beforeAll(async () => {
-    if (isInHistory(release)) library = await libraryOf(release, folder);
+    if (!isInHistory(root, release)) return;
+    library = require(await buildModule(root, release, 'library/index', folder));
   });
   beforeEach(({ skip }) => skip(!library, `Git's history lacks the commit ${release}`));
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -81,46 +81,4 @@ export function releasedLibrary(release: string): Library {
     createPeer: (options) => library.createPeer(options),
     createSeed: (options) => library.createSeed(options),
   };
-}
-
-/** A shallow clone or an unpacked archive lacks the release. */
-function isInHistory(release: string): boolean {
-  if (!existsSync(join(root, '.git'))) return false;
-  const words = ['rev-parse', '--verify', '--quiet', `${release}^{commit}`];
-  const { status, error, stderr } = spawnSync('git', words, { cwd: root });
-  if (status === 0 || status === 1) return status === 0;
-  throw new Error(`Git cannot look for ${release}: ${error ?? stderr}`);
-}
-
-/** The release's sources get today's dependencies, since an install would need the network. */
-async function libraryOf(release: string, folder: string): Promise<Library> {
-  const archive = join(folder, 'release.tar');
-  execFileSync('git', ['archive', '-o', archive, release, 'package.json', 'packages'], {
-    cwd: root,
-  });
-  execFileSync('tar', ['-xf', archive], { cwd: folder });
-  const sourceOf = (name: string) => join(folder, 'packages', `${name.replace('/', '/src/')}.ts`);
-  const sources: Plugin = {
-    name: 'released-sources',
-    setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^@hearsay\// }, ({ path }) => ({
-        path: sourceOf(path.slice('@hearsay/'.length)),
-      }));
-      // The release's own build also replaces this module, which looks for package.json.
-      onLoad({ filter: /runtime.src.version\.ts$/ }, () => ({
-        contents: `export const version = '${readJson(folder, 'package.json').version}';`,
-      }));
-    },
-  };
-  const outfile = join(folder, 'library.cjs');
-  await build({
-    entryPoints: [sourceOf('library/index')],
-    outfile,
-    bundle: true,
-    platform: 'node',
-    nodePaths: [join(root, 'node_modules')],
-    tsconfigRaw: {},
-    plugins: [sources],
-  });
-  return require(outfile);
 }

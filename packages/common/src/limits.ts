@@ -233,6 +233,15 @@ export const LIMITS = {
   /** Milliseconds between two comparisons, with one neighbor after the other. */
   repairIntervalMs: 30_000,
 
+  // Liveness
+
+  /**
+   * Milliseconds for which a member behind a congested path is not called dead. TCP pauses for up
+   * to this long between two retransmissions, and two windows of data take about as long at
+   * 64 kbit/s.
+   */
+  patienceMs: 120_000,
+
   // Data for the next run
 
   /** Peers whose keys are remembered, in this run and the next. */

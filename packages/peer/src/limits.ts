@@ -189,11 +189,6 @@ export const PEER_LIMITS = {
   idleLinkIntervals: 2,
   /** Liveness intervals between two dials of a `lan` mesh to any of its members that have ended. */
   endedMemberIntervals: 10,
-  /**
-   * Milliseconds for which strikes are waived on a congested path. TCP pauses for up to this long
-   * between two retransmissions, and two windows of data take about as long at 64 kbit/s.
-   */
-  patienceMs: 120_000,
   /** Strikes after which a peer tells the other members that its neighbor is a suspect. */
   suspectStrikes: 1,
 } as const;

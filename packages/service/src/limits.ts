@@ -29,8 +29,6 @@ export const SERVICE_LIMITS = {
   clockStepMs: 30_000,
   /** Milliseconds between two warnings that other members cannot connect to this peer. */
   unreachableWarningMs: 600_000,
-  /** Milliseconds for which a peer awaits the verdict of a suspect's neighbors. */
-  deferralMs: 120_000,
   /** Former members that a peer names when the lists differ: those that have ended last. */
   toldFormerMembersMax: 64,
   /** Milliseconds for which a member that is dead or has left stays on the list. */

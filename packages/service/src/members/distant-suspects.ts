@@ -51,6 +51,6 @@ export class DistantSuspects {
 
   private defer(entry: MemberEntry): void {
     const { runtime, limits } = this.context.peer;
-    entry.deferral = { claim: entry.claim, untilMs: runtime.monotonicMs() + limits.deferralMs };
+    entry.deferral = { claim: entry.claim, untilMs: runtime.monotonicMs() + limits.patienceMs };
   }
 }

@@ -1,9 +1,8 @@
 /** A `lan` member waits out the silence of a congested path, and of no other. */
 
-import { PEER_LIMITS } from '@hearsay/peer/limits';
+import { LIMITS } from '@hearsay/common/limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { SERVICE_LIMITS } from '../../src/limits.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { LanCluster } from '../helpers/lan-cluster.js';
 import { StreamCluster, subscriber } from '../helpers/stream-cluster.js';
@@ -80,7 +79,7 @@ describe('on a congested link', () => {
   test('patienceMs: a frozen member is dead after that time, although hints keep coming', () => {
     const mesh = new Mesh(3).congest(1).send(6);
     mesh.peerAt(3).suspend();
-    expect(mesh.wait(PEER_LIMITS.patienceMs - usualMs).deathsAt(1)).toEqual([]);
+    expect(mesh.wait(LIMITS.patienceMs - usualMs).deathsAt(1)).toEqual([]);
     expect(mesh.wait(2 * usualMs + 2_000).deathsAt(1)).toEqual(['dead m3']);
   });
 
@@ -126,10 +125,10 @@ describe('in a line whose first member has a congested link', () => {
     expect(deathsIn(line)).toEqual([[], [], [], []]);
   });
 
-  test('deferralMs: distant members call it dead themselves if its neighbor dies', () => {
+  test('patienceMs: distant members call it dead themselves if its neighbor dies', () => {
     const line = congestedLine().cut([1], [2, 3, 4]).wait(15_000);
     line.peerAt(2).kill();
-    expect(line.wait(SERVICE_LIMITS.deferralMs + usualMs).toldAt(4)).toContain('dead m1');
+    expect(line.wait(LIMITS.patienceMs + usualMs).toldAt(4)).toContain('dead m1');
   });
 
   test('distant members learn of its death as soon as its neighbor does', () => {

@@ -12,7 +12,6 @@ import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
 import { isFoundDead } from '@hearsay/common/reasons';
-import { PEER_LIMITS } from '@hearsay/peer/limits';
 import { peerDefaults } from '@hearsay/peer/settings/options';
 import { isRunning, type Member } from './cluster/cluster-member.js';
 import { SimulatedCluster } from './cluster/simulated-cluster.js';
@@ -24,7 +23,7 @@ import { faultScheduleOf } from './plans/fault-schedule.js';
 import type { Fault, Plan } from './plans/plan.js';
 import type { DeliveryOracle } from './properties/delivery-oracle.js';
 import { closeMsMax } from './properties/handover-monitor.js';
-import type { LanMonitor } from './properties/lan-monitor.js';
+import { congestionWaitMs, type LanMonitor } from './properties/lan-monitor.js';
 import { type Breach, nodeLabel, type UnmetProperty } from './properties/properties.js';
 import { unmetProperties } from './properties/recovery-checks.js';
 import { SafetyChecker } from './properties/safety-checker.js';
@@ -315,16 +314,13 @@ export class SimulationRun {
   /** A member that has ended in silence behind a narrow link may be found later than others. */
   private *lanRecovery(lan: LanMonitor): Generator<Demand> {
     const dueMs = this.nowMs + lanRecoveryMs;
-    const unmet = () => [...lan.wrongLists(), ...unmetProperties(this.cluster)];
-    yield {
-      withinMs: lanRecoveryMs,
-      unmet: () => {
-        const awaited = lan.awaitedBehindNarrowLinks();
-        return awaited.length > 0 ? lan.wrongLists(awaited) : unmet();
-      },
-    };
+    const unmet = (spared: readonly string[] = []) => [
+      ...lan.wrongLists(spared),
+      ...unmetProperties(this.cluster, spared),
+    ];
+    yield { withinMs: lanRecoveryMs, unmet: () => unmet(lan.awaitedBehindNarrowLinks()) };
     if (lan.awaitedBehindNarrowLinks().length === 0) return;
-    yield { withinMs: dueMs + PEER_LIMITS.patienceMs - this.nowMs, unmet };
+    yield { withinMs: dueMs + congestionWaitMs - this.nowMs, unmet };
     if (this.nowMs > dueMs) this.safetyChecker.excuses.accept('ended-behind-narrow-link');
   }
 

@@ -10,7 +10,6 @@
  * `mayMiss` and `mayBeEarly` name the excuses for a later or an earlier beginning.
  */
 import { peerDefaults } from '@hearsay/peer/settings/options';
-import { clockToleranceMs } from '@hearsay/service/streams/start-time';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { type Fault, wantsHistory } from '../plans/plan.js';
 import type { Excuse } from './excuses.js';
@@ -26,6 +25,8 @@ import type { Interval, Publication, Sink, User } from './user.js';
 const beforeStartMsMax = 2_000;
 /** Milliseconds by which a message may precede the call of `subscribe`, if the clocks agree. */
 const beforeCallMsMax = 1_500;
+/** Clocks that differ by at most this many milliseconds agree, and so excuse nothing. */
+const clockToleranceMs = 1_000;
 /** A process gets the history for the subscriptions that it makes this soon after its start. */
 const historyCallMsMax = 5_000;
 /** A new process has asked for the history this long after its start, or after the faults. */

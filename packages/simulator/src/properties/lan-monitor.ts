@@ -3,7 +3,6 @@
  * nothing to strangers.
  */
 import type { MemberInfo } from '@hearsay/common/api';
-import { PEER_LIMITS } from '@hearsay/peer/limits';
 import { isLive } from '@hearsay/service/members/member-entry';
 import type { MemberEventName } from '@hearsay/service/types';
 import {
@@ -17,6 +16,9 @@ import type { SimulatedSocket } from '../network/simulated-socket.js';
 import type { Judging } from './judging.js';
 import type { Property, UnmetProperty } from './properties.js';
 import type { Reachability } from './reachability.js';
+
+/** The manual's time by which a congested link can delay the report of a death. */
+export const congestionWaitMs = 120_000;
 
 export class LanMonitor {
   /** For the current process of each member: the last event about each name. */
@@ -92,7 +94,7 @@ export class LanMonitor {
     const wasNarrow = (members: readonly Member[], fromMs: number) =>
       this.checker.troubles.among(members, fromMs).some(({ kind }) => kind === 'narrow');
     return (
-      wasNarrow([peer, ended], simulator.nowMs - PEER_LIMITS.patienceMs) ||
+      wasNarrow([peer, ended], simulator.nowMs - congestionWaitMs) ||
       wasNarrow(peers, ended.changedAtMs - faultGraceMs)
     );
   }

@@ -14,15 +14,19 @@ interface LivePeer {
 /**
  * All properties that do not hold at present. The quickest checks come first, for callers that need
  * the first result only.
+ * @param spared addresses of ended members that may still count as alive.
  */
-export function* unmetProperties(cluster: SimulatedCluster): Generator<UnmetProperty> {
+export function* unmetProperties(
+  cluster: SimulatedCluster,
+  spared: readonly NodeId[] = [],
+): Generator<UnmetProperty> {
   const living = cluster.peers.flatMap((member): LivePeer | [] =>
     member.instance?.isDead === false ? { member, status: member.instance.node.status() } : [],
   );
   yield* unregisteredPeers(cluster, living);
-  yield* wrongSeedLists(cluster, living);
+  yield* wrongSeedLists(cluster, living, spared);
   if (cluster.hasStaticGraph) yield* missingConnections(cluster, living);
-  else if (cluster.isMesh) yield* incompleteMeshes(cluster);
+  else if (cluster.isMesh) yield* incompleteMeshes(cluster, spared);
   else yield* disconnectedPeers(living);
 }
 
@@ -45,9 +49,12 @@ function* missingConnections(
 }
 
 /** Members of a mesh that lack a neighbor, or have one that is gone. */
-function* incompleteMeshes(cluster: SimulatedCluster): Generator<UnmetProperty> {
+function* incompleteMeshes(
+  cluster: SimulatedCluster,
+  spared: readonly NodeId[],
+): Generator<UnmetProperty> {
   for (const component of cluster.connectedComponents()) {
-    const all = new Set(component.map(({ id }) => id));
+    const all = new Set([...component.map(({ id }) => id), ...spared]);
     for (const member of component) {
       const neighbors = new Set(member.instance?.node.status().neighbors);
       const missing = component.filter((other) => other !== member && !neighbors.has(other.id));
@@ -95,6 +102,7 @@ function unregisteredPeers(
 function* wrongSeedLists(
   cluster: SimulatedCluster,
   living: readonly LivePeer[],
+  spared: readonly NodeId[],
 ): Generator<UnmetProperty> {
   for (const seed of cluster.seeds.filter(isRunning)) {
     const listed = new Set(seed.instance?.node.listedPeers);
@@ -102,7 +110,7 @@ function* wrongSeedLists(
       ({ status }) => cluster.decidesByMajority || status.seeds.includes(seed.id),
     );
     const missing = own.map(({ member }) => member).filter(({ id }) => !listed.has(id));
-    for (const { member } of living) listed.delete(member.id);
+    for (const id of [...living.map(({ member }) => member.id), ...spared]) listed.delete(id);
     const gone = [...listed].flatMap((id) => cluster.memberAt(id) ?? []);
     if (missing.length + gone.length === 0) continue;
     const found = `it lists ${gone.length} dead peers, and lacks ${missing.length} running ones`;

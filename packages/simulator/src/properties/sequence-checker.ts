@@ -107,6 +107,14 @@ export class SequenceChecker {
     return routes.between(author.station, station, startMs).some(({ isOld }) => isOld);
   }
 
+  /** The process has guessed a beginning, and was owed the message before that. */
+  private mayHaveGuessedLate({ user }: Sink, author: User): Excuse | undefined {
+    const skipped = author.published[(user.guesses.get(author) ?? 0) - 1];
+    return skipped && !this.claims.isBeforeStart(user, skipped)
+      ? 'gap-behind-old-relay'
+      : undefined;
+  }
+
   get mayForget(): Excuse | undefined {
     return this.excuses.mayForget;
   }
@@ -184,7 +192,9 @@ export class SequenceChecker {
       return excuses.mayLose(user, oldest) ?? excuses.mayDoubtOlder(user, uncovered);
     };
     const authors = this.users.filter(({ address }) => address !== user.address);
-    const found = sinks.flatMap((sink) => authors.map((author) => mayHaveLost(sink, author)));
+    const found = sinks.flatMap((sink) =>
+      authors.map((author) => mayHaveLost(sink, author) ?? this.mayHaveGuessedLate(sink, author)),
+    );
     if (this.accept(found.find(Boolean) ?? (sinks.length > 0 && excuses.mayLoseTrack(user))))
       return;
     const names = sinks.map(({ name }) => name).join(', ') || 'a client without subscriptions';

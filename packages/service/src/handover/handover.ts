@@ -40,7 +40,7 @@ const repeatMsMin = 10;
 const repeatMsMax = 1_000;
 /** A healthy neighbor has answered after this time. */
 const answerMs = 250;
-/** The longest wait for copies that no present member needs. */
+/** The longest wait for copies that no present member needs, unless the members use `history`. */
 const copyingMs = 2_500;
 /** A peer that runs out of time says this early where its stream ends, since links can be slow. */
 const noticeMs = 2 * repeatMsMax;
@@ -122,8 +122,9 @@ export class Handover {
     for (const stream of reliesOnLines ? [] : (wait.streams ?? this.streamsOf(() => false))) {
       const count = stream.unsafeCount(heirs);
       messages += count;
-      const demands = count > 0 || waitedMs < copyingMs ? stream.openDemands(heirs, isLate) : [];
-      wait.isCopying ||= demands.length > 0 && waitedMs < copyingMs;
+      const awaitsCopy = waitedMs < copyingMs || (wait.isClose && stream.isCopiedForHistory(heirs));
+      const demands = count > 0 || awaitsCopy ? stream.openDemands(heirs, isLate) : [];
+      wait.isCopying ||= demands.length > 0 && awaitsCopy;
       if (count + demands.length === 0 || wait.streams === undefined) continue;
       stream.ask(heirs, isRepeated);
       stream.require(demands, heirs, isLate, isRepeated);

@@ -95,6 +95,12 @@ export class StreamHandover {
     return demands.filter(isOpen);
   }
 
+  /** Whether a neighbor is still fetching a copy, in a network whose members use `history`. */
+  isCopiedForHistory({ staying }: Heirs): boolean {
+    const isWanted = this.peer.settings.wantsHistory || staying.some((one) => one.wantsHistory);
+    return isWanted && staying.some((one) => one.isBackfilling(this.stream));
+  }
+
   /** Counts the messages of which an absent member may hear nothing, if no neighbor stays. */
   doubtfulCount(heirs: Heirs): number {
     const { stream, first, last } = this;

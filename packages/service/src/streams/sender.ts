@@ -115,6 +115,11 @@ export class Sender implements Producer {
       : this.cursors.get(stream)?.next;
   }
 
+  /** Whether the neighbor is fetching the messages before its own log from this peer. */
+  isBackfilling(stream: Stream): boolean {
+    return this.cursors.get(stream)?.want.since !== undefined;
+  }
+
   select(own: Stream): void {
     const { host, link } = this;
     const outlineOf = (from: number, next: number) => {

@@ -62,6 +62,32 @@ describe('in a mesh', () => {
     expect(service.read()).toEqual({ texts: ['a1', 'a2'], gaps: [] });
   });
 
+  describe('a copy that takes ten seconds over a narrow link', () => {
+    const texts = on('a', 80, 1_000);
+    function closeHolder(settings = {}) {
+      const mesh = new Mesh([''], settings).send(...texts).wait(2_000);
+      const close = (port: number) => {
+        expect(mesh.finish((done) => mesh.agent(port).handOver(done))).toBeUndefined();
+        mesh.agent(port).leave();
+      };
+      close(1);
+      mesh.wait(2_000).add(3, '', { wantsHistory: false }).wait(5_000);
+      mesh.simulator.narrow(mesh.peerAt(2), 8_000);
+      const startMs = mesh.simulator.nowMs;
+      close(2);
+      return { mesh, tookMs: mesh.simulator.nowMs - startMs };
+    }
+
+    test('is finished before its holder ends, if a member uses the history', () => {
+      const { mesh } = closeHolder(history);
+      expect(mesh.wait(5_000).add(4, 'a').wait(30_000).streamAt(4)).toEqual(texts);
+    });
+
+    test('does not delay the close otherwise', () => {
+      expect(closeHolder().tookMs).toBeLessThan(3_000);
+    });
+  });
+
   test('announcedStreamsMax: the history includes the streams beyond it', () => {
     const service = new Service(8, { announcedStreamsMax: 2 });
     expect(service.read()).toEqual({ texts: service.texts, gaps: [] });

@@ -48,6 +48,8 @@ export interface SenderHost extends NotesHost {
   };
   /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
   backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean;
+  /** Whether this peer waits for the author's messages before its log. A closing peer does not. */
+  awaitsOlder(stream: Stream): boolean;
   /** Whether the author may still run, and may have the messages just before `next`. */
   authorMayHave(stream: Stream, next: number): boolean;
 }
@@ -366,7 +368,7 @@ export class Sender implements Producer {
     if (isMissing) {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
       if (this.host.backfill(stream, (other) => other !== this.link, from)) return 'idle';
-      const isAwaited = since === undefined && this.host.authorMayHave(stream, log.first);
+      const isAwaited = since === undefined && this.host.awaitsOlder(stream);
       if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) return 'idle';
     }
     const { runtime } = this.host.peer;

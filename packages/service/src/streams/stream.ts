@@ -116,7 +116,7 @@ interface Position {
    * The states follow each other in this order:
    * - `unknown`: the peer has yet to learn where the stream begins for it.
    * - `tentative`: a relay that lags names too early a beginning, so a source may still correct it.
-   * - `settled`: the reader has passed a message, or the author has confirmed the beginning.
+   * - `settled`: a message is on its way to the reader, or the author has confirmed the beginning.
    */
   kind: 'unknown' | 'tentative' | 'settled';
   /** The first message that has not arrived. Invariant: it only grows, and is 0 while `unknown`. */
@@ -370,6 +370,8 @@ export class Stream {
   }
 
   private enqueue(step: Arrived | Jump | Passed, next: number): void {
+    // The step may wait for a verdict. A later beginning behind it would skip messages silently.
+    if (this.at.kind === 'tentative' && !('isStart' in step && step.isStart)) this.settle();
     this.waiting.push(step);
     this.at.next = next;
   }
@@ -406,7 +408,6 @@ export class Stream {
       stored = log.append(added, shelf.ring, position, arrivedMs);
       host.retention.add(shelf, stored);
     }
-    if (this.at.kind === 'tentative') this.settle();
     if (batch.first === 1) this.known.beganMs = publishedMs;
     this.known.activeMs = Math.max(this.known.activeMs, publishedMs);
     this.known.sentAt = Math.max(this.known.sentAt, batch.sentAt);
@@ -433,7 +434,6 @@ export class Stream {
   }
 
   private commitPass(passed: Passed): void {
-    this.settle();
     if (this.log.next === 1) this.known.beganMs = passed.firstMs;
     this.log.pass(passed);
     this.host.changed(this);
@@ -443,7 +443,6 @@ export class Stream {
     const { log, host, at, doubt } = this;
     if (isStart) at.isGapExact &&= doubt.untilMs <= (this.known.beganMs ?? -Infinity);
     else {
-      this.settle();
       if (!this.isCopy) host.reader.gaps.skipped(this, log.skippedUpTo(next, past), at.isGapExact);
       at.isGapExact = past.lastMs >= doubt.untilMs;
     }

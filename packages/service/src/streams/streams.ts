@@ -228,14 +228,17 @@ export class Streams {
     const createCopy = () => new Stream(this, stream.author, stream.run, { isCopy: true });
     // Outside of a mesh, the way to the messages may lead through several peers that joined late.
     const isMesh = this.peer.settings.overlay === 'mesh';
-    const searches = !isMesh && this.authorMayHave(stream, stream.log.first);
+    const searches = !isMesh && this.awaitsOlder(stream);
     return source.backfill({ mayAsk, since, searches }, createCopy);
+  }
+
+  awaitsOlder(stream: Stream): boolean {
+    return !this.service.isClosing && this.authorMayHave(stream, stream.log.first);
   }
 
   authorMayHave(stream: Stream, next: number): boolean {
     const { log } = stream;
     const { runtime, settings, limits } = this.peer;
-    if (this.service.isClosing) return false;
     // Outside of a mesh a relay has all later messages, which must not expire during the wait.
     const relayWaitMs = Math.min(limits.relayWaitMs, settings.retentionMs / 2);
     const waitMs = settings.overlay === 'mesh' ? settings.retentionMs : relayWaitMs;

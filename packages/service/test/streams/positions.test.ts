@@ -2,6 +2,7 @@
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';
+import { encodeStreamMessage } from '../../src/wire/stream-message.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
 
@@ -213,6 +214,40 @@ test('a subscriber waits for a connected author before it accepts the loss of a 
     1,
     ...texts.map(() => 30_000),
   ]);
+});
+
+test('a beginning is no longer corrected once a message waits for its validator', () => {
+  const cluster = new StreamCluster().line({}, subscriber).start(3, [], subscriber).wait(500);
+  const batches: Buffer[] = [];
+  cluster.simulator.tapStreams((_, bytes) => {
+    if (Buffer.from(bytes).includes('"type":"data"')) batches.push(Buffer.from(bytes));
+  });
+  for (const text of numbered(1, 3)) cluster.burst(1, [text]).wait(100);
+  const stream = cluster.serviceAt(1).streams.openOwn().stream.key;
+  const verdicts: (() => void)[] = [];
+  cluster.agent(3).validate(topic, (_, decide) => void verdicts.push(() => decide('accept')));
+  const relay = cluster.script(9, 3, 'streams');
+  for (const frame of [
+    encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 3, false]] }),
+    encodeStreamMessage({ type: 'base', stream, next: 1, totals: [] }),
+    batches[0],
+    encodeStreamMessage({ type: 'base', stream, next: 3, totals: [[topic, 2]], start: true }),
+    batches[2],
+  ]) {
+    relay.client.send(frame as Buffer);
+    cluster.wait(20);
+  }
+  for (const accept of verdicts) accept();
+  expect(cluster.wait(100).streamAt(3)).toEqual(['1']);
+});
+
+test('a relay that has its beginning from a closing neighbor still waits for older messages', () => {
+  const cluster = new StreamCluster().line({}, {}).start(4, [], subscriber).wait(500);
+  cluster.burst(1, ['1']).wait(3_000);
+  cluster.finish((done) => cluster.agent(2).handOver(done));
+  cluster.cut([3], [4]).start(3, [2, 4]).wait(500).agent(2).leave();
+  cluster.heal().wait(20_000);
+  expect(cluster.start(2, [1, 3]).wait(20_000).streamAt(4)).toEqual(['1']);
 });
 
 test('a source that was allowed one loss may not skip what another neighbor has', () => {

@@ -129,7 +129,6 @@ export class Receiver {
       neighbor,
       refusals,
       link,
-      isFlooded: false,
       isJudged: false,
       serial: 0,
     });

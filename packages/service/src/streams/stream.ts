@@ -41,9 +41,8 @@ export interface Arrived {
   /** The fingerprint of the key that has signed the batch. */
   readonly signer: string | undefined;
   readonly neighbor: Neighbor | undefined;
-  /** The link to that neighbor, and whether the batch has come over it, or else as a line. */
+  /** The link to that neighbor, even if the batch has come as a flooded line. */
   readonly link: Link | undefined;
-  readonly isFlooded: boolean;
   /** The reason for each message that is refused, by its index. The reader's `judge` adds to it. */
   refusals: Map<number, string> | undefined;
   /** Only `Stream` sets this, when the reader's verdict has come. */

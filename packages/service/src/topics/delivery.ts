@@ -71,11 +71,11 @@ export class Delivery implements StreamReader {
   }
 
   judge(arrived: Arrived, done: (arrived: Arrived) => void): boolean {
-    const { stream, batch, link, isFlooded } = arrived;
+    const { stream, batch, link } = arrived;
     const { ages, isCopy } = stream;
     const position = this.positionIn(stream);
     arrived.serial = position.serialAt(batch.first);
-    const isLive = link !== undefined && !isFlooded && !isCopy;
+    const isLive = link !== undefined && !isCopy;
     const mayBegin = isLive && position.begunSerial < arrived.serial;
     const asks = mayBegin && ages.observe(arrived) && this.mayBeginTooEarly(arrived);
     const hasLimits = this.subscriptions.index.hasTerms && this.hasLimitedTopic(arrived);

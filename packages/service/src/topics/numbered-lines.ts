@@ -128,7 +128,6 @@ export class NumberedLines {
       signer: this.context.signer && this.context.readSigned(line)?.signer,
       neighbor,
       link,
-      isFlooded: true,
       refusals: undefined,
       isJudged: false,
       serial: 0,

@@ -13,7 +13,10 @@ export const SERVICE_LIMITS = {
 
   // Members
 
-  /** Peers on the member list. Beyond this, a dead one is forgotten, or the new one is refused. */
+  /**
+   * Peers on the member list. Beyond this, a dead one is forgotten, or the new one is refused. As
+   * many again may stay for some seconds after their end.
+   */
   memberPeersMax: 4_096,
   /** Burst of changes to the member list from one neighbor: the whole list, twice. */
   memberClaimsMax: 8_192,

@@ -17,6 +17,8 @@ export interface MemberEntry {
   claim: MemberClaim;
   /** Users see this status. A member that is called dead stays a suspect while it may refute. */
   status: MemberStatus;
+  /** When the list last set that status. */
+  statusMs: number;
   rttMs: number | undefined;
   identity: Identity;
   /** Congestion may delay the refutation of this claim. Only `DistantSuspects` writes this. */

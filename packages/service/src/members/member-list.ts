@@ -65,6 +65,8 @@ import { OwnRecord } from './own-record.js';
 
 /** The memory of an entry with the longest record. */
 const entryBytes = 4_000;
+/** For this long after a member's end, older claims that it lives may still be on their way. */
+const inFlightMs = 10_000;
 
 export class MemberList {
   /** This peer comes first. */
@@ -114,6 +116,7 @@ export class MemberList {
       get status() {
         return own.claim.status;
       },
+      statusMs: Number.NEGATIVE_INFINITY,
       identity: 'current',
       rttMs: 0,
       timer: timers.create(() => {}),
@@ -276,6 +279,7 @@ export class MemberList {
     const entry: MemberEntry = {
       claim,
       status: 'left',
+      statusMs: Number.NEGATIVE_INFINITY,
       identity: 'current',
       rttMs: undefined,
       timer,
@@ -319,12 +323,20 @@ export class MemberList {
     return this.context.peer.settings.trustsOwnConnections && this.context.isAnswering(address);
   }
 
+  /**
+   * A member that has just ended is kept beyond the limit. Otherwise a late claim would bring it
+   * back in place of another one, and the peers would pass such claims around forever.
+   */
   private makeRoomFor({ address }: MemberClaim): boolean {
+    const { limits, runtime } = this.context.peer;
     if (this.entries.has(address)) return true;
-    if (this.entries.size < this.context.peer.limits.memberPeersMax) return true;
-    const [oldest] = this.former;
-    if (oldest !== undefined) this.forget(oldest);
-    return oldest !== undefined;
+    for (const entry of this.former) {
+      if (this.entries.size < limits.memberPeersMax) break;
+      const isRecent = entry.statusMs > runtime.monotonicMs() - inFlightMs;
+      if (isRecent && this.former.size <= limits.memberPeersMax) break;
+      this.forget(entry);
+    }
+    return this.live.size < limits.memberPeersMax;
   }
 
   private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
@@ -341,6 +353,7 @@ export class MemberList {
 
   private place(entry: MemberEntry, status: MemberStatus): void {
     entry.status = status;
+    entry.statusMs = this.context.peer.runtime.monotonicMs();
     (isLive(status) ? this.former : this.live).delete(entry);
     (isLive(status) ? this.live : this.former).add(entry);
     this.revision += 1;

@@ -316,6 +316,16 @@ describe('a neighbor that lies', () => {
     expect(cluster.memberAt(1, 2)?.version).toBe('1.2.3');
   });
 
+  test('cannot bring a member back to a full list just after it has left', () => {
+    const cluster = new AgentCluster({ limits: { memberPeersMax: 3 } }).line(web);
+    const neighbor = cluster.script(9, 1);
+    for (const port of [100, 101, 102, 100]) {
+      neighbor.sendLine(claimOf(port, 1, {}));
+      neighbor.sendLine(claimOf(port, 1, {}, 'left'));
+    }
+    expect(cluster.wait(50).changesAt(1, 100)).toEqual(['join', 'left']);
+  });
+
   test('cannot make a record that its member could not refute', () => {
     const cluster = new AgentCluster().line({}, web);
     const liar = cluster.script(9, 1);

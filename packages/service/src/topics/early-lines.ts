@@ -2,11 +2,15 @@
  * The flooded lines of one stream that have come before their turn. A line waits here until the
  * stream has reached it. Nodes without streams forward lines, but cannot say where a stream begins
  * or which lines are lost for good. So after some time the peer guesses, or reports a gap.
+ *
+ * A busy reader holds back batches, but no lines. So a hole is no sign of loss while a neighbor
+ * with streams can still fill it, or say that it is lost.
  */
 
 import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import { unknownPast } from '../streams/past.js';
+import type { Source } from '../streams/source.js';
 import type { Arrived, Stream, StreamObserver } from '../streams/stream.js';
 
 export class EarlyLines implements StreamObserver {
@@ -22,10 +26,14 @@ export class EarlyLines implements StreamObserver {
   constructor(
     private readonly peer: HostContext,
     private readonly stream: Stream,
+    private readonly source: Source,
     private readonly startMs: number,
     private readonly isAllOwed: () => boolean,
   ) {
-    this.timer = peer.timers.create(() => this.giveUpHole());
+    this.timer = peer.timers.create((nowMs) => {
+      if (this.mayStillFill(nowMs)) this.timer.after(peer.limits.stallMs);
+      else this.giveUpHole();
+    });
     stream.observe(this);
   }
 
@@ -39,14 +47,14 @@ export class EarlyLines implements StreamObserver {
     if (!this.timer.isSet) this.timer.after(waitMs);
   }
 
-  /** @param hasSource whether a neighbor will send the line again if it is dropped here. */
-  add(arrived: Arrived, hasSource: boolean): void {
+  add(arrived: Arrived): void {
     const { lines } = this;
     const { limits, runtime } = this.peer;
     const { first } = arrived.batch;
     const before = lines.findLastIndex((line) => line.first <= first);
     const isFull = lines.length >= limits.earlyMessagesMax;
-    if (lines[before]?.first === first || (isFull && hasSource)) return;
+    const canComeAgain = this.source.current !== undefined || arrived.link !== undefined;
+    if (lines[before]?.first === first || (isFull && canComeAgain)) return;
     lines.splice(before + 1, 0, { first, arrived, dueMs: runtime.monotonicMs() + limits.holeMs });
     this.stream.judge(arrived);
     if (isFull) this.giveUpHole();
@@ -74,6 +82,16 @@ export class EarlyLines implements StreamObserver {
   stopped(): void {
     this.lines.length = 0;
     this.timer.clear();
+  }
+
+  /** The neighbor that has brought the line has the earlier messages, or waits for them too. */
+  private mayStillFill(nowMs: number): boolean {
+    const { lines, stream, source, peer } = this;
+    if (lines[0] === undefined || stream.position.kind === 'unknown') return false;
+    const { link, arrivedMs } = lines[0].arrived;
+    if (nowMs >= arrivedMs + peer.settings.retentionMs) return false;
+    if (source.current?.link.isHeldBack) return true;
+    return link !== undefined && !link.isClosed && link.holdings.streams.get(stream) !== undefined;
   }
 
   private giveUpHole(): void {

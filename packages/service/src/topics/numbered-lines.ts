@@ -9,6 +9,7 @@ import type { ServiceContext } from '../context.js';
 import type { Members } from '../members/members.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { Arrived, Stream } from '../streams/stream.js';
+import type { KnownStream } from '../streams/stream-table.js';
 import type { Streams } from '../streams/streams.js';
 import type { Sent } from '../types.js';
 import {
@@ -89,7 +90,8 @@ export class NumberedLines {
     const head = decodeHeader(line, this.context.signer !== undefined);
     if (head === undefined || head.author === selfId) return 'unordered';
     const { author, run, first } = head;
-    const { stream, source } = this.streams.table.open(author, run);
+    const known = this.streams.table.open(author, run);
+    const { stream, source } = known;
     this.streams.links.activate();
     const canAsk = source.hasSupplier || (neighbor && this.streams.links.open.has(neighbor));
     const owedFrom = this.startedAt - (settings.wantsHistory ? settings.retentionMs : 0);
@@ -100,7 +102,7 @@ export class NumberedLines {
       // Repair also brings lines from before this peer's start, which a neighbor can rule out.
       const isStart = canAsk ? first === 1 && seemsOwed : first === 1 || this.isYounger(stream);
       if (isStart) stream.begin();
-      else this.earlyLinesOf(stream).awaitBeginning(first, waitMs, canAsk === true);
+      else this.earlyLinesOf(known).awaitBeginning(first, waitMs, canAsk === true);
     }
     if (seemsOwed) stream.guessFailed(first);
     return first < stream.position.next ? 'known' : 'new';
@@ -117,7 +119,8 @@ export class NumberedLines {
     // A flooded line has no age, and a wrong clock must not make it seem older than a subscriber.
     const publishedMs = runtime.monotonicMs();
     const link = neighbor && this.streams.links.open.get(neighbor);
-    const { stream, source } = this.streams.table.open(batch.author, batch.run);
+    const known = this.streams.table.open(batch.author, batch.run);
+    const { stream } = known;
     const arrived = {
       stream,
       batch,
@@ -133,7 +136,7 @@ export class NumberedLines {
       serial: 0,
     };
     if (batch.first === stream.position.next) stream.add(arrived);
-    else this.earlyLinesOf(stream).add(arrived, source.current !== undefined || link !== undefined);
+    else this.earlyLinesOf(known).add(arrived);
     return true;
   }
 
@@ -142,11 +145,11 @@ export class NumberedLines {
     return (this.members.runAt(author) ?? 0) >= this.startedAt;
   }
 
-  private earlyLinesOf(stream: Stream): EarlyLines {
+  private earlyLinesOf({ stream, source }: KnownStream): EarlyLines {
     const { context, streams, earlyLines } = this;
     const lines =
       earlyLines.get(stream) ??
-      new EarlyLines(context.peer, stream, streams.startMs, () => this.isYounger(stream));
+      new EarlyLines(context.peer, stream, source, streams.startMs, () => this.isYounger(stream));
     earlyLines.set(stream, lines);
     return lines;
   }

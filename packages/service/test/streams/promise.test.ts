@@ -77,6 +77,19 @@ test('a neighbor that has evicted messages does not cost those that another one 
   expect(cluster.wait(3_000).streamAt(4)).toEqual(['0', ...Array(8).fill(texts).flat()]);
 });
 
+test.each([2, 3])(
+  'a short text makes no gap by overtaking what busy peer %i holds back',
+  (busy) => {
+    const limits = { streamWindowBytes: 4_000 };
+    const cluster = new StreamCluster({ limits }).line({}, subscriber, subscriber);
+    const texts = numbered(1, 10, 2_000);
+    cluster.burst(1, ['0']).wait(500).agent(busy).setBusy(true);
+    for (const text of texts) cluster.burst(1, [text]).wait(100);
+    cluster.wait(5_000).burst(1, ['short'], {}).wait(60_000).agent(busy).setBusy(false);
+    expect(cluster.wait(5_000).streamAt(3)).toEqual(['0', ...texts, 'short']);
+  },
+);
+
 test('a restarted relay fetches what its neighbor has missed meanwhile', () => {
   const cluster = new StreamCluster().line({}, {}, subscriber).burst(1, ['1']).wait(1_000);
   cluster.peerAt(2).kill();

@@ -34,7 +34,7 @@ export class UnreachedMembers {
   }
 
   probeFailed(entry: MemberEntry): void {
-    const { timers, limits, health } = this.context.peer;
+    const { health } = this.context.peer;
     const { claim } = entry;
     const { address } = claim;
     const understands = knowsDirectLines(claim.profile);
@@ -46,9 +46,22 @@ export class UnreachedMembers {
       return;
     }
     if (!understands) return this.list.accuse(address, 'suspect');
+    this.seek(entry);
+  }
+
+  /** If all neighbors have changed meanwhile, the question or its answer may have had no way. */
+  private seek(entry: MemberEntry): void {
+    const { timers, limits, health } = this.context.peer;
+    const { claim } = entry;
+    const asked = new Set(this.context.partners);
     this.flood(entry);
     const timer = timers.create(() => {
-      if (entry.claim === claim) this.list.accuse(address, 'suspect');
+      if (entry.claim !== claim) return;
+      const partners = [...this.context.partners];
+      if (partners.length === 0 || partners.some((one) => asked.has(one)))
+        return this.list.accuse(claim.address, 'suspect');
+      this.sought.delete(entry);
+      this.seek(entry);
     });
     timer.after(health.stretch(limits.refuteMs));
   }

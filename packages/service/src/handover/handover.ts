@@ -31,6 +31,8 @@ interface Wait {
   /** This is undefined until all messages have left the queue. */
   streams?: StreamHandover[];
   repeatMs: number;
+  /** Since when no present member lacks a message. The wait for further copies begins then. */
+  safeMs?: number | undefined;
   /** Keepers are still fetching messages, which only `history` or a second crash would need. */
   isCopying: boolean;
 }
@@ -118,17 +120,19 @@ export class Handover {
     if (messages === 0)
       wait.streams ??= this.streamsOf(isHeld, wait.isClose ? undefined : this.flushed);
     wait.isCopying = false;
+    const hasTime = this.nowMs < (wait.safeMs ?? Infinity) + copyingMs;
     const reliesOnLines = heirs.staying.length === 0 && this.mayRelyOnLines;
     for (const stream of reliesOnLines ? [] : (wait.streams ?? this.streamsOf(() => false))) {
       const count = stream.unsafeCount(heirs);
       messages += count;
-      const awaitsCopy = waitedMs < copyingMs || (wait.isClose && stream.isCopiedForHistory(heirs));
+      const awaitsCopy = hasTime || (wait.isClose && stream.isCopiedForHistory(heirs));
       const demands = count > 0 || awaitsCopy ? stream.openDemands(heirs, isLate) : [];
       wait.isCopying ||= demands.length > 0 && awaitsCopy;
       if (count + demands.length === 0 || wait.streams === undefined) continue;
       stream.ask(heirs, isRepeated);
       stream.require(demands, heirs, isLate, isRepeated);
     }
+    wait.safeMs = messages > 0 ? undefined : (wait.safeMs ?? this.nowMs);
     const entries = isLast(heirs) && maps?.isSaved ? 0 : wait.entries();
     if (messages + entries === 0) return undefined;
     if (isRepeated && isLate) oldNodes.probeUndecided();

@@ -88,6 +88,16 @@ describe('in a mesh', () => {
     });
   });
 
+  test('an author that had to wait for its only neighbor still copies the history to it', () => {
+    const mesh = new Mesh(['']).send('a1').wait(2_000);
+    const { simulator } = mesh;
+    mesh.peerAt(2).suspend();
+    simulator.at(simulator.nowMs + 3_000, () => mesh.peerAt(2).resume());
+    expect(mesh.send('a2').finish((done) => mesh.agent(1).handOver(done))).toBeUndefined();
+    mesh.agent(1).leave();
+    expect(mesh.wait(1_000).add(3, 'a', history).wait(30_000).streamAt(3)).toEqual(['a1', 'a2']);
+  });
+
   test('announcedStreamsMax: the history includes the streams beyond it', () => {
     const service = new Service(8, { announcedStreamsMax: 2 });
     expect(service.read()).toEqual({ texts: service.texts, gaps: [] });

@@ -40,7 +40,11 @@ export class GapExcuses {
   ) {}
 
   /** @param covered the messages that a gap with the reason `refused` can stand for. */
-  mayRefuse(user: User, covered: readonly Publication[], gap: Gap): Excuse | undefined {
+  mayRefuse(
+    user: User,
+    covered: readonly Publication[],
+    counts: Gap['topics'],
+  ): Excuse | undefined {
     const [first] = covered;
     if (first === undefined) return undefined;
     const route = this.routeOf(user, first);
@@ -51,7 +55,7 @@ export class GapExcuses {
     const validators = this.users.filter((one) => one.validates && relays.includes(one.station));
     const spamOn = (topic: string) =>
       covered.filter((one) => one.topic === topic && one.name.startsWith(spam)).length;
-    const isSpam = Object.entries(gap.topics).every(([topic, count]) => count <= spamOn(topic));
+    const isSpam = Object.entries(counts).every(([topic, count]) => count <= spamOn(topic));
     if (isSpam && validators.some((one) => one !== user)) return 'validator-refuses';
     const posesAsValidator = hasLiar && this.cluster.plan.agent?.lie === 'refuses';
     if (!posesAsValidator) return undefined;

@@ -169,7 +169,7 @@ export class SequenceChecker {
       excuseOf(({ uncovered }) => excuses.mayBeVague(sink, uncovered, gap.missed));
     if (!gap.exact && !this.accept(whyVague())) fail('gaps-true', 'is vaguer than it needs to be');
     const whyLost = excuseOf(({ uncovered, covered, lost }) => {
-      if (gap.reason === 'refused') return excuses.mayRefuse(user, covered, gap);
+      if (gap.reason === 'refused') return excuses.mayRefuse(user, covered, gap.topics);
       if (lost === undefined) return excuses.mayForget;
       const excuse = excuses.mayLose(user, lost);
       return gap.exact ? excuse : (excuse ?? excuses.mayDoubtOlder(user, uncovered));
@@ -189,7 +189,11 @@ export class SequenceChecker {
         ? uncovered[0]
         : uncovered.find((one) => claims.isAllowed(sink, one));
       if (oldest === undefined) return undefined;
-      return excuses.mayLose(user, oldest) ?? excuses.mayDoubtOlder(user, uncovered);
+      return (
+        excuses.mayLose(user, oldest) ??
+        excuses.mayDoubtOlder(user, uncovered) ??
+        excuses.mayRefuse(user, [oldest], { [oldest.topic]: 1 })
+      );
     };
     const authors = this.users.filter(({ address }) => address !== user.address);
     const found = sinks.flatMap((sink) =>

@@ -200,8 +200,10 @@ export class GapExcuses {
   private hasStartedAmong(user: User, uncovered: readonly Publication[], missed: number): boolean {
     const [{ limits }, first] = [this.cluster.plan, uncovered[0] as Publication];
     const { author, calledMs } = first;
-    // A peer that has delivered a message of the author knows where the stream begins for it.
-    if (hasHeard(user, author)) return false;
+    // A peer that has delivered a message of the author knows where the stream begins for it. That
+    // says nothing about its subscriptions if the message was a late one from before its start.
+    const isOwed = calledMs >= user.startMs || wantsHistory(this.cluster.plan, user.peer.name);
+    if (isOwed && hasHeard(user, author)) return false;
     if (calledMs > user.startMs + this.claims.doubtMs(user, author, user.startMs)) return false;
     // A relay may have no signature that proves an evicted message to be older than this peer.
     if (this.isOpen && user.undated.has(author) && this.mayBeEvicted(user, first)) return true;

@@ -169,15 +169,24 @@ export class Claims {
   }
 
   /**
-   * A relay that was frozen dates a message too late, and a dead author cannot correct that. To the
-   * subscriber this looks like clocks that disagree, so the message counts as new.
+   * A relay that was frozen or cut off dates a message too late, and an author that is dead or has
+   * no link cannot correct that. To the subscriber this looks like clocks that disagree, so the
+   * message counts as new.
    */
   private mayBeMisdatedByRelay(user: User, message: Publication, route: readonly Station[]) {
     const { author, calledMs } = message;
     const { routes, troubles } = this.checker;
     const relays = route.filter((one) => one !== author.station && one !== user.station);
-    const stops = routes.faultsOn(relays, calledMs).filter(({ kind }) => kind === 'stop');
-    return user.undated.has(author) && troubles.ageErrorMs(stops, user) > clockToleranceMs;
+    const delaysAt = (relay: Station) => [
+      ...routes.faultsOn([relay], calledMs).filter(({ kind }) => kind === 'stop'),
+      ...routes
+        .faultsOn([relay, author.station], calledMs, calledMs + clockToleranceMs)
+        .filter(({ kind }) => kind === 'cut'),
+    ];
+    const { nowMs } = this.cluster.simulator;
+    const isApart = this.cluster.isMesh && !user.station.wasLinkedTo(author.station, nowMs, nowMs);
+    const delayMs = troubles.ageErrorMs([...new Set(relays.flatMap(delaysAt))], user);
+    return (user.undated.has(author) || isApart) && delayMs > clockToleranceMs;
   }
 
   /** By how much a process may misjudge whether a message of that time has preceded its start. */

@@ -131,10 +131,10 @@ export class StreamLog {
   /** Drops all batches, and goes on at another number. */
   restart(next: number, { marks = [], isPassed, skipped, ...past }: Past, beganMs = -Infinity) {
     this.evictUpTo(this.next);
-    const { from = next, topics = [] } = skipped ?? {};
+    const { from = next, topics = [], firstMs = -Infinity } = skipped ?? {};
     if (from > this.next) this.pastTopics.add('*', Math.min(from, next) - 1);
     for (const entry of topics) this.pastTopics.add(entry, next - 1);
-    let sinceMs = beganMs;
+    let sinceMs = from > this.next ? beganMs : Math.max(beganMs, firstMs);
     for (const { next: border, totals, lastMs, nextMs } of marks) {
       if (border < this.next || border >= next) continue;
       this.skipTo(border, { totals, lastMs, proof: undefined }, sinceMs);

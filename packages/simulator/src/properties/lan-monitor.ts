@@ -91,12 +91,14 @@ export class LanMonitor {
     const ended = this.checker.routes.all.findLast((one) => one.address === address)?.peer;
     if (ended === undefined) return false;
     const { peers, simulator } = this.cluster;
-    const wasNarrow = (members: readonly Member[], fromMs: number) =>
-      this.checker.troubles.among(members, fromMs).some(({ kind }) => kind === 'narrow');
     return (
-      wasNarrow([peer, ended], simulator.nowMs - congestionWaitMs) ||
-      wasNarrow(peers, ended.changedAtMs - faultGraceMs)
+      this.wasNarrow([peer, ended], simulator.nowMs - congestionWaitMs) ||
+      this.wasNarrow(peers, ended.changedAtMs - faultGraceMs)
     );
+  }
+
+  private wasNarrow(members: readonly Member[], fromMs: number): boolean {
+    return this.checker.troubles.among(members, fromMs).some(({ kind }) => kind === 'narrow');
   }
 
   private wrongLastEvents(peer: PeerMember, spared: readonly string[]): UnmetProperty[] {
@@ -137,9 +139,10 @@ export class LanMonitor {
     };
     if (event === 'dead') return fail('dead-if-unreachable');
     if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;
-    // Any member may have raised the suspicion, and a short pause is enough for one.
+    // Any member may have raised the suspicion, and a short pause or queue is enough for one.
     const maySuspect = (one: PeerMember) =>
       one.pausedUntilMs + faultGraceMs > simulator.nowMs ||
+      this.wasNarrow([one], simulator.nowMs - faultGraceMs) ||
       this.reachability.mayMissEachOther(one, other);
     if (!peers.some(maySuspect)) fail('no-flapping');
   }

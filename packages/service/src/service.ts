@@ -346,7 +346,7 @@ export class MessagingService implements Service {
       case 'lacks':
         return void streams.table.find(message.stream)?.source.lacked(link);
       case 'forgot':
-        return void streams.table.receiveSamples(message.streams);
+        return void streams.table.receiveSamples(link, message);
       case 'pass':
         return this.receiver.receivePass(link, message, body);
       case 'retell':

@@ -92,6 +92,8 @@ export class Link implements FrameHandler {
     readonly neighbor: Neighbor,
     readonly connection: Connection,
     readonly offeredMs: number,
+    /** When the former link to this address last brought anything, if this peer has lost one. */
+    readonly silentSinceMs: number | undefined,
   ) {
     connection.frameHandler = this;
     this.pieces = new Pieces(peer);

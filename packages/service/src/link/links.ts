@@ -18,6 +18,8 @@ export interface Departed {
   readonly holdings: Holdings;
   readonly run: number | undefined;
   readonly sinceMs: number;
+  /** When its link last brought anything. A peer that was only told of the member has no time. */
+  readonly heardMs?: number;
 }
 
 export interface LinkListener {
@@ -117,7 +119,8 @@ export class Links implements LinkOwner {
     this.activate();
     const offeredMs = this.offerTimes.get(neighbor);
     if (offeredMs === undefined) return;
-    const link = new Link(this.context.peer, this, neighbor, connection, offeredMs);
+    const { heardMs } = this.departed.get(neighbor.id) ?? {};
+    const link = new Link(this.context.peer, this, neighbor, connection, offeredMs, heardMs);
     this.open.set(neighbor, link);
     this.openedMs = this.context.peer.runtime.monotonicMs();
     this.departed.delete(neighbor.id);
@@ -134,7 +137,8 @@ export class Links implements LinkOwner {
     this.revision += 1;
     link.connection.frameHandler = undefined;
     const sinceMs = this.context.peer.runtime.monotonicMs();
-    const departed = { holdings: link.holdings, run: this.runAt(neighbor.id), sinceMs };
+    const heardMs = link.connection.lastActiveMs;
+    const departed = { holdings: link.holdings, run: this.runAt(neighbor.id), sinceMs, heardMs };
     if (!this.context.closing.has(neighbor)) this.departed.setNewest(neighbor.id, departed);
     for (const listener of this.listeners) listener.closed?.(link);
   }

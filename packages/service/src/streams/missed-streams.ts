@@ -58,6 +58,12 @@ export class MissedStreams {
     if (!this.timer.isSet) this.timer.after(limits.stallMs);
   }
 
+  /** The reader may lack streams that no neighbor can name. */
+  addUnnamed(): void {
+    this.hasLostTrack = true;
+    if (!this.timer.isSet) this.timer.after(this.host.peer.limits.stallMs);
+  }
+
   private check(nowMs: number): void {
     const lost: [StreamKey, Missed][] = [];
     for (const [key, entry] of [...this.missed]) {

@@ -7,6 +7,8 @@
  * - A forgotten stream leaves its position behind for a while, and goes on from there.
  * - The latest forgotten streams are named to each neighbor, as samples of all earlier ones. A
  *   neighbor that has missed a sample reports a gap of unknown size, and passes the samples on.
+ * - A neighbor that was cut off from only some members may have the samples, and lack an earlier
+ *   stream. So it also reports that gap if a stream from its time away can no longer be named.
  * - A neighbor that wants the history is owed all streams that are younger than the retention, and
  *   so it hears of them or of their samples, even if their messages are gone.
  * - When a position is lost too, messages that the reader may have had become a gap (`Doubt`).
@@ -15,8 +17,10 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { Link } from '../link/link.js';
 import { Charge, type Share } from '../memory/budget.js';
 import {
+  type Forgot,
   parseStreamKey,
   type Sample,
   type StreamKey,
@@ -62,6 +66,8 @@ export class StreamTable {
   private readonly missed: MissedStreams;
   /** Samples up to this time were passed on already, and must not go round in circles. */
   private passedOnMs = Number.NEGATIVE_INFINITY;
+  /** The time of the newest stream that a member may lack, and that is not even a sample. */
+  private unnamedMs = Number.NEGATIVE_INFINITY;
   private doubt = noDoubt;
   private newest: Stream | undefined;
   private readsFromMs: number | undefined;
@@ -77,8 +83,9 @@ export class StreamTable {
   ) {
     const { limits, timers } = host.peer;
     this.known = new BoundedMap(limits.streamsMax, (one) => this.forget(one));
-    this.forgotten = new BoundedMap(limits.forgottenStreamsMax, ({ position }) => {
-      this.doubt = widest(this.doubt, position?.doubt ?? noDoubt);
+    this.forgotten = new BoundedMap(limits.forgottenStreamsMax, (entry) => {
+      this.doubt = widest(this.doubt, entry.position?.doubt ?? noDoubt);
+      if (!entry.wasRetired) this.unnamedMs = Math.max(this.unnamedMs, entry.activeMs);
     });
     this.missed = new MissedStreams(host, absent, this);
     this.weighTimer = timers.create(() => this.weigh());
@@ -169,6 +176,9 @@ export class StreamTable {
     );
     this.tell(sender, [...forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
+    if (this.unnamedMs < (sender.start as Start).earliestMs || !sender.link.can.readSamples) return;
+    const unnamedAgeMs = Math.floor(this.nowMs - this.unnamedMs);
+    sender.link.send({ type: 'forgot', streams: [], unnamedAgeMs });
   }
 
   /** The newest streams without messages in which none of these neighbors has a position yet. */
@@ -296,9 +306,10 @@ export class StreamTable {
   }
 
   /** A neighbor can no longer serve these streams. */
-  receiveSamples(samples: readonly Sample[]): void {
+  receiveSamples(link: Link, { streams, unnamedAgeMs = Infinity }: Forgot): void {
     const { selfId, settings } = this.host.peer;
-    for (const [key, last, ageMs, isSinceStart] of samples) {
+    if (this.nowMs - unnamedAgeMs > (link.silentSinceMs ?? Infinity)) this.missed.addUnnamed();
+    for (const [key, last, ageMs, isSinceStart] of streams) {
       const author = parseStreamKey(key)?.author;
       if (author === undefined || this.accountsFor(key, last)) continue;
       const activeMs = this.nowMs - ageMs;

@@ -103,7 +103,11 @@ const frames = {
     wantsAges: is.optional(is.tupleOf(isName, is.count)),
     ages: is.optional(is.tupleOf(isName, is.listOf(is.tupleOf(is.count, is.count)))),
   },
-  forgot: { streams: is.listOf(is.tupleOf<Sample>(isName, is.count, is.count, is.boolean)) },
+  forgot: {
+    streams: is.listOf(is.tupleOf<Sample>(isName, is.count, is.count, is.boolean)),
+    /** The age of the newest stream that a member may lack, and that the sender cannot name. */
+    unnamedAgeMs: is.optional(is.count),
+  },
   /** The receiver becomes the sender's source for this stream. */
   want: {
     stream: isName,
@@ -250,6 +254,7 @@ export type Want = StreamMessage<'want'>;
 export type Notes = StreamMessage<'notes'>;
 export type Base = StreamMessage<'base'>;
 export type End = StreamMessage<'end'>;
+export type Forgot = StreamMessage<'forgot'>;
 export type Keep = StreamMessage<'keep'>;
 export type Data = StreamMessage<'data'>;
 export type Pass = StreamMessage<'pass'>;

@@ -66,6 +66,21 @@ test.each([
   expect(cluster.wait(5_000).heal().wait(90_000).gapsAt(2)).toMatchObject(gaps);
 });
 
+test.each([
+  ['its time away is a gap', 1_000, [{ unknown: true }]],
+  ['an earlier time is none', 10_000, []],
+])(
+  'for a subscriber, an author that a neighbor can no longer name from %s',
+  (_, unnamedAgeMs, gaps) => {
+    const cluster = new StreamCluster().line(subscriber).wait(20_000);
+    const first = cluster.script(9, 1, 'streams');
+    first.client.end();
+    const frame = encodeStreamMessage({ type: 'forgot', streams: [], unnamedAgeMs });
+    cluster.wait(5_000).script(9, 1, 'streams').client.send(frame);
+    expect(cluster.wait(5_000).gapsAt(1)).toMatchObject(gaps);
+  },
+);
+
 test('forgotten authors are no gap for a subscriber that has read them, or is younger', () => {
   const cluster = runJobs(new StreamCluster({ limits: { streamsMax: 2 } }).line({}, subscriber));
   cluster.start(3, [1, 2], subscriber).cut([1], [2]).wait(10_000).heal().wait(90_000);

@@ -235,7 +235,7 @@ export class Receiver {
     if (isDoubtful) stream.markGapInexact();
     if (isFirst && !isDoubtful) stream.begin(next, past, base.vague !== true);
     else stream.skipTo(next, past);
-    if (link.neighbor.id === stream.author) stream.settle();
+    if (link === this.streams.senders.toAuthorOf(stream)?.link) stream.settle();
     return undefined;
   }
 

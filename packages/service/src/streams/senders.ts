@@ -32,11 +32,19 @@ export class Senders {
     return neighbor && this.byNeighbor.get(neighbor);
   }
 
-  /** Another process may have taken the author's address, and it has started after the stream. */
-  toAuthorOf({ author, facts }: Stream): Sender | undefined {
-    const sender = this.to(author);
+  /**
+   * Tells who the neighbor at a stream's address is. A successor is a process that has started
+   * after the stream's messages. That is unknown until this peer has both times.
+   */
+  processAt({ author, facts }: Stream): 'author' | 'successor' | 'unknown' {
+    const startMs = this.to(author)?.start?.earliestMs;
     const activeMs = Math.max(facts.activeMs, facts.beganMs ?? -Infinity);
-    return activeMs < (sender?.start?.earliestMs ?? Infinity) ? undefined : sender;
+    if (startMs === undefined || activeMs === -Infinity) return 'unknown';
+    return activeMs < startMs ? 'successor' : 'author';
+  }
+
+  toAuthorOf(stream: Stream): Sender | undefined {
+    return this.processAt(stream) === 'author' ? this.to(stream.author) : undefined;
   }
 
   /** The senders to the neighbors that are not closing. */

@@ -19,9 +19,9 @@ export interface SourceHost extends StreamHost {
 export interface Supplier {
   readonly link: Link;
   /**
-   * Whether it has the author's address, and has said in its last note that it seeks no source. A
-   * later process at that address mostly says nothing, or seeks one. An author's handover sends a
-   * seeking note too, but takes it back at once.
+   * Whether it had the author's address at its last note, and nothing showed it to be a successor.
+   * Its start can show that (`Senders`), and so can a note that seeks a source. An author's
+   * handover sends a seeking note too, but takes it back at once.
    */
   isAuthor: boolean;
   first: number;
@@ -166,7 +166,8 @@ export class Source {
     const { runtime, limits } = this.peer;
     const supplier = this.suppliers.get(link) ?? this.addSupplier(link);
     const hasAddress = link.neighbor.id === this.stream.author;
-    Object.assign(supplier, { first, last, isAuthor: hasAddress && !isSeeking });
+    const mayBeAuthor = hasAddress && this.host.senders.processAt(this.stream) !== 'successor';
+    Object.assign(supplier, { first, last, isAuthor: mayBeAuthor && !isSeeking });
     if (hasAddress) this.enter(this.state);
     // A neighbor that has the older messages is better than one that must ask for them itself.
     const asked = this.isBackfilling ? this.current : undefined;

@@ -231,6 +231,15 @@ test('a subscriber waits for a connected author before it accepts the loss of a 
   ]);
 });
 
+test("a successor at the author's address cannot confirm a newcomer's beginning", () => {
+  const cluster = new StreamCluster({ peer: forgetful }).line({}, {}, {}, {}).burst(2, ['1']);
+  cluster.wait(2_000).peerAt(3).kill();
+  cluster.burst(2, ['2']).wait(2_000).peerAt(2).kill();
+  cluster.wait(3_000).cut([1], [2]).start(3, [4], subscriber).wait(2_000);
+  cluster.start(2, [1, 3]).wait(3_000).heal().wait(60_000);
+  expect(cluster.streamAt(3)).toEqual([]);
+});
+
 test('a beginning is no longer corrected once a message waits for its validator', () => {
   const cluster = new StreamCluster().line({}, subscriber).start(3, [], subscriber).wait(500);
   const batches: Buffer[] = [];

@@ -259,12 +259,13 @@ export class Source {
    * An author that ends may have handed its messages to a single member, which this peer has not
    * met yet, or which is frozen or cut off. So each member gets the chance to say that it has them.
    * Without a link to the author's own process, this peer cannot be sure that it has not ended.
+   * An author names its stream on each new link, so a process that has not done so is no proof.
    * Outside of a mesh, a neighbor that is ahead has had all messages, and its word is enough.
    */
   private get mayHaveHolder(): boolean {
     const isMesh = this.peer.settings.overlay === 'mesh';
     const link = this.host.senders.toAuthorOf(this.stream)?.link;
-    const hasAuthor = link !== undefined && this.suppliers.get(link)?.isAuthor !== false;
+    const hasAuthor = link !== undefined && this.suppliers.get(link)?.isAuthor === true;
     return this.end !== undefined || (isMesh && !hasAuthor);
   }
 

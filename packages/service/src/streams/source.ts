@@ -384,6 +384,10 @@ export class Source {
     link.send({ type: 'notes', notes: [this.stream.noteOf(true)] });
   }
 
+  private seekBesides(source?: Link): void {
+    for (const link of this.suppliers.keys()) if (link !== source) this.seek(link);
+  }
+
   /** A failed backfill returns to the former source, which can still ask its own source. */
   private get formerSource(): Supplier | undefined {
     const former = this.state.kind === 'backfilling' ? this.state.former : undefined;
@@ -400,7 +404,7 @@ export class Source {
     this.enter({ kind: 'seeking' });
     const [best = fallback] = this.ranked().filter((one) => !this.lacksNext(one));
     if (best !== undefined) this.take(best);
-    else for (const link of this.suppliers.keys()) this.seek(link);
+    else this.seekBesides();
     this.watch();
   }
 
@@ -466,7 +470,10 @@ export class Source {
         current.failures += 1;
         current.failedMs = this.nowMs;
       }
-      this.askOrGiveUp(isKept ? current : this.choose());
+      const best = isKept ? current : this.choose();
+      // The other neighbors may be further than they have said, because this peer has a source.
+      if (!isKept && best !== undefined && best === current) this.seekBesides(best.link);
+      this.askOrGiveUp(best);
     }
     this.watch();
   }

@@ -176,9 +176,17 @@ export class StreamLog {
     const count = counts ? next - first - sumOf(arrived) : next - this.next;
     for (const [topic, number] of arrived)
       if (counts?.has(topic)) counts.set(topic, Math.max(0, (counts.get(topic) ?? 0) - number));
-    const firstMs = skipped?.firstMs ?? lastMs;
-    const topics = skipped !== undefined && skipped.from <= this.next ? skipped.topics : anyTopic;
+    const { topics, firstMs } = this.outlineFromEnd(skipped) ?? {
+      topics: anyTopic,
+      firstMs: lastMs,
+    };
     return { count, countMax: next - this.next, counts, version, topics, firstMs, lastMs, proof };
+  }
+
+  /** A neighbor that takes this log to be further describes only the later of its lost messages. */
+  private outlineFromEnd(skipped: Past['skipped']): Past['skipped'] {
+    if (skipped === undefined || skipped.from <= this.next) return skipped;
+    return { from: this.next, topics: anyTopic, firstMs: Number.NEGATIVE_INFINITY };
   }
 
   private skipTo(next: number, past: Past, sinceMs: number): void {

@@ -68,8 +68,8 @@ export const excuses = {
 
   'subscribed-within-gap': withinGap,
   'started-within-gap': withinGap,
-  'subscribed-before-young-relay': limits(
-    'The same holds for a subscription just before them, if only a relay that has started later can tell of them.',
+  'subscribed-before-gap': limits(
+    'The same holds for a subscription just before them, if the peer that tells of them has started later or has forgotten their times.',
   ),
   'start-by-wrong-clock': limits(
     "If clocks disagree, a gap at a subscription's start can be inexact, and can cover older messages.",

@@ -140,7 +140,7 @@ export class GapExcuses {
     if (this.hasSubscribedSince(sink, uncovered, first)) return 'subscribed-within-gap';
     if (this.hasStartedAmong(user, uncovered, missed)) return 'started-within-gap';
     const route = this.routeOf(user, first);
-    if (this.mayLackTime(sink, uncovered, route)) return 'subscribed-before-young-relay';
+    if (this.mayLackTime(sink, uncovered, route)) return 'subscribed-before-gap';
     if (this.mayLackCounts(sink, first, route)) return 'many-topics';
     if (this.mayKnowOnlyLines(uncovered)) return 'only-lines-left';
     if (route.some(({ isOld }) => isOld)) return 'counts-behind-old-relay';
@@ -187,18 +187,27 @@ export class GapExcuses {
     });
   }
 
-  /** A relay that has started after a message knows only that it has followed the previous one. */
+  /**
+   * A relay that has started after a message knows only that it has followed the previous one. So
+   * does a peer that has summed up both in one span.
+   */
   private mayLackTime(sink: Sink, uncovered: readonly Publication[], route: readonly Station[]) {
     const { author, index, calledMs } = uncovered[0] as Publication;
     const isYoungRelay = (one: Station) =>
       one !== author.station && one !== sink.user.station && one.startMs > calledMs;
     const previous = author.published[index - 1];
-    return route.some(isYoungRelay) && this.hasSubscribedSince(sink, uncovered, previous);
+    const lacksTime = route.some(isYoungRelay) || this.hasFewSpans;
+    return lacksTime && this.hasSubscribedSince(sink, uncovered, previous);
+  }
+
+  private get hasFewSpans(): boolean {
+    const { pastSpansMax, detailedStreamsMax } = this.cluster.plan.limits;
+    return (pastSpansMax ?? detailedStreamsMax) !== undefined;
   }
 
   /** The same holds for the start of a process. */
   private hasStartedAmong(user: User, uncovered: readonly Publication[], missed: number): boolean {
-    const [{ limits }, first] = [this.cluster.plan, uncovered[0] as Publication];
+    const first = uncovered[0] as Publication;
     const { author, calledMs } = first;
     // A peer that has delivered a message of the author knows where the stream begins for it. That
     // says nothing about its subscriptions if the message was a late one from before its start.
@@ -207,8 +216,7 @@ export class GapExcuses {
     if (calledMs > user.startMs + this.claims.doubtMs(user, author, user.startMs)) return false;
     // A relay may have no signature that proves an evicted message to be older than this peer.
     if (this.isOpen && user.undated.has(author) && this.mayBeEvicted(user, first)) return true;
-    const hasFewSpans = (limits.pastSpansMax ?? limits.detailedStreamsMax) !== undefined;
-    if (hasFewSpans) return true;
+    if (this.hasFewSpans) return true;
     return missed <= uncovered.filter((one) => !this.claims.isBeforeStart(user, one)).length;
   }
 

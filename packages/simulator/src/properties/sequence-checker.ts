@@ -19,7 +19,7 @@ import type { Excuse } from './excuses.js';
 import { GapExcuses } from './gap-excuses.js';
 import type { Property, ReportBreach, UnmetProperty } from './properties.js';
 import type { SafetyChecker } from './safety-checker.js';
-import { meetingMs } from './troubles.js';
+import { isClockFault, meetingMs } from './troubles.js';
 import type { Publication, Sink, User } from './user.js';
 
 /**
@@ -100,10 +100,15 @@ export class SequenceChecker {
     this.keep(sink, author.address, next);
   }
 
-  /** Behind an old relay, a peer cannot tell what an older author has published for it. */
+  /**
+   * Behind an old relay, a peer cannot tell what an older author has published for it. Only their
+   * two clocks show that an author is younger.
+   */
   private mayGuess({ station, startMs }: User, author: User): boolean {
     const { routes } = this.checker;
-    if (startMs <= author.startMs || !this.cluster.plan.agent?.old) return false;
+    if (!this.cluster.plan.agent?.old) return false;
+    const areClocksRight = !routes.faultsOn([station, author.station], startMs).some(isClockFault);
+    if (startMs <= author.startMs && areClocksRight) return false;
     return routes.between(author.station, station, startMs).some(({ isOld }) => isOld);
   }
 

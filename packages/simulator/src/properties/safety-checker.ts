@@ -6,7 +6,7 @@ import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { isFoundDead } from '@hearsay/common/reasons';
 import { isFileMessage } from '@hearsay/peer/variants/files/file-message';
-import { isRunning, type Member } from '../cluster/cluster-member.js';
+import { isRunning, type Member, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
 import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
@@ -116,6 +116,8 @@ export class SafetyChecker {
     // In a `lan` cluster, the events that users get are checked instead.
     if (this.lan !== undefined) return;
     if (!isRunning(other) || this.reachability.mayMissEachOther(member, other)) return;
+    // The other end has dropped the neighbor, which is judged there. Its goodbye may be lost.
+    if (reason !== 'dead' && !(other as PeerMember).instance?.node.neighbors.get(member.id)) return;
     // The neighbor may mean the previous process, whose connection nothing has ended.
     const { livenessIntervalMs, strikesMax } = this.cluster.plan.peer;
     const { nowMs } = this.cluster.simulator;

@@ -10,7 +10,7 @@ import { isRunning, type Member, type PeerMember } from '../cluster/cluster-memb
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
 import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
-import { UsedExcuses } from './excuses.js';
+import { type Excuse, UsedExcuses } from './excuses.js';
 import { FileMonitor } from './file-monitor.js';
 import { HandoverMonitor } from './handover-monitor.js';
 import { LanMonitor } from './lan-monitor.js';
@@ -122,9 +122,12 @@ export class SafetyChecker {
     const { livenessIntervalMs, strikesMax } = this.cluster.plan.peer;
     const { nowMs } = this.cluster.simulator;
     if (nowMs - (other.joinedMs ?? nowMs) < (strikesMax + 1) * livenessIntervalMs) return;
-    const excuse = this.routes.mayStarve(member, other) ?? this.lineLoad.mayStarve(member, other);
-    if (this.excuses.accept(excuse)) return;
+    if (this.excuses.accept(this.mayStarve(member, other))) return;
     this.report('removed-if-unreachable', [member, other], 'it takes a running neighbor for dead');
+  }
+
+  private mayStarve(one: Member, other: Member): Excuse | undefined {
+    return this.routes.mayStarve(one, other) ?? this.lineLoad.mayStarve(one, other);
   }
 
   private checkRemoval(seed: Member, { peer, reason, reporter }: RecordOf<'removed'>): void {
@@ -138,6 +141,7 @@ export class SafetyChecker {
       ? this.cluster.memberAt(reporter ?? '')
       : undefined;
     if (trusted !== undefined && this.reachability.mayMissEachOther(trusted, member)) return;
+    if (this.excuses.accept(this.mayStarve(seed, member))) return;
     const by = reporter === undefined ? '' : ` by ${reporter}`;
     this.report('removed-if-unreachable', [seed, member], `removed as ${reason}${by}`);
   }

@@ -132,10 +132,11 @@ export class AgentWorkload {
     });
   }
 
-  /** The programs that will read nothing for so long that a receipt may rightly time out. */
+  /** The programs that will read nothing for so long that a receipt or a message may expire. */
   longPauses(): UnmetProperty[] {
     const { cluster, options } = this;
-    const lateMs = cluster.simulator.nowMs + cluster.limits.deliveryMs / 2;
+    const expiryMs = Math.min(cluster.limits.deliveryMs, options.settings?.retentionMs ?? Infinity);
+    const lateMs = cluster.simulator.nowMs + expiryMs / 2;
     const members = cluster.running(cluster.peers).filter((peer) => {
       const pause = this.checker.routes.stationOf(peer.instance).pauses.at(-1);
       return pause?.untilMs === Infinity && pause.sinceMs + options.busyMs > lateMs;

@@ -56,7 +56,10 @@ export class GapExcuses {
     const spamOn = (topic: string) =>
       covered.filter((one) => one.topic === topic && one.name.startsWith(spam)).length;
     const isSpam = Object.entries(counts).every(([topic, count]) => count <= spamOn(topic));
-    if (isSpam && validators.some((one) => one !== user)) return 'validator-refuses';
+    // A liar is not among the users, but it can have a validator like them.
+    const liarMayValidate = hasLiar && Boolean(this.cluster.plan.agent?.validators);
+    if (isSpam && (liarMayValidate || validators.some((one) => one !== user)))
+      return 'validator-refuses';
     const posesAsValidator = hasLiar && this.cluster.plan.agent?.lie === 'refuses';
     if (!posesAsValidator) return undefined;
     const { routes } = this.checker;

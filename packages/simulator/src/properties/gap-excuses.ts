@@ -270,6 +270,9 @@ export class GapExcuses {
     const laterCount = author.published.length - message.index - 1;
     if (hasOld && laterCount >= this.cluster.limits.earlyMessagesMax)
       return 'overtaken-by-old-relay';
+    const sinceMs = this.cluster.simulator.nowMs - meetingMs;
+    const hasHonestPath = routes.relayCount(author.station, user.station, sinceMs) !== undefined;
+    if (!hasHonestPath && route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
     // A peer that has lost its position must not risk duplicates.
     return (hasOwnPath ? undefined : this.mayEndWait(user, message, route)) ?? this.mayForget;
   }

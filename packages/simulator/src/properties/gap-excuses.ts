@@ -146,7 +146,8 @@ export class GapExcuses {
     if (this.mayLackTime(sink, uncovered, route)) return 'subscribed-before-gap';
     if (this.mayLackCounts(sink, first, route)) return 'many-topics';
     if (this.mayKnowOnlyLines(uncovered)) return 'only-lines-left';
-    if (route.some(({ isOld }) => isOld)) return 'counts-behind-old-relay';
+    if (route.some(({ isOld }) => isOld) || this.mayBeOvertaken(user, first, route))
+      return 'counts-behind-old-relay';
     if (route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
     return this.mayDoubtOlder(user, uncovered) ?? this.mayForget;
   }
@@ -267,14 +268,20 @@ export class GapExcuses {
       !routes.isHindered(route, calledMs);
     const hasOld = route.some(({ isOld }) => isOld);
     if (hasOld && !hasOwnPath) return 'lost-by-old-relay';
-    const laterCount = author.published.length - message.index - 1;
-    if (hasOld && laterCount >= this.cluster.limits.earlyMessagesMax)
-      return 'overtaken-by-old-relay';
+    if (this.mayBeOvertaken(user, message, route)) return 'overtaken-by-old-relay';
     const sinceMs = this.cluster.simulator.nowMs - meetingMs;
     const hasHonestPath = routes.relayCount(author.station, user.station, sinceMs) !== undefined;
     if (!hasHonestPath && route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
     // A peer that has lost its position must not risk duplicates.
     return (hasOwnPath ? undefined : this.mayEndWait(user, message, route)) ?? this.mayForget;
+  }
+
+  /** The lines of an old neighbor can also overtake the frames of a direct link. */
+  private mayBeOvertaken(user: User, message: Publication, route: readonly Station[]): boolean {
+    const { author, index, calledMs } = message;
+    const laterCount = author.published.length - index - 1;
+    if (laterCount < this.cluster.limits.earlyMessagesMax) return false;
+    return [...route, ...user.station.neighborsSince(calledMs)].some(({ isOld }) => isOld);
   }
 
   /** A relay that lacks a message waits for its author, but must not lose the later messages. */

@@ -97,6 +97,11 @@ export class EarlyLines implements StreamObserver {
   private giveUpHole(): void {
     const { lines, stream } = this;
     if (stream.position.kind === 'unknown') {
+      // A neighbor that knows the stream may have connected since the first line came.
+      if (stream.position.isGapExact && this.source.knownLast > 0) {
+        stream.markGapInexact();
+        return this.timer.after(this.peer.limits.holeMs);
+      }
       // The guess holds only for this peer. A neighbor that is older may have missed messages.
       const past = { ...unknownPast, lastMs: this.startMs - 1, isGuess: true };
       if (stream.position.isGapExact)

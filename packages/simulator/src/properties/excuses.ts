@@ -58,7 +58,7 @@ export const excuses = {
     'A relay of such a version cannot be asked for a message that it has not forwarded.',
   ),
   'overtaken-by-old-relay': limits(
-    'If it lets 4,096 later messages overtake one, that message becomes a gap.',
+    'If the relay lets 4,096 later messages overtake one, that message becomes a gap.',
   ),
   'delivered-before-restart': limits(
     'A peer also skips messages in this way if it cannot rule out that it has already delivered them.',
@@ -130,8 +130,11 @@ export const excuses = {
   ),
   'age-behind-old-relay': limits('Older messages can arrive if a forwarding peer has delayed them'),
 
-  // A message or a liveness reply is late.
+  // A message, a receipt or a liveness reply is late.
 
+  'receipt-behind-old-relay': limits(
+    "The author's next messages wait 35 seconds for that one, so their receipts can come too late.",
+  ),
   'delayed-by-liar': security(
     "With TLS, a neighbor cannot change, repeat or reorder another author's messages, but can delay them by seconds.",
   ),

@@ -34,6 +34,8 @@ export class User {
   readonly published: Publication[] = [];
   /** When it was last told of a gap of unknown size, which covers all earlier messages. */
   unknownGapMs = -1;
+  /** When it was last told of a gap in the messages of each author. */
+  readonly gapMs = new Map<NodeId, number>();
   tags: Tags = {};
 
   /**

@@ -156,7 +156,8 @@ export class AgentWorkload {
     const anyUser = () => this.userOf(this.random.pick(component));
     const [receipts, answers] = [new Set<NodeId>(), new Set<NodeId>()];
     const text = this.publishText(anyUser(), finalTopic);
-    const large = this.publishLarge(anyUser(), undefined, (missing) => {
+    const [author, { nowMs }] = [anyUser(), this.cluster.simulator];
+    const large = this.publishLarge(author, undefined, (missing) => {
       for (const { id } of component) if (!missing.includes(id)) receipts.add(id);
     });
     this.ask(anyUser(), {}, (address) => answers.add(address));
@@ -164,7 +165,8 @@ export class AgentWorkload {
     const goals: Record<string, (peer: PeerMember) => boolean> = {
       'lack the message on a topic': (peer) => oracle.hasReached(text, peer),
       'lack the large message': (peer) => oracle.hasReached(large, peer),
-      'have not confirmed the large message': ({ id }) => receipts.has(id),
+      'have not confirmed the large message': (peer) =>
+        receipts.has(peer.id) || this.hasWaitedBehindOldRelay(this.userOf(peer), author, nowMs),
       'have not answered the query': ({ id }) => answers.has(id),
     };
     return () =>
@@ -173,6 +175,14 @@ export class AgentWorkload {
         const found = `${members.length} of ${component.length} peers ${problem}`;
         return members.length === 0 ? [] : { property: 'agent-reaches-all', members, found };
       });
+  }
+
+  /** Whether the message of that time has had to wait for an earlier one, which became a gap. */
+  private hasWaitedBehindOldRelay(user: User, author: User, calledMs: number): boolean {
+    const { routes, excuses } = this.checker;
+    const hasWaited = (user.gapMs.get(author.address) ?? -1) > calledMs;
+    const hasOld = routes.between(author.station, user.station, calledMs).some((one) => one.isOld);
+    return excuses.accept(hasWaited && hasOld && 'receipt-behind-old-relay');
   }
 
   /** Some users start without a topic or a tag: their peers must join in when a neighbor does. */

@@ -145,19 +145,27 @@ export class GapExcuses {
     const route = this.routeOf(user, first);
     if (this.mayLackTime(sink, uncovered, route)) return 'subscribed-before-gap';
     if (this.mayLackCounts(sink, first, route)) return 'many-topics';
-    if (this.mayKnowOnlyLines(uncovered)) return 'only-lines-left';
+    if (this.mayKnowOnlyLines(user, uncovered)) return 'only-lines-left';
     if (route.some(({ isOld }) => isOld) || this.mayBeOvertaken(user, first, route))
       return 'counts-behind-old-relay';
     if (route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
     return this.mayDoubtOlder(user, uncovered) ?? this.mayForget;
   }
 
-  /** A flooded line has no counts, and it may be all that is left of an author that has died. */
-  private mayKnowOnlyLines([first, ...later]: readonly Publication[]): boolean {
+  /**
+   * A flooded line has no counts, and it may be all that is left of an author that has died. If
+   * such a line has ended one gap, the counts at the beginning of the next gap are unknown too.
+   */
+  private mayKnowOnlyLines(user: User, [first, ...later]: readonly Publication[]): boolean {
     const { simulator, limits } = this.cluster;
-    const hasWaited = ({ topic, calledMs }: Publication) =>
-      topic === '' && calledMs + limits.holeMs <= simulator.nowMs;
-    return first?.author.instance?.isDead === true && later.some(hasWaited);
+    if (first?.author.instance?.isDead !== true) return false;
+    const { author, index } = first;
+    const hasWaitedBy = (atMs: number, line?: Publication) =>
+      line?.topic === '' && line.calledMs + limits.holeMs <= atMs;
+    return (
+      later.some((one) => hasWaitedBy(simulator.nowMs, one)) ||
+      hasWaitedBy(user.gapMs.get(author.address) ?? 0, author.published[index - 1])
+    );
   }
 
   /**

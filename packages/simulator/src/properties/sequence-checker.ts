@@ -145,7 +145,6 @@ export class SequenceChecker {
         fail('gaps-true', 'comes although no table has overflowed');
       return;
     }
-    user.gapMs.set(gap.author, this.cluster.simulator.nowMs);
     const runs = this.runsAt(gap.author);
     const fitting = this.readingsOf(sink, gap.author).flatMap((reading) =>
       runs.flatMap((author, run) => {

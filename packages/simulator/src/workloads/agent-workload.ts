@@ -205,7 +205,9 @@ export class AgentWorkload {
     this.inProcess(peer, () => {
       agent.listen((event) => {
         if (event.event === 'message') this.checkMessage(user, event.message);
-        if (event.event === 'gap') this.sequences.checkGap(user, event.gap);
+        if (event.event !== 'gap') return;
+        this.sequences.checkGap(user, event.gap);
+        user.gapMs.set(event.gap.author, this.cluster.simulator.nowMs);
       });
       for (const topic of user.validates ? this.topics : []) {
         agent.validate(topic, ({ text }, decide) => {

@@ -201,6 +201,8 @@ export class Receiver {
     const stream = older ?? live;
     const { next, proof, ageMs = Infinity, streamAgeMs } = base;
     if (!stream || source?.current?.link !== link) return undefined;
+    // This corrects the beginning of the transfer that the backfill has replaced.
+    if (older && base.start) return undefined;
     const { kind } = stream.position;
     // The frame with the beginning came while this peer had no source, and this one is a loss.
     if (kind === 'unknown' && !older && base.skipped) return void source.dropped(link, next - 1);

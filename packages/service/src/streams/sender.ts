@@ -369,7 +369,11 @@ export class Sender implements Producer {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
       if (this.host.backfill(stream, (other) => other !== this.link, from)) return 'idle';
       const isAwaited = since === undefined && this.host.awaitsOlder(stream);
-      if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) return 'idle';
+      if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) {
+        // No timer ends this wait. The neighbor asks again if it knows that this peer is ahead.
+        this.notes.grown(stream, false);
+        return 'idle';
+      }
     }
     const { runtime } = this.host.peer;
     const base =

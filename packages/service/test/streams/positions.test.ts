@@ -329,3 +329,50 @@ describe('a relay that has joined after some messages, and is cut off from their
     expect(cluster.wait(100).streamAt(4)).toEqual(['1', 1, '3']);
   });
 });
+
+describe('a young relay that fetches older messages for a subscriber', () => {
+  /** Peer 3 begins after the first message, and has asked its scripted source for that one. */
+  function asked() {
+    const cluster = new StreamCluster().line({}, subscriber).start(4, [], subscriber).start(3, [4]);
+    let firstBatch = Buffer.alloc(0);
+    cluster.simulator.tapStreams((_, bytes) => {
+      if (Buffer.from(bytes).includes('"type":"data"')) firstBatch = Buffer.from(bytes);
+    });
+    cluster.wait(500).burst(1, ['1']).wait(100);
+    const stream = cluster.serviceAt(1).streams.openOwn().stream.key;
+    const [{ client }, frames] = [cluster.script(9, 3, 'streams'), cluster.tapFrames()];
+    const sendBase = (next: number, start?: true) => {
+      const past = { ageMs: 0, totals: [[topic, next - 1] as const], passed: true };
+      client.send(encodeStreamMessage({ type: 'base', stream, next, start, ...past }));
+      cluster.wait(20);
+    };
+    const untilAsked = (since: number) =>
+      cluster.until(() => frames.some((one) => one.type === 'want' && one.since === since));
+    const sendFirst = () => {
+      sendBase(1);
+      client.send(firstBatch);
+      cluster.wait(20);
+    };
+    client.send(encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 1, false]] }));
+    cluster.wait(20);
+    sendBase(2);
+    untilAsked(1);
+    return { cluster, sendBase, sendFirst, untilAsked };
+  }
+
+  test('does not take a late correction of its own beginning for the answer', () => {
+    const { cluster, sendBase, sendFirst } = asked();
+    sendBase(3, true);
+    sendFirst();
+    expect(cluster.streamAt(4)).toEqual(['1']);
+  });
+
+  test('tells of a gap if its beginning moves on, and it gets no further messages', () => {
+    const { cluster, sendBase, sendFirst, untilAsked } = asked();
+    sendFirst();
+    sendBase(3, true);
+    untilAsked(2);
+    sendBase(3);
+    expect(cluster.wait(2 * SERVICE_LIMITS.relayWaitMs).streamAt(4)).toEqual(['1', 1]);
+  });
+});

@@ -69,7 +69,9 @@ export class HandoverMonitor {
       !one?.isDead ||
       close.neighbors.includes(one) ||
       (!one.hasExited && !close.ended.includes(one) && areNeighbors(one, peer.instance));
-    close.heirs = this.processes.filter((one) => one !== peer.instance && mayConfirm(one));
+    close.heirs = this.processes.filter(
+      (one) => one !== peer.instance && mayConfirm(one) && !this.isUnknownTo(peer.instance, one),
+    );
     close.hasSoundHeir = close.neighbors.some((one) => this.isSound(one, peer.instance, close));
     this.checkLoss(peer, close);
     this.checkDuration(peer, close);
@@ -119,6 +121,15 @@ export class HandoverMonitor {
   private canFind(process: Process, other: Process): boolean {
     if (!process || areNeighbors(process, other)) return true;
     return contactsOf(process.node).includes(other?.id ?? '');
+  }
+
+  /** Members that close together cannot wait for a process that none of them could have found. */
+  private isUnknownTo(process: Process, other: Process): boolean {
+    const { routes } = this.checker;
+    const neighbors = routes.stationOf(process).neighborsSince(this.closedMsOf(process));
+    const closing = neighbors.map(({ instance }) => instance).filter((one) => this.closes.has(one));
+    if (closing.length === 0 || routes.stationOf(other).links.size > 0) return false;
+    return ![process, ...closing].some((one) => this.canFind(one, other));
   }
 
   private isSound(heir: Process, process: Process, { sinceMs }: Close): boolean {

@@ -1,5 +1,4 @@
-# in-order-or-gap: a subscriber gets an author's messages in order, and a gap in place of those that it misses
-# after 9.870 s at peer 11 (127.0.0.1:6011), peer 2 (127.0.0.1:6002): message 757 (2a24f4a88c9075c9) of 127.0.0.1:6002 on room:a0 reaches the program without message 598 (2f9e00fd5ff132ae) of 127.0.0.1:6002 on room:a0
+# in-order-or-gap: behind an old relay, the lines of a restarted author overtook the record with its start
 {
   "rng": 482,
   "transport": "tcp",

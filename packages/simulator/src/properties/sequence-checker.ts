@@ -102,14 +102,15 @@ export class SequenceChecker {
 
   /**
    * Behind an old relay, a peer cannot tell what an older author has published for it. Only their
-   * two clocks show that an author is younger.
+   * two clocks show that an author is younger, and a fault can delay the record with its start.
    */
   private mayGuess({ station, startMs }: User, author: User): boolean {
     const { routes } = this.checker;
     if (!this.cluster.plan.agent?.old) return false;
     const areClocksRight = !routes.faultsOn([station, author.station], startMs).some(isClockFault);
-    if (startMs <= author.startMs && areClocksRight) return false;
-    return routes.between(author.station, station, startMs).some(({ isOld }) => isOld);
+    const route = routes.between(author.station, station, startMs);
+    const knowsStart = areClocksRight && !routes.isHindered(route, author.startMs);
+    return (startMs > author.startMs || !knowsStart) && route.some(({ isOld }) => isOld);
   }
 
   /** The process has guessed a beginning, and was owed the message before that. */

@@ -64,7 +64,7 @@ export class StreamTable {
   private readonly unretired = new Set<KnownStream>();
   private readonly forgotten: BoundedMap<StreamKey, Forgotten>;
   private readonly missed: MissedStreams;
-  /** Samples up to this time were passed on already, and must not go round in circles. */
+  /** The newest sample that was passed on. Without its name, only this time stops a circle. */
   private passedOnMs = Number.NEGATIVE_INFINITY;
   /** The time of the newest stream that a member may lack, and that is not even a sample. */
   private unnamedMs = Number.NEGATIVE_INFINITY;
@@ -335,8 +335,9 @@ export class StreamTable {
       this.forgotten.setNewest(key, { last, activeMs, position });
     }
     const newestMs = Math.max(...lost.map(([, { activeMs }]) => activeMs));
-    if (newestMs <= this.passedOnMs + clockToleranceMs) return;
-    this.passedOnMs = newestMs;
+    // A sample that is still among the forgotten streams is not given up twice.
+    if (newestMs <= Math.min(this.passedOnMs, this.unnamedMs) + clockToleranceMs) return;
+    this.passedOnMs = Math.max(this.passedOnMs, newestMs);
     for (const sender of this.senders.all) this.tell(sender, lost);
   }
 

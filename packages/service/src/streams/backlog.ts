@@ -41,7 +41,11 @@ export class Backlog {
   /** The bytes that have yet to be sent to the neighbors that still read. */
   get unsentBytes(): number {
     const nowMs = this.peer.runtime.monotonicMs();
-    return this.senders.all.reduce((sum, one) => sum + (this.updateLag(one, nowMs) ?? 0), 0);
+    const { stream } = this;
+    // A neighbor may have got the messages from another peer.
+    const lacks = ({ held }: Sender) => (held.get(stream)?.last ?? 0) < stream.log.next - 1;
+    const lacking = this.senders.all.filter(lacks);
+    return lacking.reduce((sum, one) => sum + (this.updateLag(one, nowMs) ?? 0), 0);
   }
 
   /**

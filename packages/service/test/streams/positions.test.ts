@@ -376,3 +376,13 @@ describe('a young relay that fetches older messages for a subscriber', () => {
     expect(cluster.wait(2 * SERVICE_LIMITS.relayWaitMs).streamAt(4)).toEqual(['1', 1]);
   });
 });
+
+test('a closing author does not wait for a neighbor that has its messages from another peer', () => {
+  const cluster = new StreamCluster().line({}, subscriber).burst(1, ['1']).wait(500);
+  const stream = cluster.serviceAt(1).streams.openOwn().stream.key;
+  const { client } = cluster.script(9, 1, 'streams');
+  client.send(encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 1, false]] }));
+  const startMs = cluster.wait(20).simulator.nowMs;
+  expect(cluster.finish((done) => cluster.agent(1).handOver(done))).toBeUndefined();
+  expect(cluster.simulator.nowMs - startMs).toBeLessThan(1_000);
+});

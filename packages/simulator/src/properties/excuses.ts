@@ -145,6 +145,12 @@ export const excuses = {
     'If they alone overload the link, they can delay liveness replies until a live member counts as dead.',
   ),
 
+  // A close is slow.
+
+  'copy-lacks-room': limits(
+    'If no present member needs these copies, both calls wait at most 2.5 seconds for them.',
+  ),
+
   // An ended member still counts as alive.
 
   'ended-behind-narrow-link': limits(

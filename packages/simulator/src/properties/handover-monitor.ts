@@ -31,6 +31,8 @@ interface Close {
 
 /** A healthy close takes a few round trips. A peer that has just started may join first. */
 const healthyCloseMs = 3_000;
+/** The manual's wait for a copy, which is in vain if the copy does not fit into the retention. */
+const copyWaitMs = 2_500;
 /** The default of `--close-timeout`, and the time to leave. */
 export const closeMsMax = 22_000;
 
@@ -168,6 +170,9 @@ export class HandoverMonitor {
     const faults = routes.faultsOn([station], sinceMs);
     if (faults.some(({ kind }) => ['stop', 'slow', 'sleep', 'clock'].includes(kind))) return;
     if (excuses.accept(tookMs <= closeMsMax && this.mayLackRoom)) return;
+    const isSmall = this.cluster.plan.agent?.settings?.retentionBytes !== undefined;
+    const mayHaveWaited = isSmall && this.cluster.isMesh && tookMs <= healthyCloseMs + copyWaitMs;
+    if (excuses.accept(mayHaveWaited && 'copy-lacks-room')) return;
     report('closes-in-time', [peer], `it has taken ${tookMs} ms`);
   }
 

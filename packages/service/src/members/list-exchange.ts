@@ -30,6 +30,8 @@ export class ListExchange {
   private readonly newNeighborRate: TokenBucket;
   private newest: Neighbor | undefined;
   private readonly newestTimer: Timer;
+  /** The last neighbor whose claim has found the list full, since the last comparison. */
+  private refused: Neighbor | undefined;
 
   constructor(
     private readonly context: ServiceContext,
@@ -85,6 +87,11 @@ export class ListExchange {
       this.send(neighbor, known);
   }
 
+  /** The list has had no room for a claim of this neighbor, but may have some soon. */
+  compareAgain(neighbor: Neighbor): void {
+    this.refused = neighbor;
+  }
+
   sendSum(neighbor: Neighbor): void {
     neighbor.forwardByConnection(encodeAgentMessage({ kind: 'members', sum: this.sum() }));
   }
@@ -104,8 +111,10 @@ export class ListExchange {
 
   private compareNext(): void {
     this.start();
-    const [neighbor] = this.context.peer.random.shuffle([...this.context.partners]);
-    if (neighbor !== undefined) this.sendSum(neighbor);
+    const { partners, peer } = this.context;
+    const [chosen] = peer.random.shuffle([...partners]);
+    for (const one of partners) if (one === chosen || one === this.refused) this.sendSum(one);
+    this.refused = undefined;
   }
 
   /** The checksum covers only live members, since peers forget the others at different times. */

@@ -204,7 +204,10 @@ export class MemberList {
       ? undefined
       : this.context.forgeryReason(claim.record, claim.address, neighbor);
     if (forgery !== undefined) return forgery;
-    if (!this.makeRoomFor(claim)) return 'too many members';
+    if (!this.makeRoomFor(claim)) {
+      this.exchange.compareAgain(neighbor);
+      return 'too many members';
+    }
     this.pendingCount += 1;
     prepare(() => {
       this.pendingCount -= 1;

@@ -245,6 +245,7 @@ export class MessagingService implements Service {
       this.context.life.recordConnections();
       this.catchUp.neighborAnswered(neighbor);
     }
+    if (change === 'removed') this.catchUp.neighborRemoved(neighbor);
     if (!isAnswer || !links.isActive) this.catchUp.changed();
     if (!isAnswer) this.subscriptions.checkNeedsSoon();
     const hasEnded = change === 'disconnected' || change === 'removed';

@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
@@ -38,7 +39,8 @@ export class CatchUp {
   private readiness = atStart;
   /** This is undefined until the maps are first used. */
   private maps: { replica: Replica; replication: Replication; isRestored: boolean } | undefined;
-  private hasHadNeighbor = false;
+  /** The connection to such a peer has cleared its failures, but it is not an untried contact. */
+  private readonly formerNeighbors: BoundedMap<NodeId, true>;
   /** The member list of a closing neighbor may name live members that no neighbor can reach. */
   private hasMetClosing = false;
   private readonly levels = new WeakMap<Link, Levels>();
@@ -65,6 +67,7 @@ export class CatchUp {
     private readonly oldNodes: { has(neighbor: Neighbor): boolean },
   ) {
     this.startMs = this.nowMs;
+    this.formerNeighbors = new BoundedMap(context.peer.limits.countedNeighborsMax);
     this.step = context.turn.step('readiness', () => this.flush());
     links.listeners.push({ activated: () => this.changed() });
   }
@@ -96,7 +99,9 @@ export class CatchUp {
     if (level === readyLevel) return undefined;
     if (links.open.size > 0 || !this.hasAllLinks) return reason;
     // A peer may have taken itself for the first member before its contacts were known.
-    const isUntouched = !this.hasHadNeighbor && maps?.replica.sum === 0;
+    const [neighbor] = context.neighbors.ids();
+    const hasHadNeighbor = neighbor !== undefined || this.formerNeighbors.size > 0;
+    const isUntouched = !hasHadNeighbor && maps?.replica.sum === 0;
     const problem = isUntouched ? context.neighbors.whyNotFirst() : undefined;
     if (problem !== undefined) return problem;
     // After a restart of the whole cluster, the first member can read its data file.
@@ -117,7 +122,6 @@ export class CatchUp {
 
   /** The neighbors or their maps have changed. A peer without streams does not wait for a turn. */
   changed(): void {
-    this.hasHadNeighbor ||= [...this.context.neighbors.ids()].length > 0;
     this.isDue = this.links.isActive;
     if (this.isDue) this.context.turn.request(this.step);
     else if (this.readiness.state !== 'caught up' && this.context.life.isConnected) this.update();
@@ -136,6 +140,10 @@ export class CatchUp {
     this.maps = maps;
     this.apply('maps started');
     this.changed();
+  }
+
+  neighborRemoved({ id }: Neighbor): void {
+    this.formerNeighbors.setNewest(id, true);
   }
 
   neighborCloses(): void {
@@ -225,6 +233,7 @@ export class CatchUp {
       return neighbors.get(id) || status === 'left' || (isLive(status) && !this.hasMetClosing);
     };
     const absent = contacts.filter((id) => !isReached(id));
+    const isSilent = (id: NodeId) => neighbors.isJoining() || this.formerNeighbors.has(id);
     return {
       nowMs,
       startMs,
@@ -239,7 +248,7 @@ export class CatchUp {
       isAlone: first === undefined,
       whyNotFirst: first === undefined ? this.whyNotFirst() : undefined,
       contactFailures: absent.flatMap(
-        (id) => neighbors.failureAt(id) ?? (neighbors.isJoining() ? 'no answer' : []),
+        (id) => neighbors.failureAt(id) ?? (isSilent(id) ? 'no answer' : []),
       ),
       reachesNoContact: absent.length === contacts.length,
       hasUntriedContact: isActive && absent.some((id) => neighbors.failureAt(id) === undefined),

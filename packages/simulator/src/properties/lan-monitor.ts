@@ -16,6 +16,7 @@ import type { SimulatedSocket } from '../network/simulated-socket.js';
 import type { Judging } from './judging.js';
 import type { Property, UnmetProperty } from './properties.js';
 import type { Reachability } from './reachability.js';
+import { meetingMs } from './troubles.js';
 
 /** The manual's time by which a congested link can delay the report of a death. */
 export const congestionWaitMs = 120_000;
@@ -119,6 +120,14 @@ export class LanMonitor {
     return isRunning(other) && entry?.name === other.memberName && entry.status === 'alive';
   }
 
+  /** A firewall has dropped the peer's dials to the other, and it has had no neighbor to ask. */
+  private isShutOut(peer: PeerMember, other: PeerMember): boolean {
+    const { routes, troubles } = this.checker;
+    const sinceMs = this.cluster.simulator.nowMs - meetingMs;
+    const hasFirewall = troubles.among([other], sinceMs).some(({ kind }) => kind === 'firewall');
+    return hasFirewall && routes.stationOf(peer.instance).neighborsSince(sinceMs).length === 0;
+  }
+
   private checkEvent(peer: PeerMember, event: MemberEventName, about: MemberInfo): void {
     const { peers, simulator } = this.cluster;
     this.lastEvents.get(peer)?.set(about.name, event);
@@ -132,6 +141,7 @@ export class LanMonitor {
     const { troubles, routes, excuses } = this.checker;
     const mayMiss = this.reachability.mayMissEachOther(peer, other);
     if (!isCurrent || (mayMiss && !troubles.isMeshWhole(simulator.nowMs))) return;
+    if (this.isShutOut(peer, other)) return;
     const fail = (property: Property) => {
       // Any member may have raised the accusation.
       const excuse = peers.map((one) => routes.mayStarve(one, other)).find(Boolean);

@@ -224,7 +224,8 @@ export class Streams {
   /** A peer gets the older messages that it has not read. Those that it evicted would go again. */
   backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean {
     const source = this.table.find(stream.key)?.source;
-    if (source === undefined || stream.log.before === 'evicted') return false;
+    const { before, first } = stream.log;
+    if (source === undefined || before === 'evicted' || since >= first) return false;
     const createCopy = () => new Stream(this, stream.author, stream.run, { isCopy: true });
     // Outside of a mesh, the way to the messages may lead through several peers that joined late.
     const isMesh = this.peer.settings.overlay === 'mesh';
@@ -326,7 +327,7 @@ export class Streams {
     const stream = this.table.find(key)?.stream;
     if (stream === undefined) return;
     this.keeper.keep(stream);
-    if (from < stream.log.first) this.backfill(stream, (one) => one === sender.link, from);
+    this.backfill(stream, (one) => one === sender.link, from);
     for (const member of behind.slice(0, this.peer.limits.absentHoldersMax))
       this.senders.to(member)?.grown(stream, false);
   }

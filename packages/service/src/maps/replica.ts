@@ -194,7 +194,9 @@ export class Replica {
   private add(entry: Entry): void {
     const slot = slotOf(entry.write);
     const rival = this.slots.get(slot)?.find(({ writer }) => writer.holder === entry.writer.holder);
-    if (rival !== undefined && isNewer(rival, entry)) return;
+    // A holder that has forgotten its own deletion may have given its next write an earlier stamp.
+    const isNextOfHolder = rival?.writer === entry.writer && entry.writer.holder !== undefined;
+    if (rival !== undefined && !isNextOfHolder && isNewer(rival, entry)) return;
     if (rival !== undefined) this.remove(rival);
     this.slots.set(slot, this.slots.get(slot)?.concat(entry) ?? [entry]);
     this.touched.set(slot, entry);

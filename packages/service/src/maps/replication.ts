@@ -10,7 +10,8 @@
  * - A write that a replica has seen but does not hold is outdated for good. So a deletion needs its
  *   tombstone only against writes that are still unseen, and an answer must be merged whole.
  * - A key has one slot for lasting writes, and one for the ephemeral writes of each live member. In
- *   a slot the higher stamp wins, and then the higher name. Users see the newest value.
+ *   a slot the higher stamp wins, and then the higher name. Among the writes of one ephemeral
+ *   writer the higher number wins. Users see the newest value.
  * - The checksum is the XOR of 32-bit hashes of each writer's `last` and of each held value's
  *   writer and number. Peers take equal checksums for equal replicas.
  *

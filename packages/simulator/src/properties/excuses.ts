@@ -30,6 +30,12 @@ export const excuses = {
     'A new peer is ready with the maps of one ready neighbor, even if that neighbor was cut off or became ready without some entries.',
   ),
 
+  // The earlier of two concurrent writes wins.
+
+  'order-by-wrong-neighbor': limits(
+    "After 10,000 deletions, a neighbor's wrong clock can decide which of two concurrent writes wins.",
+  ),
+
   // A subscriber gets a gap in place of messages.
 
   'retention-time': library('Peers retain messages in memory for five minutes (`retentionTime`)'),

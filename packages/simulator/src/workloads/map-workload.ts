@@ -35,6 +35,8 @@ interface Write {
   readonly kind: 'lasting' | 'ephemeral' | 'deletion';
   readonly atMs: number;
   readonly hasWrongClock: boolean;
+  /** Whether the clock of a neighbor was ahead. The peer may have taken that for the right time. */
+  readonly hasNeighborAhead: boolean;
   isConfirmed: boolean;
   isRefused: boolean;
 }
@@ -115,13 +117,15 @@ export class MapWorkload {
     const kind = random.below(3) === 0 ? 'deletion' : ephemeral ? 'ephemeral' : 'lasting';
     const slot = `${map} ${key}`;
     const atMs = this.cluster.simulator.nowMs;
-    const hasWrongClock = user.process?.clock.wallMs() !== this.cluster.simulator.wallMs;
+    const { wallMs } = this.cluster.simulator;
+    const neighbors = this.checker.routes.stationOf(user.process).neighborsSince(atMs);
     const write = {
       user,
       slot,
       kind,
       atMs,
-      hasWrongClock,
+      hasWrongClock: user.process?.clock.wallMs() !== wallMs,
+      hasNeighborAhead: neighbors.some(({ instance }) => (instance?.clock.wallMs() ?? 0) > wallMs),
       isConfirmed: false,
       isRefused: false,
     } as Write;
@@ -182,6 +186,7 @@ export class MapWorkload {
       if (!view.has(slot)) yield ['ephemeral-if-held', `${slot} is held, but missing`];
     const processes = users.map(({ process }) => process);
     const deletions = writes.filter(({ kind }) => kind === 'deletion').length;
+    const mayForget = deletions > this.cluster.limits.mapTombstonesMax;
     for (const [value, write] of writes.entries()) {
       const { user, slot, atMs, isConfirmed, isRefused } = write;
       if (isRefused || !slot.startsWith('lasting')) continue;
@@ -194,10 +199,13 @@ export class MapWorkload {
       const wasRead = users.some(({ outdated }) => outdated.has(value));
       if (!wasRead && !(isConfirmed && (isSaved || isInherited))) continue;
       // A forgotten tombstone no longer beats an older write that its peer has never seen.
-      const mayBeDeleted = !view.has(slot) || deletions > this.cluster.limits.mapTombstonesMax;
+      const mayBeDeleted = !view.has(slot) || mayForget;
       const explains = (one: Write) =>
         one === writes[view.get(slot)] || (mayBeDeleted && one.kind === 'deletion');
-      if (!this.candidatesFor(write).some(explains))
+      if (this.candidatesFor(write).some(explains)) continue;
+      const ahead = writes.filter((one) => one.slot === slot && one.hasNeighborAhead);
+      const mayBeOvertaken = mayForget && ahead.some(explains);
+      if (!this.checker.excuses.accept(mayBeOvertaken && 'order-by-wrong-neighbor'))
         yield ['last-writer-wins', `the write to ${slot} after ${atMs} ms is lost`];
     }
   }

@@ -15,7 +15,7 @@ import { type Fault, wantsHistory } from '../plans/plan.js';
 import type { Excuse } from './excuses.js';
 import type { Judging } from './judging.js';
 import type { Station } from './routes.js';
-import { isClockFault } from './troubles.js';
+import { isClockFault, meetingMs } from './troubles.js';
 import type { Interval, Publication, Sink, User } from './user.js';
 
 /**
@@ -153,6 +153,7 @@ export class Claims {
     }
     if (this.mayCountAsNew(user, message, route)) return 'age-by-wrong-clock';
     if (this.mayBeMisdatedByRelay(user, message, route)) return 'age-unknown';
+    if (this.hasWaitedForRelay(user, message, route)) return 'age-unknown';
     if (route.some(({ isOld }) => isOld)) return 'age-behind-old-relay';
     return route.some(({ isLiar }) => isLiar) ? 'delayed-by-liar' : undefined;
   }
@@ -187,6 +188,20 @@ export class Claims {
     const isApart = this.cluster.isMesh && !user.station.wasLinkedTo(author.station, nowMs, nowMs);
     const delayMs = troubles.ageErrorMs([...new Set(relays.flatMap(delaysAt))], user);
     return (user.undated.has(author) || isApart) && delayMs > clockToleranceMs;
+  }
+
+  /** Outside of a mesh, the only path has led through a relay that started with the subscriber. */
+  private hasWaitedForRelay(user: User, message: Publication, route: readonly Station[]) {
+    const { author, calledMs } = message;
+    const { routes } = this.checker;
+    const isLate = (one: Station) =>
+      one !== user.station && one.startMs > Math.max(calledMs, user.startMs - meetingMs);
+    if (this.cluster.isMesh || calledMs > user.startMs || !route.some(isLate)) return false;
+    const others = route.filter((one) => one !== user.station && !isLate(one) && one.stays);
+    return others.every(
+      (one) =>
+        one === author.station || routes.relayCount(author.station, one, calledMs) === undefined,
+    );
   }
 
   /** By how much a process may misjudge whether a message of that time has preceded its start. */

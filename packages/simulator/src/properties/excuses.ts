@@ -138,6 +138,9 @@ export const excuses = {
 
   // A message, a receipt or a liveness reply is late.
 
+  'behind-slow-subscribers': limits(
+    '`publish` waits while the subscribers of its topic read too slowly, and your later calls wait behind it.',
+  ),
   'receipt-behind-old-relay': limits(
     "The author's next messages wait 35 seconds for that one, so their receipts can come too late.",
   ),

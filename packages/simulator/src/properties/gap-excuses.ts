@@ -65,7 +65,16 @@ export class GapExcuses {
     const { routes } = this.checker;
     const hasDetour =
       routes.relayCount(first.author.station, user.station, first.calledMs) !== undefined;
-    return !hasDetour || this.isDetourSlow(route) ? 'liar-refuses' : undefined;
+    const isSlow = this.isDetourSlow(route) || this.hasDetourJustFailed(user, first.author);
+    return !hasDetour || isSlow ? 'liar-refuses' : undefined;
+  }
+
+  /** A neighbor that has just lacked evicted messages is not asked again at once. */
+  private hasDetourJustFailed(user: User, author: User): boolean {
+    const { plan, simulator, limits } = this.cluster;
+    const gapMs = user.gapMs.get(author.address) ?? -Infinity;
+    const isRecent = gapMs > simulator.nowMs - limits.sourcePatienceMsMax;
+    return isRecent && plan.agent?.settings?.retentionBytes !== undefined;
   }
 
   /** A liar looks like a validator, and no peer can wait forever for a way around it. */

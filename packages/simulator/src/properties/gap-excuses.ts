@@ -66,7 +66,10 @@ export class GapExcuses {
     const hasDetour =
       routes.relayCount(first.author.station, user.station, first.calledMs) !== undefined;
     const isSlow = this.isDetourSlow(route) || this.hasDetourJustFailed(user, first.author);
-    return !hasDetour || isSlow ? 'liar-refuses' : undefined;
+    // After a validator has refused a message too, its lazy notes come later than the liar's data.
+    const hasSpam = first.author.published.some(({ name }) => name.startsWith(spam));
+    const isDetourRefusing = hasSpam && validators.some((one) => one !== user);
+    return !hasDetour || isSlow || isDetourRefusing ? 'liar-refuses' : undefined;
   }
 
   /** A neighbor that has just lacked evicted messages is not asked again at once. */

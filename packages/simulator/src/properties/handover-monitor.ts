@@ -137,8 +137,9 @@ export class HandoverMonitor {
   private isSound(heir: Process, process: Process, { sinceMs }: Close): boolean {
     const { routes } = this.checker;
     const station = routes.stationOf(heir);
-    if (!station.stays || station.isOld || station.isLiar) return false;
     const closing = routes.stationOf(process);
+    // A liar's own frames can keep its neighbors from confirming.
+    if (!station.stays || station.isOld || station.isLiar || closing.isLiar) return false;
     // A process that has neighbors of its own need not find those of the former one at its address.
     if (closing.links.size > 0 && !closing.links.has(station)) return false;
     return !routes.isHindered([station, closing], sinceMs - faultGraceMs);

@@ -342,7 +342,7 @@ describe('a young relay that fetches older messages for a subscriber', () => {
     const stream = cluster.serviceAt(1).streams.openOwn().stream.key;
     const [{ client }, frames] = [cluster.script(9, 3, 'streams'), cluster.tapFrames()];
     const sendBase = (next: number, start?: true) => {
-      const past = { ageMs: 0, totals: [[topic, next - 1] as const], passed: true };
+      const past = { ageMs: 0, totals: [[topic, next - 1]], passed: true } as const;
       client.send(encodeStreamMessage({ type: 'base', stream, next, start, ...past }));
       cluster.wait(20);
     };

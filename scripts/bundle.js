@@ -58,7 +58,7 @@ const bundles = [
     ],
     outdir: join(dist, 'page'),
     platform: 'browser',
-    target: 'es2023',
+    target: 'es2025',
     minify: true,
   },
 ];

@@ -5,7 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { isBuilt, isBundled, isInstalled, nodeProblem } from './readiness.js';
+import { nodeProblem } from '../packages/runtime/bin/node-version.cjs';
+import { isBuilt, isBundled, isInstalled } from './readiness.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -41,7 +42,7 @@ const leaveToChild = () => {
 };
 process.on('SIGINT', leaveToChild);
 
-const problem = nodeProblem(process.versions.node, process.argv.includes('--checks'));
+const problem = nodeProblem(process.versions);
 if (problem !== undefined) fail(problem);
 if (!isInstalled(root)) {
   process.stderr.write('prepare: installing the dependencies (npm ci), about half a minute\n');

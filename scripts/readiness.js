@@ -1,25 +1,7 @@
-// What a clone lacks before it can run: the right Node, the dependencies of the lock file, a build
-// that is not older than its sources. Plain Node without dependencies, since it is asked before
-// there are any.
+// Checks whether a clone has the dependencies of the lock file, and a build that is not older than
+// its sources. This file uses no dependencies, since it runs before there are any.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-
-/**
- * Why this Node cannot run the project, or its checks, whose tools want newer ones; undefined if it
- * can.
- */
-export function nodeProblem(version, isForChecks = false) {
-  const [major, minor] = version.split('.').map(Number);
-  if (major < 20 || (major === 20 && minor < 12)) {
-    return `Node ${version} is too old: install Node 26, or at least 20.12 (https://nodejs.org)`;
-  }
-  const checksFrom = { 20: 19, 21: Number.POSITIVE_INFINITY, 22: 12, 23: Number.POSITIVE_INFINITY };
-  if (!isForChecks || minor >= (checksFrom[major] ?? 0)) return undefined;
-  return (
-    `Node ${version} runs the network, but not its checks: ` +
-    'install Node 26; 20.19, 22.12 and 24 work too (https://nodejs.org)'
-  );
-}
 
 /** Whether the packages that stand in node_modules are those of the lock file. */
 export function isInstalled(folder) {
@@ -79,7 +61,7 @@ export function isBundled(folder) {
 export function filesBelow(folder) {
   return readdirSync(folder, { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath ?? entry.path, entry.name));
+    .map((entry) => join(entry.parentPath, entry.name));
 }
 
 /** The latest change of the files; minus infinity if none is there. */

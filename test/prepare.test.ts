@@ -11,11 +11,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, test } from 'vitest';
-import { scratchFolder } from './kit/folders.js';
+import { root, scratchFolder } from './kit/folders.js';
 
 let project: string;
 
@@ -58,9 +58,8 @@ function write(path: string, text: string): void {
 /** Makes a project that is installed and built. */
 beforeEach(() => {
   project = scratchFolder('prepare with space-');
-  cpSync(fileURLToPath(new URL('../scripts', import.meta.url)), join(project, 'scripts'), {
-    recursive: true,
-  });
+  for (const path of ['scripts', 'packages/runtime/bin'])
+    cpSync(join(root, path), join(project, path), { recursive: true });
   write('package.json', '{"type":"module"}');
   write('package-lock.json', lock('1.0.0'));
   write('packages/a/tsconfig.json', '{}');
@@ -172,40 +171,23 @@ test('ends with 130 on Ctrl-C during the installation, without an error message'
   });
 });
 
+const { nodeProblem } = createRequire(import.meta.url)('../packages/runtime/bin/node-version.cjs');
+
 test.each([
-  ['18.20.4', 'Node 18.20.4 is too old', 'Node 18.20.4 is too old'],
-  ['20.11.1', 'Node 20.11.1 is too old', 'Node 20.11.1 is too old'],
-  ['20.12.0', '', 'Node 20.12.0 runs the network, but not its checks'],
-  ['20.18.3', '', 'Node 20.18.3 runs the network, but not its checks'],
-  ['20.19.0', '', ''],
-  ['21.7.3', '', 'Node 21.7.3 runs the network, but not its checks'],
-  ['22.11.0', '', 'Node 22.11.0 runs the network, but not its checks'],
-  ['22.12.0', '', ''],
-  ['23.9.0', '', 'Node 23.9.0 runs the network, but not its checks'],
-  ['24.0.0', '', ''],
-  ['26.1.0', '', ''],
-])('Node %s: %j to run it, %j for the checks', async (version, toRun, forChecks) => {
-  const { nodeProblem } = await import(new URL('../scripts/readiness.js', import.meta.url).href);
-  const beginnings = [toRun, forChecks].map((beginning) =>
-    beginning === '' ? undefined : expect.stringMatching(`^${beginning}`),
-  );
-  expect([nodeProblem(version, false), nodeProblem(version, true)]).toEqual(beginnings);
+  [{ node: '20.19.0' }, false],
+  [{ node: '25.9.0' }, false],
+  [{ node: '26.0.0' }, true],
+  [{ node: '28.1.0' }, true],
+  [{ node: '24.3.0', bun: '1.3.11' }, true],
+  [{ node: '24.2.0', deno: '2.8.0' }, true],
+])('the versions %j are accepted: %s', (versions, isAccepted) => {
+  const problem = expect.stringMatching(`^Node ${versions.node} is too old: install Node 26`);
+  expect(nodeProblem(versions)).toEqual(isAccepted ? undefined : problem);
 });
 
-test('all tools of the checks run on every Node version that it accepts for them', () => {
-  const lockFile = fileURLToPath(new URL('../package-lock.json', import.meta.url));
-  const { packages } = JSON.parse(readFileSync(lockFile, 'utf8')) as {
-    packages: Record<string, { engines?: { node?: string } }>;
-  };
-  const wanted = new Set(Object.values(packages).flatMap(({ engines }) => engines?.node ?? []));
-  // Each range has a part for Node 20 that 20.19 satisfies, or only a lower bound.
-  const isMet = (range: string) =>
-    range === '*' ||
-    range.split('||').some((part) => {
-      const [, operator, major, minor = '0'] =
-        /^\s*([\^~>=]*)\s*v?(\d+)(?:\.(\d+))?/.exec(part) ?? [];
-      const isLower = Number(major) < 20 && operator?.startsWith('>') === true;
-      return isLower || (Number(major) === 20 && Number(minor) <= 19);
-    });
-  expect([...wanted].filter((range) => !isMet(range))).toEqual([]);
+test('package.json requires the oldest version of Node that the commands accept', () => {
+  const { engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const major = Number(/^>=(\d+)$/.exec(engines.node)?.[1]);
+  const accepts = (node: string) => nodeProblem({ node }) === undefined;
+  expect([accepts(`${major - 1}.99.0`), accepts(`${major}.0.0`)]).toEqual([false, true]);
 });

@@ -76,6 +76,11 @@ test('only the folder runtime/src/system asks which system this is: add an abili
   expect(findings(others, /process\.platform|\bis(Windows|MacOs)\b/)).toEqual([]);
 });
 
+test('every property is awaited, because a test would otherwise end before it can fail', () => {
+  expect(findings(code, /await fc\.assert\(/).length).toBeGreaterThan(100);
+  expect(findings(code, /(?<!await )\bfc\.assert\(/)).toEqual([]);
+});
+
 test('no line is over 100 columns: break the text or the expression', () => {
   // A regular expression and the name of a test cannot be broken without harm.
   const unbreakable =

@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - run: npm start -- --for 8s --kill-one
       - run: npm test
       - run: node test/systems/run.js

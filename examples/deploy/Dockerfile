@@ -4,7 +4,7 @@
 #   cp -r examples/deploy ../deploy
 #   npm pack --pack-destination ../deploy
 #   docker build --tag hearsay ../deploy
-FROM node:24-slim
+FROM node:26-slim
 
 COPY hearsay-*.tgz /tmp/
 # The only peer dependency is Node's type declarations, which the image does not need.

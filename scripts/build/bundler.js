@@ -101,7 +101,7 @@ export function bundle(options) {
     absWorkingDir: root,
     bundle: true,
     platform: 'node',
-    target: 'node20.12',
+    target: 'node26',
     // Of ES modules only what is used is bundled.
     mainFields: ['module', 'main'],
     conditions: ['module'],

@@ -3,8 +3,8 @@
 // - dist/modules is the compiler's output: an ES module for each source file, with its comments.
 //   Bundlers choose it by the condition `module`, whether a program uses `import` or `require`.
 // - dist/library.cjs has the same modules in one readable file, and Node and Bun load it. Loading
-//   250 single files would nearly double the start time of a peer. It is CommonJS, which Jest and
-//   Node 20.12 need for `require`, and which `import` reads too.
+//   250 single files would nearly double the start time of a peer. It is CommonJS, which Jest needs
+//   for `require`, and which `import` reads too.
 //
 // So a program gets only one form, and one set of error classes.
 import { execFileSync } from 'node:child_process';

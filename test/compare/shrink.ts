@@ -33,7 +33,7 @@ export async function shrink(
   let smallest = finding;
   // A step that only a few timings have tried can turn the difference into a race. So all timings
   // confirm the steps, and the next pass takes more timings if they refute one.
-  for (let timings = 2; timings <= allTimings; ) {
+  for (let timings = 2; timings <= allTimings;) {
     const steps = await smallerPrograms(smallest.program, (text) => tryProgram(text, timings));
     if (steps.length === 0) break;
     smallest = (await lastConfirmed(steps, tryProgram)) ?? smallest;

@@ -1,5 +1,5 @@
 /** Vitest runs this before each test file. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect } from 'vitest';
 import { cleanUpAfterFile } from './clean-up.js';
 

@@ -154,7 +154,7 @@ describe.each<[Version, Security, Version]>([
         const client = connect(Number(new URL(second.redisUrl).port), '127.0.0.1');
         onTestFinished(() => void client.destroy());
         const replies: Buffer[] = [];
-        client.on('data', (bytes) => replies.push(bytes)).write(`${command}\r\n`);
+        client.on('data', (bytes: Buffer) => replies.push(bytes)).write(`${command}\r\n`);
         return () => replies.join('');
       };
       const replies = redis('PSUBSCRIBE room:*');

@@ -2,36 +2,14 @@
 // connect along the edges of the graph, either signed and with Noise, as the documentation of
 // libp2p shows, or unsigned in plain text.
 import { setTimeout as elapsed } from 'node:timers/promises';
-
-// libp2p calls Promise.withResolvers, which Node 20 lacks.
-Promise.withResolvers ??= () => {
-  let resolve;
-  let reject;
-  const promise = new Promise((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  return { promise, resolve, reject };
-};
-const [
-  { createLibp2p },
-  { gossipsub },
-  { tcp },
-  { noise },
-  { plaintext },
-  { yamux },
-  { identify },
-  { multiaddr },
-] = await Promise.all([
-  import('libp2p'),
-  import('@libp2p/gossipsub'),
-  import('@libp2p/tcp'),
-  import('@libp2p/noise'),
-  import('@libp2p/plaintext'),
-  import('@libp2p/yamux'),
-  import('@libp2p/identify'),
-  import('@multiformats/multiaddr'),
-]);
+import { gossipsub } from '@libp2p/gossipsub';
+import { identify } from '@libp2p/identify';
+import { noise } from '@libp2p/noise';
+import { plaintext } from '@libp2p/plaintext';
+import { tcp } from '@libp2p/tcp';
+import { yamux } from '@libp2p/yamux';
+import { multiaddr } from '@multiformats/multiaddr';
+import { createLibp2p } from 'libp2p';
 
 const topic = 'bench';
 /** Minimum neighbors in the mesh of a node: gossipsub's `Dlo`. */

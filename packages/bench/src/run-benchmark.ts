@@ -73,10 +73,8 @@ export async function runBenchmark(
     return missing === undefined;
   });
   // After an abort the running trial is not awaited, since its process ends with this one.
-  let interrupt = (): void => {};
-  const interrupted = new Promise<readonly Row[]>((resolve) => {
-    interrupt = () => resolve([]);
-  });
+  const { promise: interrupted, resolve } = Promise.withResolvers<readonly Row[]>();
+  const interrupt = (): void => resolve([]);
   signal.addEventListener('abort', interrupt);
   const all = Array.from({ length: rounds }, (_, n) =>
     (n % 2 === 0 ? runnable : runnable.toReversed()).map((point) => ({ point, round: n + 1 })),

@@ -1,6 +1,6 @@
 /** The random graph that all systems use. */
 import { classicSixNodes, neighborsIn, regularGraph } from '@hearsay/bench/graph';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 /** All valid combinations: an even degree below the number of nodes. */
@@ -14,8 +14,8 @@ const graphSizes = fc
 
 test('each node has the requested number of neighbors, and dials half of them', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(graphSizes, ({ nodes, degree, rng }) => {
       const { edges } = regularGraph(nodes, degree, rng);
       const dials = Array.from({ length: nodes }, () => 0);
@@ -31,8 +31,8 @@ test('each node has the requested number of neighbors, and dials half of them', 
 
 test('no node is connected to itself, and no two nodes are connected twice', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(graphSizes, ({ nodes, degree, rng }) => {
       const { edges } = regularGraph(nodes, degree, rng);
       expect(edges.filter(([from, to]) => from === to)).toEqual([]);

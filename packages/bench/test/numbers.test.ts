@@ -2,13 +2,13 @@
 
 import { exponentOf } from '@hearsay/bench/questions/scaling';
 import { quantileOf } from '@hearsay/common/averages';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('exponentOf finds the exponent of a power law', () => {
+test('exponentOf finds the exponent of a power law', async () => {
   const exponents = fc.double({ min: -3, max: 3, noNaN: true });
   const factors = fc.double({ min: 0.01, max: 1_000, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(exponents, factors, (exponent, factor) => {
       const costs = [20, 50, 100, 200].map((size) => ({ size, cost: factor * size ** exponent }));
       expect(exponentOf(costs)).toBeCloseTo(exponent, 9);

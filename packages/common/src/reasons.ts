@@ -39,9 +39,7 @@ export type CertificateFailure = keyof typeof certificateProblems;
 
 /** With `own-`, the other node has refused the certificate of this node. */
 export type AdmissionFailure =
-  | keyof typeof admissionRemedies
-  | CertificateFailure
-  | `own-${CertificateFailure}`;
+  keyof typeof admissionRemedies | CertificateFailure | `own-${CertificateFailure}`;
 
 export function isCertificateFailure(reason: string): reason is CertificateFailure {
   return Object.hasOwn(certificateProblems, reason);
@@ -95,20 +93,11 @@ export type HandshakeFailure =
 
 /** Why a dialed connection did not open. With `no-resources`, the fault is the dialing node's. */
 export type DialFailure =
-  | 'refused'
-  | 'timed-out'
-  | 'unreachable'
-  | 'no-resources'
-  | HandshakeFailure;
+  'refused' | 'timed-out' | 'unreachable' | 'no-resources' | HandshakeFailure;
 
 /** Why a connection has ended, unless its handler closed it. */
 export type CloseReason =
-  | DialFailure
-  | 'closed'
-  | 'evicted'
-  | 'silent'
-  | 'another key'
-  | 'uses TLS';
+  DialFailure | 'closed' | 'evicted' | 'silent' | 'another key' | 'uses TLS';
 
 /** Why a request got no answer: its connection ended, or the time for the answer has passed. */
 export type RequestFailure = CloseReason | 'unanswered';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   addressOf,
@@ -19,8 +19,8 @@ function mendOf(text: string): string | undefined {
 }
 
 describe("a node's ID is IP:port", () => {
-  test('every address is parsed from its own text', () => {
-    fc.assert(
+  test('every address is parsed from its own text', async () => {
+    await fc.assert(
       fc.property(anyAddress, (address) => {
         expect(parseAddress(formatAddress(address))).toEqual({ ok: true, value: address });
         expect(addressOf(formatAddress(address))).toEqual(address);
@@ -28,12 +28,12 @@ describe("a node's ID is IP:port", () => {
     );
   });
 
-  test('two IDs are equal exactly if their addresses are', () => {
+  test('two IDs are equal exactly if their addresses are', async () => {
     const near = fc.record({
       ip: fc.constantFrom('127.0.0.1', '127.0.0.11', '::1', '::11'),
       port: fc.constantFrom(1, 11, 5_001),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(near, near, (a, b) => {
         expect(sameAddress(a, b)).toBe(formatAddress(a) === formatAddress(b));
       }),
@@ -154,7 +154,7 @@ describe('invalid addresses are reported with a fix', () => {
     });
   });
 
-  test('the parser never throws, and accepted addresses are canonical', () => {
+  test('the parser never throws, and accepted addresses are canonical', async () => {
     const pieces = fc.constantFrom(
       '127.0.0.1',
       '::1',
@@ -173,7 +173,7 @@ describe('invalid addresses are reported with a fix', () => {
       fc.string({ unit: 'binary' }),
       fc.array(pieces).map((some) => some.join('')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, (garbage) => {
         const address = parseAddress(garbage);
         if (address.ok) expect(parseAddress(formatAddress(address.value))).toEqual(address);
@@ -183,8 +183,8 @@ describe('invalid addresses are reported with a fix', () => {
     );
   });
 
-  test('a parsed IP parses to itself', () => {
-    fc.assert(
+  test('a parsed IP parses to itself', async () => {
+    await fc.assert(
       fc.property(fc.oneof(anyIp, fc.ipV6()), (text) => {
         const ip = parseIp(text) as string;
         expect(parseIp(ip)).toBe(ip);

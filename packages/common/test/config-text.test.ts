@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatIp } from '../src/address.js';
 import { parseConfig } from '../src/config-text.js';
@@ -188,9 +188,9 @@ describe('problems are reported with line and fix', () => {
     ]);
   });
 
-  test('the parser never throws, and returns either seeds or problems', () => {
+  test('the parser never throws, and returns either seeds or problems', async () => {
     const pieces = fc.constantFrom('127.0.0.1', ':5001', ',', '\n', '\r', '#', ' ', '[::1]', 'é');
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../src/random.js';
 
@@ -15,8 +15,8 @@ function draws(random: Random): unknown[] {
 }
 
 describe('random numbers', () => {
-  test('are the same for the same `rng`', () => {
-    fc.assert(
+  test('are the same for the same `rng`', async () => {
+    await fc.assert(
       fc.property(anyRng, (rng) => {
         expect(draws(new Random(rng))).toEqual(draws(new Random(rng)));
       }),
@@ -36,8 +36,8 @@ describe('random numbers', () => {
 });
 
 describe('a random number', () => {
-  test('below a limit is an integer from 0 to the limit minus one', () => {
-    fc.assert(
+  test('below a limit is an integer from 0 to the limit minus one', async () => {
+    await fc.assert(
       fc.property(anyRng, fc.integer({ min: 1, max: 2 ** 31 }), (rng, limit) => {
         const drawn = new Random(rng).below(limit);
         expect(Number.isInteger(drawn) && drawn >= 0 && drawn < limit).toBe(true);
@@ -70,8 +70,8 @@ describe('a random number', () => {
 });
 
 describe('a shuffle', () => {
-  test('is a permutation, and does not change the original', { tags: 'slow' }, () => {
-    fc.assert(
+  test('is a permutation, and does not change the original', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(anyRng, fc.array(fc.integer(), { size: 'large' }), (rng, items) => {
         const before = [...items];
         const shuffled = new Random(rng).shuffle(items);

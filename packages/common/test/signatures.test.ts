@@ -1,6 +1,6 @@
 /** Signed messages, and what happens if a relay changes them. */
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fingerprintOf } from '../src/fingerprint.js';
 import { readSigned, signerOf } from '../src/signatures.js';
@@ -31,12 +31,12 @@ test('the signature is that of RFC 8032, 7.1, test 2', () => {
 
 test('after a change of any character a signed message is not valid for the same key', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const change = fc.tuple(
     fc.nat(signedText.length - 1),
     fc.constantFrom(...'0123456789:_-abcXYZ .'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(change, ([at, character]) => {
       const altered = signedText.slice(0, at) + character + signedText.slice(at + 1);
       fc.pre(altered !== signedText);
@@ -52,8 +52,8 @@ test('a text without a signature, or with half of one, counts as unsigned', () =
   }
 });
 
-test('no text makes the parser throw', () => {
-  fc.assert(
+test('no text makes the parser throw', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.stringMatching(/^[\w-]{43}:[\w-]{86}$/), (before, end) => {
       expect([true, false, undefined]).toContain(
         readSigned(`${before}:Signed:${end}`)?.isGenuine(),

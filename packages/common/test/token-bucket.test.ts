@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RateLimiter, TokenBucket } from '../src/token-bucket.js';
 
@@ -37,9 +37,9 @@ describe('a token bucket', () => {
     expect(bucket.readyAtMs(3_600_000)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('never exceeds burst and rate, whatever the times', () => {
+  test('never exceeds burst and rate, whatever the times', async () => {
     const pauses = fc.array(fc.double({ min: 0, max: 500, noNaN: true }), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.integer({ min: 0, max: 50 }),

@@ -18,7 +18,7 @@ export function findNeutralContext(): Promise<unknown> | undefined {
   return process.versions.deno === undefined ? void findInNode() : void findInDeno();
 }
 
-/** These are Node's names for the inherited stores, before and after version 24. */
+/** These are Node's names for the inherited stores, without and with its context frames. */
 function findInNode(): void {
   for (const key of Object.getOwnPropertySymbols(neutral)) {
     if (/^(kResourceStore|context_frame)$/.test(`${key.description}`))

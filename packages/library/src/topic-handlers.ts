@@ -72,7 +72,7 @@ export class TopicHandlers {
    */
   async finish(environment: Environment, inbox: Inbox, endMs: number): Promise<number> {
     const isIdle = () => this.unfinished + inbox.size === 0;
-    for (let hasProgressed = true; hasProgressed && !isIdle(); ) {
+    for (let hasProgressed = true; hasProgressed && !isIdle();) {
       const { finished } = this;
       const waitMs = Math.min(endMs - environment.monotonicMs(), stuckMs);
       const hasMoved = () => this.finished > finished || isIdle();

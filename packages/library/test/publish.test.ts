@@ -2,7 +2,7 @@
 
 import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import { PEER_LIMITS } from '@hearsay/peer/limits';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
@@ -26,7 +26,7 @@ test.each(modes)('%s: any text arrives unchanged', async (name, mode) => {
     fc.string({ unit: 'binary', maxLength: 300, size: 'max' }),
     fc.string({ unit: 'binary-ascii' }),
   );
-  const sent = fc.sample(any, { seed: 1, numRuns: 150 }).filter((text) => text !== '');
+  const sent = (await fc.sample(any, { seed: 1, numRuns: 150 })).filter((text) => text !== '');
   for (const text of sent) await sender.publish(text);
   await network.run('1s');
   // Datagrams have no order with the large messages, which travel in the stream.

@@ -28,7 +28,7 @@ exports.runNode = (command) => {
   const source = fs.readFileSync(bundle);
   const cachedData = attempt(() => readCache(file, source));
   if (cachedData === undefined && !attempt(checkWritable)) {
-    // From Node 22 on, Node can keep compiled code itself. It never checks who owns the folder.
+    // Node can keep compiled code itself, but never checks who owns the folder.
     const folder = enableCompileCache && attempt(privateFolder);
     if (folder) enableCompileCache(folder);
     return require(bundle)[command]();

@@ -2,6 +2,7 @@
 // Those of seed and peer are CommonJS, which spares them the start of Node's loader of ES modules.
 const { existsSync, writeSync } = require('node:fs');
 const { join } = require('node:path');
+const { nodeProblem } = require('./node-version.cjs');
 
 // Linux drops a signal for the first process of a container, unless that process has a handler.
 // This one stands in for the default action whenever the command has no handler of its own.
@@ -29,6 +30,9 @@ exports.launch = (command, tool) => {
     );
     process.exit(2);
   }
+  // Much still works with an older Node, so an upgrade of Hearsay does not stop a running service.
+  const problem = nodeProblem(process.versions);
+  if (problem !== undefined) writeSync(2, `${command}: warning: ${problem}\n`);
   const { isatty } = require('node:tty');
   // Node forgets that nohup has had SIGHUP ignored. What nohup leaves is a lack of terminals.
   if (![0, 1, 2].some((file) => isatty(file))) process.on('SIGHUP', () => {});

@@ -11,13 +11,14 @@ const mebibyte = 1_048_576;
 const roomyHeapBytes = 128 * mebibyte;
 /** The reserves of the shares take half of this. */
 const budgetBytesMin = 64 * mebibyte;
+/** The size of a semi-space in the V8 of Node 26, unless a flag sets it or the machine is small. */
+const usualSemiBytes = 32 * mebibyte;
 
 export interface MemoryFacts {
   /** The memory of the machine, or of the container if that is less. */
   readonly systemBytes: number;
   /** V8's limit for both generations of its heap. */
   readonly heapLimitBytes: number;
-  readonly v8Version: string;
   /** The options of Node. A later one overrides an earlier one. */
   readonly flags: string;
   readonly workerOldMb?: number | undefined;
@@ -39,7 +40,6 @@ export function memoryLimits() {
     systemBytes: Math.min(...sizes.map((bytes) => bytes || Infinity)),
     // Bun has no such limit, and reports a multiple of what it uses.
     heapLimitBytes: (!process.versions.bun && getHeapStatistics().heap_size_limit) || Infinity,
-    v8Version: process.versions.v8,
     flags: [ask('env', () => process.env.NODE_OPTIONS), ...process.execArgv].join(' '),
     workerOldMb: resourceLimits?.maxOldGenerationSizeMb,
   });
@@ -61,14 +61,13 @@ export function memoryLimitsFor(
 
 /** Lasting objects cannot stay in the young generation, and no function tells its size. */
 function oldGenerationBytes(facts: MemoryFacts): number {
-  const { systemBytes, heapLimitBytes, v8Version, flags, workerOldMb = Infinity } = facts;
+  const { systemBytes, heapLimitBytes, flags, workerOldMb = Infinity } = facts;
   const flagBytes = (space: string) => {
     const pattern = new RegExp(`-max[-_]${space}[-_]space[-_]size["']?[= ]["']?(\\d+)`, 'g');
     return Number([...flags.matchAll(pattern)].at(-1)?.[1]) * mebibyte;
   };
   // The young generation has three semi-spaces, whose size V8 rounds up to a power of two.
   const semiBytes = 2 ** Math.ceil(Math.log2(flagBytes('semi')));
-  const usualSemiBytes = (Number.parseInt(v8Version, 10) >= 13 ? 64 : 16) * mebibyte;
   const youngBytesMax = 3 * (semiBytes || usualSemiBytes);
   // The program may have changed NODE_OPTIONS for its children, so the flag must fit the limit.
   const oldBytes = flagBytes('old');

@@ -7,15 +7,14 @@ const mebibyte = 2 ** 20;
 
 function megabytesFor(heapLimitMb: number, facts: Partial<MemoryFacts> = {}) {
   const { heapBytes, memoryBudgetBytes } = memoryLimitsFor({
-    ...{ systemBytes: 32_768 * mebibyte, v8Version: '13.6.233', flags: '', ...facts },
+    ...{ systemBytes: 32_768 * mebibyte, flags: '', ...facts },
     heapLimitBytes: heapLimitMb * mebibyte,
   });
   return { heap: heapBytes / mebibyte, budget: memoryBudgetBytes / mebibyte };
 }
 
 test.each<[string, number, Partial<MemoryFacts>, number]>([
-  ['the defaults of Node 24', 4_288, {}, 4_096],
-  ['the defaults of Node 20', 4_144, { v8Version: '11.3.244' }, 4_096],
+  ['the defaults', 4_192, {}, 4_096],
   ['the defaults in a container', 560, { systemBytes: 1_024 * mebibyte }, 512],
   ['a flag', 176, { flags: '--max-old-space-size=128' }, 128],
   ['another spelling', 176, { flags: '"--max_old_space_size=128"' }, 128],
@@ -25,8 +24,8 @@ test.each<[string, number, Partial<MemoryFacts>, number]>([
     { flags: '--max-old-space-size=128 -max-old-space-size=256' },
     256,
   ],
-  ['a flag that was set for child processes', 4_288, { flags: '--max-old-space-size=64' }, 4_096],
-  ['a flag that the peer cannot see', 320, {}, 128],
+  ['a flag that was set for child processes', 4_192, { flags: '--max-old-space-size=64' }, 4_096],
+  ['a flag that the peer cannot see', 224, {}, 128],
   ['a large young generation', 4_864, { flags: '--max-semi-space-size=200' }, 4_096],
   ['a worker thread', 140, { workerOldMb: 128 }, 128],
 ])('the young generation is no room, with %s', (_, heapLimitMb, facts, oldMb) => {
@@ -35,9 +34,9 @@ test.each<[string, number, Partial<MemoryFacts>, number]>([
 
 test('the budget is the heap or half of the system, but leaves room for large messages', () => {
   const budgets = [
-    megabytesFor(16_576, { systemBytes: 65_536 * mebibyte }),
-    megabytesFor(4_288, { systemBytes: 256 * mebibyte }),
-    megabytesFor(256, { flags: '--max-old-space-size=64' }),
+    megabytesFor(16_480, { systemBytes: 65_536 * mebibyte }),
+    megabytesFor(4_192, { systemBytes: 256 * mebibyte }),
+    megabytesFor(160, { flags: '--max-old-space-size=64' }),
     megabytesFor(Infinity),
   ].map(({ budget }) => budget);
   expect(budgets).toEqual([16_384, 128, 128, 4_096]);

@@ -19,7 +19,7 @@ export function transpiledPackages(script: string): string {
       : readdirSync(sources, { recursive: true, encoding: 'utf8' });
     for (const file of names.filter((name) => name.endsWith('.ts'))) {
       const { outputText } = ts.transpileModule(readFileSync(join(sources, file), 'utf8'), {
-        compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2023 },
+        compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2025 },
       });
       const target = join(folder, part, file.replace(/ts$/, 'js'));
       const toRoot = relative(dirname(target), folder).split(sep).join('/');

@@ -6,7 +6,7 @@
  * @module-tag slow
  */
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Framing, ScriptedPeer, SeedHarness } from './seed-harness.js';
 
@@ -160,8 +160,8 @@ function wrongfulRemovals({ harness, lifetimes }: RandomRun): string[] {
   });
 }
 
-test('A12, A15: after any events the list contains exactly the living registered peers, and no living peer is removed', () => {
-  fc.assert(
+test('A12, A15: after any events the list contains exactly the living registered peers, and no living peer is removed', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.nat(), (steps, rng) => {
       const run = new RandomRun(rng);
       for (const each of steps) run.perform(each);
@@ -174,8 +174,8 @@ test('A12, A15: after any events the list contains exactly the living registered
   );
 });
 
-test('A2, A4: after any events no list contains a duplicate, the seed itself or an unverified peer', () => {
-  fc.assert(
+test('A2, A4: after any events no list contains a duplicate, the seed itself or an unverified peer', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.nat(), (steps, rng) => {
       const run = new RandomRun(rng);
       for (const each of steps) run.perform(each);

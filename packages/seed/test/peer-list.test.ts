@@ -1,5 +1,5 @@
 import { Random } from '@hearsay/common/random';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { classicListText, joinWithCommas, listText } from '../src/membership/peer-list.js';
 
@@ -19,10 +19,10 @@ describe('A4: the list as text', () => {
     expect(listText(joinWithCommas([]), 'c:3')).toBe('c:3');
   });
 
-  test('for any list, only the position of the requester changes', () => {
+  test('for any list, only the position of the requester changes', async () => {
     // Addresses that can be the start or the end of another.
     const id = fc.stringMatching(/^[12]{1,3}:[12]{1,2}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(id, { maxLength: 12 }), id, (listed, me) => {
         const others = listed.filter((other) => other !== me);
         expect(listText(joinWithCommas(listed), me)).toBe([...others, me].join(','));
@@ -72,7 +72,7 @@ describe('a list for a classic peer has at most classicListBytesMax bytes', () =
     expect(seen.size).toBe(1_001);
   });
 
-  test('for any list: never too long, no unlisted peer, no duplicate except the last, in order', () => {
+  test('for any list: never too long, no unlisted peer, no duplicate except the last, in order', async () => {
     const id = fc.oneof(
       fc
         .tuple(fc.nat(255), fc.integer({ min: 1, max: 65_535 }))
@@ -81,7 +81,7 @@ describe('a list for a classic peer has at most classicListBytesMax bytes', () =
         .integer({ min: 1, max: 65_535 })
         .map((p) => `[2001:db8:1234:5678:9abc:def0:1234:5678]:${p}`),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(id, { maxLength: 60 }),
         id,

@@ -1,5 +1,5 @@
 /** Which peers a seed names, if the list is too long to name all. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PeerSampler } from '../src/membership/peer-sampler.js';
 import { SeedHarness } from './seed-harness.js';
@@ -13,9 +13,9 @@ function samplerWith(count: number, namedMax: number, secret = 'a'): PeerSampler
 }
 
 describe('the groups of a long list', () => {
-  test('after any changes, a peer gets a few listed peers of its group, in order, and they get it too', () => {
+  test('after any changes, a peer gets a few listed peers of its group, in order, and they get it too', async () => {
     const change = fc.tuple(fc.nat(60), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 200 }), fc.string(), (changes, secret) => {
         const rooms = new PeerSampler(10, secret);
         const listed = new Set<string>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LifoQueue } from '../src/membership/prober.js';
 import { SeedHarness } from './seed-harness.js';
@@ -14,12 +14,12 @@ test('the newest comes first, and a repeated one is the newest again', () => {
   ]);
 });
 
-test('behaves like a stack without duplicates', { tags: 'slow' }, () => {
+test('behaves like a stack without duplicates', { tags: 'slow' }, async () => {
   const step = fc.record({
     act: fc.constantFrom('add', 'add', 'delete', 'take'),
     item: fc.nat(300),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 2_000, size: 'max' }), (steps) => {
       const queue = new LifoQueue<number>();
       let model: number[] = [];

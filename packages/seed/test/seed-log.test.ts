@@ -1,5 +1,5 @@
 import { formatLogLine, parseLogLine } from '@hearsay/common/log/log-line';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SeedHarness } from './seed-harness.js';
 
@@ -83,7 +83,9 @@ describe('A13: a seed logs each connection request and each dead report, as rece
     expectParsableLog(harness);
   });
 
-  test('after any bytes the log stays intact and the next peer is served', { tags: 'slow' }, () => {
+  test('after any bytes the log stays intact and the next peer is served', {
+    tags: 'slow',
+  }, async () => {
     const piece = fc.oneof(
       fc.string({ unit: 'binary' }).map((text) => Buffer.from(text)),
       fc.uint8Array({ maxLength: 40 }),
@@ -91,7 +93,7 @@ describe('A13: a seed logs each connection request and each dead report, as rece
         .constantFrom('Dead Node:', '127.0.0.1', ':', '6001', '\n', ',', ':Hearsay/1', '1.5', '[')
         .map((text) => Buffer.from(text)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(piece, { maxLength: 12 }), { maxLength: 5 }), (connections) => {
         const harness = new SeedHarness();
         for (const pieces of connections) harness.connectAndSend(Buffer.concat(pieces)).end();

@@ -74,7 +74,7 @@ export function publishRefusal(
     return refusal('TEXT_TOO_LONG', message);
   }
   const isBeyondAscii = typeof content === 'string' && bytes > content.length;
-  const index = isBeyondAscii && !isWellFormed(content) ? content.search(/\p{Surrogate}/u) : -1;
+  const index = isBeyondAscii && !content.isWellFormed() ? content.search(/\p{Surrogate}/u) : -1;
   if (index >= 0) {
     const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
     return invalid(`${cause}: encode the text with JSON.stringify`);
@@ -83,11 +83,6 @@ export function publishRefusal(
   const problem = topic === undefined || isPlainName(topic) ? undefined : topicProblem(topic);
   const message = problem ?? (timeoutMs === undefined ? undefined : timeoutProblem(timeoutMs));
   return message === undefined ? undefined : invalidOption(message);
-}
-
-/** The types of this project's target lack the method, which Node 20 has. */
-function isWellFormed(text: string): boolean {
-  return (text as string & { isWellFormed(): boolean }).isWellFormed();
 }
 
 /** With `--diffusion`, a peer sends only lines of gossip, since all else would name it. */

@@ -1,10 +1,10 @@
 import { Histogram } from '@hearsay/simulator/histogram';
 import { BitSet } from '@hearsay/simulator/properties/stream-monitor';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('a histogram gives the same quantiles as a sorted list', () => {
-  fc.assert(
+test('a histogram gives the same quantiles as a sorted list', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.nat(5_000), { minLength: 1 }),
       fc.integer({ min: 1, max: 100 }),
@@ -28,8 +28,8 @@ test('numbers above the maximum of a histogram count as the maximum', () => {
   expect([histogram.quantile(0.25), histogram.max]).toEqual([0, 10]);
 });
 
-test('a bit set behaves like a set of numbers', () => {
-  fc.assert(
+test('a bit set behaves like a set of numbers', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(300), fc.boolean())), (changes) => {
       const [bits, set] = [new BitSet(), new Set<number>()];
       for (const [number, isAdded] of changes) {

@@ -30,7 +30,7 @@ export function singleFile(
   bytesMax = fileBytesMax,
 ): Result<SingleFile, string> {
   const longest = Math.max(0, ...runs.map(({ recording }) => recording.index.length));
-  for (let limit = Math.min(linesMax, longest); ; ) {
+  for (let limit = Math.min(linesMax, longest); ;) {
     const packed = runs.map((run) => packRun(run, limit));
     const { html } = pageDocument({
       title,

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { formatJsonLine, parseLogLine } from '@hearsay/common/log/log-line';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../test/kit/folders.js';
 import { Network } from '../src/model/network.js';
@@ -126,7 +126,7 @@ test('however the logs grow, the updates add up to the same network as one readi
   const sorted = <T>(items: readonly T[]) =>
     items.map((item) => JSON.stringify({ ...item, id: 0 })).sort();
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 6 }),
       async (cuts) => {
         const folder = folderWith({});

@@ -3,7 +3,6 @@
  * with the verdict on it at the top, and at the end the messages that were not understood.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
 import { Document, Scalar, visit } from 'yaml';
 import { adapterSchema } from '../adapters/adapter.js';
@@ -156,7 +155,7 @@ function draftDialect(messages: LearnedMessages) {
 function withExamples({ lines }: LearnedLog): object {
   const scalarOf = ({ template, example }: LearnedLine) =>
     Object.assign(new Scalar(template), { comment: ` ${shorten(example)}` });
-  const events = [...groupBy(lines, ({ event }) => event)];
+  const events = [...Map.groupBy(lines, ({ event }) => event)];
   return Object.fromEntries(events.map(([event, all]) => [event, oneOrAll(all.map(scalarOf))]));
 }
 

@@ -4,7 +4,6 @@
  * it matches in the watched run agree with the messages.
  */
 import type { NodeRole } from '@hearsay/common/address';
-import { groupBy } from '@hearsay/common/group-by';
 import { type LogEventName, type NodeName, roleOf } from '@hearsay/grader/history/run-event';
 import type { MessageKind } from '../adapters/dialect.js';
 import type { MessageCodec } from '../adapters/message-codec.js';
@@ -91,7 +90,7 @@ const rules: readonly Rule[] = [
     without: /recei|duplicate|fail|error/i,
     preferred: /generat|creat|made|originat/i,
     agrees(readings, { sent, codec }) {
-      const copies = groupBy(sent('gossip'), ({ text }) => codec.gossipId(text));
+      const copies = Map.groupBy(sent('gossip'), ({ text }) => codec.gossipId(text));
       // A peer without neighbors sends its messages to no one.
       const known = readings.flatMap(({ writer, message }) => {
         const id = codec.gossipId(message);
@@ -153,7 +152,7 @@ function linesFor(
   facts: Facts,
 ): LearnedLine[] {
   const isCandidate = ({ text }: ObservedLine) => rule.words.test(text) && !rule.without.test(text);
-  const shapes = groupBy(lines.filter(isCandidate), ({ text }) => text.replace(/\d+/g, ''));
+  const shapes = Map.groupBy(lines.filter(isCandidate), ({ text }) => text.replace(/\d+/g, ''));
   const samples = [...shapes.values()]
     .slice(0, templatesMax)
     .flatMap((all) => [...all.slice(0, 2), ...all.slice(-2)]);

@@ -1,5 +1,4 @@
 /** Sorts the messages of a watched program by their kinds, and writes their templates. */
-import { groupBy } from '@hearsay/common/group-by';
 import { type MessageKind, messageKinds } from '../adapters/dialect.js';
 import { assignKinds, routeOf } from '../values/kinds.js';
 import { type Wording, wordingsOf } from '../values/wordings.js';
@@ -46,7 +45,7 @@ export function learnMessages(traffic: Traffic): LearnedMessages {
 function sortMessages(traffic: Traffic, dialect: object): Omit<LearnedMessages, 'framing'> {
   const wordings = wordingsOf(messagesIn(traffic, dialect));
   assignKinds(wordings, (node, atMs) => node === traffic.killed && atMs > traffic.killedAtMs);
-  const byKind = groupBy(wordings, ({ kind }) => kind);
+  const byKind = Map.groupBy(wordings, ({ kind }) => kind);
   const groups = new Map<MessageKind, ObservedMessage[]>();
   for (const kind of messageKinds) {
     const messages = byKind.get(kind)?.flatMap((one) => one.messages);

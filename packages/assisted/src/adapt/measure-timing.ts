@@ -1,7 +1,6 @@
 /** Measures the intervals of a program; those of the assignment need no line in its adapter. */
 
 import { medianOf, quantileOf } from '@hearsay/common/averages';
-import { groupBy } from '@hearsay/common/group-by';
 import { roleOf } from '@hearsay/grader/history/run-event';
 import { assignmentTiming } from '@hearsay/grader/history/run-history';
 import { messageIdOf } from '../adapters/message-codec.js';
@@ -35,7 +34,7 @@ export function measureTiming(
 ): MeasuredTiming {
   const gossip = groups.get('gossip') ?? [];
   const namer = fieldNamer('gossip', gossip);
-  const copies = groupBy(gossip, (one) => messageIdOf(fieldsIn(one, namer)));
+  const copies = Map.groupBy(gossip, (one) => messageIdOf(fieldsIn(one, namer)));
   // A peer that puts its own time into another's message has not made it.
   const made = [...copies.values()]
     .flatMap((some) => some.slice(0, 1))
@@ -45,7 +44,7 @@ export function measureTiming(
   const livenessMs = intervalOf(requests.filter(({ to }) => to !== killed));
 
   // A peer has finished if it stays silent although it still reaches a neighbor.
-  const counts = [...groupBy(made, ({ from }) => from)].map(([peer, own]) => {
+  const counts = [...Map.groupBy(made, ({ from }) => from)].map(([peer, own]) => {
     const quietMs = (own.at(-1)?.atMs ?? 0) + silentIntervals * gossipMs;
     const isOver = requests.some(
       (one) => one.from === peer && one.to !== killed && one.atMs > quietMs,

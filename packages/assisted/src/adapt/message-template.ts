@@ -1,5 +1,4 @@
 /** Writes the templates of a message from its examples: the wording, with fields for its values. */
-import { groupBy } from '@hearsay/common/group-by';
 import { roleOf } from '@hearsay/grader/history/run-event';
 import type { MessageKind } from '../adapters/dialect.js';
 import { fieldNamer } from '../values/fields.js';
@@ -16,7 +15,9 @@ const namedField = /(\{[a-z][a-z-]*\})/;
 export function templatesOf(kind: MessageKind, messages: readonly ObservedMessage[]): string[] {
   if (kind === 'list') return [listTemplate(messages)];
   const namer = fieldNamer(kind, messages);
-  const wordings = [...groupBy(messages, wordingKey).values()].sort((a, b) => b.length - a.length);
+  const wordings = [...Map.groupBy(messages, wordingKey).values()].sort(
+    (a, b) => b.length - a.length,
+  );
   let covered = 0;
   const templates = wordings.flatMap((some) => {
     const [message] = covered < coveredShare * messages.length ? some : [];
@@ -25,10 +26,10 @@ export function templatesOf(kind: MessageKind, messages: readonly ObservedMessag
   });
   const fieldsOf = (text: string) => text.split(namedField).filter((_, at) => at % 2 === 1);
   // A message is known by its fields, so it needs the same ones in each form.
-  const [usual = []] = groupBy(templates, (text) => `${fieldsOf(text).sort()}`).values();
+  const [usual = []] = Map.groupBy(templates, (text) => `${fieldsOf(text).sort()}`).values();
   if (kind !== 'gossip') return [...new Set(templates)].slice(0, formsMax);
   // Gossip may have random words, and a value more when it is passed on.
-  return [...groupBy(usual, (text) => `${fieldsOf(text)}`).values()].map(merged);
+  return [...Map.groupBy(usual, (text) => `${fieldsOf(text)}`).values()].map(merged);
 }
 
 /** Values without a field are left open, and so are blanks that fill a message to a length. */

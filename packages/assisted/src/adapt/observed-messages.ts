@@ -1,6 +1,5 @@
 /** Finds how a program frames its messages, and divides what its nodes sent into messages. */
 
-import { groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '@hearsay/grader/history/run-event';
 import { type Dialect, dialectSchema } from '../adapters/dialect.js';
 import { type EnvelopedMessage, hasEnvelope } from '../adapters/envelope.js';
@@ -54,7 +53,7 @@ interface JoinedPiece extends TimedPiece {
 /** Joins two parts if their words arrive together more often than those of the second alone. */
 function joined(pieces: readonly TimedPiece[]): JoinedPiece[] {
   const wordsOf = (text: string): string => text.replace(/[^a-z]/gi, '');
-  const alike = groupBy(pieces, ({ text }) => wordsOf(text));
+  const alike = Map.groupBy(pieces, ({ text }) => wordsOf(text));
   const countOf = (text: string): number => alike.get(wordsOf(text))?.length ?? 0;
   const next = new Map<number, JoinedPiece>();
   const all = new Set<JoinedPiece>();

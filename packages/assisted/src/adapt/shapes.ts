@@ -2,7 +2,6 @@
  * The shape of a line or message: what is left when everything is folded that differs from one time
  * to the next. Thousands of lines have a dozen shapes, and these a person can read.
  */
-import { groupBy } from '@hearsay/common/group-by';
 
 /** Something that was written or said, and where it can be looked up. */
 export interface Sample {
@@ -36,7 +35,7 @@ function shapeOf(text: string): string {
 
 /** The different shapes among samples, the most frequent first. */
 export function shapesAmong(samples: readonly Sample[]): Shape[] {
-  return [...groupBy(samples, ({ text }) => shapeOf(text)).values()]
+  return [...Map.groupBy(samples, ({ text }) => shapeOf(text)).values()]
     .map((alike) => ({ first: alike[0] as Sample, times: alike.length }))
     .sort((a, b) => b.times - a.times);
 }

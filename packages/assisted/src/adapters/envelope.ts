@@ -153,7 +153,7 @@ function linesOf(text: string): Frame[] {
 
 function splitByLength(piece: string, { read }: Framing): Frame[] | undefined {
   const frames: Frame[] = [];
-  for (let at = 0; at < piece.length; ) {
+  for (let at = 0; at < piece.length;) {
     const [start, length] = read(piece.slice(at)) ?? [0, 0];
     const end = at + start + length;
     if (length === 0 || end > piece.length || frames.length === envelopesMax) return undefined;

@@ -62,7 +62,7 @@ interface Operation {
  * message several times, so a `Buffer` for each operation would stall it.
  */
 function* operationsIn(text: string, start: number): Generator<Operation> {
-  for (let at = start + 2; at < text.length; ) {
+  for (let at = start + 2; at < text.length;) {
     const code = text.charAt(at);
     const size = argumentBytes.get(code);
     if (size === undefined || at + size >= text.length) return;
@@ -91,7 +91,7 @@ function isText(code: string): boolean {
 /** The positions of the objects in a text. A line end after an object belongs to it. */
 export function findPickles(text: string): { start: number; end: number }[] {
   const found: { start: number; end: number }[] = [];
-  for (let start = text.indexOf('\x80'); start >= 0; ) {
+  for (let start = text.indexOf('\x80'); start >= 0;) {
     let end = start + 1;
     if (protocolHeaders.includes(text.slice(start, start + 2))) {
       let last: Operation | undefined;

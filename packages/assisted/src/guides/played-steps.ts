@@ -4,7 +4,6 @@
  * events, so they match the log lines of the report.
  */
 
-import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
@@ -172,6 +171,6 @@ const sentTexts: Readonly<Record<NonNullable<Step['send']>, (what: string) => st
 
 /** `3 seeds and 5 peers`; a single node has its name. */
 function countedNames(nodes: readonly NodeName[]): string {
-  const groups = [...groupBy(nodes, roleOf)];
+  const groups = [...Map.groupBy(nodes, roleOf)];
   return groups.map(([role, own]) => (own[1] ? pluralize(own.length, role) : own[0])).join(' and ');
 }

@@ -10,7 +10,6 @@ import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { isWildcardIp, type NodeRole } from '@hearsay/common/address';
-import { groupBy } from '@hearsay/common/group-by';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import { formatNames } from '@hearsay/grader/history/excerpts';
@@ -375,7 +374,7 @@ function listOneGuest(writer: NodeName, reader: NodeName, named: NodeName): Node
 /** Says why several nodes did not start. Problems that differ only in numbers are told once. */
 function joinProblems(problems: ReadonlyMap<NodeName, string>): string {
   const names = [...problems.keys()].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const kinds = groupBy(names, (name) => problems.get(name)?.replace(/\d+/g, ''));
+  const kinds = Map.groupBy(names, (name) => problems.get(name)?.replace(/\d+/g, ''));
   const sentences = [...kinds.values()].flatMap(([first = '', ...others]) => [
     problems.get(first),
     ...(others.length > 0 ? [`the same happened to ${formatNames(others)}`] : []),

@@ -92,7 +92,7 @@ export class StepRunner {
   /** Resolves when all expectations have a verdict. */
   async run(): Promise<StepResults> {
     const { steps } = this.scenario;
-    for (let index = 0; index < steps.length && !this.isOver; ) {
+    for (let index = 0; index < steps.length && !this.isOver;) {
       const group = this.expectationsFrom(index);
       this.permanentExpectations.push(...group.filter(isPermanent));
       if (group.length > 0) await this.waitForAll(group.filter((one) => !isPermanent(one)));
@@ -145,7 +145,7 @@ export class StepRunner {
     const isOnlyAwaited = group.some(({ step }) => scenario.steps[step]?.expect === undefined);
     const finished: Wait[] = [];
     let askedMs = recorder.nowMs;
-    for (let pending = group; pending.length > 0 && !this.isOver; ) {
+    for (let pending = group; pending.length > 0 && !this.isOver;) {
       const due = pending.filter(({ deadlineMs }) => recorder.nowMs >= deadlineMs);
       // The seeds' lists may show what no log contains. An expectation asks only at its deadline.
       const polled = recorder.nowMs - askedMs > timing.livenessMs ? pending : [];

@@ -2,7 +2,6 @@
  * Finds which value of a message is which field, from all messages of its kind. An address is the
  * sender's if it always is; a value that changes from hop to hop is no field.
  */
-import { groupBy } from '@hearsay/common/group-by';
 import type { MessageKind } from '../adapters/dialect.js';
 import type { FieldName, Fields } from '../adapters/template.js';
 import { isTime, type Mark } from './marks.js';
@@ -32,7 +31,7 @@ const betweenMax = 14;
 export function fieldNamer(kind: MessageKind, all: readonly MarkedMessage[]): FieldNamer {
   const { time, number } = kind === 'gossip' ? identifyingValues(all) : { time: 0, number: -1 };
   const names = new Map<string, (FieldName | undefined)[]>();
-  const wordings = groupBy(all, wordingKey);
+  const wordings = Map.groupBy(all, wordingKey);
   const subjects = new Map([...wordings].map(([key, some]) => [key, subjectsOf(kind, some)]));
   const hasAuthor = [...subjects.values()].some((one) => one.includes('third'));
   const isAuthorless = kind === 'gossip' && !hasAuthor && isForwarded(all, time, number);
@@ -126,7 +125,7 @@ function isForwarded(all: readonly MarkedMessage[], time: number, number: number
     number >= 0 && pairsIn(all, isTime, time) > 1.5 * pairsIn(all, isCount, number);
   const stampOf = ({ marks }: MarkedMessage) =>
     repeatsNumbers ? marks.filter(isTime)[time] : marks.find(isUnique);
-  const copies = groupBy(all, (one) => stampOf(one)?.text);
+  const copies = Map.groupBy(all, (one) => stampOf(one)?.text);
   const shared = [...copies].filter(
     ([stamp, some]) => stamp !== undefined && some.some(({ from }) => from !== some[0]?.from),
   );
@@ -147,7 +146,7 @@ function identifyingValues(all: readonly MarkedMessage[]): { time: number; numbe
   const senders = columns(all, isTime).map(({ length }, at) => pairsIn(all, isTime, at) / length);
   const time = senders.indexOf(Math.max(...senders));
   // A hop count or a type code is the same in the first copy of each message.
-  const copies = groupBy(all, ({ marks }) => marks.filter(isTime)[time]?.text);
+  const copies = Map.groupBy(all, ({ marks }) => marks.filter(isTime)[time]?.text);
   const firsts = time < 0 ? all : [...copies.values()].flatMap((some) => some.slice(0, 1));
   // The number in a peer's name differs between peers, but a message's number grows at each peer.
   const counts = columns(firsts, isCount)

@@ -14,7 +14,6 @@
  * - Chatter is a question for a degree, an acknowledgment, a vote, or a message between seeds.
  * Checks ignore chatter. Any other message stays unread, and verdicts that need it stay open.
  */
-import { groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '@hearsay/grader/history/run-event';
 import type { MessageKind } from '../adapters/dialect.js';
 import { isTime, type Mark } from './marks.js';
@@ -87,9 +86,9 @@ export function assignKinds(
   candidates: readonly Wording[] = all,
 ): void {
   const sound = candidates.filter((one) => !isGarbled(one));
-  const frames = groupBy(all, frameOf);
+  const frames = Map.groupBy(all, frameOf);
   for (const { kind, route, takes, points } of rules) {
-    const known = groupBy(all, (one) => one.kind);
+    const known = Map.groupBy(all, (one) => one.kind);
     const of = (wanted: ValueKind) => known.get(wanted) ?? [];
     if (takes === 'best' && known.has(kind)) continue;
     const rated = sound

@@ -3,7 +3,7 @@
  * the part in which they do. Each further message with the same fields gets a number behind its
  * time, such as `~2`. Log lines get the ID of the message that they quote.
  */
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run-event';
 
 /** From the strictest: what stays the same from hop to hop. Peers may add ports, or any number. */

@@ -3,7 +3,6 @@
  * means may show only later, when it is passed on or answered, so earlier events are corrected.
  */
 import type { Address } from '@hearsay/common/address';
-import { groupBy } from '@hearsay/common/group-by';
 import {
   type MessageId,
   type NodeName,
@@ -132,7 +131,7 @@ export class ValueReader {
     };
     assignKinds(all, isDown, candidates);
     this.meanings = new Map();
-    for (const [kind, wordings] of groupBy(candidates, (one) => one.kind)) {
+    for (const [kind, wordings] of Map.groupBy(candidates, (one) => one.kind)) {
       if (kind === undefined) continue;
       const messages = wordings.flatMap((one) => one.messages).sort((a, b) => a.atMs - b.atMs);
       const namer = kind === 'chatter' ? undefined : fieldNamer(kind, messages);

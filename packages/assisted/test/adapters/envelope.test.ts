@@ -1,5 +1,5 @@
 /** Finding messages inside the encodings of other languages. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { dialectSchema } from '../../src/adapters/dialect.js';
 import { changeTexts, unwrapMessages } from '../../src/adapters/envelope.js';
@@ -37,7 +37,7 @@ test.each([
   expect(unpickle(pickled)).toBe(text);
 });
 
-test('objects that run code, contain themselves or fill the memory are rejected', () => {
+test('objects that run code, contain themselves or fill the memory are rejected', async () => {
   const doubled = 'h\0'.repeat(2);
   expect(unpickle('\x80\x03cos\nsystem\nX\x02\0\0\0ls\x85R.')).toBeUndefined();
   expect(unpickle('\x80\x03]q\0h\0a.')).toBeUndefined();
@@ -45,7 +45,7 @@ test('objects that run code, contain themselves or fill the memory are rejected'
   const bytes = fc
     .uint8Array({ maxLength: 200 })
     .map((some) => Buffer.from(some).toString('latin1'));
-  fc.assert(fc.property(bytes, (text) => void unpickle(`\x80\x04${text}.`)));
+  await fc.assert(fc.property(bytes, (text) => void unpickle(`\x80\x04${text}.`)));
 });
 
 test('messages are separated by length prefixes, in digits or bytes', () => {

@@ -1,6 +1,6 @@
 /** Reading and writing messages with the same templates. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Dialect, dialectSchema } from '../../src/adapters/dialect.js';
 import { type Direction, MessageCodec } from '../../src/adapters/message-codec.js';
@@ -47,7 +47,7 @@ describe('in the classic format', () => {
     expect(classic.read(text, peerToPeer)).toEqual(parsed);
   });
 
-  test('written messages are read back unchanged', () => {
+  test('written messages are read back unchanged', async () => {
     const endpoint = fc.integer({ min: 1, max: 65_535 }).map((port) => ({ ip: '127.0.0.1', port }));
     const time = fc.integer({ min: 1_000_000_000, max: 2_000_000_000 }).map(String);
     const parsed = fc.oneof(
@@ -61,7 +61,7 @@ describe('in the classic format', () => {
       }),
       fc.record({ kind: fc.constant('dead-node' as const), time, dead: endpoint, peer: endpoint }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(parsed, (said) => {
         const text = new MessageWriter(classic, {}).write(said.kind, {
           ...said,
@@ -121,7 +121,7 @@ describe('in the classic format', () => {
     expect(json.splitMessages(objects.join(''), peerToPeer)).toEqual(objects);
   });
 
-  test('messages in one read are separated, and one that contains a time stays whole', () => {
+  test('messages in one read are separated, and one that contains a time stays whole', async () => {
     const texts = [
       '1770000000.1:127.0.0.1:6001:GOSSIP1',
       '1770000000:127.0.0.1:6001:GOSSIP22',
@@ -130,7 +130,7 @@ describe('in the classic format', () => {
       'New Connect Accepted',
       'Liveness Reply:1770000000.5:127.0.0.1:6001:127.0.0.1:6002',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...texts), { minLength: 1 }), (some) => {
         expect(classic.splitMessages(some.join(''), peerToPeer)).toEqual(some);
       }),

@@ -1,7 +1,7 @@
 /** Messages are found no matter how the bytes are split. */
 
 import { excerptOf } from '@hearsay/grader/history/excerpts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { dialectSchema } from '../../src/adapters/dialect.js';
 import { type Direction, MessageCodec } from '../../src/adapters/message-codec.js';
@@ -33,10 +33,10 @@ test('blanks that fill a message to a fixed length are its end, and no part of i
   expect(messages.map(({ parsed }) => parsed.kind)).toEqual(['other', 'gossip', 'gossip']);
 });
 
-test('each line is a message, however it is split into reads', () => {
+test('each line is a message, however it is split into reads', async () => {
   const lines = [gossip(1), 'hello', 'Liveness Request:1770000000.5:127.0.0.1:10001', gossip(2)];
   const text = `first\n${lines.join('\r\n')}\n`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(text.length)), (cuts) => {
       const places = [0, ...cuts.sort((a, b) => a - b), text.length];
       const pieces = places.slice(1).map((end, index) => text.slice(places[index], end));
@@ -92,9 +92,9 @@ test('an unfinished message does not absorb the next one', () => {
   expect(textsOf(createSplitter('nothing'), half, accepted)).toEqual([half, accepted]);
 });
 
-test('the messages without a terminator add up to the input, whatever it is', () => {
+test('the messages without a terminator add up to the input, whatever it is', async () => {
   const word = fc.constantFrom(gossip(1), gossip(2).slice(0, 19), 'Dead Node:', '127.0.0.1:10001');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(word).map((words) => words.join(''))), (pieces) => {
       expect(textsOf(createSplitter('nothing'), ...pieces).join('')).toBe(pieces.join(''));
     }),

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { SetupError } from '@hearsay/grader/program/setup-error';
 import { splitShellWords } from '@hearsay/grader/program/shell-words';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { adapterSchema } from '../../src/adapters/adapter.js';
 import {
@@ -16,7 +16,7 @@ function splitByShell(line: string): string[] {
   return printed.split('\0').slice(0, -1);
 }
 
-test('a command line is split like in a shell', { tags: 'slow' }, () => {
+test('a command line is split like in a shell', { tags: 'slow' }, async () => {
   const piece = fc.constantFrom(
     ...[
       'a',
@@ -35,7 +35,7 @@ test('a command line is split like in a shell', { tags: 'slow' }, () => {
     ],
     ...['"\\\\"', '"\\\n"', "'\"'", '\t', 'é', '{port}', '"\'"', '=', '-'],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { minLength: 1, maxLength: 8 }), (pieces) => {
       const line = `start ${pieces.join('')}`;
       expect(splitShellWords(line)).toEqual({ ok: true, value: splitByShell(line) });

@@ -1,5 +1,5 @@
 /** Templates read the output of other programs, and no input makes them slow. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findAddress, findAddresses } from '../../src/adapters/partial-address.js';
 import { compileTemplate, readCharactersMax, type Template } from '../../src/adapters/template.js';
@@ -31,12 +31,12 @@ describe('a template of a message', () => {
     expect(dead.read('A Dead Node:127.0.0.1:6003:1770000000.5:127.0.0.1')).toBeUndefined();
   });
 
-  test('writes what it can read', () => {
+  test('writes what it can read', async () => {
     const octet = fc.integer({ min: 0, max: 255 });
     const ip = fc.tuple(octet, octet, octet, octet).map((parts) => parts.join('.'));
     const port = fc.integer({ min: 1, max: 65_535 }).map(String);
     const time = fc.integer({ min: 1, max: 2 ** 31 }).map(String);
-    fc.assert(
+    await fc.assert(
       fc.property(ip, port, time, ip, (deadIp, deadPort, at, reporter) => {
         const fields = { 'dead-ip': deadIp, 'dead-port': deadPort, time: at, ip: reporter };
         expect(dead.read(dead.write(fields) ?? '')).toEqual(fields);

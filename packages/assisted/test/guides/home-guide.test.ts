@@ -5,7 +5,7 @@ import type { RunEvent } from '@hearsay/grader/history/run-event';
 import type { Outcome, ScenarioReport } from '@hearsay/grader/run/outcome';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { shellWord } from '@hearsay/runtime/system/command-line';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { eventsOfRun, outcome, report } from '../../../grader/test/report/sample-reports.js';
 import type { Adapter } from '../../src/adapters/adapter.js';
@@ -194,8 +194,8 @@ test('two messages arrive in one read if a peer is suspended for two gossip inte
   ]);
 });
 
-test('any text is one word of a command line', { tags: 'slow' }, () => {
-  fc.assert(
+test('any text is one word of a command line', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii', maxLength: 20 }), (text) => {
       fc.pre(!text.includes('\0'));
       const printed = execFileSync('sh', ['-c', `printf '[%s]' ${shellWord(text)}`]);

@@ -5,7 +5,7 @@ import { gradeView } from '@hearsay/grader/report/grade-view';
 import { gradePage, runPage } from '@hearsay/grader/report/page';
 import { describeRule } from '@hearsay/grader/report/page-scenario';
 import type { Rule } from '@hearsay/grader/run/verdict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { structureOf } from '../../../grader/test/report/markup.js';
 import {
@@ -27,14 +27,14 @@ const bodyOf = (page: string): string => page.replace(/<style>[\s\S]*?<\/style>/
 
 test('no text of a submission becomes markup: the elements of the page stay the same', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const structures = (text: string): string[][] =>
     [
       gradePage(playedView(sampleGrade(text), samplePlayed(text))),
       runPage(text, sampleReports(text)),
     ].map((page) => structureOf(bodyOf(page), empty));
   const harmless = structures('plain');
-  fc.assert(
+  await fc.assert(
     // An empty text may be left out with its element, so the page would differ.
     fc.property(hostileTexts, (text) => {
       expect(structures(`x${text}`)).toEqual(harmless);

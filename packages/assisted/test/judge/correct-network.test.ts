@@ -2,7 +2,7 @@
 
 import type { RunEvent } from '@hearsay/grader/history/run-event';
 import type { RunHistory } from '@hearsay/grader/history/run-history';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CheckName, checkNames, checks } from '../../src/judge/check-registry.js';
 import { type Defect, type NetworkOptions, simulateCorrectNetwork } from './correct-network.js';
@@ -71,16 +71,16 @@ function shiftTime(history: RunHistory, ms: number): RunHistory {
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 40 });
 
 describe('a network of correct programs', () => {
-  test('no random run has a failure', () => {
-    fc.assert(
+  test('no random run has a failure', async () => {
+    await fc.assert(
       fc.property(fc.nat(), anyOptions, (rng, options) => {
         expect(failures(simulateWithMargin(rng, options))).toEqual([]);
       }),
     );
   });
 
-  test('no expectation that holds to the end fails at any earlier time', () => {
-    fc.assert(
+  test('no expectation that holds to the end fails at any earlier time', async () => {
+    await fc.assert(
       fc.property(fc.nat(), anyOptions, fc.double({ min: 0, max: 1 }), (rng, options, share) => {
         const history = simulateWithMargin(rng, options);
         const nowMs = history.nowMs * share;
@@ -95,14 +95,19 @@ describe('a network of correct programs', () => {
     );
   });
 
-  test('missing events cause no failure', () => {
-    fc.assert(
-      fc.property(fc.nat(), anyOptions, fc.infiniteStream(fc.boolean()), (rng, options, isKept) => {
-        const history = simulateWithMargin(rng, options);
-        const events = history.events.filter(() => isKept.next().value);
-        const omittedEvents = history.events.length - events.length + 1;
-        expect(failures({ ...history, events, omittedEvents })).toEqual([]);
-      }),
+  test('missing events cause no failure', async () => {
+    await fc.assert(
+      fc.property(
+        fc.nat(),
+        anyOptions,
+        fc.iterator(fc.boolean(), { minLength: Infinity }),
+        (rng, options, isKept) => {
+          const history = simulateWithMargin(rng, options);
+          const events = history.events.filter(() => isKept.next().value);
+          const omittedEvents = history.events.length - events.length + 1;
+          expect(failures({ ...history, events, omittedEvents })).toEqual([]);
+        },
+      ),
     );
   });
 
@@ -116,8 +121,8 @@ describe('a network of correct programs', () => {
     expect(passing).toEqual([]);
   });
 
-  test('logs without patterns in the adapter cause no failure', () => {
-    fc.assert(
+  test('logs without patterns in the adapter cause no failure', async () => {
+    await fc.assert(
       fc.property(fc.nat(), anyOptions, (rng, options) => {
         const history = simulateWithMargin(rng, options);
         const events = history.events.filter(({ kind }) => kind !== 'logged');
@@ -127,8 +132,8 @@ describe('a network of correct programs', () => {
     );
   });
 
-  test('a network of which only the logs can be read has no failure', () => {
-    fc.assert(
+  test('a network of which only the logs can be read has no failure', async () => {
+    await fc.assert(
       fc.property(fc.nat(), anyOptions, (rng, options) => {
         const history = simulateWithMargin(rng, options);
         const events = history.events.filter((event) => !('connection' in event));
@@ -164,12 +169,12 @@ describe('a defect', () => {
     }
   });
 
-  test('in forwarding, reporting or logging fails only the checks for it', () => {
+  test('in forwarding, reporting or logging fails only the checks for it', async () => {
     const alone = (Object.keys(defects) as Defect[]).filter(
       // These two defects keep messages from arriving at all.
       (defect) => defect !== 'no-forwarding' && defect !== 'too-few-seeds',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(),
         fc.boolean(),
@@ -202,8 +207,8 @@ describe('a verdict', () => {
     defect?: Defect | undefined;
   }) => simulateCorrectNetwork(rng, { ...longRun, keepsConnections }, defect).history;
 
-  test('does not depend on when the run began', () => {
-    fc.assert(
+  test('does not depend on when the run began', async () => {
+    await fc.assert(
       fc.property(anyNetwork, fc.integer({ min: 1, max: 1_000_000 }), (network, ms) => {
         const history = simulate(network);
         expect(verdicts(shiftTime(history, ms), ms)).toEqual(verdicts(history));
@@ -211,7 +216,7 @@ describe('a verdict', () => {
     );
   });
 
-  test('does not change with unrelated events', () => {
+  test('does not change with unrelated events', async () => {
     const noise = (atMs: number, connection: number): RunEvent[] => [
       { atMs, kind: 'load', node: 'peer 2', share: 0.01, waitedMs: 0, overMs: 1_000 },
       { atMs, kind: 'dialed', connection, from: 'lab', to: 'seed 1' },
@@ -226,7 +231,7 @@ describe('a verdict', () => {
       },
       { atMs, kind: 'hung-up', connection, from: 'lab', to: 'seed 1' },
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(anyNetwork, fc.integer({ min: 1, max: 40 }), (network, every) => {
         const history = simulate(network);
         const events = history.events.flatMap((event, index) =>
@@ -238,8 +243,8 @@ describe('a verdict', () => {
     );
   });
 
-  test('is the same for a growing history as for a complete one', () => {
-    fc.assert(
+  test('is the same for a growing history as for a complete one', async () => {
+    await fc.assert(
       fc.property(anyNetwork, fc.integer({ min: 500, max: 5_000 }), (network, step) => {
         const history = simulate(network);
         const events: RunEvent[] = [];

@@ -183,7 +183,7 @@ async function measureLog(forMs: number, perSMax: number): Promise<Row> {
   const log = openPeerLog({ ip: '127.0.0.1', port: 6_001 }, trialFolder());
   const beganMs = performance.now();
   let records = 0;
-  for (let passedMs = 0; passedMs < forMs; ) {
+  for (let passedMs = 0; passedMs < forMs;) {
     await turn();
     passedMs = performance.now() - beganMs;
     // Without a rate limit, a whole burst is always due.

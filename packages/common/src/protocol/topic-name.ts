@@ -36,7 +36,7 @@ export function nameOfBytes(bytes: ByteString): string {
   const buffer = Buffer.from(bytes, 'latin1');
   if (isUtf8(buffer)) return buffer.toString();
   let name = '';
-  for (let at = 0; at < buffer.length; ) {
+  for (let at = 0; at < buffer.length;) {
     const length = [1, 2, 3, 4].find((count) => isUtf8(buffer.subarray(at, at + count)));
     name += length
       ? buffer.toString('utf8', at, at + length)

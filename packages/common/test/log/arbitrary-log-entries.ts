@@ -1,5 +1,5 @@
 /** Log entries generated from the table of records, with hostile texts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatAddress } from '../../src/address.js';
 import type { LogEntry } from '../../src/log/log-line.js';
 import {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   formatJsonLine,
@@ -43,8 +43,8 @@ describe.each(formats)('as %s', (_, format) => {
   test.each(eventNames)(
     'every `%s` is one line without control characters and parses back unchanged',
     { tags: 'slow' },
-    (event) => {
-      fc.assert(
+    async (event) => {
+      await fc.assert(
         fc.property(arbitraryEntry(arbitraryRecord(event)), (entry) => {
           const line = format(entry);
           expect(line).not.toMatch(unsafeCharacters);
@@ -116,11 +116,11 @@ describe('a log line', () => {
     expect(formatLogLine(toEntry(record))).toMatch(/ dead-reported peer="" message=m seeds=""$/);
   });
 
-  test('A13, A14: contains the messages of the assignment verbatim', () => {
+  test('A13, A14: contains the messages of the assignment verbatim', async () => {
     const texts = anyMessage
       .map(encode)
       .filter((text) => /^[ -~]+$/.test(text) && !/["\\]/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const line = formatLogLine(dropped(text));
         expect(line).toContain(text.includes(' ') ? `text="${text}"` : `text=${text}`);
@@ -177,8 +177,8 @@ describe('the parser', () => {
 
   test('never throws, and accepted lines can be formatted and parsed again', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string({ unit: 'binary' }), mutated), (line) => {
         const entry = parseLogLine(line);
         const format = line.startsWith('{') ? formatJsonLine : formatLogLine;
@@ -194,12 +194,12 @@ describe('the parser', () => {
     );
   });
 
-  test('never throws for any JSON', () => {
+  test('never throws for any JSON', async () => {
     const withHead = fc.jsonValue().map((value) => {
       const head = { time: '2026-02-01T09:30:00.123Z', role: 'peer', address: '127.0.0.1:6001' };
       return JSON.stringify({ ...head, event: 'union', peers: value });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.json().map((json) => `{"event":${json}}`),

@@ -1,5 +1,5 @@
 /** Guarantees for any sequence of events. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Connection } from '../../src/node/connections.js';
 import { toAddress } from '../addresses.js';
@@ -114,8 +114,8 @@ const anyActions = fc.array(
 
 test('a handler is notified of the end once, or never if it has closed the connection itself', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(anyActions, (steps) => {
       const harness = new RandomHarness();
       for (const [action, index, size] of steps) harness.perform(action, index, size);
@@ -132,8 +132,8 @@ test('a handler is notified of the end once, or never if it has closed the conne
 
 test('only dialing exceeds the limit, and only if all connections are retained', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(anyActions, (steps) => {
       const harness = new RandomHarness();
       for (const [action, index, size] of steps) {
@@ -152,8 +152,8 @@ test('only dialing exceeds the limit, and only if all connections are retained',
   );
 });
 
-test('accepted messages are sent once and in order, and completely unless the connection breaks', () => {
-  fc.assert(
+test('accepted messages are sent once and in order, and completely unless the connection breaks', async () => {
+  await fc.assert(
     fc.property(anyActions, (steps) => {
       const harness = new RandomHarness();
       for (const [action, index, size] of steps) harness.perform(action, index, size);

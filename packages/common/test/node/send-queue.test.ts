@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SendQueue } from '../../src/node/send-queue.js';
 
-test('own messages leave before forwarded ones, each in order, and the size is correct', () => {
+test('own messages leave before forwarded ones, each in order, and the size is correct', async () => {
   const step = fc.oneof(fc.constant('out' as const), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
       const queue = new SendQueue();
       const waiting = { own: [] as Uint8Array[], relayed: [] as Uint8Array[] };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Timer, Timers } from '../../src/node/timers.js';
 
@@ -55,8 +55,8 @@ const step = fc.oneof(
 
 test('timers behave like a sorted list for any sequence of set, move, clear and fire', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 100 }), (steps) => {
       const timers = new Timers({ monotonicMs: () => 0, wakeAt: () => {} });
       const model = new SortedTimerModel();

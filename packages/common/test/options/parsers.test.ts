@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   address,
@@ -76,8 +76,8 @@ describe('durations', () => {
     expect(formatDuration(ms)).toBe(text);
   });
 
-  test('every formatted duration parses back unchanged', () => {
-    fc.assert(
+  test('every formatted duration parses back unchanged', async () => {
+    await fc.assert(
       fc.property(fc.nat(1_000_000_000_000), (ms) => {
         expect(anyDuration(formatDuration(ms))).toEqual({ ok: true, value: ms });
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatAddress, parseAddress, parseIp, parseNodeIds } from '../../src/address.js';
 import { decodeStandard, encode } from '../../src/protocol/codec.js';
@@ -34,8 +34,8 @@ function kindByFirstField(text: string): Message['kind'] | undefined {
 }
 
 describe('an encoded message decodes to the same message', () => {
-  test.each(Object.entries(messagesOfKind))('%s', { tags: 'slow' }, (kind, messages) => {
-    fc.assert(
+  test.each(Object.entries(messagesOfKind))('%s', { tags: 'slow' }, async (kind, messages) => {
+    await fc.assert(
       fc.property(messages as fc.Arbitrary<Message>, (message) => {
         expect(message.kind).toBe(kind);
         expect(decodeStandard(encode(message))).toEqual({ ok: true, value: message });
@@ -44,8 +44,8 @@ describe('an encoded message decodes to the same message', () => {
     );
   });
 
-  test('a list with one address decodes as a registration, unless a list is expected', () => {
-    fc.assert(
+  test('a list with one address decodes as a registration, unless a list is expected', async () => {
+    await fc.assert(
       fc.property(anyAddress, (peer) => {
         const peers = [formatAddress(peer)];
         const text = encode({ kind: 'peer-list', peers });
@@ -55,8 +55,10 @@ describe('an encoded message decodes to the same message', () => {
     );
   });
 
-  test('an accepted text has the same meaning after encoding it again', { tags: 'slow' }, () => {
-    fc.assert(
+  test('an accepted text has the same meaning after encoding it again', {
+    tags: 'slow',
+  }, async () => {
+    await fc.assert(
       fc.property(mutatedText, (text) => {
         const message = decodeStandard(text);
         if (!message.ok) return;
@@ -99,8 +101,8 @@ describe('the codec never throws', () => {
   ])(
     'not for %s: it returns an error, or the first field determines the kind',
     { tags: 'slow' },
-    (_, texts) => {
-      fc.assert(
+    async (_, texts) => {
+      await fc.assert(
         fc.property(texts, (text) => {
           const message = decodeStandard(text);
           if (message.ok) expect(message.value.kind).toBe(kindByFirstField(text));
@@ -139,7 +141,7 @@ test('addresses are decoded to their canonical form', () => {
   expect(decodeStandard('[2001:DB8:0:0::1]:6001')).toEqual({ ok: true, value });
 });
 
-test('A4: the node IDs of a list are its formatted addresses', { tags: 'slow' }, () => {
+test('A4: the node IDs of a list are its formatted addresses', { tags: 'slow' }, async () => {
   const part = fc.oneof(fc.nat(300).map(String), fc.constantFrom('', '0', '00', '01', ' 1'));
   const odd = fc.tuple(part, part, part, part, fc.oneof(fc.nat(70_000).map(String), part));
   const item = fc.oneof(
@@ -147,7 +149,7 @@ test('A4: the node IDs of a list are its formatted addresses', { tags: 'slow' },
     fc.constantFrom('', '[::1]:6001', '[0:0::1]:6001', '127.0.0.1', '127.0.0.1:59999'),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item, { maxLength: 3 }), (items) => {
       const parsed = items
         .join(',')

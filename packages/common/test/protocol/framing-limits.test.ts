@@ -1,5 +1,5 @@
 /** Messages with lengths around the limit. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/limits.js';
 import { FrameDecoder, type FrameEvent } from '../../src/protocol/framing.js';
@@ -95,7 +95,7 @@ function bufferBytesOf(decoder: FrameDecoder): number {
   return Math.max(buffer.length, bufferedBytes);
 }
 
-test('the buffer never exceeds the limit', { tags: 'slow' }, () => {
+test('the buffer never exceeds the limit', { tags: 'slow' }, async () => {
   const piece = fc.oneof(
     fc.uint8Array({ maxLength: 40 }),
     fc
@@ -103,7 +103,7 @@ test('the buffer never exceeds the limit', { tags: 'slow' }, () => {
       .map((text) => new TextEncoder().encode(text)),
   );
   const pieces = fc.array(piece, { size: 'max', maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 32 }), pieces, (bytesMax, chunks) => {
       const decoder = new FrameDecoder(bytesMax);
       for (const chunk of chunks) {

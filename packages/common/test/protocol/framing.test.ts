@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encode } from '../../src/protocol/codec.js';
 import { encodeBinaryFrame, FrameDecoder, type FrameEvent } from '../../src/protocol/framing.js';
@@ -31,9 +31,9 @@ const lineText = fc.oneof(anyMessage.map(encode), typedText).filter((text) => {
 });
 
 describe('lines', () => {
-  test('are returned complete, in order and once, for any chunks', { tags: 'slow' }, () => {
+  test('are returned complete, in order and once, for any chunks', { tags: 'slow' }, async () => {
     const lines = fc.array(fc.tuple(lineText, fc.constantFrom('\n', '\r\n', '\n\n', '\n\r\n')));
-    fc.assert(
+    await fc.assert(
       fc.property(lines, fc.array(fc.nat(), { size: 'large', maxLength: 30 }), (some, places) => {
         const bytes = Buffer.from(some.map(([text, end]) => text + end).join(''));
         for (const chunks of [cut(bytes, places), bytewise(bytes), [bytes]]) {
@@ -60,10 +60,10 @@ describe('lines', () => {
     expect(textsOf(decoder.push(Buffer.from('a\rb\r\r\n')))).toEqual(['a\rb']);
   });
 
-  test('A8: an accepted text is the same at the next node', () => {
+  test('A8: an accepted text is the same at the next node', async () => {
     const byte = fc.constantFrom(...Buffer.from('ab:\r\r\r'));
     const bytes = fc.array(byte, { minLength: 1, maxLength: 12 }).map((some) => Buffer.from(some));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, fc.integer({ min: 1, max: 12 }), fc.boolean(), (sent, max, isLine) => {
         const first = new FrameDecoder(max);
         const events = first.push(isLine ? Buffer.concat([sent, Buffer.from('\n')]) : sent);

@@ -4,7 +4,6 @@
  */
 
 import { escapeName } from '@hearsay/common/control-characters';
-import { groupBy } from '@hearsay/common/group-by';
 
 /** The share of the smaller hand-in that the other one has too, so that padding hides no copy. */
 const similarShare = 0.5;
@@ -55,7 +54,7 @@ export function similarGroupLines(rows: readonly ComparedStudent[]): string[] {
   const similar = rows
     .flatMap(({ student, similarity }) => (similarity ? { student, ...similarity } : []))
     .sort((a, b) => b.percent - a.percent);
-  return [...groupBy(similar, ({ group }) => group).values()].map((members) => {
+  return [...Map.groupBy(similar, ({ group }) => group).values()].map((members) => {
     const range = [...new Set([members.at(-1)?.percent, members[0]?.percent])].join(' to ');
     const count = members.length > 2 ? `, ${members.length} hand-ins` : '';
     const names = members.map(({ student }) => escapeName(student)).join(' · ');

@@ -1,5 +1,4 @@
 /** Chooses the events that a report shows where there is no room for all. */
-import { groupBy } from '@hearsay/common/group-by';
 import type { RunEvent } from '../history/run-event.js';
 import type { ScenarioReport } from '../run/outcome.js';
 
@@ -32,7 +31,7 @@ export function selectEvents(report: ScenarioReport, eventsMax: number) {
   const evidence = evidenceOf(report);
   const others = report.events.filter((one) => one.atMs <= report.tookMs && !evidence.has(one));
   let chosen: readonly RunEvent[] = [];
-  for (const [, group] of [...groupBy(others, rankOf)].sort(([a], [b]) => a - b))
+  for (const [, group] of [...Map.groupBy(others, rankOf)].sort(([a], [b]) => a - b))
     chosen = [...chosen, ...sampleEvenly(group, eventsMax - chosen.length)];
   const events = [...evidence, ...chosen].sort((a, b) => a.atMs - b.atMs);
   return { events, leftOut: others.length - chosen.length };

@@ -4,7 +4,6 @@
  */
 
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '../history/excerpts.js';
 import type { RunEvent } from '../history/run-event.js';
@@ -26,7 +25,7 @@ interface ErrorGroup {
 }
 
 function largestFirst<T>(all: readonly T[], keyOf: (one: T) => string): T[][] {
-  return [...groupBy(all, keyOf).values()].sort((a, b) => b.length - a.length);
+  return [...Map.groupBy(all, keyOf).values()].sort((a, b) => b.length - a.length);
 }
 
 /** The most frequent errors, and a sentence about the others if there are any. */

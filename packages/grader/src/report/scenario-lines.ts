@@ -5,7 +5,6 @@
  */
 
 import { relative } from 'node:path';
-import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
@@ -58,7 +57,7 @@ export function scenarioLines(
   const below = (text: string, first: string): string[] => wrap(printable(text), columns, first);
   const namesOf = (some: readonly Outcome[]) => some.map(({ name }) => name).join(', ');
   // Results with the same sentence, as of a program that did not start, share one line.
-  const byReason = [...groupBy(others, ({ verdict, saw }) => `${verdict} ${saw}`).values()];
+  const byReason = [...Map.groupBy(others, ({ verdict, saw }) => `${verdict} ${saw}`).values()];
   return [
     `${labelOf(outcomes, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
     ...errorGroups([report])

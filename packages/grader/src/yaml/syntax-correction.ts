@@ -76,7 +76,7 @@ export function syntaxProblems(
     );
     if (best === undefined || best.nextError <= errorLine) {
       // A correction after which only the next line could be read probably does not help.
-      for (let line = errorLine; (corrections.at(-1)?.line ?? -1) >= line - 1; )
+      for (let line = errorLine; (corrections.at(-1)?.line ?? -1) >= line - 1;)
         line = (corrections.pop() as Correction).line;
       break;
     }

@@ -2,7 +2,7 @@
 
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
 import { classPage } from '../../src/class/class-page.js';
@@ -43,8 +43,8 @@ test('the table quotes texts with commas, and no name becomes a formula', () => 
   expect(table).not.toMatch(/(^|[,\n"])[=+\-@\t]/);
 });
 
-test('the table has no raw control characters or direction marks, and keeps joiners', () => {
-  fc.assert(
+test('the table has no raw control characters or direction marks, and keeps joiners', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const table = marksTable([{ ...row(`x${text}`), note: text }]).slice(1);
       expect(table).not.toMatch(/(?!\n)[\p{Cc}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u);
@@ -88,7 +88,7 @@ test('saved reports give the same page, with the same evidence', async () => {
   expect(gradePage(gradeView({ ...grade, reports }))).toBe(gradePage(gradeView(grade)));
 });
 
-test('no name or note becomes markup or a link on the page of the class', () => {
+test('no name or note becomes markup or a link on the page of the class', async () => {
   const structure = (text: string): string[] => {
     const rows = [{ ...row(text), note: text, page: `reports/${text}/report.html` }, row(text)];
     return structureOf(classPage(text, text, rows).replace(/<style>[\s\S]*?<\/style>/, ''), [
@@ -97,7 +97,7 @@ test('no name or note becomes markup or a link on the page of the class', () => 
   };
   const harmless = structure('plain');
   expect(harmless.filter((tag) => tag.startsWith('<a'))).toHaveLength(1);
-  fc.assert(
+  await fc.assert(
     fc.property(hostileTexts, (text) => {
       expect(structure(`x${text}`)).toEqual(harmless);
     }),

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
 import { CorrectionsFile } from '../../src/class/review/corrections-file.js';
@@ -114,9 +114,9 @@ test('each item gets its own copy of a shared reason, on one line', () => {
   expect(text()).toBe(`Kim Jun:\n  logs:\n${fields}  registers:\n${fields}`);
 });
 
-test('any reason is read back as it was given', () => {
+test('any reason is read back as it was given', async () => {
   const { decide, decisionOf } = fileWith(byStaff);
-  fc.assert(
+  await fc.assert(
     fc.property(hostileTexts, (text) => {
       const decision = { points: 1, because: `x${text}` };
       expect(decide('Kim Jun', logs, decision)).toBeUndefined();

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../test/kit/folders.js';
 import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
@@ -48,8 +48,8 @@ test('students with one name keep the names of their files, and get folders of t
   expect(new Set([...folders.values()].map((name) => name.toLowerCase())).size).toBe(6);
 });
 
-test("any student's name gives a plain folder name inside the class's folder", () => {
-  fc.assert(
+test("any student's name gives a plain folder name inside the class's folder", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.string({ unit: 'binary' })), (students) => {
       const names = [...folderNames(students).values()];
       for (const name of names) expect(name).toMatch(/^[\w-]{1,80}$/);

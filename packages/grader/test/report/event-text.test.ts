@@ -1,6 +1,6 @@
 /** Events as lines of text. */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../src/history/run-event.js';
 import { selectEvents } from '../../src/report/event-selection.js';
@@ -44,8 +44,8 @@ test.each<[string, RunEvent]>([
   expect(formatEvent(event)).toBe(line);
 });
 
-test('an event is one line without hidden characters, whatever a program sends', () => {
-  fc.assert(
+test('an event is one line without hidden characters, whatever a program sends', async () => {
+  await fc.assert(
     fc.property(hostileTexts, (text) => {
       const line = formatEvent({ ...deadNodeReport, text });
       expect(line).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\p{Cs}\u202a-\u202e\u2066-\u2069]/u);

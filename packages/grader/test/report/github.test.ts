@@ -1,7 +1,7 @@
 /** What GitHub gets: the summary of a job, and the result file of Classroom 50. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { scratchFolder } from '../../../../test/kit/folders.js';
@@ -72,11 +72,11 @@ test('the summary calls an item with a part of its points partly met', () => {
   expect(jobSummary(gradeView(grade))).toContain(`| 2 of 4.2 | partly met | ${item} |`);
 });
 
-test('no text of a submission becomes Markdown', { tags: 'slow' }, () => {
+test('no text of a submission becomes Markdown', { tags: 'slow' }, async () => {
   const parts = partsOf(jobSummary(gradeView(gradeOfTexts('plain'))));
   expect(parts.filter((part) => part === 'block')).toHaveLength(5);
   const markdown = fc.constantFrom('```', '````\n# x', '| a |', '[x](http://y)', '@all', 'www.x.y');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(hostileTexts, markdown)), (texts) => {
       expect(partsOf(jobSummary(gradeView(gradeOfTexts(`x${texts.join('')}`))))).toEqual(parts);
     }),

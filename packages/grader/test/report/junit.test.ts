@@ -1,5 +1,5 @@
 /** JUnit XML, as a strict parser reads it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SaxesParser } from 'saxes';
 import { expect, test } from 'vitest';
 import { gradeView } from '../../src/report/grade-view.js';
@@ -88,9 +88,9 @@ test('a failure that costs no points is skipped, and says so', () => {
 
 test('whatever a program logged, the document is well-formed and has the same elements', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const shape = shapeOf(parse(junitXml('all', sampleReports())));
-  fc.assert(
+  await fc.assert(
     fc.property(hostileTexts, (text) => {
       expect(shapeOf(parse(junitXml(text, sampleReports(text))))).toEqual(shape);
     }),

@@ -3,7 +3,7 @@
  * and another suspended. Texts of programs are hostile.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Correction, type Grade, gradeOf } from '../../src/grade/grade.js';
 import type { Rubric } from '../../src/grade/rubric.js';
 import type { NodeName, RunEvent } from '../../src/history/run-event.js';

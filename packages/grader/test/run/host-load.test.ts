@@ -10,7 +10,7 @@ test('a blocked event loop is detected', async () => {
   await elapsed(120);
   const over = elapsed(10);
   // The load is measured every 50 ms, so this timer is due before the next measurement.
-  for (const untilMs = performance.now() + 500; performance.now() < untilMs; );
+  for (const untilMs = performance.now() + 500; performance.now() < untilMs;);
   await over;
   expect((await meter.finish([], assignmentTiming)).lagMs).toBeGreaterThan(400);
 });

@@ -1,5 +1,5 @@
 /** Each problem in a file is reported with its position and its fix. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { scratchFile } from '../../../../test/kit/folders.js';
@@ -182,8 +182,8 @@ test('a long file is not a deeply nested one', { tags: 'slow' }, () => {
   expect(problemsOf(`title: a\nsteps:\n${steps}\n`)).toEqual([]);
 });
 
-test('no text makes it throw', () => {
-  fc.assert(
+test('no text makes it throw', async () => {
+  await fc.assert(
     fc.property(fc.string({ maxLength: 60, unit: 'grapheme' }), (text) => {
       const read = parseYaml('a.yaml', text, schema);
       return read.ok || read.error.every(({ line, column }) => line >= 1 && column >= 1);

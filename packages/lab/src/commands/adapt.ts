@@ -6,7 +6,6 @@ import { adaptClass, type ClassDraft, isClassFolder } from '@hearsay/assisted/ad
 import { adaptSubmission } from '@hearsay/assisted/adapt/adapt-submission';
 import { verdictLines } from '@hearsay/assisted/adapt/findings-lines';
 import { watchMsMax } from '@hearsay/assisted/adapt/watch';
-import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -133,7 +132,10 @@ function printInterrupted(drafts: readonly ClassDraft[], cli: Cli): number {
 function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): number {
   cli.printJson({ drafts: drafts.map(({ dialect: _, ...draft }) => draft) });
   const written = drafts.filter(({ file }) => file !== undefined);
-  const groups = groupBy(written, ({ dialect, fit }) => `${fit?.verdict} ${fit?.items} ${dialect}`);
+  const groups = Map.groupBy(
+    written,
+    ({ dialect, fit }) => `${fit?.verdict} ${fit?.items} ${dialect}`,
+  );
   for (const group of groups.values()) {
     const fit = group[0]?.fit;
     const kept = 'Kept as it was. If it is a draft, its first lines have the verdict.';

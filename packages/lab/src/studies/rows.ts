@@ -1,6 +1,5 @@
 /** Queries on the rows of many runs. */
 import { medianOf } from '@hearsay/common/averages';
-import { groupBy } from '@hearsay/common/group-by';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import type { Row } from './study.js';
 
@@ -45,5 +44,5 @@ export function percentAt(rows: readonly Row[], column: string, point: Row, deci
 /** Groups rows by their values in some columns, in the order of the first row. */
 export function groupsOf(rows: readonly Row[], columns: readonly string[]): Row[][] {
   const keyOf = (row: Row) => JSON.stringify(columns.map((column) => row[column]));
-  return [...groupBy(rows, keyOf).values()];
+  return [...Map.groupBy(rows, keyOf).values()];
 }

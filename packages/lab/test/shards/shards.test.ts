@@ -10,7 +10,7 @@ import { mergeCommand } from '@hearsay/lab/commands/merge';
 import { itemsOfShard, joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import { fuzzPlans } from '@hearsay/simulator/fuzz/fuzz-plans';
 import type { Plan } from '@hearsay/simulator/plans/plan';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { readShards } from '../../src/read-shards.js';
@@ -24,8 +24,8 @@ beforeEach(() => {
 const shardsOf = (count: number): Shard[] =>
   Array.from({ length: count }, (_, index) => ({ number: index + 1, count }));
 
-test('every item is in exactly one part, the parts are balanced, and joined they are the whole', () => {
-  fc.assert(
+test('every item is in exactly one part, the parts are balanced, and joined they are the whole', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat()), fc.integer({ min: 1, max: 30 }), (items, count) => {
       const parts = shardsOf(count).map((shard) => itemsOfShard(items, shard));
       expect(joinShards(parts)).toEqual(items);

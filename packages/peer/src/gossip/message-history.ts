@@ -14,11 +14,7 @@ import type { HashedMessage } from './seen-messages.js';
 
 /** How a neighbor that is not the first sender relates to a message. */
 export type NeighborNote =
-  | 'sent a copy'
-  | 'requested it'
-  | 'is its author'
-  | 'cannot read it'
-  | 'is unreachable';
+  'sent a copy' | 'requested it' | 'is its author' | 'cannot read it' | 'is unreachable';
 
 type Notes = Map<NodeId, NeighborNote>;
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { helpLines, parseCommand } from '../../src/console/command-parser.js';
 
@@ -56,8 +56,8 @@ describe('a typed line', () => {
     });
   });
 
-  test('never makes the parser throw, and the text to gossip is one clean line', () => {
-    fc.assert(
+  test('never makes the parser throw, and the text to gossip is one clean line', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.constantFrom('', '/', ' '), (line, before) => {
         const command = parseCommand(before + line);
         expect(kinds).toContain(command.kind);

@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import { LIMITS } from '@hearsay/common/limits';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
 import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type HistoryEntry, MessageHistory } from '../../src/gossip/message-history.js';
 import { PEER_LIMITS } from '../../src/limits.js';
@@ -32,8 +32,8 @@ const arrival = fc.record({
 
 test('the history drops its oldest messages when they are too many or too old', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(fc.array(arrival, { maxLength: messages.length, size: 'max' }), (arrivals) => {
       const history = new MessageHistory(limits);
       let rows: HistoryRow[] = [];

@@ -4,7 +4,7 @@ import { MessageList } from '@hearsay/peer/gossip/message-list';
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
 import type { AllLimits } from '@hearsay/simulator/all-limits';
 import { ALL_LIMITS } from '@hearsay/simulator/all-limits';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 const wallStartMs = Date.UTC(2026, 1, 1);
@@ -163,9 +163,9 @@ describe('no message is accepted twice', () => {
     }
   }
 
-  test('A8: whatever the times of messages and copies, and although the wall clock is changed', () => {
+  test('A8: whatever the times of messages and copies, and although the wall clock is changed', async () => {
     const jumps = fc.array(fc.integer({ min: -300_000, max: 300_000 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(arrivals, stamps, jumps, (script, stampsMs, jumpsMs) => {
         const receiver = new MessageReceiver();
         script.forEach(({ message, waitMs }, turn) => {
@@ -180,8 +180,8 @@ describe('no message is accepted twice', () => {
 
   test('A8: even if a flood evicts digests, except for messages from the future', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(arrivals, stamps, (script, stampsMs) => {
         const receiver = new MessageReceiver();
         const { harness } = receiver;

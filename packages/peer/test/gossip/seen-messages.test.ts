@@ -5,13 +5,13 @@ import {
   MessageHashCache,
   SlidingBitSet,
 } from '@hearsay/peer/gossip/seen-messages';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 test('recentTextsMin: at least so many of the newest are found, and none older than twice as many', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 50 }), fc.nat(500), (min, count) => {
       const identities = new MessageHashCache(min);
       const all = Array.from({ length: count }, (_, n) => `message ${n}`);
@@ -36,11 +36,11 @@ test('a message has the same hash and number, whether it is cached or not', () =
   expect(identities.add(hashMessage('b')).number).toBe(1);
 });
 
-test('behaves like a set of the numbers up to the highest, and accepts no number older than its window', () => {
+test('behaves like a set of the numbers up to the highest, and accepts no number older than its window', async () => {
   // A busy peer that runs for weeks counts beyond 32-bit integers.
   const firsts = fc.oneof(fc.nat(5_000), fc.constant(2 ** 32 - 100));
   const steps = fc.array(fc.integer({ min: -150, max: 200 }), { size: 'max', maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 100 }), firsts, steps, (min, first, deltas) => {
       const numbers = new SlidingBitSet(min);
       const all = new Set<number>();
@@ -140,8 +140,8 @@ const steps = fc.array(
 
 test('A8: the digest set behaves like a set in order of arrival, with any collisions, growth, expiry and eviction', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(steps, fc.constantFrom(1_024, 2_048, 4_096), (script, entriesMax) => {
       const set = new DigestSet(entriesMax);
       const model = new ModelDigestSet(entriesMax);

@@ -1,5 +1,5 @@
 import { Random } from '@hearsay/common/random';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { selectByRank } from '../../src/neighbors/neighbor-selector.js';
 
@@ -58,8 +58,8 @@ describe('choosing neighbors by rank', () => {
     expect([...counts.keys()].every(isEligible)).toBe(true);
   });
 
-  test('A5: chooses as many as requested or available, all different and eligible', () => {
-    fc.assert(
+  test('A5: chooses as many as requested or available, all different and eligible', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.uniqueArray(fc.nat(500), { maxLength: 40 }),
@@ -88,8 +88,8 @@ describe('choosing neighbors by rank', () => {
 });
 
 describe('the cost of choosing', () => {
-  test('A5: the smallest keys win, as if all were sorted', () => {
-    fc.assert(
+  test('A5: the smallest keys win, as if all were sorted', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.nat(30),

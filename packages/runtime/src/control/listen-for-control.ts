@@ -228,7 +228,7 @@ function serve(socket: Socket, owner: SocketOwner): void {
       socket.on('close', () => clearTimeout(lingering));
     },
   });
-  socket.on('data', (chunk) => listener.received(chunk));
+  socket.on('data', (chunk: Buffer) => listener.received(chunk));
   socket.on('drain', () => listener.drained());
   socket.on('end', () => listener.ended());
   socket.on('close', () => listener.closed());

@@ -149,7 +149,7 @@ class DiskPartialFile implements PartialFile {
   private write(bytes: Uint8Array): void {
     try {
       // An almost full disk accepts some bytes and refuses the rest in the next call.
-      for (let done = 0; done < bytes.length; ) {
+      for (let done = 0; done < bytes.length;) {
         done += writeSync(this.file, bytes, done, bytes.length - done, this.writtenBytes + done);
       }
     } catch (error) {
@@ -309,7 +309,7 @@ const dfTimeoutMs = 2_000;
 
 /**
  * Bytes that the user may still write to a folder; infinity if unknown. File systems count in units
- * of `frsize`, which older versions of Node do not report. Usually `bsize` is the same, but on
+ * of `frsize`, which Bun and Deno do not report. Usually `bsize` is the same, but on
  * container mounts it can be 256 times larger: then `df` is used.
  */
 export function freeBytes(folder: string, disk: FileSystem = statfsSync(folder)): number {

@@ -78,7 +78,7 @@ export class LockedJournal implements Journal {
       if (stats.size > tail.size) fs.ftruncateSync(this.handle('r+'), tail.size);
       stats.size = tail.size;
       for (const bytes of body.length < joinedBytesMax ? [Buffer.concat(parts)] : parts)
-        for (const start = stats.size; stats.size < start + bytes.length; )
+        for (const start = stats.size; stats.size < start + bytes.length;)
           stats.size += fs.writeSync(this.handle('a'), bytes, stats.size - start);
       this.tail = { ...tail, size: stats.size, sums, lacksLineEnd: false };
     });

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { errorCodeOf } from './system-error.js';
 
 /**
- * Creates a folder and its parents; throws system errors. The `recursive` option of Node 20 never
+ * Creates a folder and its parents; throws system errors. The `recursive` option of Node 26.1 never
  * returns for some errors (under `/proc`).
  */
 export function makeFolder(path: string): void {

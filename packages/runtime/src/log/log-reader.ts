@@ -34,7 +34,7 @@ export class LogReader {
    */
   follow(bytesMax: number, onBytes: (bytes: Buffer) => void, onRestart: () => void): void {
     this.chunk ??= Buffer.allocUnsafe(chunkBytes);
-    for (let budget = bytesMax; budget > 0; ) {
+    for (let budget = bytesMax; budget > 0;) {
       let bytes: Buffer | undefined;
       try {
         bytes = this.readInto(this.chunk, this.position);

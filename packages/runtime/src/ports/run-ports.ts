@@ -140,7 +140,7 @@ export class RunPorts {
     const needed = slotsFor(names.length);
     const slotCount = slotsIn(range);
     let slot = firstSlot;
-    for (let tried = 0; tried < slotCount; ) {
+    for (let tried = 0; tried < slotCount;) {
       const locks = await lockSlots(slot, needed, range);
       if (locks.length === needed) {
         const ports = new RunPorts(blocksFrom(slot, names, range), locks, ips);

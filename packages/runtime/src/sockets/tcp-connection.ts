@@ -66,7 +66,7 @@ export class TcpConnection implements ReadSource {
   private listenTo(socket: Socket): void {
     const { id } = this;
     socket.setNoDelay(true);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       // The socket of a refused node stays open until the refusal is written.
       if (!this.isOpen) return;
       this.receive(chunk);

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { DownloadTarget, FileCheck, PartialFile } from '@hearsay/common/node/file-store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { until } from '../../../../test/kit/until.js';
@@ -234,7 +234,7 @@ describe('a destination', () => {
       fc.constantFrom('..', '.', '/', '\\', '.ssh', 'a'),
       fc.string({ unit: 'binary', maxLength: 3 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         const opened = downloadTarget.open(remoteFile(pieces.join('')));
         if (opened.ok) opened.value.close();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { splitPlainName } from '../../src/files/folder-file.js';
 
@@ -23,9 +23,9 @@ test.each([
   expect(splitPlainName(name, 'linux')).toBeDefined();
 });
 
-test('the components of a plain name never lead to a parent folder', () => {
+test('the components of a plain name never lead to a parent folder', async () => {
   const piece = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('.', '..', '/', '\\', 'a'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const parts = splitPlainName(pieces.join(''), 'linux') ?? ['a'];
       expect(parts.filter((part) => part === '' || /^\.|[/\\\0]/.test(part))).toEqual([]);

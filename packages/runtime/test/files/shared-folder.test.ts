@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { FileStore } from '@hearsay/common/node/file-store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { until } from '../../../../test/kit/until.js';
@@ -112,14 +112,14 @@ describe('shared files', () => {
     expect([store.find('fifo'), store.read('fifo', 0, 1)]).toEqual([undefined, undefined]);
   });
 
-  test('never include hidden files or files outside the folder, whatever the name', () => {
+  test('never include hidden files or files outside the folder, whatever the name', async () => {
     if (isUnix) symlinkSync('..', join(dir, 'up'));
     const words = ['..', '.', '/', '\\', 'up', 'sub', 'outside.txt', '.hidden', 'a.txt', 'shared'];
     const piece = fc.oneof(
       { weight: 9, arbitrary: fc.constantFrom(...words) },
       fc.string({ unit: 'binary', maxLength: 3 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), fc.constantFrom('', '/'), (pieces, between) => {
         expect([undefined, 'hello', 'below']).toContain(textOf(pieces.join(between)));
       }),

@@ -188,7 +188,7 @@ export function classicListText(
 /** Picks addresses that fit into `roomBytes`, in their order. It never ends if all of them fit. */
 function randomSubset(ids: readonly NodeId[], roomBytes: number, random: Random): NodeId[] {
   const indexes = new Set<number>();
-  for (let leftBytes = roomBytes; ; ) {
+  for (let leftBytes = roomBytes; ;) {
     const index = random.below(ids.length);
     if (indexes.has(index)) continue;
     const id = ids[index] as NodeId;

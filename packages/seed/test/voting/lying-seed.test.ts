@@ -1,7 +1,7 @@
 /** What a lying seed can do, and what it cannot (A16). */
 
 import { keyFromSecret } from '@hearsay/common/signatures';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SEED_LIMITS } from '../../src/limits.js';
 import { Liar, peerId, seedId, VotingHarness } from './voting-harness.js';
@@ -162,13 +162,14 @@ describe('one lying seed', () => {
     expect(peer.requests.length - before).toBeLessThanOrEqual(2 * 3);
   });
 
-  test('changes no list with altered messages', () => {
+  test('changes no list with altered messages', async () => {
     const { net, liar } = withLiar();
     const lines = [...liar.heard];
     const change = fc.tuple(fc.constantFrom(...lines), fc.nat(60), fc.nat(3), fc.string());
-    const altered = fc
-      .sample(change, { seed: 28, numRuns: 500 })
-      .map(([line, at, length, text]) => line.slice(0, at) + text + line.slice(at + length));
+    const changes = await fc.sample(change, { seed: 28, numRuns: 500 });
+    const altered = changes.map(
+      ([line, at, length, text]) => line.slice(0, at) + text + line.slice(at + length),
+    );
     liar.send(...altered);
     net.run(10_000);
     expect(net.lists()).toEqual([[live], [live]]);

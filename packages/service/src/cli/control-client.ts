@@ -97,7 +97,7 @@ export class ControlClient {
       this.pending.set(greetingId, { resolve, reject });
     });
     const splitter = splitterOfSingleLines((line) => this.receive(line.toString()));
-    this.socket = connect(path).on('data', (chunk) => {
+    this.socket = connect(path).on('data', (chunk: Buffer) => {
       this.silentChecks = 0;
       splitter.push(chunk);
     });

@@ -116,7 +116,7 @@ function serve(socket: Socket, server: RedisServer): void {
     },
     destroy: () => socket.destroy(),
   });
-  socket.on('data', (chunk) => client.received(chunk));
+  socket.on('data', (chunk: Buffer) => client.received(chunk));
   readIntoSharedBuffer(socket, (chunk) => client.received(chunk));
   socket.on('drain', () => client.drained());
   socket.on('end', () => client.ended());

@@ -46,7 +46,7 @@ export class IdTable<T> {
 
   /** Visits the entries of `count` consecutive IDs. */
   visit(first: MessageId, count: number, visitor: (value: T) => void): void {
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const id = done === 0 ? first : idAfter(first, done);
       const slots = this.blockOf(id)?.slots;
       for (let slot = slotOf(id); slot < blockSize && done < count; slot += 1, done += 1) {

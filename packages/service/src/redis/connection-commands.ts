@@ -60,7 +60,7 @@ function hello(client: Client, [, version, ...options]: Words): ByteString {
   if (protocol !== 2 && protocol !== 3) return error('unsupported protocol version', 'NOPROTO');
   let { name } = client;
   let login: [user: ByteString, password: ByteString] | undefined;
-  for (let at = 0; at < options.length; ) {
+  for (let at = 0; at < options.length;) {
     const [option = '', first, second] = options.slice(at, at + 3);
     const isLogin = option.toLowerCase() === 'auth' && first !== undefined && second !== undefined;
     if (isLogin) login = [first, second];

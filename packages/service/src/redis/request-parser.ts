@@ -206,7 +206,7 @@ export function integerIn(text: ByteString): number {
 
 function wordsIn(line: ByteString): Words | undefined {
   const words: ByteString[] = [];
-  for (wordPattern.lastIndex = 0; wordPattern.lastIndex < line.length; ) {
+  for (wordPattern.lastIndex = 0; wordPattern.lastIndex < line.length;) {
     const [, bare, double = '', single = ''] = wordPattern.exec(line) ?? [];
     if (bare === undefined) return undefined;
     const unescaped = double.replace(/\\(?:x([\da-fA-F]{2})|(.))/gs, (_, hex, other) =>

@@ -141,7 +141,7 @@ export function* linesOf(parts: readonly Part[]): Generator<string> {
 
 /** Each line is decoded alone, since a slice would keep the whole text in memory. */
 export function* linesIn(bytes: Buffer): Generator<string> {
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const next = bytes.indexOf(0x0a, start) + 1 || bytes.length + 1;
     yield bytes.toString('utf8', start, next - 1);
     start = next;

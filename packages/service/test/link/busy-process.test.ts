@@ -57,7 +57,7 @@ function delaysOf(cluster: MapCluster, busy: number, [minMs, maxMs]: Pauses, lar
         delays.changes.push(simulator.nowMs - Number(entries[key]));
   };
   const random = new Random(maxMs);
-  for (const endMs = simulator.nowMs + 20_000 + 2 * maxMs; simulator.nowMs < endMs; ) {
+  for (const endMs = simulator.nowMs + 20_000 + 2 * maxMs; simulator.nowMs < endMs;) {
     cluster.peerAt(busy).suspend();
     for (let ms = minMs + random.below(maxMs - minMs + 1); ms > 0; ms -= 50) {
       cluster.wait(Math.min(ms, 50));

@@ -1,6 +1,6 @@
 import { REDIS_LIMITS } from '@hearsay/service/redis/limits';
 import { RequestParser } from '@hearsay/service/redis/request-parser';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { request } from '../../../../test/kit/resp.js';
 
@@ -30,7 +30,7 @@ function parsed(chunks: readonly Buffer[], { isStranger = false, readsMax = Infi
 const parsedText = (text: string, isStranger = false) =>
   parsed([Buffer.from(text, 'latin1')], { isStranger });
 
-test('requests with any bytes arrive whole and in order, however they are cut and put off', () => {
+test('requests with any bytes arrive whole and in order, however they are cut and put off', async () => {
   const words = fc.oneof(
     fc.constantFrom('publish', 'publisH', 'news', ''),
     fc.uint8Array({ maxLength: 80 }).map((one) => Buffer.from(one).toString('latin1')),
@@ -44,10 +44,10 @@ test('requests with any bytes arrive whole and in order, however they are cut an
       chunks.push(bytes.subarray(at, at + (lengths[chunks.length % lengths.length] as number)));
     expect(parsed(chunks, { readsMax })).toEqual(all);
   });
-  fc.assert(property, { seed: 67, numRuns: 500 });
+  await fc.assert(property, { seed: 67, numRuns: 500 });
 });
 
-test('long contents arrive whole, although they are lent, and a transaction gets copies', () => {
+test('long contents arrive whole, although they are lent, and a transaction gets copies', async () => {
   const contents = fc.array(fc.integer({ min: 4_000, max: 9_000 }), { maxLength: 6 });
   const property = fc.property(
     contents,
@@ -62,7 +62,7 @@ test('long contents arrive whole, although they are lent, and a transaction gets
       expect(JSON.stringify(parsed(chunks, { readsMax })) === JSON.stringify(all)).toBe(true);
     },
   );
-  fc.assert(property, { seed: 86, numRuns: 100 });
+  await fc.assert(property, { seed: 86, numRuns: 100 });
   const parser = new RequestParser(REDIS_LIMITS);
   parser.push(request('publish', 'n', 'x'.repeat(5_000)));
   expect(parser.next('keeps-requests')).toEqual(['publish', 'n', 'x'.repeat(5_000)]);

@@ -2,7 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { bytesOfName, isNameUpTo, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 import { matchesTopic, PatternMap } from '@hearsay/service/topics/patterns';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 const seeded = { seed: 67, numRuns: 500 };
@@ -23,12 +23,12 @@ test.each([
   expect([...matching, ...others].filter((one) => matchesTopic(pattern, one))).toEqual(matching);
 });
 
-test('stars and question marks match as they do in a regular expression', () => {
+test('stars and question marks match as they do in a regular expression', async () => {
   const property = fc.property(textsOf('ab*?'), textsOf('ab'), (pattern, topic) => {
     const expression = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`);
     expect(matchesTopic(pattern, topic)).toBe(expression.test(topic));
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
 test('the longest patterns end even if they would make a regular expression backtrack for ever', () => {
@@ -46,28 +46,32 @@ test.each([
   ['ab*', 'ab'],
   ['ab**?', 'ab'],
   ['aé*?[]^-\\', 'aé*[]-\\'],
-])('a map of patterns from %s finds exactly those that match, after any changes', (from, of) => {
-  const texts = (characters: string) => textsOf(characters, 0).map((one) => one || nameOfBytes(''));
-  const change = fc.tuple(texts(from), fc.option(fc.nat(), { freq: 2 }), texts(of));
-  const property = fc.property(fc.array(change, { minLength: 40, maxLength: 60 }), (changes) => {
-    const [map, plain] = [new PatternMap<number>(), new Map<string, number>()];
-    for (const [value, [pattern, place, topic]] of changes.entries()) {
-      map.matching(topic);
-      expect(map.get(pattern)).toBe(plain.get(pattern));
-      const removed = place === null ? topic : [...plain.keys()][place % plain.size];
-      for (const one of [map, plain]) {
-        one.delete(removed ?? topic);
-        one.set(pattern, value);
+])(
+  'a map of patterns from %s finds exactly those that match, after any changes',
+  async (from, of) => {
+    const texts = (characters: string) =>
+      textsOf(characters, 0).map((one) => one || nameOfBytes(''));
+    const change = fc.tuple(texts(from), fc.option(fc.nat(), { freq: 2 }), texts(of));
+    const property = fc.property(fc.array(change, { minLength: 40, maxLength: 60 }), (changes) => {
+      const [map, plain] = [new PatternMap<number>(), new Map<string, number>()];
+      for (const [value, [pattern, place, topic]] of changes.entries()) {
+        map.matching(topic);
+        expect(map.get(pattern)).toBe(plain.get(pattern));
+        const removed = place === null ? topic : [...plain.keys()][place % plain.size];
+        for (const one of [map, plain]) {
+          one.delete(removed ?? topic);
+          one.set(pattern, value);
+        }
+        const expected = [...plain].flatMap(([one, its]) => (matchesTopic(one, topic) ? its : []));
+        expect([map.size, map.matching(topic).toSorted()]).toEqual([plain.size, expected.sort()]);
       }
-      const expected = [...plain].flatMap(([one, its]) => (matchesTopic(one, topic) ? its : []));
-      expect([map.size, map.matching(topic).toSorted()]).toEqual([plain.size, expected.sort()]);
-    }
-    expect([...map.values()].sort()).toEqual([...plain.values()].sort());
-    for (const pattern of plain.keys()) map.delete(pattern);
-    expect([map.size, map.weight, ...map.values()]).toEqual([0, 0]);
-  });
-  fc.assert(property, { ...seeded, numRuns: 100 });
-});
+      expect([...map.values()].sort()).toEqual([...plain.values()].sort());
+      for (const pattern of plain.keys()) map.delete(pattern);
+      expect([map.size, map.weight, ...map.values()]).toEqual([0, 0]);
+    });
+    await fc.assert(property, { ...seeded, numRuns: 100 });
+  },
+);
 
 test.each([
   ['events.*.user#', 'events.paid.user#'],
@@ -97,7 +101,7 @@ test('many stars or a long ending cost a search no more than their weight', () =
 
 test('any bytes are a valid name of their own, and well-formed text is its UTF-8', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const bytes = fc.oneof(
     fc.uint8Array().map((one) => Buffer.from(one)),
     fc.string({ unit: 'binary' }).map((one) => Buffer.from(one)),
@@ -107,7 +111,7 @@ test('any bytes are a valid name of their own, and well-formed text is its UTF-8
     expect(bytesOfName(nameOfBytes(given))).toBe(given);
     expect(isNameUpTo(nameOfBytes(given), LIMITS.topicBytesMax)).toBe(true);
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
   expect(nameOfBytes(Buffer.from('\ufeffé💀').toString('latin1'))).toBe('\ufeffé💀');
   // The first is not text, and the second has the bytes of é.
   expect(['\ud83d', '\udcc3\udca9'].map((one) => isNameUpTo(one, 10))).toEqual([false, false]);

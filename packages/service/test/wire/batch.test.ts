@@ -5,7 +5,7 @@ import { OpenBatch } from '@hearsay/service/streams/open-batch';
 import { Ring } from '@hearsay/service/streams/ring';
 import { decodeBatch, type Entry, Excerpts, idsOfStream } from '@hearsay/service/wire/batch';
 import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 const head = { author: '[::1]:6001', run: 7, first: 41, sentAt: 1_770_000_000_123 };
@@ -32,7 +32,7 @@ function bytesOf(some: readonly Entry[], isSigned = false): Buffer {
   return Buffer.concat(ring.views(batch.position, ring.end));
 }
 
-test('an excerpt has the wanted messages at their places, and passes for no whole batch', () => {
+test('an excerpt has the wanted messages at their places, and passes for no whole batch', async () => {
   const property = fc.property(
     entries,
     fc.subarray(['', 't', 'socket.io:/chat']),
@@ -43,15 +43,15 @@ test('an excerpt has the wanted messages at their places, and passes for no whol
       if (wanted.includes(undefined)) expect(decodeBatch(excerpt, false)).toBeUndefined();
     },
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('any messages come out of a batch as they went in', () => {
+test('any messages come out of a batch as they went in', async () => {
   const property = fc.property(entries, fc.boolean(), (some, isSigned) => {
     const batch = decodeBatch(bytesOf(some, isSigned), isSigned);
     expect(batch).toMatchObject({ ...head, entries: some });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('the ID of a message has its number in the digits 7 to 16, which receipts count on', () => {
@@ -63,7 +63,7 @@ test('the ID of a message has its number in the digits 7 to 16, which receipts c
   expect(idsOfStream('127.0.0.1:6001/8')(1)).not.toBe(ids[0]);
 });
 
-test('a batch that is cut short or lengthened is refused, and a signed one if any byte differs', () => {
+test('a batch that is cut short or lengthened is refused, and a signed one if any byte differs', async () => {
   const property = fc.property(entries, (some) => {
     const bytes = bytesOf(some);
     expect(decodeBatch(bytes.subarray(0, -1), false)).toBeUndefined();
@@ -72,7 +72,7 @@ test('a batch that is cut short or lengthened is refused, and a signed one if an
     signed[signed.length - 1] = ~(signed.at(-1) as number);
     expect(decodeBatch(signed, true)).toBeUndefined();
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([
@@ -93,7 +93,7 @@ test.each([
   expect(decodeBatch(Buffer.from(`${line}\n`), false)).toBeUndefined();
 });
 
-test('lines and binary frames come apart, wherever the chunks end', () => {
+test('lines and binary frames come apart, wherever the chunks end', async () => {
   const items = fc.array(fc.oneof(fc.stringMatching(/^[a-zé]{1,9}$/), fc.uint8Array()));
   const property = fc.property(items, fc.integer({ min: 1, max: 40 }), (some, size) => {
     const decoder = new FrameDecoder(64);
@@ -112,7 +112,7 @@ test('lines and binary frames come apart, wherever the chunks end', () => {
     }
     expect(found).toEqual(['first', ...some]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

@@ -17,7 +17,7 @@ export function busyProcessPlan(rng: number): Plan {
   const [minMs, maxMs] = oneOf([50, 200], [200, 500], [200, 900], [400, 1_500]) as [number, number];
   const faults: PlanInput['faults'] = [];
   // The pauses begin before the first message or after it.
-  for (let atMs = between(3_000, 6_000); atMs < forMs; ) {
+  for (let atMs = between(3_000, 6_000); atMs < forMs;) {
     const pauseMs = between(minMs, maxMs);
     faults.push({ kind: 'stop', atMs, forMs: pauseMs, node });
     atMs += pauseMs + awakeMs;

@@ -86,7 +86,7 @@ export async function shrinkPlan(
 ): Promise<Plan> {
   let smallest = plan;
   let tries = 0;
-  for (let isSmaller = true; isSmaller && tries < triesMax; ) {
+  for (let isSmaller = true; isSmaller && tries < triesMax;) {
     isSmaller = false;
     for (const smaller of simplerPlans(smallest)) {
       tries += 1;

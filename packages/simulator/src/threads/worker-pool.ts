@@ -121,7 +121,7 @@ export class WorkerPool {
       },
     });
     worker.on('message', (message: WorkerMessage) => this.handleMessage(worker, message));
-    worker.on('error', (error) => this.removeWorker(worker, error));
+    worker.on('error', (error: Error) => this.removeWorker(worker, error));
     worker.on('exit', () => this.removeWorker(worker, new Error('the thread ended')));
     return worker;
   }

@@ -32,7 +32,7 @@ class PlainSocket implements HarnessSocket {
     this.socket.on(credentials === undefined ? 'connect' : 'secureConnect', () => {
       this.open = true;
     });
-    this.socket.on('data', (chunk) => this.receivedSoFar.add(chunk));
+    this.socket.on('data', (chunk: Buffer) => this.receivedSoFar.add(chunk));
     this.socket.on('end', () => {
       this.ended = true;
     });

@@ -1,14 +1,14 @@
 import { ProcessClock } from '@hearsay/simulator/network/process-clock';
 import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 test('at any clock rate, a process is never woken before the time that it asked for', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const rate = fc.double({ min: 0.5, max: 2, noNaN: true });
   const pause = fc.nat(100_000);
-  fc.assert(
+  await fc.assert(
     fc.property(rate, pause, pause, fc.double({ min: 0, max: 60_000, noNaN: true }), (...drawn) => {
       const [speed, beforeMs, sinceMs, wantedMs] = drawn;
       const simulatorClock = new VirtualClock();

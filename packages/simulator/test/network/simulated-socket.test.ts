@@ -2,7 +2,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ConformanceNode } from '../conformance/conformance-node.js';
 import { at, connectionOf, spawn, spawnConnected } from './connected-nodes.js';
@@ -124,8 +124,8 @@ type StepOf<A> = A extends fc.Arbitrary<infer T> ? T : never;
 
 test('whatever happens, a connection opens or fails first, ends at most once, and delivers what was sent', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), fc.nat(), (steps, rng) => {
       const coalescesWrites = rng % 2 === 0;
       const sizes = { bufferBytesMax: 6, chunkBytes: 3 };

@@ -1,9 +1,9 @@
 import { VirtualClock } from '@hearsay/simulator/network/virtual-clock';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('events happen by time, and at equal times in the order in which they were scheduled', () => {
-  fc.assert(
+test('events happen by time, and at equal times in the order in which they were scheduled', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20)), fc.nat(20), (timesMs, untilMs) => {
       const clock = new VirtualClock();
       const events: [number, number][] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { WriteCoalescer } from '../../src/network/write-coalescer.js';
 
@@ -19,8 +19,8 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant('flush' as const) },
 );
 
-test('the chunks of each socket are joined in order, by a flush or when the socket takes them', () => {
-  fc.assert(
+test('the chunks of each socket are joined in order, by a flush or when the socket takes them', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 100 }), (steps) => {
       const coalescer = new WriteCoalescer<TestSocket>();
       const sockets = Array.from({ length: 4 }, () => new TestSocket());

@@ -12,7 +12,7 @@ import { breachLines } from '@hearsay/simulator/properties/properties';
 import { unmetProperties } from '@hearsay/simulator/properties/recovery-checks';
 import { runOutcomeOf } from '@hearsay/simulator/run-outcome';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 /** Short intervals for short runs. */
@@ -31,8 +31,8 @@ function play(input: PlanInput): SimulationRun {
 
 const breachesOf = (run: SimulationRun) => run.breaches.flatMap(breachLines);
 
-test('a random graph is connected and undirected, and respects the maximum degree', () => {
-  fc.assert(
+test('a random graph is connected and undirected, and respects the maximum degree', async () => {
+  await fc.assert(
     fc.property(
       fc.nat(2 ** 31 - 1),
       fc.integer({ min: 1, max: 40 }),

@@ -6,7 +6,7 @@
  * known only at registrations. The reference is the clock that the fewest messages contradict.
  */
 
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import { type LineIndex, noMessage, rangeAt } from './line-index.js';
 import { kindCodes } from './network-event.js';
 

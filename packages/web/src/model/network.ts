@@ -1,6 +1,6 @@
 /** What the page knows about a network, and its state at any moment. */
 import type { NodeRole } from '@hearsay/common/address';
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import { pluralize } from '@hearsay/common/pluralize';
 import { withPorts } from './portless-reports.js';
 import {

@@ -2,7 +2,7 @@
  * Finds the peers behind `Dead Node:IP:ts:IP`, which names neither the port of the accused peer nor
  * that of its reporter. The rest of the model can then treat it like any other report.
  */
-import { append, groupBy } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import { isFoundDead, type ReportRefusal } from '@hearsay/common/reasons';
 import { forwarded } from './network-event.js';
 import type { Mark, Span } from './source.js';
@@ -30,7 +30,7 @@ export function withPorts(marks: readonly Mark[], spans: readonly Span[]): reado
   const ofSeeds = marks.filter(({ reporter }) => reporter !== undefined);
   if (!ofSeeds.some(({ other, reporter }) => isBareIp(other) || isBareIp(reporter))) return marks;
   const attribution = new Attribution(marks, spans);
-  for (const own of groupBy(ofSeeds, ({ node, reporter }) => `${node} ${reporter}`).values())
+  for (const own of Map.groupBy(ofSeeds, ({ node, reporter }) => `${node} ${reporter}`).values())
     attribution.complete(own);
   return marks.map((mark) => attribution.completed.get(mark) ?? mark);
 }
@@ -46,7 +46,7 @@ class Attribution {
       if (mark.kind === 'report') append(this.reportsByStamp, mark.stamp, mark);
     this.removals = marks.filter(({ kind, reason }) => kind === 'remove' && isFoundDead(reason));
     const listings = spans.filter(({ kind }) => kind === 'listed');
-    this.listings = groupBy(listings, ({ other }) => other);
+    this.listings = Map.groupBy(listings, ({ other }) => other);
   }
 
   /** @param own the marks of one seed that have the same name for the reporter. */

@@ -1,6 +1,5 @@
 /** The way of one gossip message. Hops come from the sender in each line, never from clocks. */
 
-import { groupBy } from '@hearsay/common/group-by';
 import type { Network } from './network.js';
 import type { Receipt } from './source.js';
 
@@ -70,7 +69,7 @@ export function firstWaveOf(network: Network, receipts: readonly Receipt[]): Spr
 function hopsOf(receipts: readonly Receipt[]): Hop[] {
   const firsts = new Map<string, Receipt>();
   for (const receipt of receipts) if (!firsts.has(receipt.node)) firsts.set(receipt.node, receipt);
-  const children = groupBy(firsts.values(), ({ from }) => from);
+  const children = Map.groupBy(firsts.values(), ({ from }) => from);
   const hops = new Map<string, Hop>();
   const addTree = (node: string, receipt: Receipt | undefined, shownMs: number): void => {
     if (hops.has(node)) return;

@@ -2,7 +2,6 @@
  * Dead nodes are reported to all seeds after three missed requests, and live ones are not (A11).
  */
 
-import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
@@ -159,7 +158,10 @@ const reportsOnce = invariantCheck({
       ({ by, to = '', event, death }) =>
         death.hasEnded && run.couldTalk(by, to, death.fromMs, event.atMs),
     );
-    const routes = groupBy(counted, (one) => `${one.by} ${one.to} ${one.dead} ${one.death.fromMs}`);
+    const routes = Map.groupBy(
+      counted,
+      (one) => `${one.by} ${one.to} ${one.dead} ${one.death.fromMs}`,
+    );
     const violations = [...routes.values()].flatMap((repeated) => {
       const [first] = repeated;
       if (first === undefined || repeated.length <= reportsMax) return [];

@@ -51,7 +51,7 @@ export function shareAsUnequal(degrees: readonly number[]): number {
 /** Each newcomer picks about equally many of the earlier nodes. */
 function randomDegrees(nodes: number, links: number, random: Random): number[] {
   const degrees = [0];
-  for (let left = links; degrees.length < nodes; ) {
+  for (let left = links; degrees.length < nodes;) {
     const count = Math.min(degrees.length, Math.round(left / (nodes - degrees.length)));
     const picked = new Set<number>();
     while (picked.size < count) picked.add(random.below(degrees.length));

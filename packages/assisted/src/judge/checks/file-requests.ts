@@ -1,6 +1,5 @@
 /** How nodes that share files answer a client: here the lab's guests. */
 
-import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
@@ -136,7 +135,7 @@ const searchesPassOnce = invariantCheck({
   isConclusive: true,
   inspect(run) {
     const nodes = run.checked('peer');
-    const routes = groupBy(
+    const routes = Map.groupBy(
       searchesOf(run).filter(({ from }) => nodes.includes(from)),
       ({ from, to, message }) => JSON.stringify([from, to, message.search ?? message.file]),
     );

@@ -1,7 +1,6 @@
 /** Each peer generates its own messages, at the right times and in the right number (A7). */
 
 import { medianOf } from '@hearsay/common/averages';
-import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatNames } from '@hearsay/grader/history/excerpts';
@@ -225,7 +224,7 @@ const wholeSeconds = /(?<![\d.])(?:\d\d([:.-])\d\d\1\d\d|\d{10})(?!\d|[.,]\d)/g;
 function sameButForTheSecond(run: Run): CheckResult[] {
   const made = run.showsSenders ? run.peers.flatMap((peer) => run.traces.madeBy(peer)) : [];
   const whole = made.filter(({ text }) => !text.endsWith('…'));
-  const byRest = groupBy(whole, ({ text }) => text.replace(wholeSeconds, ''));
+  const byRest = Map.groupBy(whole, ({ text }) => text.replace(wholeSeconds, ''));
   return [...byRest.values()].flatMap((copies) => {
     const byAuthor = new Map(copies.map((copy) => [copy.from, copy]));
     // A peer that puts its own time into a forwarded message only seems to be its author.

@@ -3,7 +3,6 @@
  * template, or else those that have the values of the messages.
  */
 
-import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { MessageId, NodeName, RunEvent } from '@hearsay/grader/history/run-event';
 import type { CheckResult } from '@hearsay/grader/run/verdict';
@@ -49,7 +48,7 @@ function readsByValue(run: Run): boolean {
 function logsOf(run: Run, peer: NodeName, lines: readonly LoggedLine[]): Receipt[][] {
   const logs = readsByValue(run)
     ? receiptLogsOf(run, peer)
-    : [...groupBy(lines, ({ file }) => file).values()];
+    : [...Map.groupBy(lines, ({ file }) => file).values()];
   const countIn = (some: readonly LoggedLine[]): number => new Set(some.map(({ id }) => id)).size;
   return logs.filter((log) => countIn(log) * 2 >= countIn(logs.flat()));
 }

@@ -3,7 +3,6 @@
  * still show whether a peer logs a local time and a sender.
  */
 
-import { groupBy } from '@hearsay/common/group-by';
 import type { NodeName } from '@hearsay/grader/history/run-event';
 import type { Run } from '../run.js';
 import { type LoggedLine, logDelayMs, wordsIn } from './log-lines.js';
@@ -47,7 +46,7 @@ export function announcedLogsOf(
   if (!run.logs.complete?.has('peer') || lines.some(({ text }) => labelPattern.test(text)))
     return [];
   const candidates = lines.filter((line) => mayBeReceipt(line, due));
-  const wordings = groupBy(candidates, (line) => `${line.file} ${wordsIn(line)}`);
+  const wordings = Map.groupBy(candidates, (line) => `${line.file} ${wordsIn(line)}`);
   const logs = [...wordings.values()].filter(({ length }) => length >= due.length);
   return logs.map((log) => log.map(toReceipt));
 }

@@ -5,7 +5,7 @@
  * The connections of a process end before the lab learns of its exit. If a peer reports the death
  * in between, the downtime begins with the end of the connections, so that the report follows it.
  */
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
 
 /** A time during which a node could not act. */

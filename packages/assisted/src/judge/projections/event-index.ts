@@ -1,6 +1,6 @@
 /** The events of a run by their kinds, for questions that need no state of their own. */
 
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import type { RunEvent, RunEventOf, WireMessage } from '@hearsay/grader/history/run-event';
 
 export type Said<K extends WireMessage['kind']> = RunEventOf<'said'> & {

@@ -4,7 +4,7 @@
  * it has a local time and a sender.
  */
 
-import { append, groupBy } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import { type NodeName, roleOf } from '@hearsay/grader/history/run-event';
 import { findAddress } from '../../adapters/partial-address.js';
 import type { Run } from '../run.js';
@@ -66,20 +66,22 @@ export function receiptLogsOf(run: Run, peer: NodeName): Receipt[][] {
   const matched = lines.flatMap((line) => matchOf(line, index) ?? []);
   const labels = lines.filter(({ text }) => labelPattern.test(text));
   const received = messages.filter(({ isReceived }) => isReceived).length;
-  return [...groupBy(matched, ({ line }) => line.file).values()].flatMap((ofFile) => {
-    const kinds = [...groupBy(ofFile, ({ rest }) => wordingOf(rest))].flatMap(([wording, all]) => {
-      const { rank } = ranks.find(({ words }) => words.test(wording)) ?? {};
-      const share = all.map((one) => one.share).sort((a, b) => a - b)[all.length >> 1] ?? 0;
-      // A line with far fewer values than its like is about a message that was never sent.
-      const fitting = all.filter((one) => one.share >= 0.75 * share);
-      const receipts = receiptsAmong(run, fitting, labels);
-      const count = new Set(receipts.map(({ id }) => id)).size;
-      // A single number or word of a message may be in any line.
-      const isChance = share < 0.5 && (rank !== 0 || count * 2 < received);
-      const isPerNeighbor = rank === forwardingRank && count < receipts.length;
-      const isLog = rank !== undefined && !isChance && !isPerNeighbor && count * 4 >= received;
-      return isLog && count > 0 ? [{ rank, receipts }] : [];
-    });
+  return [...Map.groupBy(matched, ({ line }) => line.file).values()].flatMap((ofFile) => {
+    const kinds = [...Map.groupBy(ofFile, ({ rest }) => wordingOf(rest))].flatMap(
+      ([wording, all]) => {
+        const { rank } = ranks.find(({ words }) => words.test(wording)) ?? {};
+        const share = all.map((one) => one.share).sort((a, b) => a - b)[all.length >> 1] ?? 0;
+        // A line with far fewer values than its like is about a message that was never sent.
+        const fitting = all.filter((one) => one.share >= 0.75 * share);
+        const receipts = receiptsAmong(run, fitting, labels);
+        const count = new Set(receipts.map(({ id }) => id)).size;
+        // A single number or word of a message may be in any line.
+        const isChance = share < 0.5 && (rank !== 0 || count * 2 < received);
+        const isPerNeighbor = rank === forwardingRank && count < receipts.length;
+        const isLog = rank !== undefined && !isChance && !isPerNeighbor && count * 4 >= received;
+        return isLog && count > 0 ? [{ rank, receipts }] : [];
+      },
+    );
     const best = Math.min(...kinds.map(({ rank }) => rank));
     return joinDisjoint(kinds.flatMap(({ rank, receipts }) => (rank === best ? [receipts] : [])));
   });

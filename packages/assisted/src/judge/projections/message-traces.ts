@@ -6,7 +6,7 @@
  * may have contained this one; then the node is only in {@link MessageTrace.uncertainAuthors}.
  */
 
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run-event';
 import type { LoggedLine } from './log-lines.js';
 import { bodyOf } from './restamping.js';

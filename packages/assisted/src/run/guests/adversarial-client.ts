@@ -116,7 +116,7 @@ export class AdversarialClient {
  * messages, so its backlog delays their liveness replies as a congested network would.
  */
 async function untilLabHasCaughtUp(): Promise<void> {
-  for (const endMs = performance.now() + catchUpMsMax; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + catchUpMsMax; performance.now() < endMs;) {
     const before = performance.eventLoopUtilization();
     await elapsed(idlePeriodMs);
     if (performance.eventLoopUtilization(before).utilization < 0.5) return;

@@ -11,7 +11,7 @@ import type { GuestPeer } from '../../../src/run/guests/guest-peer.js';
 test('a flood goes on only after the lab has handled what the last part caused', async () => {
   let backlog = 0;
   const work = (): void => {
-    for (const untilMs = performance.now() + 5; performance.now() < untilMs; );
+    for (const untilMs = performance.now() + 5; performance.now() < untilMs;);
     backlog -= 1;
     if (backlog > 0) setImmediate(work);
   };

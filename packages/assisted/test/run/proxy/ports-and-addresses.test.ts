@@ -11,7 +11,7 @@ import {
   slotsFor,
   slotsIn,
 } from '@hearsay/runtime/ports/run-ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { PartialAddress } from '../../../src/adapters/partial-address.js';
 import { LinkConditions } from '../../../src/run/proxy/link-conditions.js';
@@ -25,8 +25,8 @@ describe('the port plan', () => {
   const range = portRanges[5];
   const slotCount = slotsIn(range);
 
-  test('has a block for each node, with a port for each other node, all with five digits', () => {
-    fc.assert(
+  test('has a block for each node, with a port for each other node, all with five digits', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: nodesMax }), fc.nat(), (count, chance) => {
         const slot = chance % (slotCount - slotsFor(count) + 1);
         const blocks = [...blocksFrom(slot, createNames(count), range).values()];

@@ -26,7 +26,7 @@ await launch('hearsay', 'course');
 
 const readme = `# Start here
 
-${handoutName} is your task. You need Node 20.19 or later, and your own programming language.
+${handoutName} is your task. You need Node 26 or later, and your own programming language.
 Keep this folder, and type these commands in it:
 
     npm install --global .

@@ -19,6 +19,7 @@ export const runnerPaths = [
   'dist/THIRD-PARTY-LICENSES.txt',
   'dist/bundled.cdx.json',
   'packages/runtime/bin/launch.cjs',
+  'packages/runtime/bin/node-version.cjs',
   'packages/lab/bin/watchdog.sh',
 ];
 

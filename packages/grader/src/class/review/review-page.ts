@@ -4,7 +4,6 @@
  */
 
 import { basename } from 'node:path';
-import { groupBy } from '@hearsay/common/group-by';
 import { type Content, html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
 import { rulingHint } from '../../grade/corrections.js';
@@ -66,7 +65,7 @@ export function reviewPage(
   { title, command }: ReviewTexts,
   active: { readonly script: string; readonly policy: string; readonly files: string },
 ): string {
-  const groups = groupBy(questions.entries(), ([, { cause }]) => cause);
+  const groups = Map.groupBy(questions.entries(), ([, { cause }]) => cause);
   // A submission without a grade has all items open and no evidence, so it would bury the others.
   const rankOf = (cause: string) =>
     [noGradeCause, confirmedCause].findIndex((start) => cause.startsWith(start));

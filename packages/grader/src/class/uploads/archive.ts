@@ -4,14 +4,13 @@
  * violates this is refused as a whole, since that does not happen by accident.
  */
 import { isUtf8 } from 'node:buffer';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { readUpTo } from '@hearsay/runtime/files/text-file';
-import { Unpack } from 'tar';
+import { extract } from 'tar';
 import { type Entry, getFileNameLowLevel, openPromise } from 'yauzl';
 import { SizeLimit } from '../../program/submission/size-limit.js';
 import { isInside, isSystemName } from '../../program/submission/submission-files.js';
@@ -30,7 +29,6 @@ const otherKinds = [
   ['a web page', '<'],
 ] as const;
 const signatureBytes = 4;
-const gzipSignature = '\u001f\u008b';
 /**
  * A zip archive begins with the first if it has files, and with the second if it is empty. `PK`
  * alone could also be the name of the first file of a tar archive.
@@ -63,7 +61,7 @@ export async function extractArchive(
       return failure(`it is ${other}, whatever its name says: ask for a .zip`);
     }
     if (zipSignatures.includes(beginning)) await extractZip(archive, guard);
-    else await extractTar(archive, guard, beginning.startsWith(gzipSignature));
+    else await extractTar(archive, guard);
     if (guard.entries > 0) return success(undefined);
     return failure('it is not an archive, or it is empty');
   } catch (error) {
@@ -132,50 +130,23 @@ function safeMode(mode: number): number {
   return (mode & 0o111) === 0 ? fileMode : programMode;
 }
 
-async function extractTar(
-  archive: string,
-  guard: ExtractionGuard,
-  isZipped: boolean,
-): Promise<void> {
-  const file = createReadStream(archive);
-  const source = isZipped ? file.pipe(createGunzip()) : file;
-  const unpacked = new Promise<void>((resolve, reject) => {
-    const unpacking = new Unpack({
-      cwd: guard.folder,
-      preserveOwner: false,
-      maxMetaEntrySize: metaBytesMax,
-      filter: (path, entry) => {
-        if (!('type' in entry)) return false;
-        const isPlain = /^(Old|Contiguous)?File$|^Directory$/.test(entry.type);
-        try {
-          if (guard.targetOf(path, entry.size, !isPlain) === undefined) return false;
-        } catch (error) {
-          reject(error);
-          return false;
-        }
-        entry.mode = entry.type === 'Directory' ? programMode : safeMode(entry.mode ?? 0);
-        return true;
-      },
-    });
-    unpacking.on('close', resolve);
-    unpacking.on('error', reject);
+async function extractTar(archive: string, guard: ExtractionGuard): Promise<void> {
+  await extract({
+    file: archive,
+    cwd: guard.folder,
+    preserveOwner: false,
+    maxMetaEntrySize: metaBytesMax,
+    // The guard limits the size, and an honest file of zeros would exceed any ratio.
+    maxDecompressionRatio: Number.POSITIVE_INFINITY,
+    filter: (path, entry) => {
+      const isPlain = /^(Old|Contiguous)?File$|^Directory$/.test(entry.type);
+      if (guard.targetOf(path, entry.size, !isPlain) === undefined) return false;
+      entry.mode = entry.type === 'Directory' ? programMode : safeMode(entry.mode ?? 0);
+      return true;
+    },
     // After a warning the library continues, which would leave half of a submission.
-    unpacking.on('warn', (code: string, message: string) => {
-      if (code !== 'TAR_ENTRY_INFO') reject(new Error(message));
-    });
-    // Gigabytes of zeros can follow the end, and the library would buffer them.
-    unpacking.on('eof', () => {
-      source.unpipe();
-      unpacking.end();
-    });
-    file.on('error', reject);
-    source.on('error', reject);
-    source.pipe(unpacking as unknown as NodeJS.WritableStream);
+    onwarn: (code, message) => {
+      if (code !== 'TAR_ENTRY_INFO') throw new Error(message);
+    },
   });
-  try {
-    await unpacked;
-  } finally {
-    file.destroy();
-    source.destroy();
-  }
 }

@@ -5,7 +5,6 @@
 
 import { readdirSync, type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { groupBy } from '@hearsay/common/group-by';
 import type { NamedSubmission } from '../../grade/student-lookup.js';
 import { isSystemName } from '../../program/submission/submission-files.js';
 import { archivePattern } from './archive.js';
@@ -50,7 +49,7 @@ export function findSubmissions(folder: string, except: string): StudentSubmissi
     if (isStaffs || isSystemName(name) || resolve(path) === resolve(except)) return [];
     return [{ ...label, name, path, kind: kindOf(path) }];
   });
-  const groups = groupBy(files, (file) => submissionKeyOf(file, files));
+  const groups = Map.groupBy(files, (file) => submissionKeyOf(file, files));
   const students = [...groups.values()].map(([first]) => first?.student ?? '');
   const submissions = [...groups.values()].map((all, index) => {
     const attempts = attemptsIn(all);

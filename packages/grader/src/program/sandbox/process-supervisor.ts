@@ -6,7 +6,7 @@
  * dies, the watchdog kills them all.
  */
 
-import { append } from '@hearsay/common/group-by';
+import { append } from '@hearsay/common/append';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { signalGroup } from '@hearsay/runtime/system/processes';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderWith } from '../../../../../test/kit/folders.js';
 import { rowOf } from '../../../src/class/marks-table.js';
@@ -95,9 +95,9 @@ test('a name that a spreadsheet would calculate stays text, with and without a g
   expect(fill(worksheet).text).toBe(worksheet);
 });
 
-test('any table keeps its cells', () => {
+test('any table keeps its cells', async () => {
   const cell = fc.string().map((text) => `x${text}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(cell, cell), { minLength: 1, maxLength: 5 }), (names) => {
       const quoted = (text: string) => `"${text.replaceAll('"', '""')}"`;
       const rows = names.map(

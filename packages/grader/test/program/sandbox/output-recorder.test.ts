@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { scratchFolder } from '../../../../../test/kit/folders.js';
 import {
@@ -26,9 +26,9 @@ beforeEach(() => {
 
 const recordedText = (): string => readFileSync(path, 'utf8');
 
-test('every reported line has the same number in the file', () => {
+test('every reported line has the same number in the file', async () => {
   const text = fc.constantFrom('a', 'a', 'b', 'long line', '');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(text, { maxLength: 40 }),
       fc.integer({ min: 1, max: 9 }),

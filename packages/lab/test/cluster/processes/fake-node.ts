@@ -7,11 +7,7 @@ import { join } from 'node:path';
 
 /** What the fake node does besides listening and logging. */
 export type Behaviour =
-  | 'runs'
-  | 'says-nothing'
-  | 'ends-at-once'
-  | 'ignores-sigterm'
-  | 'names-variables';
+  'runs' | 'says-nothing' | 'ends-at-once' | 'ignores-sigterm' | 'names-variables';
 
 /**
  * Writes the script.

@@ -1,7 +1,7 @@
 import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, test } from 'vitest';
 import { scratchFolder } from '../../../../../test/kit/folders.js';
 import { LogTail } from '../../../src/cluster/processes/node-process.js';
@@ -32,17 +32,17 @@ test('a missing file has no entries until it is created', () => {
   tail.close();
 });
 
-test('an entry is returned once its line is complete, however it was written', () => {
-  fc.assert(
+test('an entry is returned once its line is complete, however it was written', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: 'binary' }), { maxLength: 5 }),
-      fc.infiniteStream(fc.integer({ min: 1, max: 40 })),
+      fc.iterator(fc.integer({ min: 1, max: 40 }), { minLength: Infinity }),
       (reasons, sizes) => {
         writeFileSync(path, '');
         const tail = new LogTail(path);
         const bytes = Buffer.from(reasons.map(line).join(''));
         const read: LogEntry[] = [];
-        for (let at = 0; at < bytes.length; ) {
+        for (let at = 0; at < bytes.length;) {
           const size = sizes.next().value as number;
           appendFileSync(path, bytes.subarray(at, at + size));
           at += size;

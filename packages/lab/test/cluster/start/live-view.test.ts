@@ -1,7 +1,7 @@
 import type { NeighborLoss } from '@hearsay/common/reasons';
 import { clip, widthOf } from '@hearsay/runtime/cli/printable';
 import { formatTable } from '@hearsay/runtime/cli/text-table';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
 import {
@@ -58,10 +58,10 @@ test.each([60, 40])('%i columns show every peer with its state and its counters'
   for (const row of rows) expect(row).toMatch(/running.* 98765 .* 4/);
 });
 
-test('the output never exceeds the size of the terminal', { tags: 'slow' }, () => {
+test('the output never exceeds the size of the terminal', { tags: 'slow' }, async () => {
   const logged = formedNetwork(12);
   logged.network.recordExit(addressAt(6005), 'killed', startMs + 2_000);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 200 }),
       fc.integer({ min: 1, max: 60 }),
@@ -144,8 +144,8 @@ test('text received from peers cannot move the cursor or start a new line', () =
   expect(lines.join('\n')).toContain('\\u{1b}[2J\\u{d}\\u{a}fake line \\u{202e}\u{1f600}');
 });
 
-test('any text stays on one line and within its column', () => {
-  fc.assert(
+test('any text stays on one line and within its column', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'binary', maxLength: 30 }),
       fc.integer({ min: 0, max: 30 }),

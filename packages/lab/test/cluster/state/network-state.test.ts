@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { addressAt, LoggedNetwork, startMs } from '../logged-network.js';
 
@@ -140,8 +140,8 @@ test('a peer removed while suspended is back after its next log line', () => {
   expect(logged.network.deaths[0]?.returnedMs).toBe(startMs + 9_000);
 });
 
-test('delivery is counted in any order of the log lines', () => {
-  fc.assert(
+test('delivery is counted in any order of the log lines', async () => {
+  await fc.assert(
     fc.property(fc.shuffledSubarray([0, 1, 2], { minLength: 3 }), (order) => {
       const logged = formedNetwork();
       const lines = [

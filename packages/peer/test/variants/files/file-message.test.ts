@@ -1,6 +1,6 @@
 /** Compares file-sharing datagrams with the output of a msgpack library. */
 import { decode, encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   decodeFileMessage,
@@ -48,14 +48,14 @@ describe('messages to classic programs', () => {
   });
 });
 
-test('a msgid is returned unchanged, whatever its type', () => {
+test('a msgid is returned unchanged, whatever its type', async () => {
   const ids = fc.oneof(
     fc.string({ maxLength: 20 }),
     fc.integer(),
     fc.bigInt({ min: 2n ** 53n, max: 2n ** 63n }),
     fc.uint8Array({ maxLength: 64 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(ids, (msgid) => {
       const request = decodeFileMessage(encode({ msgtype: 'ping', msgid }, { useBigInt64: true }));
       if (!request.ok || request.value.msgtype !== 'ping') throw new Error('not read');
@@ -141,8 +141,8 @@ describe('invalid datagrams', () => {
     expect(decodeFileMessage(encode(value))).toEqual({ ok: false, error });
   });
 
-  test('the decoder never throws', () => {
-    fc.assert(
+  test('the decoder never throws', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         decodeFileMessage(bytes);
       }),
@@ -170,7 +170,7 @@ describe('invalid datagrams', () => {
   });
 });
 
-test('all valid msgpack is plausible, and truncated msgpack is not', () => {
+test('all valid msgpack is plausible, and truncated msgpack is not', async () => {
   const anything = fc.anything({
     withBigInt: false,
     withNullPrototype: false,
@@ -185,7 +185,7 @@ test('all valid msgpack is plausible, and truncated msgpack is not', () => {
       fc.date({ noInvalidDate: true }),
     ],
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anything, (more) => {
       const bytes = encode(more, { ignoreUndefined: true });
       expect(isPlausibleMsgpack(bytes, bytes.length)).toBe(true);
@@ -194,15 +194,15 @@ test('all valid msgpack is plausible, and truncated msgpack is not', () => {
   );
 });
 
-test('text and msgpack datagrams are never confused', () => {
+test('text and msgpack datagrams are never confused', async () => {
   const texts = fc.string({ unit: 'binary' });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (said) => {
       expect(isFileMessage(bytesOfText(said))).toBe(false);
     }),
   );
   const maps = fc.dictionary(fc.string(), fc.integer(), { maxKeys: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(maps, (map) => {
       expect(isFileMessage(encode(map))).toBe(true);
     }),

@@ -1,6 +1,6 @@
 import { formatAddress } from '@hearsay/common/address';
 import { formatLocalTime, isLocalTime, parseLocalTime } from '@hearsay/common/protocol/local-time';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyAddress } from '../../../../common/test/addresses.js';
 import { typedText } from '../../../../common/test/protocol/arbitrary-messages.js';
@@ -18,8 +18,8 @@ describe('a datagram', () => {
     expect(decodeDatagram(Buffer.from(text))).toEqual({ text });
   });
 
-  test('with a trailer is decoded unchanged, whatever the text', () => {
-    fc.assert(
+  test('with a trailer is decoded unchanged, whatever the text', async () => {
+    await fc.assert(
       fc.property(typedText, anyTrailer, (text, trailer) => {
         expect(decodeDatagram(encodeDatagram(text, trailer))).toEqual({ text, trailer });
       }),
@@ -40,9 +40,9 @@ describe('a datagram', () => {
     expect(decodeDatagram(Buffer.from(text))).toEqual({ text });
   });
 
-  test('that is not text is refused, and nothing throws', () => {
+  test('that is not text is refused, and nothing throws', async () => {
     expect(decodeDatagram(Buffer.from([0xff, 0xfe]))).toBeUndefined();
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => void decodeDatagram(bytes)));
+    await fc.assert(fc.property(fc.uint8Array(), (bytes) => void decodeDatagram(bytes)));
   });
 });
 
@@ -55,9 +55,9 @@ describe('a local timestamp', () => {
     );
   });
 
-  test('is parsed to the second', () => {
+  test('is parsed to the second', async () => {
     const lastMs = Date.UTC(9_999, 11, 30);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(lastMs), fc.integer({ min: -12, max: 14 }), (wallMs, hours) => {
         const text = formatLocalTime(wallMs, hours * hourMs);
         expect(isLocalTime(text)).toBe(true);

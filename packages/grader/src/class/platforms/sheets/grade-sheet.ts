@@ -3,7 +3,6 @@
  * file finds each student's row and scales the points, in the same way for every platform.
  */
 
-import { groupBy } from '@hearsay/common/group-by';
 import { roundPoints } from '../../../grade/points.js';
 import type { CsvRow } from './csv-table.js';
 
@@ -61,7 +60,7 @@ export function fillSheet(sheet: GradeSheet, grades: readonly SheetGrade[]): Fil
   const { students, maximum } = sheet;
   const marks = new Map<StudentRow, Mark>();
   const missing: string[] = [];
-  for (const [row, found] of groupBy(grades, (grade) => rowOf(grade, students))) {
+  for (const [row, found] of Map.groupBy(grades, (grade) => rowOf(grade, students))) {
     for (const grade of found) {
       const points = roundPoints((grade.earned * maximum) / grade.possible);
       if (row === undefined || found.length > 1) missing.push(grade.student);

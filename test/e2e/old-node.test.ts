@@ -1,0 +1,21 @@
+/** The commands with a version of Node that is no longer supported. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../kit/folders.js';
+
+function helpWith(version: string, launcher: string) {
+  const code = `Object.defineProperty(process.versions, 'node', { value: '${version}' })`;
+  const words = ['--import', `data:text/javascript,${code}`, join(root, launcher), '--help'];
+  return spawnSync(process.execPath, words, { encoding: 'utf8' });
+}
+
+test.each(['packages/seed/bin/seed.js', 'packages/lab/bin/hearsay.js'])(
+  '%s warns on stderr about an old Node, and runs as usual',
+  (launcher) => {
+    const [old, current] = [helpWith('24.1.0', launcher), helpWith('26.0.0', launcher)];
+    expect(current).toMatchObject({ status: 0, stderr: '' });
+    expect(old).toMatchObject({ status: 0, stdout: current.stdout });
+    expect(old.stderr).toContain('Node 24.1.0 is too old');
+  },
+);

@@ -110,7 +110,7 @@ export function bundle(options) {
     alias: {
       // yaml's build for Node reads an environment variable for each token, to debug itself.
       yaml: './node_modules/yaml/browser/index.js',
-      // tar's main entry is a minified bundle, with copies of other packages of unknown versions.
+      // tar's main entry is minified, which would make stack traces unreadable.
       tar: 'tar/raw',
     },
     // Vega would use it for pictures that are not SVG.

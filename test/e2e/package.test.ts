@@ -130,7 +130,7 @@ describe('the archive', () => {
         ([, name]) => name,
       ),
     );
-    expect(bundled).toEqual(expect.arrayContaining(['winston', 'minizlib', '@isaacs/fs-minipass']));
+    expect(bundled).toEqual(expect.arrayContaining(['winston', 'tar', '@dabh/diagnostics']));
     const insideOthers = ['delaunator', 'json-stringify-pretty-compact'];
     expect(components.map(({ name }) => name)).toEqual(
       expect.arrayContaining([...bundled, ...insideOthers]),
@@ -390,7 +390,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
   test('a course kit has the notices and the SBOM of the bundled packages', async () => {
     await run('node_modules/.bin/hearsay course kit', project);
     for (const file of ['dist/THIRD-PARTY-LICENSES.txt', 'dist/bundled.cdx.json']) {
-      expect(readFileSync(join(project, 'kit', file), 'utf8')).toContain('minizlib');
+      expect(readFileSync(join(project, 'kit', file), 'utf8')).toContain('winston');
     }
   });
 

@@ -11,10 +11,15 @@ import { type ZipEntry, zipOf } from './zip.js';
 const link = 0o120777;
 
 /** A tar archive with one file and this header. */
-function tarOf(path: string, bytes: number, type: 'File' | 'SymbolicLink' = 'File'): Buffer {
+function tarOf(
+  path: string,
+  bytes: number,
+  type: 'File' | 'SymbolicLink' = 'File',
+  mode = 0o644,
+): Buffer {
   const header = Buffer.alloc(512);
   const linkpath = type === 'File' ? '' : '/etc';
-  new Header({ path, size: bytes, type, mode: 0o644, linkpath }).encode(header);
+  new Header({ path, size: bytes, type, mode, linkpath }).encode(header);
   const body = Buffer.alloc(Math.ceil(Math.min(bytes, 512) / 512) * 512, 'x');
   return Buffer.concat([header, body, Buffer.alloc(1_024)]);
 }
@@ -55,8 +60,20 @@ test('the first file of a tar archive may be called like the beginning of a zip'
   expect((await unpacked(tarOf('PK-seed.py', 3))).files).toEqual(['PK-seed.py']);
 });
 
-test('a tar archive with a zero byte within a name is refused, and the lab goes on', async () => {
-  const { result, files } = await unpacked(tarOf('peer.py\0\r', 3));
+test('a zero byte ends a name in a tar archive, as it does for the tar program', async () => {
+  expect((await unpacked(tarOf('peer.py\0\r', 3))).files).toEqual(['peer.py']);
+});
+
+test("a tar archive's programs can be started, and no other mode is kept", async () => {
+  const modeAfter = async (mode: number) => {
+    const { to } = await unpacked(tarOf('seed', 3, 'File', mode));
+    return statSync(join(to, 'seed')).mode & 0o7722;
+  };
+  expect([await modeAfter(0o4777), await modeAfter(0o000)]).toEqual([0o700, 0o600]);
+});
+
+test('a zip archive with a zero byte within a name is refused, and the lab goes on', async () => {
+  const { result, files } = await zipped({ path: 'peer.py\0\r', text: 'x' });
   expect(result).toMatchObject({ ok: false, error: expect.stringContaining('a zero byte') });
   expect(files).toEqual([]);
 });

@@ -39,6 +39,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'assisted/src/run/replay.ts asStored': 'reads the JSON that it has just written',
   'assisted/src/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
   'runtime/src/keys/x509.ts issueCertificate': 'reads the certificate that it has made',
+  'runtime/src/keys/chains.ts asTrustAnchor': knownCertificate,
   'runtime/src/sockets/tls-transport.ts TlsTransport': knownCertificate,
   'runtime/src/sockets/tls-transport.ts isAuthorized': knownCertificate,
   'runtime/src/version.ts version': 'reads package.json',

@@ -1,5 +1,5 @@
 /** The chain that leads from a node's certificate to an authority that the node trusts. */
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { attempt } from '@hearsay/common/result';
 import { isValidAt } from './credentials.js';
 
@@ -46,4 +46,20 @@ export function expiryMsOf({ validTo }: X509Certificate): number {
 /** The subject in one line. It is empty if a certificate has only alternative names. */
 export function nameOf({ subject = '' }: X509Certificate): string {
   return subject.replaceAll('\n', ', ');
+}
+
+/** OpenSSL's trust settings in DER: trusted for serverAuth and clientAuth. */
+const trustedForTls = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
+
+/**
+ * An authority as TLS must get it. OpenSSL ends a chain at an intermediate authority only if trust
+ * settings follow its certificate. Node has an option for that, but its servers ignore it.
+ */
+export function asTrustAnchor(pem: string): string {
+  const certificate = new X509Certificate(pem);
+  // Bun cannot read the settings, but has the option.
+  if (isRoot(certificate) || 'bun' in process.versions) return pem;
+  const base64 = Buffer.concat([certificate.raw, trustedForTls]).toString('base64');
+  const lines = base64.replace(/.{1,64}/g, '$&\n');
+  return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----\n`;
 }

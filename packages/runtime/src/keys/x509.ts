@@ -1,6 +1,7 @@
 /**
  * Writes X.509 certificates (RFC 5280) for Ed25519 keys, which Node can only read and verify. The
- * build loads asn1js at its first use, so that nodes without TLS start faster.
+ * build loads asn1js at its first use, so that nodes without TLS start faster. It stays at version
+ * 3, because version 4 is only an ES module, which Jest cannot load without a configuration.
  */
 import { createPublicKey, hash, type KeyObject, sign, X509Certificate } from 'node:crypto';
 import * as asn1 from 'asn1js';

@@ -6,6 +6,7 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { Admission, Trust } from '../keys/admission.js';
+import { asTrustAnchor } from '../keys/chains.js';
 import type { ExpiryWatch } from '../keys/expiry-watch.js';
 
 export interface TrustEvents {
@@ -120,7 +121,7 @@ export function contextOptions(
   return {
     key,
     cert: chain,
-    ca: [...authorities],
+    ca: authorities.map(asTrustAnchor),
     allowPartialTrustChain: true,
     minVersion: 'TLSv1.3',
     ...(process.versions.openssl.startsWith('3.0.') && { sigalgs: signatureSchemes }),

@@ -83,7 +83,6 @@ class ExtractionGuard {
     if (path.startsWith('/') || !isInside(this.folder, target)) {
       throw new Error(`${JSON.stringify(path)} is a path outside of it`);
     }
-    // The tar library would throw where no caller can catch it.
     if (path.includes('\0')) throw new Error('it is damaged: a file name has a zero byte');
     this.entries += 1;
     const isLeftOut = isLink || path.split('/').some(isSystemName);

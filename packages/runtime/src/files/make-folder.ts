@@ -1,5 +1,5 @@
 /** Creates folders. */
-import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorCodeOf } from './system-error.js';
 
@@ -9,7 +9,8 @@ import { errorCodeOf } from './system-error.js';
  */
 export function makeFolder(path: string): void {
   if (isFolder(path)) return;
-  if (dirname(path) !== path) makeFolder(dirname(path));
+  // If the parent is a file, the error below says so.
+  if (dirname(path) !== path && !existsSync(dirname(path))) makeFolder(dirname(path));
   try {
     mkdirSync(path);
   } catch (error) {

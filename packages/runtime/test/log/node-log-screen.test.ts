@@ -26,7 +26,7 @@ describe('the screen', () => {
     });
     await log.close();
     expect(linesOf(log.path)).toHaveLength(2);
-    return `${out.read()}`;
+    return `${out.read(out.readableLength)}`;
   }
 
   test('shows all records except those for the file only', async () => {
@@ -54,7 +54,7 @@ describe('the screen', () => {
     log.advise('Start a seed.');
     await log.close();
     expect(linesOf(log.path)).toHaveLength(1);
-    const [line, ...rest] = `${out.read()}`.trimEnd().split('\n');
+    const [line, ...rest] = `${out.read(out.readableLength)}`.trimEnd().split('\n');
     expect(line).toContain('majority-lacking');
     expect(rest).toEqual(shown);
   });

@@ -53,7 +53,7 @@ export async function outputOf(
   const withoutHeader = (line: string) =>
     line.replace(/\d{4}-\S+Z \[peer \S+\] |^\d\d:\d\d:\d\d /, '');
   return {
-    screen: `${out.read() ?? ''}`.split('\n').slice(0, -1).map(withoutHeader),
+    screen: `${out.read(out.readableLength) ?? ''}`.split('\n').slice(0, -1).map(withoutHeader),
     file: (log.path === '' ? [] : linesOf(log.path)).map(withoutHeader),
   };
 }

@@ -106,7 +106,7 @@ describe('a terminal of 80 columns', () => {
     const log = openLog(dir, { screen: new Screen(out), wallMs });
     log.record(record);
     await log.close();
-    return `${out.read()}`.trimEnd().split('\n');
+    return `${out.read(out.readableLength)}`.trimEnd().split('\n');
   }
 
   test.each(['1770000000.100:127.0.0.1:46002:GOSSIP10', '1770000000.10046002:192.168.1.10:10'])(

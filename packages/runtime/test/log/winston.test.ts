@@ -54,7 +54,7 @@ test('a line goes to the file before the screen shows it, although their batches
   for (let step = 1; step <= 200; step += 1) {
     log.record(step % 3 === 0 ? droppedRecord(step) : row);
     vi.advanceTimersByTime(7);
-    shown = `${out.read() ?? shown}`;
+    shown = `${out.read(out.readableLength) ?? shown}`;
     expect(written.mock.calls.join('')).toContain(shown.split('\n').at(-2) ?? '');
   }
   expect(shown).not.toBe('');

@@ -80,7 +80,8 @@ test.runIf(isLinux)('recorded messages contain node names instead of addresses',
 
 test.each([
   ['an integer in 64 bits', 'd30000000000000007', '07', '7'],
-  ['text that is not UTF-8', 'a361ff62', 'a361ff62', 'aÿb'],
+  ['text that is not UTF-8', 'a361ff62', 'a361ff62', '61ff62'],
+  ['such text in two forms', 'd90361fe62', 'da000361fe62', '61fe62'],
   ['text in the 16-bit form', 'da000161', 'a161', 'a'],
   ['an array', '920102', '920102', '920102'],
 ])('a request and its answer have the same ID: %s', (_, msgid, replyto, shown) => {

@@ -23,7 +23,7 @@ export type RequestId = string | number | bigint | Uint8Array | RawMsgpack;
  * from old libraries, 64-bit integers, floats, arrays and so on.
  */
 export class RawMsgpack {
-  /** @param value the decoded ID; undefined for arrays, maps and other types. */
+  /** @param value the decoded ID, or the bytes of invalid UTF-8; undefined for other types. */
   constructor(
     readonly bytes: Uint8Array,
     readonly value: Exclude<RequestId, RawMsgpack> | undefined,
@@ -287,7 +287,7 @@ function parseRequestId(
   const isLong =
     (typeof value === 'string' || value instanceof Uint8Array) && !isShortEnough(value);
   if (received === undefined || received.length > idBytesMax || isLong) return undefined;
-  const id = plainId(value);
+  const id = hasLostBytes(value) ? bytesOfText(received) : plainId(value);
   const isCanonical = id !== undefined && Buffer.compare(encodeAside(id), received) === 0;
   return isCanonical ? id : new RawMsgpack(new Uint8Array(received), id);
 }
@@ -296,7 +296,18 @@ function plainId(value: unknown): Exclude<RequestId, RawMsgpack> | undefined {
   if (typeof value === 'number' || typeof value === 'bigint') return value;
   // A copy, since the original would keep the whole datagram in memory.
   if (value instanceof Uint8Array) return isShortEnough(value) ? new Uint8Array(value) : undefined;
-  return parseShortText(value);
+  return hasLostBytes(value) ? undefined : parseShortText(value);
+}
+
+/** The library replaces invalid UTF-8, so different IDs can become the same text. */
+function hasLostBytes(value: unknown): boolean {
+  return typeof value === 'string' && value.includes('\ufffd');
+}
+
+/** The content of an encoded text. Its header has 2, 3 or 5 bytes in the long forms, or else 1. */
+function bytesOfText(encoded: Uint8Array): Uint8Array {
+  const headerBytes = [2, 3, 5][(encoded[0] ?? 0) - 0xd9] ?? 1;
+  return new Uint8Array(encoded.subarray(headerBytes));
 }
 
 function isShortEnough({ length }: string | Uint8Array): boolean {

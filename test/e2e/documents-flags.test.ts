@@ -50,7 +50,13 @@ function flagsIn(text: string): string[] {
 
 test('every flag that a document names is one of a program', () => {
   const known = new Set(programs.flatMap(({ help }) => flagsOf(help)));
-  const ofNode = ['cpu-prof', 'enable-source-maps', 'max-old-space-size', 'max-semi-space-size'];
+  const ofNode = [
+    'cpu-prof',
+    'enable-source-maps',
+    'max-old-space-size',
+    'max-semi-space-size',
+    'optimize-for-size',
+  ];
   for (const name of ['help', 'version', 'no-install', ...ofNode]) known.add(`--${name}`);
   const named = texts.flatMap(flagsIn);
   expect(named.length).toBeGreaterThan(30);

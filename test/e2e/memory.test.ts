@@ -16,7 +16,11 @@ import { request } from '../kit/resp.js';
 
 const mebibyte = 2 ** 20;
 const lan = { profile: 'lan', host: '127.0.0.1' } as const;
-const containerFlags = ['--max-old-space-size=128', '--max-semi-space-size=2'];
+const containerFlags = [
+  '--max-old-space-size=128',
+  '--max-semi-space-size=2',
+  '--optimize-for-size',
+];
 const patiently = { timeout: 90_000, interval: 200 };
 const never = () => new Promise<never>(() => {});
 

@@ -33,7 +33,7 @@ import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MemoryBudget } from './memory/budget.js';
 import type { MessagingService } from './service.js';
-import { detached, memoryOfText } from './text-memory.js';
+import { detached, detachedBytes, memoryOfText } from './text-memory.js';
 import { weightOf } from './topics/patterns.js';
 import type { RateOptions } from './topics/publish-rate.js';
 import type { Follower, Sink, Subscription } from './topics/sink.js';
@@ -306,7 +306,7 @@ export class Agent {
       checks.queryRefusal(text, { timeoutMs }) ?? this.service.requests.lengthRefusal(given);
     if (refusal !== undefined) return done(refusal);
     // The caller may change its bytes after this call.
-    const content = typeof given === 'string' ? detached(given) : Buffer.from(given);
+    const content = typeof given === 'string' ? detached(given) : detachedBytes(given);
     this.broadcast(content, done, (finish) =>
       this.service.requests.send(member, content, timeoutMs, finish),
     );

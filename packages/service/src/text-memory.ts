@@ -1,4 +1,4 @@
-/** The memory that strings take. */
+/** The memory that strings and bytes take. */
 
 /** V8 answers this at once for a string that it stores with one byte for each character. */
 const widePattern = /[\u0100-\uffff]/;
@@ -14,6 +14,21 @@ export function memoryOfText(text: string): number {
  */
 export function detached(text: string): string {
   return ` ${text}`.slice(1);
+}
+
+/** Below this size, a buffer of its own would cost much more than its content. */
+const ownBufferBytesMin = 1_024;
+
+/**
+ * A copy that may be kept. `Buffer.from` cuts copies of up to 32 kB from a slab of 64 kB, so each
+ * would keep its short-lived neighbors in memory too.
+ */
+export function detachedBytes(content: string | Uint8Array): Buffer {
+  if (content.length < ownBufferBytesMin) return Buffer.from(content);
+  const copy = Buffer.allocUnsafeSlow(Buffer.byteLength(content));
+  if (typeof content === 'string') copy.write(content);
+  else copy.set(content);
+  return copy;
 }
 
 const cacheBytesMax = 262_144;

@@ -17,7 +17,7 @@ import { SERVICE_LIMITS } from '../limits.js';
 import type { Members } from '../members/members.js';
 import type { Share } from '../memory/budget.js';
 import type { Streams } from '../streams/streams.js';
-import { detached, memoryOfText } from '../text-memory.js';
+import { detached, detachedBytes, memoryOfText } from '../text-memory.js';
 import type { AgentError, Checked } from '../types.js';
 import type { Allowance } from './publish-rate.js';
 import type { Publisher } from './publisher.js';
@@ -106,7 +106,7 @@ export class PublishQueue {
     const waiting = options.isOfClient ? new Fifo<Checked>() : this.ofProgram;
     const message =
       text === undefined
-        ? { ...given, content: Buffer.from(content), isCopy: true }
+        ? { ...given, content: detachedBytes(content), isCopy: true }
         : { ...given, content: detached(text) };
     this.charge(message, 1);
     waiting.push(message);

@@ -4,7 +4,7 @@ import { Timers } from '@hearsay/common/node/timers';
 import { Charge, MemoryBudget, type Share } from '@hearsay/service/memory/budget';
 import { type Content, Unread } from '@hearsay/service/memory/unread';
 import { expect, test } from 'vitest';
-import { detached, memoryOfText, NameCache } from '../../src/text-memory.js';
+import { detached, detachedBytes, memoryOfText, NameCache } from '../../src/text-memory.js';
 
 const mebibyte = 2 ** 20;
 const budgetOf = (megabytes: number, heapMegabytes = megabytes) =>
@@ -100,6 +100,15 @@ test('messages that no reader takes give way to another share, but those of a re
   expect(fill(budget.shares.maps)).toBeGreaterThan(50);
   expect([read.length, abandoned.length]).toEqual([10, 0]);
 });
+
+test.each(['ж'.repeat(2_000), Buffer.alloc(20_000, 7)])(
+  'a copy that is kept holds no other bytes in memory (%#)',
+  (content) => {
+    const copy = detachedBytes(content);
+    expect(copy).toEqual(Buffer.from(content));
+    expect(copy.buffer.byteLength).toBe(copy.length);
+  },
+);
 
 test('one wide character doubles the memory of a text, and a detached text is equal', () => {
   expect(['abé', 'ab€'].map(memoryOfText)).toEqual([3, 6]);

@@ -250,6 +250,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['run lint', 'gate'],
     ['assignment.yaml', 'gate'],
     ['black-box.js', 'gate'],
+    ['black-box.js --for 1m --rng 2', 'gate'],
     ['run compare', 'gate'],
     ['--runs 1000', 'fuzz'],
     ['npm test', 'gate'],

@@ -19,6 +19,8 @@ export interface MemberEntry {
   status: MemberStatus;
   /** When the list last set that status. */
   statusMs: number;
+  /** When the member last refuted a claim against itself. Only `MemberList` writes this. */
+  refutedMs?: number;
   rttMs: number | undefined;
   identity: Identity;
   /** Congestion may delay the refutation of this claim. Only `DistantSuspects` writes this. */

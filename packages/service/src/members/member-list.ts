@@ -27,7 +27,8 @@
  *    `refuteMs`, since after a partition each side calls the other dead.
  *    With `trustsOwnConnections`, that lasts for as long as the member answers this peer.
  *    A suspect also stays one while this peer waits out a congested path to it, or while its
- *    neighbors do (`DistantSuspects`).
+ *    neighbors do (`DistantSuspects`). A neighbor that has refuted a suspicion during its strikes
+ *    has lost only its link to this peer, so its last strike makes it no more than a suspect.
  * 6. A member that leaves floods `left`. Former members are kept for `formerMemberMs` at most,
  *    and of those that have left only the latest thousand.
  * 7. If a member joins under the name of one other, both are contested, and are probed. An answer
@@ -173,6 +174,15 @@ export class MemberList {
     if (isOther) this.merge({ ...entry.claim, status });
   }
 
+  /** This peer has given up a neighbor. A refused connection shows that its process has ended. */
+  neighborStruckOut(address: NodeId): void {
+    const { peer, neighbors } = this.context;
+    const refutedMs = this.entries.get(address)?.refutedMs ?? -Infinity;
+    const hasRefuted = peer.runtime.monotonicMs() < refutedMs + this.suspicionMs;
+    const mayLive = hasRefuted && neighbors.failureAt(address) !== 'refused';
+    this.accuse(address, mayLive ? 'suspect' : 'dead');
+  }
+
   /** The process was paused, so refutations may still be unread. */
   resetAfterPause(): void {
     for (const entry of this.live) if (entry.status === 'suspect') this.setTimer(entry);
@@ -240,6 +250,8 @@ export class MemberList {
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const [before, after] = [entry.claim.profile, claim.profile];
     const staysAlive = entry.status === 'alive' && claim.status === 'alive';
+    if (entry.status === 'suspect' && claim.status === 'alive')
+      entry.refutedMs = this.context.peer.runtime.monotonicMs();
     const keepsProfile = isSameProfile(before, after);
     const isSame = keepsProfile && hasSameTopics(before, after);
     // Another process has taken over the address.
@@ -419,10 +431,15 @@ export class MemberList {
   }
 
   private setTimer({ status, claim, timer }: MemberEntry): void {
-    const { limits, settings, health } = this.context.peer;
+    const { limits, health } = this.context.peer;
     if (status === 'alive') return timer.clear();
-    const suspicionMs = settings.strikesMax * settings.livenessIntervalMs;
-    const suspectMs = claim.status === 'dead' ? limits.refuteMs : suspicionMs;
-    timer.after(isLive(status) ? health.stretch(suspectMs) : limits.formerMemberMs);
+    const suspectMs = claim.status === 'dead' ? health.stretch(limits.refuteMs) : this.suspicionMs;
+    timer.after(isLive(status) ? suspectMs : limits.formerMemberMs);
+  }
+
+  /** A member must be silent for this long before it is called dead. */
+  private get suspicionMs(): number {
+    const { settings, health } = this.context.peer;
+    return health.stretch(settings.strikesMax * settings.livenessIntervalMs);
   }
 }

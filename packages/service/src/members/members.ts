@@ -131,7 +131,7 @@ export class Members {
     const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
     const untilMs = runtime.monotonicMs() + twoListsMs;
     this.gone.setNewest(address, { status, untilMs });
-    if (status === 'dead') this.list.accuse(address, 'dead');
+    if (status === 'dead') this.list.neighborStruckOut(address);
   }
 
   resetAfterPause(): void {

@@ -42,11 +42,41 @@ describe.each([{}, { overlay: 'ranked', neighborsMin: 2 }] as const)('with %o', 
     },
   );
 
+  test('a member that is killed just after a refutation is known within a second', () => {
+    const cluster = new LanCluster().form(6, given);
+    cluster.peerAt(6).suspend();
+    cluster.wait(4_500).peerAt(6).resume();
+    expect(cluster.wait(500).toldAt(1)).toEqual(['suspect m6', 'update m6']);
+    cluster.peerAt(6).kill('ended');
+    expect(deathsIn(cluster.wait(900), others)).toEqual(others.map(() => 'dead m6'));
+  });
+
   test('SIGTERM is a leave', () => {
     const cluster = new LanCluster().form(6, given);
     cluster.peerAt(6).interrupt();
     cluster.wait(20_000);
     expect(others.map((port) => cluster.toldAt(port))).toEqual(others.map(() => ['left m6']));
+  });
+});
+
+describe.each(['mesh', 'ranked'] as const)('in a %s overlay with one cut link', (overlay) => {
+  /** m3 freezes after it has refuted a suspicion of m1, and before the last strike of m1. */
+  function freezeAfterRefutation(): LanCluster {
+    const cluster = new LanCluster().form(3, { overlay }).cut([1], [3]);
+    cluster.until(() => cluster.toldAt(1).includes('update m3'));
+    cluster.peerAt(3).suspend();
+    return cluster;
+  }
+
+  test('the strikes over that link do not turn a pause of five seconds into a death', () => {
+    const cluster = freezeAfterRefutation();
+    cluster.wait(5_000).peerAt(3).resume();
+    expect(recordsOf(cluster.peerAt(1), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
+    expect(deathsIn(cluster.wait(20_000), [1, 2, 3])).toEqual([]);
+  });
+
+  test('a member that stays frozen is still known everywhere within eight seconds', () => {
+    expect(deathsIn(freezeAfterRefutation().wait(7_700), [1, 2])).toEqual(['dead m3', 'dead m3']);
   });
 });
 

@@ -16,19 +16,23 @@ export function detached(text: string): string {
   return ` ${text}`.slice(1);
 }
 
-/** Below this size, a buffer of its own would cost much more than its content. */
-const ownBufferBytesMin = 1_024;
-
 /**
- * A copy that may be kept. `Buffer.from` cuts copies of up to 32 kB from a slab of 64 kB, so each
- * would keep its short-lived neighbors in memory too.
+ * A copy that may be kept for any time. `Buffer.from` cuts copies of up to 32 kB from a slab of
+ * 64 kB, so each would keep its short-lived neighbors in memory too.
  */
-export function detachedBytes(content: string | Uint8Array): Buffer {
-  if (content.length < ownBufferBytesMin) return Buffer.from(content);
-  const copy = Buffer.allocUnsafeSlow(Buffer.byteLength(content));
-  if (typeof content === 'string') copy.write(content);
+export function ownBytes(content: string | Uint8Array, encoding?: BufferEncoding): Buffer {
+  const copy = Buffer.allocUnsafeSlow(Buffer.byteLength(content, encoding));
+  if (typeof content === 'string') copy.write(content, encoding);
   else copy.set(content);
   return copy;
+}
+
+/** Below this size, a buffer of its own takes several times as long as a piece of the slab. */
+const ownBufferBytesMin = 1_024;
+
+/** A copy for a call that waits. Short ones come in bursts, so they may share a slab. */
+export function detachedBytes(content: string | Uint8Array): Buffer {
+  return content.length < ownBufferBytesMin ? Buffer.from(content) : ownBytes(content);
 }
 
 const cacheBytesMax = 262_144;

@@ -7,6 +7,7 @@
 import { Fifo } from '@hearsay/common/fifo';
 import type { ByteString } from '@hearsay/common/protocol/topic-name';
 import type { Share } from '../memory/budget.js';
+import { ownBytes } from '../text-memory.js';
 
 export interface Slot {
   text: ByteString;
@@ -80,7 +81,7 @@ export class Outbox {
     this.bytes += buffer.length;
     // A backlog must not keep whole frames alive for the small parts that it needs.
     const isSmallPart = 2 * buffer.length < buffer.buffer.byteLength;
-    this.enqueue(this.isFull && isSmallPart ? Buffer.from(buffer) : buffer);
+    this.enqueue(this.isFull && isSmallPart ? ownBytes(buffer) : buffer);
   }
 
   /** The new slot floats until `anchor` is called. */
@@ -155,7 +156,7 @@ export class Outbox {
 
   private seal(): void {
     if (this.tail === '') return;
-    this.enqueue(Buffer.from(this.tail, 'latin1'));
+    this.enqueue(this.isFull ? ownBytes(this.tail, 'latin1') : Buffer.from(this.tail, 'latin1'));
     this.tail = '';
   }
 

@@ -7,6 +7,7 @@ import type { NodeId } from '@hearsay/common/address';
 import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isIntegerUpTo, isPrintable } from '@hearsay/common/protocol/member-profile';
 import { SERVICE_LIMITS } from '../limits.js';
+import { detachedBytes } from '../text-memory.js';
 import type { DirectMessage } from './agent-message.js';
 import * as is from './field-checks.js';
 
@@ -100,7 +101,7 @@ export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: N
     } else {
       if (runs === undefined) return undefined;
       const body = { text, ms: item[4], once: [runs[0], item[3], runs[1]] as const };
-      const data = isBytes ? Buffer.from(part.subarray(start, end)) : undefined;
+      const data = isBytes ? detachedBytes(part.subarray(start, end)) : undefined;
       messages.push({ kind: 'direct', type: 'Request', id, from, body, data });
     }
   }

@@ -66,6 +66,13 @@ describe.each(['tcp', 'tls', 'udp'] as const)('over %s', (transport) => {
 });
 
 describe('a request', () => {
+  test('of bytes keeps no other bytes in memory while its responder works', () => {
+    const cluster = new AgentCluster().line(...named);
+    const queries = answering(cluster, 2);
+    request(cluster, 'b', patternBytes(2_000));
+    expect(queries.map(({ data }) => data?.buffer.byteLength)).toEqual([2_000]);
+  });
+
   test('that is empty or too long is refused, and one without a responder says so', () => {
     const cluster = new AgentCluster().line(...named);
     expect(errorOf(request(cluster, 'b', ''))?.code).toBe('INVALID_TEXT');

@@ -213,7 +213,8 @@ export class Claims {
       ...routes.faultsOn(route, atMs),
       ...this.clockFaultsFor(user, author, atMs),
     ]);
-    return beforeStartMsMax + troubles.ageErrorMs([...faults], user) + routes.pausedMs(route, atMs);
+    const errorMs = troubles.ageErrorMs([...faults], user, author);
+    return beforeStartMsMax + errorMs + routes.pausedMs(route, atMs);
   }
 
   /** The faults of the clocks by which a subscriber dates an author's messages of that time. */

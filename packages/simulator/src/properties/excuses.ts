@@ -154,6 +154,11 @@ export const excuses = {
     'If they alone overload the link, they can delay liveness replies until a live member counts as dead.',
   ),
 
+  // A live member behind a firewall is accused.
+
+  'alone-before-firewall': limits('A peer without neighbors takes it for dead until they connect.'),
+  'suspected-behind-firewall': limits('A narrow link can make it a suspect for a moment.'),
+
   // A close is slow.
 
   'copy-lacks-room': limits(

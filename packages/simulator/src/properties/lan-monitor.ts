@@ -13,6 +13,7 @@ import {
 } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
+import type { Excuse } from './excuses.js';
 import type { Judging } from './judging.js';
 import type { Property, UnmetProperty } from './properties.js';
 import type { Reachability } from './reachability.js';
@@ -24,6 +25,8 @@ export const congestionWaitMs = 120_000;
 export class LanMonitor {
   /** For the current process of each member: the last event about each name. */
   private readonly lastEvents = new Map<PeerMember, Map<string, MemberEventName>>();
+  /** For the same processes: when the last event about each address came. */
+  private readonly eventMs = new Map<PeerMember, Map<string, number>>();
 
   constructor(
     private readonly cluster: SimulatedCluster,
@@ -32,6 +35,7 @@ export class LanMonitor {
   ) {
     cluster.onPeerStarted.push((peer, { agent }) => {
       this.lastEvents.set(peer, new Map());
+      this.eventMs.set(peer, new Map());
       agent.listen((one) => {
         if ('member' in one) this.checkEvent(peer, one.event, one.member);
       });
@@ -114,10 +118,14 @@ export class LanMonitor {
     });
   }
 
-  /** Whether a peer knows that a running member is at its present address. */
-  private listsAsAlive({ instance }: PeerMember, other: PeerMember): boolean {
-    const entry = instance?.node.agent.members().find(({ address }) => address === other.id);
-    return isRunning(other) && entry?.name === other.memberName && entry.status === 'alive';
+  /** Whether a peer has heard of a member's present process, and lists it as alive. */
+  private listsAsAlive(peer: PeerMember, other: PeerMember): boolean {
+    // The entry may describe an earlier process of the member at the same address.
+    const heardMs = this.eventMs.get(peer)?.get(other.id) ?? -Infinity;
+    if (!isRunning(other) || heardMs < this.checker.routes.stationOf(other.instance).startMs)
+      return false;
+    const entry = peer.instance?.node.agent.members().find(({ address }) => address === other.id);
+    return entry?.name === other.memberName && entry.status === 'alive';
   }
 
   /** A firewall has dropped the peer's dials to the other, and it has had no neighbor to ask. */
@@ -131,6 +139,7 @@ export class LanMonitor {
   private checkEvent(peer: PeerMember, event: MemberEventName, about: MemberInfo): void {
     const { peers, simulator } = this.cluster;
     this.lastEvents.get(peer)?.set(about.name, event);
+    this.eventMs.get(peer)?.set(about.address, simulator.nowMs);
     const other = peers.find(({ memberName }) => memberName === about.name);
     const found = `it reports ${event} for ${about.name} at ${about.address}`;
     if (other === undefined) return this.checker.report('strangers-stay-out', [peer], found);
@@ -141,19 +150,21 @@ export class LanMonitor {
     const { troubles, routes, excuses } = this.checker;
     const mayMiss = this.reachability.mayMissEachOther(peer, other);
     if (!isCurrent || (mayMiss && !troubles.isMeshWhole(simulator.nowMs))) return;
-    if (this.isShutOut(peer, other)) return;
-    const fail = (property: Property) => {
+    const fail = (property: Property, ownExcuse?: Excuse | false) => {
       // Any member may have raised the accusation.
-      const excuse = peers.map((one) => routes.mayStarve(one, other)).find(Boolean);
+      const excuse =
+        (this.isShutOut(peer, other) && 'alone-before-firewall') ||
+        ownExcuse ||
+        peers.map((one) => routes.mayStarve(one, other)).find(Boolean);
       if (!excuses.accept(excuse)) this.checker.report(property, [peer, other], found);
     };
     if (event === 'dead') return fail('dead-if-unreachable');
     if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;
-    // Any member may have raised the suspicion, and a short pause or queue is enough for one.
+    // Any member may have raised the suspicion, and a short pause is enough for one.
     const maySuspect = (one: PeerMember) =>
       one.pausedUntilMs + faultGraceMs > simulator.nowMs ||
-      this.wasNarrow([one], simulator.nowMs - faultGraceMs) ||
       this.reachability.mayMissEachOther(one, other);
-    if (!peers.some(maySuspect)) fail('no-flapping');
+    const hasQueue = this.wasNarrow(peers, simulator.nowMs - faultGraceMs);
+    if (!peers.some(maySuspect)) fail('no-flapping', hasQueue && 'suspected-behind-firewall');
   }
 }

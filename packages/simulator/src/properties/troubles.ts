@@ -60,12 +60,17 @@ export class Troubles {
     });
   }
 
-  /** By how much these faults can make a process misjudge the age of a message. */
-  ageErrorMs(faults: readonly Fault[], { peer, startMs }: Started): number {
+  /**
+   * By how much these faults can make a process misjudge the age of a message.
+   * @param author matters if it is an earlier process of the same member.
+   */
+  ageErrorMs(faults: readonly Fault[], { peer, startMs }: Started, author?: Started): number {
     const errorOf = (fault: Fault) => {
       if (fault.kind === 'clock') return Math.abs(fault.jumpMs) + this.driftMs([fault]);
       // A process that starts behind a cut has no connection in which a frame could wait.
-      if (fault.kind === 'cut' && `${fault.from}` === peer.name && fault.atMs < startMs) return 0;
+      // Its predecessor had one, and the system delivers what a killed process has written.
+      const isAround = fault.kind === 'cut' && `${fault.from}` === peer.name;
+      if (isAround && fault.atMs < startMs && author?.peer !== peer) return 0;
       return delaying.includes(fault.kind) ? this.endOf(fault) - fault.atMs : 0;
     };
     return faults.reduce((sum, fault) => sum + errorOf(fault), 0);

@@ -34,7 +34,7 @@ interface Cursor {
   isReady: boolean;
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
-  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss' | 'resume' | 'awakeMs' | 'since'>;
+  want: Omit<Want, 'type' | 'stream'>;
   /** The next messages may precede the neighbor's start, so its beginning is checked again. */
   mayBeEarly: boolean;
 }
@@ -69,7 +69,7 @@ export class Sender implements Producer {
   /** Invariant: this is set once, when this peer first publishes in a mesh. */
   private ownSelection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
-  /** When the neighbor first asked for the history of each stream. This outlasts the cursors. */
+  /** When the neighbor first asked any peer for each history. Version 0.3.0 does not tell that. */
   private readonly firstWantMs = new WeakMap<Stream, number>();
   /** The first one has its turn. Invariant: these are the cursors that have `isReady`. */
   private readonly ready: Cursor[] = [];
@@ -145,7 +145,7 @@ export class Sender implements Producer {
     cursor.next = Math.max(want.from, cursor.next);
     cursor.want = want;
     if (want.historyMs > 0 && !this.firstWantMs.has(stream))
-      this.firstWantMs.set(stream, this.host.peer.runtime.monotonicMs());
+      this.firstWantMs.set(stream, this.host.peer.runtime.monotonicMs() - (want.waitedMs ?? 0));
     cursor.mayBeEarly = cursor.next > 0 && want.awakeMs !== undefined;
     this.cursors.set(stream, cursor);
     this.host.schedule.forgetEager();

@@ -97,6 +97,8 @@ export class Source {
   private watched = { last: 0, bytes: 0, heardBytes: 0, ms: 0 };
   /** This is set while the peer is behind. Invariant: it ends when no neighbor is ahead. */
   private wait: Wait = {};
+  /** When this peer first asked a neighbor for the stream. Invariant: once set, it never changes. */
+  private firstAskedMs: number | undefined;
   /** The author has left. What no other member has up to this message is lost. */
   private end: { readonly last: number; readonly giveUp: () => void } | undefined;
   private readonly peer: HostContext;
@@ -423,11 +425,14 @@ export class Source {
     }
     if (this.lacksNext(supplier)) this.enter({ kind: 'skipping', from: supplier, at: from });
     this.stream.ages.sendQuestion(supplier.link);
+    this.firstAskedMs ??= this.nowMs;
+    const awaitsHistory = settings.wantsHistory && position.kind !== 'settled';
     supplier.link.send({
       type: 'want',
       stream: key,
       from,
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
+      waitedMs: awaitsHistory ? Math.floor(this.nowMs - this.firstAskedMs) : undefined,
       acceptsLoss: this.state.kind === 'skipping',
       awakeMs: position.kind === 'settled' ? undefined : Math.ceil(this.nowMs - this.host.startMs),
       resume: this.transfers.resumeOf(key, from, supplier.link),

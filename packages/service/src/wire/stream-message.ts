@@ -114,6 +114,8 @@ const frames = {
     /** 0 asks for the messages since the sender has started, and for `historyMs` before that. */
     from: is.count,
     historyMs: is.count,
+    /** The time since the sender first asked any neighbor for that history. */
+    waitedMs: is.optional(is.count),
     /** The sender has found no better source, so it accepts missing or refused messages. */
     acceptsLoss: is.boolean,
     /** A sender that is unsure where its messages begin repeats this field of `hello`. */

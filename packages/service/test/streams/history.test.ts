@@ -147,6 +147,16 @@ describe('in a mesh', () => {
     expect(mesh.wait(1_000).add(3, 'a', history).wait(60_000).streamAt(3)).toEqual([3]);
   });
 
+  test.each([1_000, 3_000, 5_000, 7_000])(
+    'a second newcomer that waits too gets its gap from the first one (%i ms later)',
+    (laterMs) => {
+      const mesh = new Mesh([''], { retentionMs: 30_000 }).send(...on('a', 3)).wait(2_000);
+      mesh.peerAt(1).kill('silent');
+      mesh.wait(1_000).add(3, 'a', history).wait(laterMs).add(4, 'a', history).wait(60_000);
+      expect([mesh.streamAt(3), mesh.streamAt(4)]).toEqual([[3], [3]]);
+    },
+  );
+
   test('expired messages are neither copied nor reported', () => {
     const service = new Service(4).wait(200_000).restartAll().wait(120_000);
     const frames = service.tapFrames();

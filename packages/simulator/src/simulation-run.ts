@@ -395,7 +395,7 @@ export class SimulationRun {
     this.observer.recorded?.(member, entry, this);
     // A neighbor that is known by datagrams only has no connection yet, so it cannot repair.
     if (record.event === 'neighbor' && record.kind === 'hearsay') member.joinedMs ??= this.nowMs;
-    member.metPeers?.recorded(record);
+    member.metPeers?.recorded(record, this.nowMs);
     this.files?.recorded(member, record);
     if (member.role === 'peer') this.maps?.recorded(member, record);
     if (record.event === 'removed') this.countDetection(record);

@@ -17,6 +17,7 @@ import type { Excuse } from './excuses.js';
 import type { Judging } from './judging.js';
 import type { Property, UnmetProperty } from './properties.js';
 import type { Reachability } from './reachability.js';
+import type { Station } from './routes.js';
 import { meetingMs } from './troubles.js';
 
 /** The manual's time by which a congested link can delay the report of a death. */
@@ -131,9 +132,13 @@ export class LanMonitor {
   /** A firewall has dropped the peer's dials to the other, and it has had no neighbor to ask. */
   private isShutOut(peer: PeerMember, other: PeerMember): boolean {
     const { routes, troubles } = this.checker;
-    const sinceMs = this.cluster.simulator.nowMs - meetingMs;
+    const { nowMs } = this.cluster.simulator;
+    const sinceMs = nowMs - meetingMs;
     const hasFirewall = troubles.among([other], sinceMs).some(({ kind }) => kind === 'firewall');
-    return hasFirewall && routes.stationOf(peer.instance).neighborsSince(sinceMs).length === 0;
+    const [station, hidden] = [routes.stationOf(peer.instance), routes.stationOf(other.instance)];
+    // Only the peer may still count the two as neighbors, if their first connection has broken.
+    const isGone = (one: Station) => one === hidden && !one.neighborsSince(nowMs).includes(station);
+    return hasFirewall && station.neighborsSince(sinceMs).every(isGone);
   }
 
   private checkEvent(peer: PeerMember, event: MemberEventName, about: MemberInfo): void {

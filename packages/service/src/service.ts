@@ -365,7 +365,7 @@ export class MessagingService implements Service {
       case 'level':
         return void this.catchUp.heard(link, message.level);
       case 'congested':
-        this.distantSuspects.passOn(message.member);
+        this.distantSuspects.reported(message.member);
         return void this.links.congestion.reported(link.neighbor, message.member);
       case 'detour':
         return void this.detours.receive(link.neighbor, message, body);

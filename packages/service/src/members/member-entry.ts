@@ -23,8 +23,6 @@ export interface MemberEntry {
   refutedMs?: number;
   rttMs: number | undefined;
   identity: Identity;
-  /** Congestion may delay the refutation of this claim. Only `DistantSuspects` writes this. */
-  deferral?: { readonly claim: MemberClaim; readonly untilMs: number };
   /** This timer declares a suspect dead, or forgets a former member. */
   readonly timer: Timer;
 }

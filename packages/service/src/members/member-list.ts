@@ -83,6 +83,8 @@ export class MemberList {
   revision = 0;
   /** The parts of the service that follow the members. A change of topics never reaches them. */
   readonly listeners = new Set<(change: MemberEventName, member: MemberInfo) => void>();
+  /** `DistantSuspects` sets this. @returns whether a suspect that is no neighbor gets more time. */
+  deferVerdict: (entry: MemberEntry) => boolean = () => false;
   readonly own: OwnRecord;
   readonly exchange: ListExchange;
   readonly names = new NameIndex();
@@ -285,7 +287,7 @@ export class MemberList {
   private add(claim: MemberClaim): MemberEntry {
     const timer = this.context.peer.timers.create(() => {
       if (!isLive(entry.status)) this.forget(entry);
-      else if (this.mayBeCongested(entry)) this.setTimer(entry);
+      else if (this.waitsOutCongestion(entry)) this.setTimer(entry);
       else if (entry.claim.status !== 'dead') this.accuse(claim.address, 'dead');
       else if (this.isStillAnswering(claim.address)) this.setTimer(entry);
       else this.declareDead(entry);
@@ -305,10 +307,9 @@ export class MemberList {
     return entry;
   }
 
-  private mayBeCongested({ claim, deferral }: MemberEntry): boolean {
-    const { context } = this;
-    if (context.neighbors.get(claim.address)) return context.mayBeCongested(claim.address);
-    return deferral?.claim === claim && context.peer.runtime.monotonicMs() < deferral.untilMs;
+  private waitsOutCongestion(entry: MemberEntry): boolean {
+    const neighbor = this.context.neighbors.get(entry.claim.address);
+    return neighbor ? neighbor.patience.isWaiting : this.deferVerdict(entry);
   }
 
   private declareDead(entry: MemberEntry): void {

@@ -2,8 +2,8 @@
  * Spreads the news that a link is congested, so that no member takes the delay for a death. The
  * peer's `Patience` then waives the strikes (peer/src/neighbors/patience.ts).
  *
- * Only the receiver of data sees a sign of congestion (`Trickle`), and it tells the sender. To the
- * sender, a busy receiver would look the same.
+ * Only the receiver of data sees a sign of congestion (`Trickle`, `GrowingDelay`), and it tells the
+ * sender. To the sender, a busy receiver would look the same.
  *
  * Idle links that share the queue just fall silent, and neither end knows on whose side that queue
  * is. So both ends take a sign as a *hint* about all their neighbors, and those neighbors take it
@@ -26,7 +26,7 @@ export class Congestion {
     private readonly links: ReadonlyMap<Neighbor, Link>,
   ) {}
 
-  /** Bytes trickle over the link to this neighbor. */
+  /** The link to this neighbor has shown a sign of congestion. */
   observed(neighbor: Neighbor): void {
     const { health, runtime, settings } = this.context.peer;
     health.recordCongestion();

@@ -7,7 +7,7 @@
  * keeps the queues of a narrow link short.
  *
  * Frames can still delay a liveness request or its reply, so `Progress` takes them for signs of
- * life. If the neighbor's bytes trickle in, the link tells `Congestion`.
+ * life. If the neighbor's bytes trickle in, or come ever later, the link tells `Congestion`.
  *
  * Each end names in its `hello` the frames that it understands, and `can` follows from those.
  */
@@ -31,6 +31,7 @@ import {
 } from '../wire/stream-message.js';
 import { bytesPerReply, sendUnaskedReply } from './compat/unasked-reply.js';
 import { type Features, featuresOf, sendableFrames } from './features.js';
+import { GrowingDelay } from './growing-delay.js';
 import { Holdings } from './holdings.js';
 import { Pacer } from './pacer.js';
 import { Pieces } from './pieces.js';
@@ -82,6 +83,7 @@ export class Link implements FrameHandler {
   private readonly pieces: Pieces;
   private readonly progress: Progress;
   private readonly trickle = new Trickle();
+  private readonly growingDelay: GrowingDelay;
   private bytesSinceReply = 0;
   private isKnownAsFast = false;
 
@@ -97,6 +99,7 @@ export class Link implements FrameHandler {
   ) {
     connection.frameHandler = this;
     this.pieces = new Pieces(peer);
+    this.growingDelay = new GrowingDelay(peer.timers);
     this.progress = new Progress(peer, connection, () => this.reportProgress());
   }
 
@@ -328,6 +331,12 @@ export class Link implements FrameHandler {
   /** All bytes that were read from the neighbor, including those of an incomplete frame. */
   get heardBytes(): number {
     return this.connection.receivedBytes + this.connection.withheldBytes;
+  }
+
+  /** The frame that has just arrived was written at this time of the neighbor's clock. */
+  frameWrittenAt(writtenAt: number): void {
+    if (this.growingDelay.add(this.connection.lastActiveMs, this.heardBytes, writtenAt))
+      this.owner.congestion.observed(this.neighbor);
   }
 
   chunkReceived(isBulk: boolean): void {

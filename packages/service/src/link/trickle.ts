@@ -7,9 +7,9 @@
  */
 
 /** Bytes that arrive closer together than this are one arrival. That is a packet at 30 kB/s. */
-const pauseMsMin = 50;
+export const pauseMsMin = 50;
 /** This is half of a TLS record. */
-const arrivalBytesMax = 8_192;
+export const arrivalBytesMax = 8_192;
 const pausesToProve = 3;
 
 export class Trickle {

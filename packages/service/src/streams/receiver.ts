@@ -116,6 +116,8 @@ export class Receiver {
     inflow.charge(link, batch.entries.length);
     // The author reports its progress from the acknowledgements, so this one precedes the receipt.
     if (batch.entries.some(wantsReceipt)) inflow.acknowledge(link);
+    // A relay's age leaves out the delays of earlier links, so only the author's tells this time.
+    if (neighbor.id === stream.author) link.frameWrittenAt(batch.sentAt + ageMs);
     const arrivedMs = link.connection.lastActiveMs;
     stream.add({
       stream,

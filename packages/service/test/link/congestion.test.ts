@@ -98,6 +98,62 @@ describe('on a congested link', () => {
   });
 });
 
+describe('with messages that each fit into a packet', () => {
+  /** Member 1 publishes about 9 kB a second, for three seconds. */
+  function sendShort(mesh: Mesh): Mesh {
+    for (let sent = 0; sent < 75; sent += 1) {
+      mesh.agent(1).publish('x'.repeat(200), { topic: 'large', receipts: false }, () => {});
+      mesh.wait(40);
+    }
+    return mesh;
+  }
+
+  test.each([1, 2])('a stall of the narrow link of member %i causes no death', (port) => {
+    const mesh = new Mesh(3).wait(15_000);
+    mesh.simulator.narrow(mesh.peerAt(port), 2_000);
+    sendShort(mesh).stall(port, 40_000).wait(70_000);
+    expect(mesh.deathsAt(1, 2, 3)).toEqual([]);
+    expect(mesh.receivedCount).toBe(77);
+  });
+
+  test.each([
+    { busy: 1, paceMs: 100 },
+    { busy: 2, paceMs: 100 },
+    { busy: 2, paceMs: 400 },
+  ])('member $busy gets no patience for needing $paceMs ms for each read', ({ busy, paceMs }) => {
+    const mesh = new Mesh(3);
+    mesh.simulator.options.chunkBytes = tlsRecordBytes;
+    mesh.peerAt(busy).slowDown(paceMs);
+    sendShort(mesh).peerAt(busy).suspend();
+    expect(mesh.wait(usualMs).deathsAt(3 - busy)).toEqual([`dead m${busy}`]);
+  });
+});
+
+describe('in a mesh whose congested member cannot connect to member 3', () => {
+  /** @returns once members 1 and 3 have stopped being neighbors, and know each other as alive. */
+  function congestedMesh(): Mesh {
+    const mesh = new Mesh(3).cut([1], [3]).wait(30_000);
+    expect(mesh.peerAt(1).node.status().neighbors).toHaveLength(1);
+    return mesh.congest(1);
+  }
+
+  test('a stall of its link causes no death on either side', () => {
+    const mesh = congestedMesh().cut([1], [2]).wait(40_000);
+    expect(mesh.listAt(1)).toContain('m3 suspect');
+    expect(mesh.listAt(3)).toContain('m1 suspect');
+    expect(mesh.deathsAt(1, 2, 3)).toEqual([]);
+  });
+
+  test('patienceMs: both sides call the other dead if the stall lasts', () => {
+    const mesh = congestedMesh().cut([1], [2]);
+    mesh.wait(LIMITS.patienceMs + 2 * usualMs);
+    expect([mesh.deathsAt(1).sort(), mesh.deathsAt(3)]).toEqual([
+      ['dead m2', 'dead m3'],
+      ['dead m1'],
+    ]);
+  });
+});
+
 describe('in a line whose first member has a congested link', () => {
   function congestedLine() {
     const line = new LanCluster();

@@ -97,7 +97,7 @@ export class Source {
   private watched = { last: 0, bytes: 0, heardBytes: 0, ms: 0 };
   /** This is set while the peer is behind. Invariant: it ends when no neighbor is ahead. */
   private wait: Wait = {};
-  /** When this peer first asked a neighbor for the stream. Invariant: once set, it never changes. */
+  /** When this peer first asked for the stream. Invariant: once set, it never changes. */
   private firstAskedMs: number | undefined;
   /** The author has left. What no other member has up to this message is lost. */
   private end: { readonly last: number; readonly giveUp: () => void } | undefined;

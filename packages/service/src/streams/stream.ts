@@ -219,6 +219,11 @@ export class Stream {
     return this.host.retention.sizeBytes;
   }
 
+  /** Whether this peer has lost the positions of some streams, so it may have read this before. */
+  get mayBeForgotten(): boolean {
+    return this.doubt.untilMs > noDoubt.untilMs;
+  }
+
   /** The first message that the reader has not passed. */
   get nextToRead(): number {
     return this.unread ? this.unread.arrived.batch.first + this.unread.start : this.log.next;

@@ -39,10 +39,11 @@ export class EarlyLines implements StreamObserver {
 
   /**
    * Unless the peer learns in time where to begin, it begins at the lowest number it has seen.
-   * @param canAsk whether a neighbor should tell it. The earlier messages are then a gap.
+   * @param canAsk whether a neighbor should tell it. The earlier messages are then a gap. So they
+   * are if this peer may have forgotten its position, because it may be owed them.
    */
   awaitBeginning(number: number, waitMs: number, canAsk: boolean): void {
-    if (canAsk) this.stream.markGapInexact();
+    if (canAsk || this.stream.mayBeForgotten) this.stream.markGapInexact();
     this.guess = Math.min(this.guess, number);
     if (!this.timer.isSet) this.timer.after(waitMs);
   }

@@ -158,12 +158,12 @@ test('a peer tells its source of a large message that an old relay has brought',
 });
 
 describe('if an old relay brings lines after a later one of their author', () => {
-  function behindRelay(settings = {}) {
-    const cluster = new StreamCluster().line({ ...subscriber, settings }).wait(10_000);
+  function behindRelay(limits = {}) {
+    const cluster = new StreamCluster({ limits }).line(subscriber).wait(10_000);
     const relay = cluster.script(2, 1, 'repair,agent');
-    const lineOf = (number: number, ageMs = 0) =>
+    const lineOf = (number: number, ageMs = 0, run = 7) =>
       cluster
-        .broadcast('Topic', 9, number, { topic, text: `${number}`, run: 7 })
+        .broadcast('Topic', 9, number, { topic, text: `${number}`, run })
         .replace(/[\d.]+/, ((cluster.simulator.wallMs - ageMs) / 1_000).toFixed(3));
     const send = (...lines: string[]) => {
       for (const line of lines) relay.sendLine(line);
@@ -182,6 +182,14 @@ describe('if an old relay brings lines after a later one of their author', () =>
     const { lineOf, send } = behindRelay();
     send(lineOf(4));
     expect(send(lineOf(2, 5_000), lineOf(3, 5_000), lineOf(5))).toEqual(['4', 2, '5']);
+  });
+
+  test('a peer that has forgotten its position reports a gap instead of guessing', () => {
+    const { cluster, lineOf, send } = behindRelay({ streamsMax: 1, forgottenStreamsMax: 1 });
+    send(lineOf(1), lineOf(1, 0, 8), lineOf(1, 0, 9));
+    send(lineOf(4));
+    expect(cluster.textsAt(1).at(-1)).toBe('4');
+    expect(cluster.gapsAt(1)).toMatchObject([{ missed: 3, exact: false }]);
   });
 
   test("a peer waits for them if the author's record shows that it has started later", () => {

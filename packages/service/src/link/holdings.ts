@@ -19,11 +19,15 @@ export class Holdings {
   equalWrites: ReadonlyMap<object, number> | undefined;
   readonly laterWrites = new WeakMap<object, number>();
 
-  /** A neighbor that has passed messages has dropped the earlier ones, so `first` may grow. */
+  /**
+   * `first` grows in two cases. A neighbor that has passed messages has dropped the earlier ones.
+   * And a neighbor that had only a position may have corrected it, without getting any message.
+   */
   addMessages(stream: object, first: number, last: number, hasPassed: boolean): void {
     const known = this.held.get(stream);
     if (known === undefined) return void this.held.set(stream, { first, last, hasPassed });
-    known.first = hasPassed ? first : Math.min(known.first, first);
+    const hadNone = known.first > known.last;
+    known.first = hasPassed || hadNone ? first : Math.min(known.first, first);
     known.last = Math.max(known.last, last);
     known.hasPassed = hasPassed;
   }

@@ -80,6 +80,7 @@ export const excuses = {
   'start-by-wrong-clock': limits(
     "If clocks disagree, a gap at a subscription's start can be inexact, and can cover older messages.",
   ),
+  'sample-by-wrong-clock': limits('It can have `unknown: true` if their author has ended.'),
   'many-topics': limits(
     'If an author uses many topics, an inexact gap can also reach the subscribers of similar names.',
   ),

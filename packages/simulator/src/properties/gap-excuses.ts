@@ -11,7 +11,7 @@ import type { Claims } from './claims.js';
 import type { Excuse } from './excuses.js';
 import type { Station } from './routes.js';
 import type { SafetyChecker } from './safety-checker.js';
-import { meetingMs } from './troubles.js';
+import { isClockFault, meetingMs } from './troubles.js';
 import { type Publication, type Sink, spam, type User } from './user.js';
 
 /** With more peers or longer messages, the way around a ring takes longer than a peer waits. */
@@ -130,7 +130,21 @@ export class GapExcuses {
     if (this.streamCount > this.cluster.limits.announcedStreamsMax) return 'streams-unannounced';
     if (this.publications.some((one) => this.isUncountedHistory(user, one)))
       return 'history-uncounted';
+    if (this.mayMisdateSample(user)) return 'sample-by-wrong-clock';
     return station.neighborsSince(0).some(({ isLiar }) => isLiar) ? 'liar-miscounts' : undefined;
+  }
+
+  /** A wrong clock can make a neighbor date this process before an ended author's messages. */
+  private mayMisdateSample(user: User): boolean {
+    const { routes, troubles } = this.checker;
+    const faults = [user.station, ...user.station.neighborsSince(0)]
+      .flatMap((one) => routes.faultsOn([one], one.startMs))
+      .filter(isClockFault);
+    const sinceMs = user.startMs - troubles.ageErrorMs([...new Set(faults)], user);
+    return this.publications.some(
+      ({ author, calledMs }) =>
+        !author.station.stays && sinceMs < calledMs && calledMs < user.startMs,
+    );
   }
 
   /** A member that has joined after an author's end knows at most a sample of its stream. */

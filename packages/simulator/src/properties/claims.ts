@@ -151,7 +151,11 @@ export class Claims {
       if (topic === '' || !this.cluster.isMesh || isAnswerLate) return 'age-unknown';
       if (this.clockFaultsFor(user, author, endedMs).length > 0) return 'age-by-wrong-clock';
     }
-    if (this.mayCountAsNew(user, message, route)) return 'age-by-wrong-clock';
+    const faults = routes.faultsOn(route, message.calledMs);
+    if (this.mayCountAsNew(user, message, faults.filter(isClockFault))) return 'age-by-wrong-clock';
+    // Without a prompt answer of the author, a narrow link's queue looks like a wrong clock.
+    const queues = faults.filter(({ kind }) => kind === 'narrow');
+    if (user.undated.has(author) && this.mayCountAsNew(user, message, queues)) return 'age-unknown';
     if (this.mayBeMisdatedByRelay(user, message, route)) return 'age-unknown';
     if (this.hasWaitedForRelay(user, message, route)) return 'age-unknown';
     if (route.some(({ isOld }) => isOld)) return 'age-behind-old-relay';
@@ -162,9 +166,8 @@ export class Claims {
    * If clocks disagree about a message, the subscriber cannot rule out a pause of its own machine.
    * It then takes the message for new, however long that has waited for a path.
    */
-  private mayCountAsNew(user: User, { author, calledMs }: Publication, route: readonly Station[]) {
+  private mayCountAsNew(user: User, { author, calledMs }: Publication, faults: readonly Fault[]) {
     const { routes, troubles } = this.checker;
-    const faults = routes.faultsOn(route, calledMs).filter(isClockFault);
     if (troubles.ageErrorMs(faults, user) <= clockToleranceMs) return false;
     return routes.relayCount(author.station, user.station, calledMs) === undefined;
   }

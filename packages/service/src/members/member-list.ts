@@ -185,6 +185,12 @@ export class MemberList {
     this.accuse(address, mayLive ? 'suspect' : 'dead');
   }
 
+  /** A suspect that answers lives, even if no neighbor can tell it of the suspicion yet. */
+  probeAnswered(entry: MemberEntry): void {
+    endContest(entry);
+    if (entry.status === 'suspect' && entry.claim.status === 'suspect') this.setTimer(entry);
+  }
+
   /** The process was paused, so refutations may still be unread. */
   resetAfterPause(): void {
     for (const entry of this.live) if (entry.status === 'suspect') this.setTimer(entry);

@@ -19,7 +19,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, probeAnswers } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
-import { endContest, isLive, type MemberEntry } from './member-entry.js';
+import { isLive, type MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
 import type { UnreachedMembers } from './unreached-members.js';
 
@@ -166,7 +166,7 @@ export class MemberProbes {
       const isCurrent = entry.claim === claim;
       if (outcome.kind === 'answered' && outcome.text !== probeAnswers.absent) {
         entry.rttMs = Math.round(10 * outcome.ms) / 10;
-        endContest(entry);
+        this.members.probeAnswered(entry);
       } else if (outcome.kind === 'answered') {
         if (isCurrent) this.members.accuse(claim.address, 'dead');
       } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {

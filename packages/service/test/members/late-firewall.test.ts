@@ -12,3 +12,17 @@ test.each([
   expect(cluster.wait(20_000).toldAt(dialer)).toEqual(['join hidden']);
   expect(cluster.agent(dialer).neighbors()).toHaveLength(1);
 });
+
+test('a peer without neighbors does not call a suspect dead that answers its probes', () => {
+  const given = { overlay: 'ranked', neighborsMin: 1 } as const;
+  const cluster = new LanCluster()
+    .join(2, 'middle', [], given, [])
+    .join(1, 'prober', [], given, [2])
+    .join(3, 'hidden', [], given, [2]);
+  cluster.wait(10_000).blockDialsTo(3).peerAt(2).interrupt();
+  cluster.until(() => cluster.toldAt(1).includes('suspect hidden'));
+  cluster.simulator.firewalled.clear();
+  expect(cluster.wait(30_000).toldAt(1)).not.toContain('dead hidden');
+  cluster.peerAt(3).kill();
+  expect(cluster.wait(8_000).toldAt(1)).toContain('dead hidden');
+});

@@ -90,7 +90,10 @@ export class ReadinessExcuses {
   /** Whether a holder still runs as a neighbor, or at a contact of the newcomer or a neighbor. */
   private knowsHolder({ newcomer, holders }: Start): boolean {
     const { neighbors } = this.historyOf(newcomer);
-    const group = [newcomer, ...[...neighbors].filter(({ isDead }) => !isDead)];
+    // A process still runs for a moment after its goodbye, but then no longer speaks for others.
+    const isPresent = (one: Process) =>
+      stays(one) || (!one.isDead && newcomer.node.neighbors.get(one.id) !== undefined);
+    const group = [newcomer, ...[...neighbors].filter(isPresent)];
     const contacts = group.flatMap((one) => this.historyOf(one).contacts);
     return holders.some((one) => stays(one) && (neighbors.has(one) || contacts.includes(one.id)));
   }

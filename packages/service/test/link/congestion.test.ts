@@ -1,8 +1,9 @@
 /** A `lan` member waits out the silence of a congested path, and of no other. */
 
 import { LIMITS } from '@hearsay/common/limits';
+import type { Link } from '@hearsay/service/link/link';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { LanCluster } from '../helpers/lan-cluster.js';
 import { StreamCluster, subscriber } from '../helpers/stream-cluster.js';
@@ -142,6 +143,14 @@ describe('in a mesh whose congested member cannot connect to member 3', () => {
     expect(mesh.listAt(1)).toContain('m3 suspect');
     expect(mesh.listAt(3)).toContain('m1 suspect');
     expect(mesh.deathsAt(1, 2, 3)).toEqual([]);
+  });
+
+  test('member 3 does not pass the hint on, because its sender has told all members', () => {
+    const mesh = congestedMesh().cut([1], [2]);
+    const [link] = mesh.serviceAt(3).links.open.values();
+    const send = vi.spyOn(link as Link, 'send');
+    expect(mesh.wait(40_000).listAt(3)).toContain('m1 suspect');
+    expect(send.mock.calls.filter(([{ type }]) => type === 'congested')).toEqual([]);
   });
 
   test('patienceMs: both sides call the other dead if the stall lasts', () => {

@@ -38,3 +38,11 @@ test.each<[string, (index: number) => Frame]>([
 ])('%s shows none', (_, frameOf) => {
   expect(showsQueue(frameOf)).toBe(false);
 });
+
+test.each([
+  [14, false],
+  [15, true],
+])('%i frames that each add 50 ms of delay show a queue: %s', (count, isShown) => {
+  const frameOf = (n: number): Frame => [60 * n, 500 * n, 60 * n - 50 * Math.min(n, count)];
+  expect(showsQueue(frameOf)).toBe(isShown);
+});

@@ -27,8 +27,9 @@ export const layers = {
   'grader/src/class':
     'similar-hand-ins marks-table uploads saved-grading solution-copies platforms *',
   'grader/src/course':
-    'program-file start-command kept-builds compiling-runs built-programs tester * stages',
+    'program-file start-command kept-builds compiling-runs course-build built-programs tester * stages',
   'grader/src/class/platforms': 'sheets *',
+  'grader/src/run': '* compat',
   'grader/src/program': '* sandbox submission confinement',
   'assisted/src': 'adapters submission values judge run guides * adapt selftest',
   'assisted/src/judge': 'check * checks check-registry',

@@ -58,10 +58,14 @@ export function serveTasks(tasks: Tasks): void {
     const launcher = confined && new Launcher(confined.method, confined.warnings, true);
     const supervisor = new ProcessSupervisor(launcher, (command) => callLab('runOutside', command));
     reportUsage(callLab, supervisor);
+    const builds = {
+      folderFor: (...values: unknown[]) =>
+        supervisor.disk.whileBuilding(folderFor(callLab, ...values)),
+    };
     const options = {
       ...data,
       ...Object.fromEntries(callbacks.map((name) => [name, callLab.bind(undefined, name)])),
-      ...(hasBuilds && { builds: { folderFor: folderFor.bind(undefined, callLab) } }),
+      ...(hasBuilds && { builds }),
       supervisor,
       signal: interruption.signal,
     };

@@ -12,7 +12,7 @@ import { type Result, success } from '@hearsay/common/result';
 import type { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { SetupError, setupFailure, trySetup } from '@hearsay/grader/program/setup-error';
 import { copyProblem } from '@hearsay/grader/program/submission/file-list';
-import { missedProducts, readSource } from '@hearsay/grader/program/submission/source';
+import { missedFiles, readSource } from '@hearsay/grader/program/submission/source';
 import { prepareBuild, runBuild } from '@hearsay/grader/program/submission/source-build';
 import { isInside } from '@hearsay/grader/program/submission/submission-files';
 import type { Adapter } from '../adapters/adapter.js';
@@ -91,7 +91,7 @@ export class ProgramBuilds {
     if (signal.aborted) throw new SetupError('the build was cancelled: the lab was interrupted');
     const problem = await runBuild(source, command, place);
     if (problem === undefined) return folder;
-    const lines = [withLimitAdvice(problem), ...missedProducts(source, problem.split('\n'))];
+    const lines = [withLimitAdvice(problem), ...missedFiles(source, problem.split('\n'))];
     throw new SetupError(`the build failed: ${this.command}\n${lines.join('\n')}`);
   }
 }

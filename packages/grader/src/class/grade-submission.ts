@@ -12,6 +12,7 @@ import { correctionsOf } from '../grade/corrections.js';
 import { durationOf } from '../grade/grade.js';
 import type { GradedProgram, GradingRun, RunCallbacks } from '../grade/grading-method.js';
 import { withoutAddedExpectations, withoutIds } from '../grade/rubric.js';
+import { isMachineFault } from '../program/sandbox/machine-fault.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
 import type { OverviewOptions } from './class-overview.js';
@@ -35,9 +36,9 @@ export interface GradingOptions
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 9;
+const gradingVersion = 10;
 /** Versions with the same points as today, whose reports were only worded differently. */
-const samePointsVersions = [5, 6, 7, 8, gradingVersion];
+const samePointsVersions = [5, 6, 7, 8, 9, gradingVersion];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during
@@ -105,7 +106,8 @@ export async function gradeSubmission(
     await replaceFolder(reportFolder, folder);
     return success(saved);
   } catch (error) {
-    return failure(`the lab failed: ${(error as Error).message}`);
+    const { message } = error as Error;
+    return failure(isMachineFault(error) ? message : `the lab failed: ${message}`);
   } finally {
     await removeFolder(folder).catch(() => {}); // The next submission has a folder of its own.
   }

@@ -4,20 +4,14 @@
  */
 
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
-import { system } from '@hearsay/runtime/system/system';
 import { limitsSchema } from '../program/sandbox/limits.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { splitVariables } from '../program/shell-words.js';
 import { copyProblem, tryToLink } from '../program/submission/file-list.js';
 import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
-import {
-  compiledCodeWarnings,
-  missedProducts,
-  readSource,
-  type Source,
-} from '../program/submission/source.js';
-import { prepareBuild, runBuild } from '../program/submission/source-build.js';
+import { compiledCodeWarnings, readSource, type Source } from '../program/submission/source.js';
 import { isLibraryFolder } from '../program/submission/submission-files.js';
 import {
   buildsAtStart,
@@ -27,13 +21,12 @@ import {
   withLargeFoldersLinked,
 } from '../program/submission/working-copy.js';
 import { separateBuild } from './compiling-runs.js';
+import { buildProgram } from './course-build.js';
 import { KeptBuilds } from './kept-builds.js';
 import { type ProgramFile, programFileName } from './program-file.js';
-import { expanded, resolveCommand, StartFailure } from './start-command.js';
+import { resolveCommand, StartFailure } from './start-command.js';
 
 export const courseLimits = limitsSchema.parse({});
-/** Compilers and package managers need much more than a node. */
-const buildLimits = limitsSchema.parse({ memory: 4_096, disk: 4_096, processes: 256 });
 /** Such a build would change the student's own libraries through a link. */
 const installingPattern = /\b(install|ci|npm i|yarn|sync|-m venv|virtualenv)\b/;
 
@@ -44,6 +37,8 @@ export interface BuiltProgram {
   /** The copy may link to these folders, and must not change them. */
   readonly builds: readonly string[];
   readonly command: Command;
+  /** The variables that stand before the command in program.yaml. */
+  readonly variables: Readonly<Record<string, string>>;
   readonly source: Source;
 }
 
@@ -86,13 +81,14 @@ export class BuiltPrograms {
       const runWords = [...seed.run, ...(peer?.run ?? [])].flatMap((word) => word.split(' '));
       this.source ??= readSource(this.options.submission, this.workFolder, runWords);
       const source = await this.source;
-      const exposed = await this.finishExposedBuilds(source);
+      const exposed = await this.finishGradedBuilds(source);
       const plan = await this.planOnce(await this.buildOnce(source, role));
-      const words = separateBuild(run)?.runIn(plan.from) ?? run;
-      const command = await this.resolve(words, plan.from, source);
+      const { variables, words } = splitVariables(run);
+      const start = separateBuild(words)?.runIn(plan.from) ?? words;
+      const command = await this.resolve(start, plan.from, source);
       const isWhole = buildsAtStart(command.join(' '), plan);
       await makeCopy(isWhole ? plan : withLargeFoldersLinked(plan), folder);
-      return { folder, builds: [plan.from, ...exposed], command, source };
+      return { folder, builds: [plan.from, ...exposed], command, variables, source };
     } catch (error) {
       throw new Error(`the folder cannot be copied: ${copyProblem(error as Error)}`);
     }
@@ -105,19 +101,25 @@ export class BuiltPrograms {
   }
 
   /**
-   * Programs that run as the same other user can write to each other's builds, and so could leave
-   * links there for the grader to follow. All builds then end, one by one, before the grader lists
-   * their files or starts a node.
+   * In a grading, all builds end, one by one, before a node starts. They share their caches, and a
+   * compiler would delay the nodes. Programs that run as the same other user can also write to each
+   * other's builds, and could leave links there for the grader to follow.
+   *
+   * Returns the folders of the builds that are open to that user.
    */
-  private async finishExposedBuilds(source: Source): Promise<string[]> {
-    if (this.options.supervisor.confinement?.method.kind !== 'other-user') return [];
+  private async finishGradedBuilds(source: Source): Promise<string[]> {
+    const { confinement } = this.options.supervisor;
+    if (confinement === undefined) return [];
     const folders: string[] = [];
     for (const role of ['seed', 'peer'] as const) {
-      // The stages of a role report why its build has failed.
-      const folder = await this.buildOnce(source, role).catch(() => undefined);
-      if (folder !== undefined) folders.push(folder);
+      try {
+        folders.push(await this.buildOnce(source, role));
+      } catch (error) {
+        // The stages of a role report why its build has failed.
+        if (!(error instanceof StartFailure)) throw error;
+      }
     }
-    return folders;
+    return confinement.method.kind === 'other-user' ? folders : [];
   }
 
   private planOnce(build: string): Promise<CopyPlan> {
@@ -128,8 +130,11 @@ export class BuiltPrograms {
 
   /** Returns the folder of the build. */
   private buildOnce(source: Source, role: NodeRole): Promise<string> {
-    const { build, run } = this.file[role] ?? {};
-    const commands = [build, run && separateBuild(run)?.build].filter((one) => one !== undefined);
+    const { build, run = [] } = this.file[role] ?? {};
+    const { words } = splitVariables(run);
+    const implied = separateBuild(words)?.build;
+    const withVariables = implied && [...run.slice(0, -words.length), ...implied];
+    const commands = [build, withVariables].filter((one) => one !== undefined);
     const key = JSON.stringify(commands);
     const building = this.builds.get(key) ?? this.build(source, commands, role);
     this.builds.set(key, building);
@@ -151,22 +156,17 @@ export class BuiltPrograms {
     return folder;
   }
 
-  private async buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {
+  private buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {
     const { supervisor, signal, isOwnFolder = false } = this.options;
-    const place = { folder, limits: buildLimits, supervisor, signal };
-    const mayLink = isOwnFolder && !installingPattern.test(commands.flat().join(' '));
-    await prepareBuild(source, commands[0] ?? [], place, mayLink);
-    for (const build of commands) {
-      // The same file then builds on the student's Windows and on the Linux of staff.
-      const libraries = /^(gcc|g\+\+|clang)/.test(build[0] ?? '') ? system.socketLibraries : [];
-      const words = [...build.flatMap((word) => expanded(word, folder)), ...libraries];
-      const printed = await runBuild(source, await this.resolve(words, folder, source), place);
-      signal.throwIfAborted();
-      if (printed === undefined) continue;
-      const lines = printed.replaceAll(folder + sep, '').split('\n');
-      const problem = [`the build failed: ${build.join(' ')}`, ...missedProducts(source, lines)];
-      throw new StartFailure(problem.join('; '), 'Correct the first error.', lines);
-    }
+    return buildProgram({
+      source,
+      commands,
+      folder,
+      supervisor,
+      signal,
+      mayLinkLibraries: isOwnFolder && !installingPattern.test(commands.flat().join(' ')),
+      resolve: (command) => this.resolve(command, folder, source),
+    });
   }
 
   /** A student may also name a command among the libraries of a parent folder. */

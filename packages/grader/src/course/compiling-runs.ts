@@ -1,8 +1,8 @@
 /**
- * Splits `cargo run` and `go run` into a build and a start. Otherwise each node of each stage would
- * compile the program, in the time that it has for starting.
+ * Splits `cargo run`, `go run` and `dotnet run` into a build and a start. Otherwise each node of
+ * each stage would compile the program, in the time that it has for starting.
  */
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { startOf } from '../program/submission/build-products.js';
 import { filesIn } from '../program/submission/program-folder.js';
 
@@ -15,6 +15,7 @@ export interface SplitRun {
 export function separateBuild([tool, verb, ...words]: readonly string[]): SplitRun | undefined {
   if (verb !== 'run') return undefined;
   if (tool === 'go') return ofGo(words);
+  if (tool === 'dotnet') return ofDotnet(words);
   return tool === 'cargo' ? ofCargo(words) : undefined;
 }
 
@@ -36,6 +37,27 @@ function ofGo(words: readonly string[]): SplitRun | undefined {
     build: ['go', 'build', '-o', program, ...words.slice(0, end)],
     runIn: () => [program, ...words.slice(end)],
   };
+}
+
+function ofDotnet(words: readonly string[]): SplitRun | undefined {
+  const end = flagCount(words, /^-(-project|c|-configuration|f|-framework|v|-verbosity)$/);
+  const flags = words.slice(0, end).flatMap((word) => word.split(/(?<=^--project)=/));
+  const rest = words.slice(words[end] === '--' ? end + 1 : end);
+  // The other flags belong to `run` alone, and a single source file needs no project.
+  if (flags.some((word) => /^--(no-build|.*launch|file)/.test(word))) return undefined;
+  if (rest[0]?.endsWith('.cs')) return undefined;
+  const project = flags.includes('--project') ? flags[flags.indexOf('--project') + 1] : undefined;
+  // .NET takes no source from below `bin`.
+  const output = 'bin/dotnet-run';
+  const runIn = (folder: string) => {
+    const programs = filesIn(join(folder, output)).flatMap(
+      (name) => /.+(?=\.runtimeconfig\.json$)/.exec(name) ?? [],
+    );
+    const name = programs.length === 1 ? programs[0] : basename(project ?? '', '.csproj');
+    return programs.includes(name ?? '') ? ['dotnet', `${output}/${name}.dll`, ...rest] : undefined;
+  };
+  const given = flags.filter((word) => word !== '--project');
+  return { build: ['dotnet', 'build', ...given, '-o', output], runIn };
 }
 
 const cargoValuePattern =

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { failure, success } from '@hearsay/common/result';
 import * as z from 'zod';
 import { courseFolder } from '../grade/course-file.js';
-import { splitShellWords } from '../program/shell-words.js';
+import { splitShellWords, splitVariables } from '../program/shell-words.js';
 import { filesBelow, findFolderWith } from '../program/submission/program-folder.js';
+import { otherSpelling } from '../program/submission/source.js';
 import { type Checked, wholeFileProblem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 
@@ -28,8 +29,8 @@ export function starterFolder(language: Language): string {
 
 const commandLine = z.string().transform((line, context) => {
   const words = splitShellWords(line);
-  if (words.ok) return words.value;
-  context.addIssue(words.error);
+  if (words.ok && splitVariables(words.value).words.length > 0) return words.value;
+  context.addIssue(words.ok ? 'write a command after the variables' : words.error);
   return z.NEVER;
 });
 const commands = z.strictObject({ build: commandLine.optional(), run: commandLine });
@@ -61,15 +62,25 @@ export function loadProgramFile(folder: string): Checked<ProgramFile> {
   const language = languages.find((one) => existsSync(join(folder, starterSeeds[one])));
   const own = join(folder, programFileName);
   const file = existsSync(own) ? own : language && join(starterFolder(language), programFileName);
-  if (file === undefined) {
-    const others = filesBelow(folder).filter((path) => path.endsWith(`/${programFileName}`));
-    const fix =
-      others.length > 0
-        ? `found ${others.slice(0, 3).join(' and ')}: submit only the folder of one program`
-        : 'there is no such file: put it beside the programs, as ASSIGNMENT.md describes';
-    return failure([wholeFileProblem(programFileName, fix)]);
-  }
+  if (file === undefined) return failure([wholeFileProblem(programFileName, whyMissing(folder))]);
   const document = readYamlFile(file, programSchema);
   if (document.ok) return success(document.value.value);
   return failure(document.error.map((problem) => ({ ...problem, file: programFileName })));
+}
+
+function whyMissing(folder: string): string {
+  const paths = filesBelow(folder);
+  const others = paths.filter((path) => path.endsWith(`/${programFileName}`));
+  if (others.length > 0)
+    return `found ${others.slice(0, 3).join(' and ')}: submit only the folder of one program`;
+  const [misspelled] = [programFileName, ...Object.values(starterSeeds)].flatMap((name) =>
+    otherSpelling(name, paths),
+  );
+  if (misspelled !== undefined) return `no program was found, because ${misspelled}: rename it`;
+  const archives = paths.filter((path) => /\.(zip|tar|t?gz)$/i.test(path));
+  if (archives.length > 1) {
+    const names = archives.slice(0, 3).join(', ');
+    return `found ${archives.length} archives instead (${names}): keep only the one that counts`;
+  }
+  return 'there is no such file: put it beside the programs, as ASSIGNMENT.md describes';
 }

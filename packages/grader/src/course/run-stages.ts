@@ -13,6 +13,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { system } from '@hearsay/runtime/system/system';
 import type { Edition, Stage } from '../grade/course-file.js';
+import { isMachineFault, MachineFault } from '../program/sandbox/machine-fault.js';
 import { hasProcessTable } from '../program/sandbox/process-table.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
@@ -92,7 +93,8 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
     await programs.close();
     await removeFolder(workFolder);
   }
-  return reports;
+  const startProblems = starts.problems;
+  return reports.map((report, index) => (index === 0 ? { ...report, startProblems } : report));
 }
 
 export function hasPassed({ outcomes }: ScenarioReport): boolean {
@@ -112,9 +114,9 @@ async function runStage(
   if (mayBeDelay && tester.clock.delayMs > tester.shortestMs / 2) {
     ({ tester, finding, mayBeDelay } = await playStage(stage, run, programs, repetitionSlackMs));
     if (mayBeDelay && tester.clock.lagMs > tester.shortestMs)
-      throw new Error(
-        `the machine was too busy for stage ${number}: end other programs, and try again`,
-      );
+      throw new MachineFault('the machine was too busy: end other programs, and try again', [
+        `the tester was delayed in stage ${number}`,
+      ]);
   }
   const outcome: Outcome = {
     name: 'passes',
@@ -159,7 +161,10 @@ async function playStage(stage: Stage, run: Playing, programs: BuiltPrograms, sl
   const copies: Partial<Record<NodeRole, BuiltProgram>> = {};
   const programOf = async (role: NodeRole) => {
     run.starts.check(role);
-    copies[role] ??= await programs.copy(role, `${stage.id}-${slackMs}`);
+    copies[role] ??= await programs.copy(role, `${stage.id}-${slackMs}`).catch((error: unknown) => {
+      if (error instanceof StartFailure) run.starts.noteUnbuilt(role, error);
+      throw error;
+    });
     return copies[role];
   };
   // A stage gets the same values alone as among the others.
@@ -212,5 +217,6 @@ function findingOf(failure: unknown, entries: readonly Entry[], { id }: Stage): 
     const conversation = [...failure.printed, `← ${failure.message}`].map(escapeControlCharacters);
     return { saw: failure.message, hint: failure.hint, conversation };
   }
+  if (isMachineFault(failure)) throw failure;
   throw new Error(`the stage \`${id}\` cannot run: ${(failure as Error).message ?? failure}`);
 }

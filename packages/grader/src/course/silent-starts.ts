@@ -1,11 +1,14 @@
 /**
- * Explains the failure of a program that runs, but has neither listened nor sent anything. An
- * endless loop takes seconds to recognize, so a program that always enters one is soon given up.
+ * Explains the failure of a program that runs, but has neither listened nor sent anything, and
+ * knows which programs have never started. An endless loop takes seconds to recognize, so a program
+ * that always enters one is soon given up.
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { formatAddress, type NodeRole } from '@hearsay/common/address';
 import { listeningAddresses } from '../program/sandbox/listening-ports.js';
+import { firstErrorIn } from '../program/sandbox/one-shot-command.js';
 import { hasProcessTable, isRunnable, readProcess } from '../program/sandbox/process-table.js';
+import { buildFailed, type StartProblem } from '../run/outcome.js';
 import { StartFailure } from './start-command.js';
 import type { StudentNode } from './tester/student-node.js';
 import type { Tester } from './tester/tester.js';
@@ -22,6 +25,7 @@ const crashHint = 'Correct what ends your program. It must run until it is kille
 export class SilentStarts {
   private readonly loops = { seed: 0, peer: 0 };
   private readonly startedRoles = new Set<NodeRole>();
+  private readonly firstProblems = new Map<NodeRole, StartProblem>();
 
   constructor(private readonly signal: AbortSignal) {}
 
@@ -30,23 +34,44 @@ export class SilentStarts {
     if (this.loops[role] >= loopsMax && !this.startedRoles.has(role)) throw loopFailure(role);
   }
 
+  /** The problems of the programs that have started in no stage. A common one is listed once. */
+  get problems(): StartProblem[] {
+    const left = [...this.firstProblems].filter(([role]) => !this.startedRoles.has(role));
+    return [...new Map(left.map(([, problem]) => [problem.error, problem])).values()];
+  }
+
+  noteUnbuilt(role: NodeRole, { message, printed }: StartFailure): void {
+    if (!message.startsWith(buildFailed)) this.note(role, `the ${role} cannot be started`, message);
+    else this.note(role, buildFailed, firstErrorIn(printed) ?? message);
+  }
+
   /** Call it at the end of each stage. Returns the stage's failure, or its true cause. */
   async explain(failure: unknown, { programs, entries }: Tester): Promise<unknown> {
     const hasSpoken = ({ name }: StudentNode) =>
       entries.some(({ from, to }) => from === name && to);
+    const isExamined = failure instanceof StageFailure && !programs.some(({ ending }) => ending);
+    for (const node of programs) {
+      const { role, ending } = node;
+      if (failure === undefined || node.isStopped || hasSpoken(node)) {
+        this.startedRoles.add(role);
+      } else if (ending !== undefined) {
+        this.note(role, `the ${role} ended at its start`, ending);
+      } else if (isExamined) {
+        const cause = await this.causeOf(node, failure);
+        if (cause === undefined) this.startedRoles.add(role);
+        else this.note(role, `the ${role} does not listen`, cause.message);
+        if (cause !== undefined) return cause;
+      }
+    }
     const hasCrashed = programs.some(({ ending, process }) => ending && process.exit?.code !== 0);
     // The hint for this rule is about the port.
     if (failure instanceof StageFailure && failure.demand.rule === 'A1' && hasCrashed)
       return new StageFailure(failure.message, { ...failure.demand, hint: crashHint });
-    const isExamined = failure instanceof StageFailure && !programs.some(({ ending }) => ending);
-    for (const node of programs) {
-      if (isExamined && !node.isStopped && !hasSpoken(node)) {
-        const cause = await this.causeOf(node, failure);
-        if (cause !== undefined) return cause;
-      }
-      this.startedRoles.add(node.role);
-    }
     return failure;
+  }
+
+  private note(role: NodeRole, cause: string, error: string): void {
+    if (!this.firstProblems.has(role)) this.firstProblems.set(role, { cause, error });
   }
 
   /** Returns undefined if the node listens at its port. */

@@ -2,10 +2,11 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, join, posix, resolve } from 'node:path';
 import { system } from '@hearsay/runtime/system/system';
-import { resolveInterpreter } from '../program/sandbox/environment.js';
+import { labVariables, resolveInterpreter } from '../program/sandbox/environment.js';
+import { MachineFault } from '../program/sandbox/machine-fault.js';
 import { compiledFor, startOf } from '../program/submission/build-products.js';
 import { filesIn } from '../program/submission/program-folder.js';
-import type { Source } from '../program/submission/source.js';
+import { filesOf, otherSpelling, type Source } from '../program/submission/source.js';
 import { isInside } from '../program/submission/submission-files.js';
 import { commandFolderOf } from '../program/submission/virtual-environment.js';
 import { programFileName } from './program-file.js';
@@ -44,7 +45,9 @@ export async function resolveCommand(
   if (own !== undefined) return ofFile(own);
   refuseProduct(word, source);
   // A compiler or an interpreter that this machine lacks is not the student's fault.
-  throw new Error(`this machine has no \`${word}\`: install it, or correct ${programFileName}`);
+  throw new MachineFault(
+    `this machine has no \`${word}\`: install it, or correct ${programFileName}`,
+  );
 }
 
 /** Python and pip come from the folder's virtual environment, in the spelling of any system. */
@@ -66,7 +69,8 @@ async function fileCommand(word: string, folder: string, source: Source): Promis
   if (!exists(file)) {
     refuseProduct(word, source);
     const hint = `Correct the path in ${programFileName}, or let \`build\` make this file.`;
-    throw new StartFailure(`there is no file ${word}`, hint);
+    const remarks = otherSpelling(basename(word), filesOf(source.entries));
+    throw new StartFailure([`there is no file ${word}`, ...remarks].join('; '), hint);
   }
   if (!system.hasFileModes || !existsSync(file) || !isInside(folder, realpathSync(file)))
     return [word];
@@ -128,5 +132,7 @@ function exists(program: string): boolean {
 }
 
 function isInstalled(program: string): boolean {
-  return (process.env.PATH ?? '').split(delimiter).some((folder) => exists(join(folder, program)));
+  return labVariables()
+    .PATH.split(delimiter)
+    .some((folder) => exists(join(folder, program)));
 }

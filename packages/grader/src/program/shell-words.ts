@@ -42,3 +42,13 @@ export function splitShellWords(line: string): Result<string[], string> {
   if (word !== undefined) words.push(word);
   return words.length > 0 ? success(words) : failure('write the command that starts the program');
 }
+
+/** Takes each `NAME=value` before a command for a variable, as a shell does. */
+export function splitVariables(command: readonly string[]) {
+  const count = command.findIndex((word) => !/^[a-z_]\w*=/i.test(word));
+  const assignments = command.slice(0, count < 0 ? undefined : count);
+  const variables: Record<string, string> = Object.fromEntries(
+    assignments.map((word) => word.split(/=(.*)/s, 2)),
+  );
+  return { variables, words: command.slice(assignments.length) };
+}

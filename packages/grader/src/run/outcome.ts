@@ -32,6 +32,17 @@ export const protectionTexts = {
 
 type Protection = keyof typeof protectionTexts;
 
+/** A program of a course that has worked in no stage, because it did not build or start. */
+export interface StartProblem {
+  /** Words that other hand-ins share. */
+  readonly cause: string;
+  /** The first error of this hand-in. */
+  readonly error: string;
+}
+
+/** The cause if a build fails. What the stages saw begins with the same words. */
+export const buildFailed = 'the build failed';
+
 export interface ScenarioReport {
   /** File name without its extension; used in rubrics. */
   readonly id: string;
@@ -52,6 +63,8 @@ export interface ScenarioReport {
   readonly isReplayed?: boolean;
   /** Undefined if no program ran, and in reports of earlier versions. */
   readonly protection?: Protection;
+  /** The first report of a course has those of the whole run. Versions before 0.4.0 have none. */
+  readonly startProblems?: readonly StartProblem[];
   /** The value of `--rng` for a stage of the course. A scenario has none. */
   readonly rng?: number;
   readonly strain: HostLoad;

@@ -65,10 +65,8 @@ function unknownKeyProblem(
 ): SchemaProblem {
   const meantKeys = suggestNames(key.toLowerCase(), absent);
   const guess = meantKeys.map((name) => `\`${name}\``).join(' or ');
-  const choice =
-    absent.length > listedWordsMax
-      ? 'check how it is spelled'
-      : `remove it, or write one of ${absent.join(', ')}`;
+  const others = absent.length > 0 ? `, or write one of ${absent.join(', ')}` : '';
+  const choice = absent.length > listedWordsMax ? 'check how it is spelled' : `remove it${others}`;
   const advice = guess === '' ? choice : `did you mean ${guess}?`;
   return { path, fix: `\`${key}\` is not known here; ${advice}`, meantKeys };
 }

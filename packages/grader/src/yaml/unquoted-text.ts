@@ -123,6 +123,32 @@ export function truncatedTexts(
   return truncated;
 }
 
+/**
+ * The texts between braces that a comma has cut, as in `{ about: Read A, then B }`. YAML takes the
+ * rest for names without values. Each fix shows the whole text in quotes.
+ */
+export function textsCutByCommas(document: Document, text: string) {
+  const cut: { offset: number; fix: string }[] = [];
+  visit(document, {
+    Map: (_, { flow, items }) => {
+      for (const [index, { key, value }] of items.entries()) {
+        if (!flow || !isScalar(value) || value.type !== 'PLAIN' || !value.range) continue;
+        const later = items.slice(index + 1);
+        const count = later.findIndex((pair) => pair.value !== null);
+        const last = later.slice(0, count < 0 ? undefined : count).at(-1)?.key;
+        if (!isScalar(last) || !last.range) continue;
+        const whole = text.slice(value.range[0], last.range[1]);
+        // A number has no rest, so a colon is missing there.
+        if (typeof value.value !== 'string') continue;
+        const quoted = `${key}: ${JSON.stringify(whole)}`;
+        const fix = `a comma ends a text between braces: put it in quotes, \`${quoted}\``;
+        cut.push({ offset: value.range[0], fix });
+      }
+    },
+  });
+  return cut;
+}
+
 /** A name and its text, such as `because: late`, with quotes if the text needs them. */
 export function quotedValue(content: string): string | undefined {
   const [, key, value = ''] = /^([^\s[{-][^:]*):[ \t]+([^\s[{].*)$/.exec(content) ?? [];

@@ -20,6 +20,7 @@ import {
   keepKeysAsText,
   normalizeWhitespace,
   quotedValue,
+  textsCutByCommas,
   truncatedTexts,
 } from './unquoted-text.js';
 
@@ -128,6 +129,8 @@ function checkDocument<S extends z.ZodType>(
   if (truncated.length > 0) return failure(truncated.slice(0, problemsMax).map(quoteAt));
   if (checked.success && duplicates.length === 0)
     return success({ value: checked.data, problemAt });
+  const cut = textsCutByCommas(document, text).map(({ offset, fix }) => at(offset, fix));
+  if (cut.length > 0) return failure(inOrder(cut));
   const problems = schemaProblems(schema, plainValue());
   return failure(
     inOrder([...duplicates, ...problems.map(({ path, fix }) => problemAt(path, fix))]),

@@ -11,12 +11,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { folderWith, scratchFolder } from '../../../../test/kit/folders.js';
 import { skipFor, whyMissing } from '../../../../test/kit/missing-tools.js';
 import { type BuiltProgram, BuiltPrograms } from '../../src/course/built-programs.js';
 import { separateBuild } from '../../src/course/compiling-runs.js';
 import { loadProgramFile } from '../../src/course/program-file.js';
+import { StartFailure } from '../../src/course/start-command.js';
 import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
 import { filesOf, readSource } from '../../src/program/submission/source.js';
 import { zipOf } from '../class/zip.js';
@@ -243,4 +244,83 @@ test('a script that starts its program through a build tool gets a build folder 
   truncateSync(join(submission, 'target/data'), 17 * 2 ** 20);
   const { folder } = await programsOf(submission).copy('seed', 'a');
   expect(realpathSync(join(folder, 'target'))).toBe(join(folder, 'target'));
+});
+
+test.for<[string, string, string, Files]>([
+  ['a script whose rule only changes its mode', 'make start', 'start', {}],
+  ['a script whose rule makes something else', 'make run', 'run', {}],
+  ['a library whose download fails', 'make lib.so', 'lib.so', {}],
+  ['a library without a package', 'true', 'std.jar', { 'std.jar': zipOf([{ path: 'In.class' }]) }],
+  ['an object file without a source', 'cp given.o linked', 'given.o', {}],
+  ['a class of another author', 'true', 'lib/org/A.class', {}],
+  ['a script among translated files', 'true', 'dist/start.js', {}],
+])('%s stays, since the build does not replace it', async ([, build, path, files], context) => {
+  skipFor(context, whyMissing('make'));
+  const folder = handIn(
+    { build, run: `ls ${path}` },
+    {
+      [path]: 'handed in',
+      Makefile: 'start:\n\tchmod +x start\nrun:\n\ttrue\nlib.so:\n\tfalse\n',
+      'tsconfig.json': '{ "compilerOptions": { "outDir": "dist" } }',
+      'seed.ts': '',
+      ...files,
+    },
+  );
+  expect(await outputOf(folder)).toBe(path);
+});
+
+test('an old library does not hide an error in its source', async (context) => {
+  skipFor(context, whyMissing('make'));
+  const Makefile = 'own.so:\n\techo own.c:1:1: error: wrong; false\n';
+  const folder = handIn({ build: 'make', run: 'true' }, { Makefile, 'own.so': machO });
+  await expect(outputOf(folder)).rejects.toBeInstanceOf(StartFailure);
+});
+
+test('`dotnet run` compiles before the stages', () => {
+  const split = separateBuild('dotnet run --project Seed -c Release -- -v'.split(' '));
+  const folder = folderWith({ 'bin/dotnet-run/Seed.runtimeconfig.json': '' });
+  expect([split?.build.join(' '), split?.runIn(folder)?.join(' ')]).toEqual([
+    'dotnet build Seed -c Release -o bin/dotnet-run',
+    'dotnet bin/dotnet-run/Seed.dll -v',
+  ]);
+});
+
+test('variables before a command reach it, and those of the grader do not', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const own = { LC_ALL: 'POSIX', TZ: 'Asia/Tokyo', CFLAGS: '-Werror', GOPROXY: 'ours' };
+  for (const [name, value] of Object.entries(own)) vi.stubEnv(name, value);
+  const folder = handIn(
+    { build: 'A="1=1" sh print.sh', run: 'B=2 sh print.sh' },
+    { 'print.sh': 'echo $A-$B-$TZ-$CFLAGS-$GOPROXY-$(locale charmap) >>seen; xargs <seen' },
+  );
+  const [report] = await play(folder, ['seed-listens']);
+  expect(report?.outcomes[0]?.saw).toContain('1=1--UTC--ours-UTF-8 -2-UTC--ours-UTF-8');
+});
+
+test.each([
+  ['python3 seed.py', 'Seed.py', 'Seed.py and not seed.py'],
+  ['./seed.sh', 'Seed.sh', 'Seed.sh and not seed.sh'],
+  ['python3 -c "import shared"', 'Shared.py', 'Shared.py and not shared.py'],
+])('`%s` names the capital letter of %s as the cause', async (run, name, cause) => {
+  const [report] = await play(handIn({ run }, { [name]: '' }), ['seed-listens']);
+  expect(report?.outcomes[0]?.saw).toContain(cause);
+});
+
+test.each([
+  [['Seed.py', 'Peer.py'], 'Seed.py and not seed.py'],
+  [['code.zip', 'code-final.zip', 'ANSWER.md'], '2 archives instead (code-final.zip, code.zip)'],
+])('a folder with %j says why it has no program', (names, cause) => {
+  const file = loadProgramFile(folderWith(Object.fromEntries(names.map((name) => [name, '']))));
+  expect(file).toMatchObject({ error: [{ fix: expect.stringContaining(cause) }] });
+});
+
+test.each([
+  { build: `sh -c 'echo "curl: (22) The requested URL returned error: 429"; exit 1'`, run: 'true' },
+  { build: 'sh -c no-such-compiler', run: 'true' },
+  { run: 'sh -c no-such-interpreter' },
+  { run: `sh -c 'kill -KILL $$'` },
+])('the machine may be why %j fails, so there is no verdict', async (commands) => {
+  await expect(play(handIn(commands), ['seed-listens'])).rejects.toThrow(
+    /^(a download|this machine has no `no-such|the system has killed)/,
+  );
 });

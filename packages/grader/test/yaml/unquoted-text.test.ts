@@ -133,3 +133,12 @@ test('a no-break space stays in a name as it does in a text', () => {
     [name]: { because: name },
   });
 });
+
+test.each([
+  '{ because: Late, but complete., points: 1 }',
+  '{ points: 1, because: Late, but complete. }',
+])('a text that a comma cuts in %s is shown in quotes', (entry) => {
+  expect(read(`One: ${entry}\n`)).toEqual([
+    expect.stringContaining('`because: "Late, but complete."`'),
+  ]);
+});

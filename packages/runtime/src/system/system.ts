@@ -6,6 +6,7 @@
 export const isWindows = process.platform === 'win32';
 export const isMacOs = process.platform === 'darwin';
 const isLinux = process.platform === 'linux';
+const locale = isMacOs ? 'en_US.UTF-8' : 'C.UTF-8';
 
 export const system = {
   name: isWindows ? 'Windows' : isMacOs ? 'macOS' : isLinux ? 'Linux' : process.platform,
@@ -24,6 +25,8 @@ export const system = {
   otherPythons: isWindows ? ['python', 'py'] : [],
   /** Without them, Python would write a legacy encoding to pipes and files on Windows. */
   pythonVariables: isWindows ? { PYTHONUTF8: '1' } : undefined,
+  /** They make programs read and write UTF-8, and speak English. */
+  localeVariables: isWindows ? undefined : { LANG: locale, LC_ALL: locale, LANGUAGE: 'en' },
   /** What a C compiler has to link, so that a program can use sockets. */
   socketLibraries: isWindows ? ['-lws2_32'] : [],
   /** Whether the mode of a file says who may read or run it. */

@@ -9,12 +9,19 @@ import { decodeText } from '@hearsay/runtime/files/text-file';
 import { removePath } from '@hearsay/runtime/system/files';
 import { listSockets } from '@hearsay/runtime/system/socket-table';
 import type { LabEvent } from '../../history/run-event.js';
-import { programEnvironment } from '../../program/sandbox/environment.js';
+import { courseEnvironment } from '../../program/sandbox/environment.js';
 import { readInside, writeInside } from '../../program/sandbox/inside-folder.js';
+import {
+  isKill,
+  MachineFault,
+  machineFaultIn,
+  missingCommandIn,
+  reportsPortInUse,
+} from '../../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
 import { SandboxedProgram } from '../../program/sandbox/sandboxed-program.js';
 import { readProject } from '../../program/submission/project-text.js';
-import { missedProducts, type Source } from '../../program/submission/source.js';
+import { missedFiles, type Source } from '../../program/submission/source.js';
 import { ErrorReader } from '../../run/error-reader.js';
 import { type BuiltProgram, courseLimits } from '../built-programs.js';
 import { ip } from './messages.js';
@@ -54,7 +61,7 @@ export class StudentNode {
   /** @param logsFolder receives its output, and a copy of its log file. */
   constructor(
     { name, role, port, seeds, flags }: NodeStart,
-    { folder, builds, command, source }: BuiltProgram,
+    { folder, builds, command, variables, source }: BuiltProgram,
     private readonly logsFolder: string,
     supervisor: ProcessSupervisor,
     onEvent: (event: LabEvent) => void,
@@ -78,7 +85,7 @@ export class StudentNode {
       command: [...command, '--port', String(port), '--config', config, ...flags],
       folder,
       readable: builds,
-      environment: programEnvironment(),
+      environment: { ...courseEnvironment(), ...variables },
       answers: [],
       limits: courseLimits,
       output: join(logsFolder, output),
@@ -110,8 +117,23 @@ export class StudentNode {
     );
     const how = crash ? `a crash (${crash})` : (exit.signal ?? `exit code ${exit.code}`);
     const printed = lastWords ? `, after printing: ${lastWords}` : '';
-    const remarks = missedProducts(this.source, this.screen);
+    const remarks = missedFiles(this.source, this.screen);
     return [`${this.name} has ended with ${how}${printed}`, ...remarks].join('; ');
+  }
+
+  /** Why the machine may have ended it, if that is so. */
+  get machineFault(): MachineFault | undefined {
+    const { ending, process } = this;
+    if (ending === undefined || process.exit === undefined || process.exceededLimit)
+      return undefined;
+    const command = process.exit.code === 127 && missingCommandIn(this.screen.join('\n'));
+    const cause =
+      (process.pid === undefined && 'no process could be started') ||
+      (isKill(process.exit) && 'the system has killed a node, perhaps for lack of memory') ||
+      (command && `this machine has no \`${command}\``) ||
+      // The tester has reserved the port, so a program that finds it in use has taken another.
+      (!reportsPortInUse(ending) && machineFaultIn(ending));
+    return cause ? new MachineFault(cause, [ending]) : undefined;
   }
 
   /** Whether a connection to its port has been made, if the system lists its sockets. */

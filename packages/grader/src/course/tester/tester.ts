@@ -17,7 +17,6 @@ import { Random } from '@hearsay/common/random';
 import { system } from '@hearsay/runtime/system/system';
 import type { Edition } from '../../grade/course-file.js';
 import type { LabEvent, RunEvent, WireEvent } from '../../history/run-event.js';
-import { machineFaultIn, reportsPortInUse } from '../../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
 import { hasProcessTable } from '../../program/sandbox/process-table.js';
 import type { BuiltProgram } from '../built-programs.js';
@@ -324,12 +323,9 @@ export class Tester extends Conversation {
   }
 
   protected override runGuards(): void {
-    for (const { ending, process } of this.programs) {
-      if (ending === undefined) continue;
-      // The tester has reserved the port, so a program that finds it in use has taken another.
-      const fault = reportsPortInUse(ending) ? undefined : machineFaultIn(ending);
-      if (fault !== undefined || process.pid === undefined) throw new Error(fault ?? ending);
-      this.failForCertain(ending);
+    for (const { ending, machineFault } of this.programs) {
+      if (machineFault !== undefined) throw machineFault;
+      if (ending !== undefined) this.failForCertain(ending);
     }
     super.runGuards();
   }

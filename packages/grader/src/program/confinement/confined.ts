@@ -19,9 +19,11 @@ import { removeFolder } from '../submission/submission-files.js';
 import { Launcher, type Method } from './launcher.js';
 import { otherUserFlags, takeTurn } from './other-user.js';
 import { createPlan, type Plan, type RunFolders } from './plan.js';
+import type { SharedDownloads } from './shared-downloads.js';
 
 export interface ConfinedRun extends RunFolders {
   readonly signal: AbortSignal;
+  readonly downloads?: SharedDownloads | undefined;
 }
 
 /** A warning begins like this if the machine could not keep the programs in their folder. */
@@ -31,7 +33,7 @@ type Task<Value> = (supervisor: ProcessSupervisor) => Promise<Value>;
 
 /** Confines all that a task starts with the given supervisor. Calls must not be nested. */
 export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Promise<Value> {
-  const { submission, results, signal } = run;
+  const { submission, results, signal, downloads } = run;
   const runWith = (method: Method, warnings: readonly string[] = []): Promise<Value> => {
     const supervisor = new ProcessSupervisor(new Launcher(method, warnings));
     return task(supervisor).finally(() => supervisor.close());
@@ -43,6 +45,7 @@ export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Prom
   for (const folder of results) mkdirSync(folder, { recursive: true });
   const plan = createPlan(run);
   try {
+    await downloads?.fill(plan.home, submission, signal);
     const method = namespaceChoices()
       .map((flags) => ({ kind: 'namespace', plan, flags }) as const)
       .find((one) => works(one, plan));
@@ -55,6 +58,7 @@ export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Prom
     const warnings = exposureWarnings(turn.exposed);
     return await runWith({ kind: 'other-user', plan }, warnings).finally(turn.end);
   } finally {
+    await downloads?.collect(plan.home).catch(() => {}); // Later builds only download more.
     await removeFolder(plan.scratch);
   }
 }

@@ -8,6 +8,7 @@ import { readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
+import { labVariables } from '../sandbox/environment.js';
 import { startOf } from '../submission/build-products.js';
 import { isInside } from '../submission/submission-files.js';
 import { hearsayFolders, realPaths, type StaffFiles, temporaryFolders } from './staff-files.js';
@@ -69,7 +70,7 @@ export function pathsIn(list = ''): string[] {
  */
 export function installedTools(staff: StaffFiles, configured: readonly string[]): string[] {
   const hidden = [...staff.secrets, ...staff.surroundings];
-  const commandFolders = [...pathsIn(process.env.PATH), dirname(process.execPath)];
+  const commandFolders = pathsIn(labVariables().PATH);
   const links = [...new Set(realPaths(commandFolders).flatMap(redirectionsIn))];
   const isSecret = (real: string) => staff.secrets.some((secret) => isInside(secret, real));
   const named = [...namedByStaff].filter((path) => realPaths([path]).some((one) => !isSecret(one)));

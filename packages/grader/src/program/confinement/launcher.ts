@@ -3,11 +3,12 @@ import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { labVariables } from '../sandbox/environment.js';
 import type { NamespaceFlags } from '../sandbox/namespace.js';
 import type { Confinement, FileNeeds, Launch } from '../sandbox/process-supervisor.js';
 import { FileView } from './file-view.js';
 import { pathsIn } from './installed-tools.js';
-import { handOver, otherUserFlags } from './other-user.js';
+import { handOver, otherUserFlags, temporaryFilesOfUser } from './other-user.js';
 import type { Plan } from './plan.js';
 import { homeVariables } from './private-home.js';
 import { realPaths } from './staff-files.js';
@@ -37,12 +38,18 @@ export class Launcher implements Confinement {
     private readonly isIsolated = false,
   ) {}
 
+  sharedFolders(): string[] {
+    const { method } = this;
+    if (method.kind === 'none') return [];
+    return [method.plan.scratch, ...(method.kind === 'other-user' ? temporaryFilesOfUser() : [])];
+  }
+
   confine(launch: Launch, needs: FileNeeds): Launch {
     const { method } = this;
     if (method.kind === 'none') return launch;
     // Without a listener, this signal opens Node's debugger, to which a program could connect.
     if (process.listenerCount('SIGUSR1') === 0) process.on('SIGUSR1', () => {});
-    const folders = [...pathsIn(process.env.PATH), '/usr/sbin', '/sbin'];
+    const folders = [...pathsIn(labVariables().PATH), '/usr/sbin', '/sbin'];
     // It still has all rights, so it must not be searched for where a program can write.
     const [setpriv = '/bin/setpriv'] = realPaths(folders.map((one) => join(one, 'setpriv')));
     const unprivileged = [setpriv, '--no-new-privs', '--inh-caps=-all'];
@@ -83,9 +90,8 @@ function exportsFor({ environment }: Launch, { home, temporary }: Plan): string 
     // The program may appear to be root, but cannot give files to other users.
     TAR_OPTIONS: '--no-same-owner',
   };
-  const ofAdapter = Object.entries(environment).filter(
-    ([name, text]) => text !== process.env[name],
-  );
+  const inherited = labVariables();
+  const ofAdapter = Object.entries(environment).filter(([name, text]) => text !== inherited[name]);
   return Object.entries({ ...environment, ...own, ...Object.fromEntries(ofAdapter) })
     .filter(([name]) => /^[a-z_]\w*$/i.test(name) && !/^(PWD|SHELLOPTS|BASHOPTS|E?UID)$/.test(name))
     .map(([name, text]) => `${name}='${text.replaceAll("'", "'\\''")}'`)

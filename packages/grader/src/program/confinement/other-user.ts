@@ -24,16 +24,25 @@ const restorer = join(projectFolder, 'packages/lab/bin/restore-modes.cjs');
 
 export const otherUserFlags = [`--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'];
 
+/**
+ * Kills every process of the user at once, even one that has hidden from the supervisor. Such a
+ * process could kill the inner shell first, so the outer one tries again.
+ */
+const endProcesses = [
+  ...['/bin/sh', '-c', 'for try in $(seq 100); do "$@" && break; done', 'sh'],
+  ...['setpriv', ...otherUserFlags, '/bin/sh', '-c', 'kill -s KILL -- -1; exit 0'],
+];
+
 export interface Turn {
   /** The paths of staff that the user can still read, for example on a read-only disk. */
   readonly exposed: readonly string[];
-  /** Restores all modes, and removes what the user has left in temporary folders. */
+  /** Ends the user's processes, restores all modes, and removes the user's temporary files. */
   end(): Promise<void>;
 }
 
 /** Waits for the submission's turn. Returns undefined if it is interrupted or `flock` fails. */
 export async function takeTurn(plan: Plan, signal: AbortSignal): Promise<Turn | undefined> {
-  const keeper = spawn('flock', ['--no-fork', '/', process.execPath, restorer], {
+  const keeper = spawn('flock', ['--no-fork', '/', process.execPath, restorer, ...endProcesses], {
     stdio: ['pipe', 'pipe', 'ignore'],
     detached: true,
   });
@@ -43,13 +52,19 @@ export async function takeTurn(plan: Plan, signal: AbortSignal): Promise<Turn | 
   if (!(await Promise.race([ready, exited.then(() => {})]))) return void keeper.kill('SIGKILL');
   const exposed = setPermissions(plan, keeper.stdin);
   const end = async (): Promise<void> => {
+    spawnSync('/bin/sh', endProcesses.slice(1));
     spawnSync('chown', ['-hR', `--from=:${gid}`, `0:${process.getgid?.()}`, '--', ...plan.results]);
-    const isLeft = (path: string) => attempt(() => lstatSync(path).uid) === uid;
-    await Promise.allSettled(temporaryFolders.flatMap(entriesOf).filter(isLeft).map(removeFolder));
+    await Promise.allSettled(temporaryFilesOfUser().map(removeFolder));
     keeper.stdin.end();
     await exited;
   };
   return { exposed, end };
+}
+
+/** Without a namespace, the user writes into the temporary folders of the machine. */
+export function temporaryFilesOfUser(): string[] {
+  const isOfUser = (path: string) => attempt(() => lstatSync(path).uid) === uid;
+  return temporaryFolders.flatMap(entriesOf).filter(isOfUser);
 }
 
 /** Closes staff's files, and opens what the submission needs. Returns what stays open. */

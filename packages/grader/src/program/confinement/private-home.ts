@@ -1,6 +1,6 @@
 /**
- * The home folder of one submission. It has the user's settings for package managers, and empty
- * caches. What the build downloads is still there for the run, but no other submission sees it.
+ * The home folder of one submission. It has the user's settings for package managers, and caches
+ * of its own, to which shared-downloads.ts may add packages. They last from the build to the run.
  */
 import {
   existsSync,
@@ -19,6 +19,7 @@ import { homeTools } from './installed-tools.js';
 const settings = [
   { folder: '', variable: 'HOME', files: ['.npmrc', '.yarnrc', '.condarc', '.pip/pip.conf'] },
   { folder: '', variable: 'HOME', files: ['.m2/settings.xml', '.m2/toolchains.xml'] },
+  { folder: '', variable: 'HOME', files: ['.nuget/NuGet/NuGet.Config'] },
   {
     folder: '.config',
     variable: 'XDG_CONFIG_HOME',
@@ -46,6 +47,8 @@ const writtenFolders = {
   GOMODCACHE: 'go/pkg/mod',
   GOPATH: 'go',
   GRADLE_USER_HOME: '.gradle',
+  DOTNET_CLI_HOME: '',
+  NUGET_PACKAGES: '.nuget/packages',
   PIP_CACHE_DIR: '.cache/pip',
   PYENV_HOOK_PATH: '.pyenv.d',
   PYTHONUSERBASE: '.local',

@@ -1,11 +1,13 @@
 /**
- * The environment of foreign programs: the lab's own, without private variables, and with settings
- * that make programs print each line immediately. An adapter can override all of them.
+ * The environment of foreign programs. It has settings that make programs print each line at once
+ * and read UTF-8. A course's programs inherit only the variables that lead to tools and packages.
+ * An adapter's programs inherit all but the private ones, and the adapter can override each.
  */
 
 import { execFile, execFileSync } from 'node:child_process';
 import { accessSync, constants, existsSync } from 'node:fs';
-import { basename, delimiter, join } from 'node:path';
+import { homedir } from 'node:os';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '@hearsay/common/result';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
@@ -16,6 +18,46 @@ import { system } from '@hearsay/runtime/system/system';
 /** Variables for the lab's own tools, and everything that looks like a secret of the grader. */
 const privatePattern =
   /^(HEARSAY|npm|VITEST|GITHUB|ACTIONS|RUNNER)_|^NODE_OPTIONS$|TOKEN|SECRET|PASSW|CREDENTIAL|_KEY$/i;
+
+/** The variables that say where the user's tools, libraries and package servers are. */
+const locationPatterns = [
+  /^(USER|LOGNAME|TMPDIR|CC|CXX|AR|LD|CPPFLAGS|LDFLAGS|CONDA_BUILD_SYSROOT|HEARSAY_CONTROL_DIR)$/,
+  /(HOME|PATH|_DIR|_DIRS|_PREFIX|USERBASE)$|ROOT|^VIRTUAL_ENV$|^(PYENV|RBENV)_VERSION$/,
+  /_proxy$|SSL_CERT_|_CA_?(BUNDLE|CERTS|INFO)|^(MAVEN|GRADLE)_(OPTS|ARGS)$|^JAVA_TOOL_OPTIONS$/i,
+  /^(PIP|UV|NUGET|COREPACK|RUSTUP|ASDF|MISE|NIX|CARGO_(HTTP|NET|REGISTR\w+))_|^YARN_\w*REGISTRY/,
+  /^GO(ENV|TOOLCHAIN|PRIVATE|INSECURE|(NO)?(PROXY|SUMDB))$|^DOTNET_(LTTNG|SYSTEM_GLOBALIZATION_)/,
+];
+
+/** Every program gets these, whatever the lab's own environment says. */
+const statedVariables = {
+  ...system.localeVariables,
+  PYTHONUNBUFFERED: '1',
+  ...system.pythonVariables,
+  // A plot must not open a window, which would block its program.
+  MPLBACKEND: 'Agg',
+  // .NET would create a memory file of 2 TB, which exceeds the limit on the size of files.
+  DOTNET_EnableWriteXorExecute: '0',
+};
+
+/** A build that needs no package must not use the network, since that hides whose fault it has. */
+const courseVariables = {
+  TZ: 'UTC',
+  DOTNET_CLI_TELEMETRY_OPTOUT: '1',
+  DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE: '1',
+  DOTNET_NOLOGO: '1',
+  NuGetAudit: 'false',
+  npm_config_audit: 'false',
+  npm_config_update_notifier: 'false',
+  PIP_DISABLE_PIP_VERSION_CHECK: '1',
+};
+
+/** The lab's own variables. A batch job may lack PATH and HOME, or Node may not be on its PATH. */
+export function labVariables(): Record<string, string> & { PATH: string } {
+  const own = Object.fromEntries(ownVariables());
+  const folders = (own.PATH || '/usr/local/bin:/usr/bin:/bin').split(delimiter);
+  const PATH = [...new Set([...folders, dirname(process.execPath)])].join(delimiter);
+  return { ...own, PATH, ...(system.hasUnixTools && { HOME: own.HOME || homedir() }) };
+}
 
 /**
  * C programs buffer their output unless it goes to a terminal. `stdbuf` changes that through a
@@ -44,19 +86,24 @@ export function programEnvironment(
   lineBuffering ??= findLineBuffering();
   // A Hearsay peer under test must keep to the folder of control sockets that the user has chosen.
   const isInherited = (name: string) => name === folderVariable || !privatePattern.test(name);
-  const inherited = ownVariables().filter(([name]) => isInherited(name));
+  const inherited = Object.entries(labVariables()).filter(([name]) => isInherited(name));
   const variables: Record<string, string> = {
     ...Object.fromEntries(inherited),
     ...lineBuffering,
     ...(library !== '' && { LD_PRELOAD: `${library} ${lineBuffering.LD_PRELOAD ?? ''}`.trim() }),
-    PYTHONUNBUFFERED: '1',
-    ...system.pythonVariables,
-    // A plot must not open a window, which would block its program.
-    MPLBACKEND: 'Agg',
+    ...statedVariables,
     ...overrides,
   };
-  const path = [...pathFolders, variables.PATH ?? '/usr/local/bin:/usr/bin:/bin'];
-  return { ...variables, PATH: path.join(delimiter) };
+  return { ...variables, PATH: [...pathFolders, variables.PATH].join(delimiter) };
+}
+
+/** The environment of a course's builds and nodes, which is the same for students and for staff. */
+export function courseEnvironment(): Record<string, string> {
+  // The programs of Windows need dozens of the system's variables.
+  const isKept = (name: string) =>
+    !system.hasUnixTools || locationPatterns.some((pattern) => pattern.test(name));
+  const kept = Object.entries(programEnvironment()).filter(([name]) => isKept(name));
+  return { ...Object.fromEntries(kept), ...lineBuffering, ...statedVariables, ...courseVariables };
 }
 
 /** Whether a program may keep its last lines in a buffer, as C does where `stdbuf` cannot work. */
@@ -101,7 +148,7 @@ async function askInterpreter(word: string, cwd: string): Promise<string> {
   // manager that accepts paths, the interpreter itself.
   if (existsSync(join(cwd, '.tool-versions')) && system.hasNamespaces) return word;
   const words = ['-c', printExecutableScript];
-  const env = { ...process.env, ...system.pythonVariables, PYTHONSAFEPATH: '1' };
+  const env = { ...labVariables(), ...system.pythonVariables, PYTHONSAFEPATH: '1' };
   for (const name of new Set([word, ...system.otherPythons])) {
     const asked = promisify(execFile)(name, words, { cwd, env, timeout: answerTimeoutMs });
     const path = (await asked.catch(() => undefined))?.stdout.trim();
@@ -111,7 +158,7 @@ async function askInterpreter(word: string, cwd: string): Promise<string> {
 }
 
 function isScript(word: string): boolean {
-  for (const folder of (process.env.PATH ?? '').split(delimiter)) {
+  for (const folder of labVariables().PATH.split(delimiter)) {
     try {
       accessSync(join(folder, word), constants.X_OK);
       return readUpTo(join(folder, word), 2).toString('latin1').startsWith('#!');

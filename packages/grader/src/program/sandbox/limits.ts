@@ -3,9 +3,6 @@
  * single processes. Those of a whole node are checked by scanning its processes and its folder.
  */
 
-import { execFile } from 'node:child_process';
-import { lstatSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { system } from '@hearsay/runtime/system/system';
 import * as z from 'zod';
@@ -24,7 +21,7 @@ export const limitsSchema = z.strictObject({
 
 const mebibyte = 1_048_576;
 /** POSIX counts `ulimit -f` and `stat.blocks` in this unit, whatever the disk uses. */
-const blockBytes = 512;
+export const blockBytes = 512;
 /**
  * Added to the file size limit, so that the scan sees the excess before the system ends the
  * process.
@@ -130,44 +127,4 @@ export class CpuLoadMeter {
       overMs,
     };
   }
-}
-
-/** After a timeout, the sizes printed so far are used. */
-const countTimeoutMs = 10_000;
-const kibibyte = 1_024;
-
-/**
- * Returns the sizes of folders in bytes, without those that could not be measured. It runs `du` in
- * a separate process, so that many files do not block the connections of the lab.
- */
-export function diskUsage(folders: Iterable<string>): Promise<ReadonlyMap<string, number>> {
-  return new Promise((resolve) => {
-    if (!system.hasUnixTools) return resolve(new Map());
-    const words = ['-sk', '--', ...new Set(folders)];
-    execFile('du', words, { timeout: countTimeoutMs, killSignal: 'SIGKILL' }, (_error, counted) => {
-      // Errors only mean that a file disappeared, or that there is no `du`.
-      const lines = counted.matchAll(/^(\d+)\t(.*)$/gm);
-      resolve(new Map([...lines].map(([, size, path = '']) => [path, Number(size) * kibibyte])));
-    });
-  });
-}
-
-/** A folder with at most so many entries can be measured here within milliseconds. */
-const smallEntriesMax = 200;
-
-/** Measures a small folder immediately; undefined for any other. */
-export function diskUsageIfSmall(folder: string): number | undefined {
-  const paths = [folder];
-  let bytes = 0;
-  try {
-    for (const path of paths) {
-      if (paths.length > smallEntriesMax) return undefined;
-      const entry = lstatSync(path);
-      bytes += entry.blocks * blockBytes;
-      if (entry.isDirectory()) paths.push(...readdirSync(path).map((name) => join(path, name)));
-    }
-  } catch {
-    return undefined; // A file disappeared while it was counted.
-  }
-  return bytes;
 }

@@ -1,11 +1,28 @@
 /**
- * Recognizes that the machine ended a program: a port was in use, or memory, processes or disk
- * space had run out. The system's own count shows programs that were killed for lack of memory; the
- * rest is known by the words of Python, Java, C, Go and Node for the system's errors.
+ * Recognizes that the machine may have ended a program or a build, which must then cost no points.
+ * The system's own counts show a lack of memory and attempts to reach the network. The rest is
+ * known by the words of Python, Java, C, Go and Node for the system's errors. Such a list is never
+ * complete, so the course also tries known good programs (course/known-good.ts).
  */
 import { readFileSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
 import { attempt } from '@hearsay/common/result';
+import type { ExitStatus } from '@hearsay/runtime/process/running-process';
+import { readProc } from '@hearsay/runtime/system/files';
+
+/** Its first line is the cause, which hand-ins can share. The other lines are the evidence. */
+export class MachineFault extends Error {
+  /** Unlike the class, the code survives the way from an isolated process. */
+  readonly code = 'MACHINE_FAULT';
+
+  constructor(cause: string, evidence: readonly string[] = []) {
+    super([cause, ...evidence].join('\n'));
+  }
+}
+
+export function isMachineFault(error: unknown): error is MachineFault {
+  return (error as Partial<MachineFault> | undefined)?.code === 'MACHINE_FAULT';
+}
 
 const addressPattern = /EADDRINUSE|address (is )?already in use|WinError 10048/i;
 const diskPattern = /ENOSPC|EDQUOT|no space left on device|disk quota exceeded/i;
@@ -47,4 +64,55 @@ export function memoryKills(): number {
     return Number(/^oom_kill (\d+)$/m.exec(text)?.[1] ?? 0);
   });
   return counts.reduce((sum, one) => sum + one, 0);
+}
+
+/** Whether a program, or the one that its shell ran, has ended by SIGKILL. */
+export function isKill({ code, signal }: Pick<ExitStatus, 'code' | 'signal'>): boolean {
+  return signal === 'SIGKILL' || code === 137;
+}
+
+/** How a shell, `env`, `nice` and make report a command that is in no folder of PATH. */
+const missingCommandPatterns = [
+  /(?:^|: )([\w+.-]+): (?:command )?not found$/im,
+  /^(?:\S*env|nice): ['‘]?([\w+.-]+)['’]?: No such file or directory$/m,
+  /^g?make\S*: ([\w+.-]+): No such file or directory\n.*Error 127$/m,
+];
+
+/** The command that a script has called, and that this machine lacks. */
+export function missingCommandIn(text: string): string | undefined {
+  return missingCommandPatterns.map((pattern) => pattern.exec(text)?.[1]).find(Boolean);
+}
+
+/** The words of Maven, Gradle, npm, pip, Cargo, Go, NuGet, curl and Git for a failed download. */
+const downloadPattern = new RegExp(
+  [
+    /could not (transfer|find) artifact|could not be resolved|could not (GET|HEAD) 'http/,
+    /^npm (error|ERR!) (network|code E(\d{3}|CONN|TIMEDOUT|NOTFOUND|AI_AGAIN))/,
+    /no matching distribution found|connection broken by|HTTP error \d{3} while getting/,
+    /failed to (download|get `.*` as a dependency)|error NU1[13]01/,
+    /: (reading|Get) "?https?:|go: download go\S+ .*toolchain not available/,
+    /^curl: \(\d+\)|^wget: |fatal: unable to access|could not resolve host/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'i',
+);
+/** A compiler quotes the student's own line like this. */
+const quotedSourcePattern = /^\s*\d+ \|/;
+
+/** The first line of a build's output that reports a failed download. */
+export function failedDownloadIn(lines: readonly string[]): string | undefined {
+  return lines.find((line) => downloadPattern.test(line) && !quotedSourcePattern.test(line));
+}
+
+/** How many connections and datagrams have found no receiver in this network namespace. */
+export function failedConnections(): number {
+  const rows = readProc('net/snmp').split('\n');
+  // Each protocol has a row of names, followed by a row of numbers.
+  const counts = rows.flatMap((row, at) => {
+    const column = row.split(' ').findIndex((name) => /^(AttemptFails|NoPorts)$/.test(name));
+    return column < 0 ? [] : rows[at + 1]?.split(' ')[column];
+  });
+  const ofIpv6 = readProc('net/snmp6').match(/(?<=^(Ip6OutNoRoutes|Udp6NoPorts)\s+)\d+/gm) ?? [];
+  return [...counts, ...ofIpv6].reduce((sum, one) => sum + Number(one), 0);
 }

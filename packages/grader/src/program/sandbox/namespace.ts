@@ -13,9 +13,9 @@ import { text } from 'node:stream/consumers';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { system } from '@hearsay/runtime/system/system';
 import { brakeLibrary } from './brake.js';
+import { runOneShotCommand } from './one-shot-command.js';
 import type { ProcessSupervisor, SandboxCommand, Usage } from './process-supervisor.js';
 import { connectTo } from './remote-calls.js';
-import { runOneShotCommand } from './sandboxed-program.js';
 
 /** The functions that run a submission's programs. lab/src/isolated-process.ts loads them. */
 export type TaskName = 'runScenario' | 'runStages' | 'findStart' | 'watchProgram';

@@ -10,7 +10,8 @@ import { append } from '@hearsay/common/append';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { signalGroup } from '@hearsay/runtime/system/processes';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
-import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
+import { DiskAccount, DiskMeter } from './disk-meter.js';
+import { CpuLoadMeter, exceededLimit, type Limits } from './limits.js';
 import { hasProcessTable, lowerPriority, setSessionPriority } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
 import { nextPoll } from './shared-timer.js';
@@ -38,6 +39,8 @@ export interface Confinement {
   /** What it cannot prevent on this machine. */
   readonly warnings: readonly string[];
   confine(launch: Launch, needs: FileNeeds): Launch;
+  /** Where all programs of the submission can write, besides their own folders. */
+  sharedFolders(): string[];
 }
 
 export interface SandboxCommand extends FileNeeds {
@@ -101,8 +104,6 @@ class SupervisedEntry {
   /** Whether each of its processes is killed as soon as it is found. */
   mustDie = false;
   emptyScans = 0;
-  /** Bytes that it has written into its folder. */
-  diskBytes = 0;
   readonly loadMeter = new CpuLoadMeter();
   /** Rises with each report that shows it spinning, and falls with each other. */
   busyReports = 0;
@@ -112,12 +113,12 @@ class SupervisedEntry {
     /** PID of the first process, and also its process group and session. */
     readonly leaderPid: number,
     readonly supervised: SupervisedNode,
-    /** Size of its folder at the last check; undefined before the first check of a large folder. */
-    public folderBytes: number | undefined,
+    readonly disk: DiskAccount,
   ) {}
 }
 
 export class ProcessSupervisor {
+  readonly disk = new DiskMeter(() => this.confinement?.sharedFolders() ?? []);
   private readonly tracker = new ProcessTracker();
   private readonly watchdog = new Watchdog(this.tracker.marker);
   private readonly entries = new Map<number, SupervisedEntry>();
@@ -161,12 +162,12 @@ export class ProcessSupervisor {
     this.watchdog.start();
     this.nodeCount += 1;
     const node = this.nodeCount;
-    const folderBytes = diskUsageIfSmall(supervised.folder);
+    const disk = new DiskAccount(supervised.folder);
     const leaderPid = spawnFirst(this.tracker.markerFor(node));
     if (leaderPid === undefined) return node;
     this.watchdog.add(leaderPid);
     this.tracker.add(leaderPid, node);
-    this.entries.set(node, new SupervisedEntry(leaderPid, supervised, folderBytes));
+    this.entries.set(node, new SupervisedEntry(leaderPid, supervised, disk));
     this.timer ??= setInterval(() => this.enforceLimits(), scanIntervalMs).unref();
     return node;
   }
@@ -256,7 +257,7 @@ export class ProcessSupervisor {
     for (const [node, entry] of this.entries) {
       this.reportLoad(entry);
       this.adjustSession(entry);
-      const limit = exceededLimit(entry.processes, entry.diskBytes, entry.supervised.limits);
+      const limit = exceededLimit(entry.processes, entry.disk.bytes, entry.supervised.limits);
       if (limit === undefined || entry.mustDie) continue;
       this.signal(node, 'SIGKILL');
       entry.supervised.onLimitExceeded(limit);
@@ -265,7 +266,7 @@ export class ProcessSupervisor {
     if (nowMs - this.lastDiskCheckMs < diskCheckIntervalMs[isIdle ? 'idle' : 'busy']) return;
     // Prevents a second check before this one has finished.
     this.lastDiskCheckMs = Number.POSITIVE_INFINITY;
-    void this.measureDisk().finally(() => {
+    void this.disk.measure([...this.entries.values()]).finally(() => {
       this.lastDiskCheckMs = performance.now();
     });
   }
@@ -287,20 +288,5 @@ export class ProcessSupervisor {
     const [newest] = entry.processes;
     if (newest === undefined || isLow === entry.hasLowSession) return;
     if (setSessionPriority(newest.pid, isLow)) entry.hasLowSession = isLow;
-  }
-
-  private async measureDisk(): Promise<void> {
-    const entries = [...this.entries.values()];
-    const bytes = await diskUsage(entries.map(({ supervised }) => supervised.folder));
-    for (const entry of entries) {
-      const { folder } = entry.supervised;
-      const nowBytes = bytes.get(folder);
-      // A folder has no size if measuring it took too long.
-      if (nowBytes === undefined) continue;
-      // In a shared folder, the data is divided equally between the nodes.
-      const nodesInFolder = entries.filter(({ supervised }) => supervised.folder === folder).length;
-      entry.diskBytes += (nowBytes - (entry.folderBytes ?? nowBytes)) / nodesInFolder;
-      entry.folderBytes = nowBytes;
-    }
   }
 }

@@ -72,6 +72,12 @@ export function readEnvironment(pid: number): Buffer | undefined {
   return attempt(() => readFileSync(path)) ?? readAsOwner(['/bin/cat'], path);
 }
 
+/** What a process and its ended children have written; 0 if this user may not read that. */
+export function writtenBytesOf(pid: number): number {
+  const text = attempt(() => readFileSync(`/proc/${pid}/io`, 'latin1')) ?? '';
+  return Number(/^wchar: (\d+)/m.exec(text)?.[1] ?? 0);
+}
+
 /** The inodes of the process's open sockets. */
 export function socketsOf(pid: number): string[] {
   const folder = `/proc/${pid}/fd`;

@@ -12,7 +12,6 @@ import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/runnin
 import { exitAfter, groupOptions } from '@hearsay/runtime/system/processes';
 import { system } from '@hearsay/runtime/system/system';
 import type { CpuLoad } from '../../history/run-event.js';
-import { programEnvironment } from './environment.js';
 import { diskLimitText, withLimits } from './limits.js';
 import { type OutputPipe, openOutputPipe } from './output-pipe.js';
 import { type OutputLine, OutputRecorder } from './output-recorder.js';
@@ -92,6 +91,8 @@ export class SandboxedProgram extends RunningProcess {
     });
     this.pid = this.child.pid;
     this.exited = this.watchExit(pipe);
+    // A build that asks a question must not wait for an answer.
+    if (options.isBuild) this.child.stdin?.end();
     // Some programs read their input without asking.
     this.answer(Buffer.alloc(0));
   }
@@ -99,6 +100,10 @@ export class SandboxedProgram extends RunningProcess {
   /** If there are any, a missing line proves nothing. */
   get skippedBytes(): number {
     return this.output.skippedBytes;
+  }
+
+  get hasFirstProcessEnded(): boolean {
+    return this.child.exitCode !== null || this.child.signalCode !== null;
   }
 
   /** Process IDs; empty if the system does not list processes. */
@@ -194,59 +199,4 @@ export class PromptAnswerer {
     this.remaining = this.remaining.slice(index + 1);
     return [answer.type, ...this.answersTo(text.subarray(first + Buffer.byteLength(answer.after)))];
   }
-}
-
-/** The time limit of a command that runs to completion. Some compilers are slow. */
-const commandTimeoutMs = 120_000;
-/** The first error names the cause. Many lines of progress may come before it. */
-const linesMax = 12;
-const errorPattern = /\berror(:|\[|\]| \w)|undefined reference|\*\*\*/i;
-
-/**
- * Runs a command to completion, such as a compiler or a key generator. It may download modules, so
- * it keeps the machine's network.
- *
- * Returns the output if the command failed, otherwise undefined. Throws if the machine lacks
- * resources.
- *
- * @param signal kills the command.
- */
-export async function runOneShotCommand(
-  command: SandboxCommand,
-  supervisor: ProcessSupervisor,
-  signal?: AbortSignal,
-): Promise<string | undefined> {
-  if (supervisor.runOutside !== undefined) return supervisor.runOutside(command);
-  const lines: string[] = [];
-  let hasError = false;
-  const onLine = ({ text }: OutputLine): void => {
-    if (!hasError && errorPattern.test(text)) {
-      hasError = true;
-      lines.splice(0, lines.length < linesMax ? lines.length - linesMax / 2 : linesMax);
-    }
-    if (lines.length < linesMax) lines.push(text);
-  };
-  const program = new SandboxedProgram(
-    { ...command, answers: [], environment: programEnvironment(), isBuild: true },
-    supervisor,
-    {
-      onLine,
-      onLimitExceeded: (limit) => lines.push(`it used ${limit}`),
-    },
-  );
-  if (program.pid === undefined) {
-    await program.exited;
-    throw new Error(`no process could be started for ${command.command[0]}: ${lines.join('\n')}`);
-  }
-  const kill = (): void => program.kill();
-  const timer = setTimeout(() => {
-    lines.push(`it timed out after ${commandTimeoutMs / 1_000} seconds: it may be in a loop`);
-    kill();
-  }, commandTimeoutMs);
-  signal?.addEventListener('abort', kill);
-  if (signal?.aborted) kill();
-  const { code } = await program.exited;
-  signal?.removeEventListener('abort', kill);
-  clearTimeout(timer);
-  return code === 0 ? undefined : lines.join('\n');
 }

@@ -37,6 +37,9 @@ export function isProductFolder(folder: string): boolean {
   const [parent, name] = [dirname(folder), basename(folder)];
   const isBeside = (file: string) => existsSync(join(parent, file));
   if (toolFolderPattern.test(name) || isBeside('CACHEDIR.TAG')) return true;
+  // These are the folders of .NET.
+  if (name === 'obj') return isBeside('obj/project.assets.json');
+  if (/^(Debug|Release)$/.test(name)) return isBeside('../obj/project.assets.json');
   if (name === '_deps') return isBeside('CMakeCache.txt');
   return basename(parent) === 'target' && ['../Cargo.toml', '../pom.xml'].some(isBeside);
 }
@@ -65,10 +68,15 @@ export function isProductFile(file: string): boolean {
   return compiledFor(start) !== undefined;
 }
 
+/** Folders with these names usually hold the files of other authors. */
+const foreignFolderPattern = /(^|\/)(libs?|vendor|third[-_]?party|external|deps|tools|org|com)\//i;
+
 /**
- * The files that were made from the others: JavaScript from TypeScript, and the student's own jars
- * and static libraries.
+ * Sorts out the files that were made from the others: JavaScript from TypeScript, and the student's
+ * own jars and static libraries. A *doubtful* file only looks like a product. It may be a library
+ * or a script that no build makes again, so its loss must cost no points.
  *
+ * @param paths of the files that do not show by themselves that they are products.
  * @param words of the commands that start the programs.
  */
 export function productsAmong(root: string, paths: readonly string[], words: readonly string[]) {
@@ -77,7 +85,7 @@ export function productsAmong(root: string, paths: readonly string[], words: rea
     .filter((path) => typed.size > 0 && /(^|\/)tsconfig[^/]*\.json$/.test(path))
     .flatMap((path) => outFolderOf(root, path) ?? [])
     .filter((folder) => ![...typed].some((path) => path.startsWith(folder)));
-  const sources = paths.filter((path) => /\.(java|kt|scala|c|cc|cpp|cxx)$/.test(path));
+  const sources = paths.filter((path) => /\.(java|kt|scala|c|cc|cpp|cxx|[cm]?ts)$/.test(path));
   const stems = sources.map((path) => `/${path.replace(/\.\w+$/, '')}`);
   const hasSource = (name: string) => stems.some((stem) => stem.endsWith(`/${name}`));
   const namesIn = (path: string, pattern: RegExp) =>
@@ -85,10 +93,12 @@ export function productsAmong(root: string, paths: readonly string[], words: rea
 
   const isOwnJar = (path: string) =>
     words.some((word, at) => words[at - 1] === '-jar' && posix.normalize(word) === path) ||
-    // The classes of a library have a package, and none of them is the program.
     namesIn(path, jarClassPattern).some(
-      (name) => !name.includes('/') || hasSource(name) || words.includes(name.replaceAll('/', '.')),
+      (name) => hasSource(name) || words.includes(name.replaceAll('/', '.')),
     );
+  // The classes of most libraries have a package.
+  const lacksPackage = (path: string) =>
+    namesIn(path, jarClassPattern).some((name) => !name.includes('/'));
   const isOwnArchive = (path: string) => {
     const members = namesIn(path, archiveMemberPattern);
     return 2 * members.filter(hasSource).length >= Math.max(1, members.length);
@@ -96,11 +106,23 @@ export function productsAmong(root: string, paths: readonly string[], words: rea
   const isTranslated = (path: string) =>
     typed.has(path.replace(/js$/, 'ts')) || outFolders.some((folder) => path.startsWith(folder));
 
-  return paths.filter((path) => {
-    if (path.endsWith('.jar')) return isOwnJar(path);
+  const derived = paths.filter((path) => {
+    if (path.endsWith('.jar')) return isOwnJar(path) || lacksPackage(path);
     if (path.endsWith('.a')) return isOwnArchive(path);
     return /\.[cm]?js$/.test(path) && isTranslated(path);
   });
+  const isDoubtful = (path: string): boolean => {
+    if (path.endsWith('.jar')) return !isOwnJar(path);
+    if (path.endsWith('.a')) return true;
+    const [name = ''] = basename(path).split(/[.$]/);
+    if (hasSource(name)) return false;
+    if (/\.([cm]?js|o|obj)$/.test(path)) return true;
+    const isProgram = words.some((word) =>
+      path.endsWith('.class') ? word.split('.').at(-1) === name : posix.normalize(word) === path,
+    );
+    return foreignFolderPattern.test(path) && !isProgram && /(\/[^.]+|\.class|\.exe)$/.test(path);
+  };
+  return { derived, isDoubtful };
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they begin an entry of a zip's index.

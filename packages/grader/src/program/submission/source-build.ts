@@ -1,31 +1,35 @@
 /** Builds a submission from its source, for the course and for assisted grading. */
 import { basename, join, posix } from 'node:path';
-import type { Limits } from '../sandbox/limits.js';
-import { machineFaultIn, memoryKills } from '../sandbox/machine-fault.js';
+import { MachineFault, machineFaultIn } from '../sandbox/machine-fault.js';
+import { type OneShotCommand, runOneShotCommand } from '../sandbox/one-shot-command.js';
 import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
-import { runOneShotCommand } from '../sandbox/sandboxed-program.js';
+import { cmakeConfiguration } from './cmake-step.js';
+import type { Entry } from './file-list.js';
 import { makefilePattern } from './scripts.js';
 import { addLibraries, copySource, filesOf, type Source, wasChanged } from './source.js';
 import { removeFolder } from './submission-files.js';
 
-export interface BuildPlace {
-  readonly folder: string;
-  readonly limits: Limits;
+export interface BuildPlace extends Omit<OneShotCommand, 'command' | 'output'> {
   readonly supervisor: ProcessSupervisor;
   readonly signal: AbortSignal;
 }
 
-/** Fills the folder, so that the command has to make everything anew. It may have no words. */
+/**
+ * Fills the folder, so that the command has to make everything anew. It may have no words. Returns
+ * the files that are left out although they may be no products.
+ */
 export async function prepareBuild(
   source: Source,
   command: readonly string[],
   place: BuildPlace,
   mayLinkLibraries = false,
-): Promise<void> {
+): Promise<Entry[]> {
+  await removeFolder(place.folder);
   const targets = await targetsOfMake(source, command, place);
   await removeFolder(place.folder);
-  await copySource(source, place.folder, targets);
+  const withheld = await copySource(source, place.folder, targets);
   await addLibraries(source, place.folder, mayLinkLibraries);
+  return withheld;
 }
 
 /** Returns the output if the build fails. Throws if the machine lacks resources. */
@@ -38,14 +42,17 @@ export async function runBuild(
   return (configuration && (await run(configuration, place))) ?? run(command, place);
 }
 
-async function run(command: readonly string[], { folder, limits, supervisor, signal }: BuildPlace) {
-  const killsBefore = memoryKills();
-  const options = { command, folder, limits, output: `${folder}.output.txt` };
+/** The file with the whole output of the last command that has run in a folder. */
+export function outputFileOf(folder: string): string {
+  return `${folder}.output.txt`;
+}
+
+async function run(command: readonly string[], { supervisor, signal, ...place }: BuildPlace) {
+  const options = { ...place, command, output: outputFileOf(place.folder) };
   const printed = await runOneShotCommand(options, supervisor, signal);
-  if (printed === undefined) return undefined;
-  const fault = memoryKills() > killsBefore ? 'the memory was full' : machineFaultIn(printed);
-  if (fault !== undefined) throw new Error(`the build ended because ${fault}\n${printed}`);
-  return printed;
+  const fault = machineFaultIn(printed ?? '');
+  if (fault === undefined) return printed;
+  throw new MachineFault(`the build ended because ${fault}`, printed?.split('\n'));
 }
 
 /**
@@ -64,19 +71,4 @@ async function targetsOfMake(source: Source, command: readonly string[], place: 
   // The real build reports any error.
   await run([...make, '--always-make', '--touch', '--keep-going'], place);
   return new Set(files.filter((path) => wasChanged(join(place.folder, path))));
-}
-
-/** The step that a command such as `cmake --build build` expects the student to have typed. */
-function cmakeConfiguration(source: Source, command: readonly string[]): string[] | undefined {
-  const line = command.join(' ');
-  const [, tool] = /\b(cmake --build|make|ninja)\b/.exec(line) ?? [];
-  if (tool === undefined || /\bcmake (?!--build)/.test(line)) return undefined;
-  const [, folder = '.'] = /(?:--build|-C|\bcd) ([^\s;&]+)/.exec(line) ?? [];
-  const wasConfigured = source.products.includes(posix.join(folder, 'CMakeCache.txt'));
-  if (!wasConfigured && tool !== 'cmake --build') return undefined;
-  const lists = filesOf(source.entries).filter((path) => basename(path) === 'CMakeLists.txt');
-  const list = lists.find((path) => path === posix.join(folder, '../CMakeLists.txt')) ?? lists[0];
-  if (list === undefined) return undefined;
-  const generator = tool === 'ninja' ? ['-G', 'Ninja'] : [];
-  return ['cmake', '-S', posix.dirname(list), '-B', folder, ...generator];
 }

@@ -26,6 +26,10 @@ export interface Source {
   readonly libraries: readonly Entry[];
   /** The files and folders that are left out, because a build has made them. */
   readonly products: readonly string[];
+  /** Those of them that only look like that, as build-products.ts explains. */
+  readonly doubtful: readonly Entry[];
+  /** The paths of entries that look like products, but that a build has failed to make again. */
+  readonly restored?: readonly string[];
 }
 
 /** In a copy, what a build may have made is older than the rest, so that it is made again. */
@@ -42,7 +46,7 @@ export async function readSource(
   runWords: readonly string[] = [],
 ): Promise<Source> {
   const libraries: Entry[] = [];
-  const products: string[] = [];
+  const products: Entry[] = [];
   const listed = await listFiles(root, ({ path, status }) => {
     const file = join(root, path);
     if (isSystemName(basename(path)) || isNeverCopied(file, workFolder)) return false;
@@ -51,12 +55,30 @@ export async function readSource(
       return false;
     }
     const isProduct = status.isDirectory() ? isProductFolder(file) : isProductFile(file);
-    if (isProduct) products.push(path);
+    if (isProduct) products.push({ path, status });
     return !isProduct;
   });
-  const derived = new Set(productsAmong(root, filesOf(listed), runWords));
-  const entries = listed.filter(({ path }) => !derived.has(path));
-  return { root, entries, libraries, products: [...products, ...derived] };
+  const { derived, isDoubtful } = productsAmong(root, filesOf(listed), runWords);
+  const isDerived = ({ path }: Entry) => derived.includes(path);
+  products.push(...listed.filter(isDerived));
+  return {
+    root,
+    entries: listed.filter((entry) => !isDerived(entry)),
+    libraries,
+    products: products.map(({ path }) => path),
+    doubtful: products.filter(({ path, status }) => status.isFile() && isDoubtful(path)),
+  };
+}
+
+/** The source, of which every copy also has these files that look like products. */
+export function withFiles(source: Source, files: readonly Entry[]): Source {
+  const restored = filesOf(files);
+  return {
+    ...source,
+    entries: [...new Set([...source.entries, ...files])],
+    products: source.products.filter((path) => !restored.includes(path)),
+    restored,
+  };
 }
 
 export function filesOf(entries: readonly Entry[]): string[] {
@@ -64,12 +86,16 @@ export function filesOf(entries: readonly Entry[]): string[] {
 }
 
 /**
- * Copies the source without its libraries, and repairs its scripts.
+ * Copies the source without its libraries, and repairs its scripts. Returns the files that it has
+ * left out although they may be no products.
  *
  * @param targets the files for which the build has rules.
  */
 export async function copySource(source: Source, folder: string, targets = new Set<string>()) {
-  const entries = source.entries.filter((one) => !targets.has(one.path) || mayBeHandWritten(one));
+  const { restored = [] } = source;
+  const isCopied = (one: Entry) =>
+    !targets.has(one.path) || mayBeHandWritten(one) || restored.includes(one.path);
+  const entries = source.entries.filter(isCopied);
   await copyFiles(source.root, folder, entries);
   const cmakeFolders = source.products.flatMap(
     (path) => /^.+\/(?=CMakeCache\.txt$)/.exec(path) ?? [],
@@ -78,11 +104,13 @@ export async function copySource(source: Source, folder: string, targets = new S
     makeRunnable(join(folder, path));
     const isOutdated =
       targets.has(path) ||
+      restored.includes(path) ||
       isCompiledLibrary(path) ||
       cmakeFolders.some((one) => path.startsWith(one));
     const time = isOutdated ? outdatedTime : sourceTime;
     utimesSync(join(folder, path), time, time);
   }
+  return [...source.doubtful, ...source.entries.filter((one) => !isCopied(one))];
 }
 
 /** A rule may only touch or update its target. Stamps, launchers and libraries are made anew. */
@@ -110,22 +138,35 @@ export async function addLibraries({ root, libraries }: Source, folder: string, 
 export const unbuiltPrefix = 'not built from the source';
 
 /** Tells staff about compiled code that the build in this folder has not replaced. */
-export function compiledCodeWarnings({ entries }: Source, folder: string): string[] {
-  const kept = filesOf(entries)
-    .filter((path) => isCompiledLibrary(path) && !/(gradle|maven)-wrapper\.jar$/.test(path))
+export function compiledCodeWarnings({ entries, doubtful }: Source, folder: string): string[] {
+  const kept = [...filesOf(entries).filter(isCompiledLibrary), ...filesOf(doubtful)]
+    .filter((path) => !/(gradle|maven)-wrapper\.jar$/.test(path))
     .filter((path) => !wasChanged(join(folder, path)));
   if (kept.length === 0) return [];
   return [`${unbuiltPrefix}, which is fine only for libraries: ${formatNames(kept)}`];
 }
 
-const notFoundPattern = /not found|no such file|(not|n't) (find|open)|unable to access|no rule to/i;
+const notFoundPattern =
+  /not found|no such file|(not|n't) (find|open)|unable to access|no rule to|no module named/i;
 
-/** A remark if a program or a build complains that a file is missing which was left out. */
-export function missedProducts({ products }: Source, printed: readonly string[]): string[] {
+/** Remarks on the missing files that a program or a build complains about. */
+export function missedFiles({ products, entries }: Source, printed: readonly string[]): string[] {
   const complaints = printed.filter((line) => notFoundPattern.test(line)).join(' ');
   const classes = /(?<=main class )\S+/.exec(complaints)?.[0].split('.') ?? [];
-  const words = new Set([...complaints.split(/[^\w.-]+/), ...classes]);
+  const modules = complaints.match(/(?<=No module named ')\w+/g)?.map((name) => `${name}.py`) ?? [];
+  const words = new Set([...complaints.split(/[^\w.-]+/), ...classes, ...modules]);
   const missed = products.filter((path) => words.has(basename(path, '.class')));
-  if (missed.length === 0) return [];
-  return [`only source counts, so \`build\` must make ${formatNames(missed)} anew`];
+  const misspelled = [...words].flatMap((word) =>
+    word.includes('.') ? otherSpelling(word, filesOf(entries)) : [],
+  );
+  if (missed.length === 0) return misspelled;
+  return [`only source counts, so \`build\` must make ${formatNames(missed)} anew`, ...misspelled];
+}
+
+/** A remark if a file has this name only on Windows and macOS, which ignore the case. */
+export function otherSpelling(name: string, paths: readonly string[]): string[] {
+  const names = paths.map((path) => basename(path));
+  const other = names.find((one) => one.toLowerCase() === name.toLowerCase());
+  if (other === undefined || names.includes(name)) return [];
+  return [`the file is called ${other} and not ${name}, and capital letters matter on Linux`];
 }

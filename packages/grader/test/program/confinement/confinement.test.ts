@@ -23,6 +23,7 @@ import { confined } from '../../../src/program/confinement/confined.js';
 import { otherUserFlags } from '../../../src/program/confinement/other-user.js';
 import { hideFromSubmissions } from '../../../src/program/confinement/staff-files.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
+import { readProcess } from '../../../src/program/sandbox/process-table.js';
 import { SandboxedProgram } from '../../../src/program/sandbox/sandboxed-program.js';
 
 const hasNamespaces = spawnSync('unshare', ['-rmpf', '--mount-proc', 'true']).status === 0;
@@ -81,6 +82,7 @@ function submit(home: string, scripts: readonly string[], variables = {}) {
         environment,
         command: ['sh', '-c', script],
         isBuild: index === 0,
+        ...(index === 0 && { limits: { ...courseLimits, disk: 4_096 } }),
       };
       const program = new SandboxedProgram(options, supervisor, {
         onLine: ({ text }) => lines.push(text),
@@ -186,6 +188,22 @@ for (const [method, isPossible, switchedOff] of [
       expect((await submit(prepare(), [script, script])).lines).toEqual(['library', 'library']);
     });
 
+    test.each(['/tmp', '/dev/shm', '$TMPDIR', '$HOME'])(
+      'a node is killed if it fills %s beyond its disk limit, but not for the files of its build',
+      async (folder) => {
+        const home = prepare();
+        const fill = (name: string) =>
+          `for part in 1 2 3; do
+          head -c 90M /dev/zero >${folder}/${basename(home)}-${name}-$part; done`;
+        const scripts = [
+          fill('build'),
+          'head -c 200M /dev/urandom | cksum',
+          `${fill('node')}; sleep 60`,
+        ];
+        expect((await submit(home, scripts)).exits).toEqual([0, 0, 'SIGKILL']);
+      },
+    );
+
     test('the grader sees exit codes and signals', async () => {
       const { exits } = await submit(prepare(), ['exit 3', 'exit 4', 'kill -SEGV $$', './none']);
       expect(exits).toEqual([3, 4, 'SIGSEGV', 127]);
@@ -202,6 +220,17 @@ test.runIf(isRoot)(
     const run = { submission: folderWith(), results, signal: new AbortController().signal };
     const warnings = await confined(run, async ({ confinement }) => confinement?.warnings);
     expect(warnings).toEqual([expect.stringContaining('could read /tmp:')]);
+  },
+);
+
+test.runIf(isRoot)(
+  'without namespaces, a process that hides ends with its submission',
+  async () => {
+    vi.stubEnv('HEARSAY_NO_NAMESPACES', '1');
+    const script = `env -i setsid sh -c 'sleep 600 >/dev/null 2>&1 & echo $!'`;
+    const { lines } = await submit(staffHome(), [script]);
+    expect(lines).toEqual([expect.stringMatching(/^\d+$/)]);
+    await expect.poll(() => readProcess(Number(lines[0]))).toBeUndefined();
   },
 );
 

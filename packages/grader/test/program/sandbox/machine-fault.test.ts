@@ -1,6 +1,10 @@
 /** The words of several languages for a fault of the machine, and those for a program's own. */
 import { expect, test } from 'vitest';
-import { machineFaultIn } from '../../../src/program/sandbox/machine-fault.js';
+import {
+  failedDownloadIn,
+  machineFaultIn,
+  missingCommandIn,
+} from '../../../src/program/sandbox/machine-fault.js';
 
 test.each([
   ['Python', 'OSError: [Errno 98] Address already in use', 'a port was in use'],
@@ -35,4 +39,27 @@ test.each([
   ['malloc: Cannot allocate memory', 0.6],
 ])('the program itself is at fault: %s', (text, freeMemoryShare) => {
   expect(machineFaultIn(text, freeMemoryShare)).toBeUndefined();
+});
+
+test.each([
+  ['/bin/sh: 1: g++: not found', 'g++'],
+  ['build.sh: line 3: javac: command not found', 'javac'],
+  ['make: g++: No such file or directory\nmake: *** [Makefile:2: seed] Error 127', 'g++'],
+  [
+    "make: own.mk: No such file or directory\nmake: *** No rule to make target 'own.mk'.",
+    undefined,
+  ],
+  ['sh: 1: ./seed: not found', undefined],
+])('%j lacks the command %s', (text, command) => {
+  expect(missingCommandIn(text)).toBe(command);
+});
+
+test.each([
+  ['[ERROR] Plugin a:b:1 or one of its dependencies could not be resolved', true],
+  ['npm error code E503', true],
+  ['go: example.org/a@v1.0.0: reading https://example.org/a.mod: 429', true],
+  ['   12 |   perror("could not resolve host")', false],
+  ['seed.c:12:3: error: expected ;', false],
+])('"%s" reports a failed download: %s', (line, isDownload) => {
+  expect(failedDownloadIn([line]) !== undefined).toBe(isDownload);
 });

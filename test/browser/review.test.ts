@@ -13,6 +13,7 @@ import {
   sampleRubric,
   writeSampleResults,
 } from '../../packages/grader/test/class/sample-results.js';
+import { folderWith } from '../kit/folders.js';
 import { Command, copyOf, readLines, releases, run } from '../released/harness.js';
 import { hasBrowser } from './browser.js';
 import { textOf, useBrowser } from './network-page.js';
@@ -95,6 +96,41 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
     await page.keyboard.press('g');
     await textOf(page, '#status').toContain('Saved');
     expect(parse(text())).toMatchObject({ Ann: { removes: { points: 3 } } });
+  });
+
+  test('staff marks an answer, deducts for lateness, and is asked again after a new hand-in', async () => {
+    const student = 'Student A_11_assignsubmission_file';
+    const course = folderWith({
+      'course.yaml': 'edition: 2025\nitems: [{ id: answer, title: Question, points: 10 }]\n',
+      'sheet.csv': 'ID,Name,Status,Grade,Maximum\nP11,Student A,Submitted - 1 day late,,110\n',
+      [`class/${student}/program.yaml`]: 'seed: { run: "false" }',
+      [`class/${student}/ANSWER.md`]: 'Seeds <b>vote</b>.',
+    });
+    const total = async (flags = '') =>
+      (await run(`lab grade-all class --json${flags}`, course)).json()[0].earned;
+    const review = async () => {
+      const command = new Command('lab review class --web-port 0', course);
+      await expect.poll(() => command.lines).toHaveLength(1);
+      return open(command.lines[0] ?? '');
+    };
+    await total(' --moodle sheet.csv');
+    const first = await review();
+    await textOf(first, '[open] .answer').toBe('Seeds <b>vote</b>.');
+    await first.keyboard.press('g');
+    await textOf(first, '[open] .body').toContain('1 day late');
+    await first.locator('[name=points]').fill('3');
+    await first.getByRole('button', { name: 'Deduct' }).click();
+    await textOf(first, '#left').toBe('0');
+    expect(await total()).toBe(7);
+
+    writeFileSync(join(course, 'class', student, 'ANSWER.md'), 'Peers vote.');
+    expect(await total()).toBe(0);
+    const second = await review();
+    await textOf(second, '#left').toBe('2');
+    await textOf(second, '[open]').toMatch(/earlier hand-in: 10 of 10.*Peers vote/s);
+    await second.keyboard.type('gt');
+    await textOf(second, '#left').toBe('0');
+    expect(await total()).toBe(10);
   });
 
   test.each(['light', 'dark'] as const)('is accessible in %s colors', async (colorScheme) => {

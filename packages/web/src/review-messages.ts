@@ -3,6 +3,10 @@
 export interface Decision {
   readonly points: number;
   readonly because: string;
+  /** The points of a deduction are taken from the total. */
+  readonly isDeduction?: true;
+  /** The hash of the hand-in that staff saw. */
+  readonly handIn?: string;
 }
 
 /** The page posts a list of these. With an empty list it only asks for the decisions. */
@@ -19,6 +23,8 @@ export interface ReviewAnswer {
   readonly decisions?: readonly (Decision | null)[];
   /** The ruling for the course that counts for each question unless it has a decision. */
   readonly rulings?: readonly (Decision | null)[];
+  /** For each question, whether its decision was made for an earlier hand-in. */
+  readonly outdated?: readonly boolean[];
   /** Why nothing was changed. */
   readonly problem?: string | undefined;
 }

@@ -1,9 +1,13 @@
 /** Writes what staff sees of a class: a table and a page, with a row for each submission. */
 import { join } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
-import { gradeOf } from '../grade/grade.js';
+import { type Correction, gradeOf } from '../grade/grade.js';
+import type { Rubric } from '../grade/rubric.js';
+import { firstErrorIn } from '../program/sandbox/one-shot-command.js';
 import type { GradingSetup } from '../report/grading-setup.js';
+import type { StartProblem } from '../run/outcome.js';
 import { classPage } from './class-page.js';
+import type { ClassFacts } from './hand-in-facts.js';
 import { type ClassRow, marksTable, rowOf } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { replaceFile } from './saved-grading.js';
@@ -19,6 +23,7 @@ export interface OverviewOptions {
   /** The title of the page. */
   readonly title: string;
   readonly setup: GradingSetup;
+  readonly facts?: ClassFacts | undefined;
 }
 
 /** What a row needs of a submission. */
@@ -33,31 +38,60 @@ type GradedSubmission = Pick<
  */
 export function rowFor(
   { student, folderName, saved, runnable, otherAttempts, problem }: GradedSubmission,
-  { rubric, corrections }: GradingSetup,
+  { setup: { rubric, corrections }, facts }: Pick<OverviewOptions, 'setup' | 'facts'>,
   similarity?: Similarity,
 ): ClassRow {
+  const { late, outdated = [] } = facts?.get(student) ?? {};
   const attempts = pluralize(otherAttempts, 'other attempt');
-  const others =
-    otherAttempts > 0 ? [`${attempts} not graded: the last one with a program counts`] : [];
+  const others = [
+    ...(otherAttempts > 0 ? [`${attempts} not graded: the last one with a program counts`] : []),
+    ...(outdated.length > 0
+      ? [`handed in again after the correction of ${outdated.join(', ')}`]
+      : []),
+  ];
+  const forStaff = {
+    ...(similarity && { similarity }),
+    ...(late && { late }),
+    ...(outdated.length > 0 && { outdated }),
+  };
   const graded = saved?.graded;
   if (graded === undefined) {
-    const row = rowOf(gradeOf(student, rubric, [], corrections.get(student)));
+    const decided = corrections.get(student);
+    const row = rowOf(gradeOf(student, rubric, [], problem ? forRetry(decided, rubric) : decided));
     const why = problem ?? (runnable.ok ? 'not graded yet' : runnable.error.why);
+    const startProblem = startProblemOf(problem, runnable);
     return {
       ...row,
-      ...(similarity && { similarity }),
+      ...forStaff,
+      ...(startProblem && { startProblems: [startProblem] }),
       note: [...why.split('\n'), ...others].join(' · '),
     };
   }
   const draft = graded.isDraft ? ['draft: failures are not confirmed'] : [];
-  const notes = [problem ?? graded.row.note ?? [], draft, others].flat();
+  const notes = [problem?.split('\n') ?? graded.row.note ?? [], draft, others].flat();
   const page = `reports/${folderName}/report.html`;
-  return {
-    ...graded.row,
-    page,
-    ...(similarity && { similarity }),
-    ...(notes.length > 0 && { note: notes.join(' · ') }),
-  };
+  return { ...graded.row, page, ...forStaff, ...(notes.length > 0 && { note: notes.join(' · ') }) };
+}
+
+/**
+ * The corrections that count while a submission waits for another try. One corrected stage must
+ * not turn the others into a grade of 0, so the program's items count only if all are decided.
+ */
+function forRetry(decided: ReadonlyMap<string, Correction> = new Map(), { items }: Rubric) {
+  const tested = items.filter(({ points, isMarkedByStaff }) => points > 0 && !isMarkedByStaff);
+  if (tested.every(({ item }) => decided.has(item))) return decided;
+  return new Map([...decided].filter(([name]) => !tested.some(({ item }) => item === name)));
+}
+
+/** The first line of a problem is its cause. */
+function startProblemOf(
+  problem: string | undefined,
+  runnable: GradedSubmission['runnable'],
+): StartProblem | undefined {
+  const [cause, ...evidence] = problem?.split('\n') ?? [];
+  if (cause !== undefined) return { cause, error: firstErrorIn(evidence) ?? '' };
+  if (runnable.ok || runnable.error.kind !== 'unreadable') return undefined;
+  return { cause: 'the hand-in cannot be read', error: runnable.error.why.split('\n', 1).join() };
 }
 
 /** Writes the table and the page. Throws if that fails. */

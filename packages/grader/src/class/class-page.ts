@@ -14,6 +14,7 @@ import { deductionNote } from '../report/grade-view.js';
 import { fold, pageOf, totalOf } from '../report/page-parts.js';
 import { type ClassRow, classRulingHint, exposureWarnings } from './marks-table.js';
 import { similarGroupLines } from './similar-hand-ins.js';
+import { type StaffList, staffLists } from './staff-lists.js';
 
 /** Bars of the histogram of points. */
 const barCount = 10;
@@ -25,7 +26,7 @@ const classStyle = new Markup(`
 .fall i { display: block; background: var(--peer); border-radius: 4px 4px 0 0; margin: 2px 0 4px;
   min-height: 1px; }
 .sums, .costs, .similar { margin-top: 10px; }
-.similar li { padding: 8px 0; border-top: 1px solid var(--line); }
+.similar li { padding: 8px 0; border-top: 1px solid var(--line); overflow-wrap: anywhere; }
 .costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 120px; gap: 4px 16px;
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
 .costs code { display: block; width: fit-content; font-size: 13px; }
@@ -73,6 +74,7 @@ export function classPage(
 ${openCount > 0 && openNote}</p>`,
     exposureWarnings(rows).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`),
     hint.length > 0 && fold('Some items do not apply', html`<pre>${linesOf(hint)}</pre>`),
+    staffLists(rows).map(listBlock),
     similarList(rows),
     graded.length > 0 && [
       html`<h2>Distribution of points</h2>
@@ -87,6 +89,14 @@ parts are open: staff decides.</p>${lostPointsList(graded, items)}`,
 <tbody>${rows.map(rowBlock)}</tbody></table>`,
   ];
   return pageOf({ kind: rubric, title, total: graded.length > 0 && total }, body, classStyle);
+}
+
+function listBlock({ title, groups }: StaffList): Markup {
+  const blocks = groups.map(
+    ({ title: cause, lines }) => html`${cause && html`<p class="sums"><b>${cause}</b></p>`}
+<ul class="similar">${lines.map((line) => html`<li>${line}</li>`)}</ul>`,
+  );
+  return html`<h2>${title.charAt(0).toUpperCase()}${title.slice(1)}</h2>${blocks}`;
 }
 
 function similarList(rows: readonly ClassRow[]): Content {

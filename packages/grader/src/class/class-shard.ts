@@ -18,6 +18,7 @@ import { isInside, removeFolder } from '../program/submission/submission-files.j
 import type { GradingSetup } from '../report/grading-setup.js';
 import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js';
 import { updateGrade } from './grade-submission.js';
+import type { ClassFacts, HandInFacts } from './hand-in-facts.js';
 import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { loadSavedGrading } from './saved-grading.js';
@@ -31,6 +32,9 @@ interface ShardSubmission
     'student' | 'aliases' | 'folderName' | 'otherAttempts' | 'runnable' | 'problem'
   > {
   readonly isGraded: boolean;
+  /** Versions before 0.4.0 stored neither of these. */
+  readonly handIn?: HandInFacts['handIn'];
+  readonly outdated?: HandInFacts['outdated'];
   /** The machine that merges may not have the hand-ins. Version 0.2.0 stored no fingerprints. */
   readonly fingerprints?: { readonly version: number; readonly hashes: readonly number[] };
   /** The decisions of staff that were applied, by item. */
@@ -59,7 +63,7 @@ export interface ClassPart {
 export function writeClassShard(
   submissions: readonly PreparedSubmission[],
   { shard, students }: ClassPart,
-  { out, title, setup: { rubric, corrections } }: OverviewOptions,
+  { out, title, facts, setup: { rubric, corrections } }: OverviewOptions,
 ): void {
   const results = submissions.map((one): ShardSubmission => {
     const { student, aliases, folderName, otherAttempts, runnable, problem, saved } = one;
@@ -74,6 +78,8 @@ export function writeClassShard(
       problem,
       fingerprints: { version: fingerprintsVersion, hashes: one.fingerprints },
       isGraded: saved?.graded !== undefined,
+      handIn: facts?.get(student)?.handIn,
+      outdated: facts?.get(student)?.outdated,
       corrections: [...correctionsOf(corrections, student)],
     };
   });
@@ -123,6 +129,7 @@ export async function mergeClass(
   out: string,
   method: GradingMethod,
   corrections?: Corrections,
+  facts?: ClassFacts,
 ): Promise<Result<readonly ClassRow[], string>> {
   const [first] = shards;
   for (const { folder, results } of shards) {
@@ -142,7 +149,10 @@ export async function mergeClass(
   const { rubric } = first.job;
   const setup = { rubric, method, corrections: corrections ?? appliedCorrections(shards, rubric) };
   const rows: ClassRow[] = [];
-  const similarities = similaritiesOf(all.map((one) => storedFingerprints(one) ?? []));
+  const similarities = similaritiesOf(
+    all.map((one) => storedFingerprints(one) ?? []),
+    all.map(({ student }) => facts?.get(student)?.team),
+  );
   for (const [index, { folder, ...one }] of all.entries()) {
     for (const kind of ['reports', 'submissions']) {
       await replaceBy(join(folder, kind, one.folderName), join(out, kind, one.folderName));
@@ -154,7 +164,7 @@ export async function mergeClass(
       runnable.ok && saved
         ? await updateGrade({ ...one, reportFolder }, runnable.value, setup, saved)
         : saved;
-    rows.push(rowFor({ ...one, runnable, saved: updated }, setup, similarities[index]));
+    rows.push(rowFor({ ...one, runnable, saved: updated }, { setup, facts }, similarities[index]));
   }
   writeOverview(rows, { out, title: first.job.class, setup });
   return success(rows);

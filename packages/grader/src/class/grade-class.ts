@@ -58,8 +58,11 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   // Keep the complete table of an earlier run instead of writing half of one.
   if (signal.aborted) return [];
   await keepResultsOfEditedStage(submissions, setup);
-  const similarities = similaritiesOf(submissions.map(({ fingerprints }) => fingerprints));
-  const rows = () => submissions.map((one, index) => rowFor(one, setup, similarities[index]));
+  const similarities = similaritiesOf(
+    submissions.map(({ fingerprints }) => fingerprints),
+    submissions.map(({ student }) => options.facts?.get(student)?.team),
+  );
+  const rows = () => submissions.map((one, index) => rowFor(one, options, similarities[index]));
 
   const writeAll = (): void => {
     writeOverview(rows(), options);
@@ -118,7 +121,7 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
       estimator.addMeasurement(estimateMs, saved.value.graded?.tookMs ?? 0);
     }
     writeAll();
-    progress.onGraded(rowFor(one, setup));
+    progress.onGraded(rowFor(one, options));
     if (queue.length === 0) queue.push(...(await newlyRunnable(submissions, prepareOptions)));
   }
   return rows();

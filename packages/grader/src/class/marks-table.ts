@@ -14,7 +14,8 @@ import { unconfinedPrefix } from '../program/confinement/confined.js';
 import { unbuiltPrefix } from '../program/submission/source.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
-import { copyWarningsOf } from '../run/outcome.js';
+import { formerStartProblems } from '../run/compat/start-problems.js';
+import { buildFailed, copyWarningsOf, type StartProblem } from '../run/outcome.js';
 import type { ComparedStudent } from './similar-hand-ins.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
@@ -52,8 +53,15 @@ interface RowItem extends Points, Pick<RubricItem, 'isMarkedByStaff'> {
   readonly isNotApplicable?: true;
 }
 
+export interface HandInRemarks {
+  /** The platform's words, if it calls the hand-in late. */
+  readonly late?: string | undefined;
+  /** The corrections that staff made for an earlier hand-in, and what has become of each. */
+  readonly outdated?: readonly string[] | undefined;
+}
+
 /** The marks of one submission. */
-export interface ClassRow extends ComparedStudent {
+export interface ClassRow extends ComparedStudent, HandInRemarks {
   /** The items that have points. */
   readonly items: readonly RowItem[];
   readonly deductions?: readonly Deduction[];
@@ -69,7 +77,12 @@ export interface ClassRow extends ComparedStudent {
   readonly note?: string;
   /** The warning that the machine could not keep the submission in its folder. */
   readonly exposure?: string;
+  /** Why its programs did not build or start, or why they could not be tried. */
+  readonly startProblems?: readonly StartProblem[];
 }
+
+/** A compiler's error can fill a screen. */
+export const errorCharactersMax = 300;
 
 /** The note of a program that has started, but whose items are all open. */
 export const allOpenNote = 'not graded: no item could be judged; the report says why';
@@ -80,9 +93,15 @@ export function rowOf(grade: Grade): ClassRow {
   const why = score === undefined ? [allOpenNote] : [];
   const warnings = grade.reports.flatMap((report) => report.warnings ?? []);
   const unbuilt = new Set(warnings.filter((warning) => warning.startsWith(unbuiltPrefix)));
-  const note = [...(grade.notGraded ?? why), ...copyWarningsOf(grade.reports), ...unbuilt].join(
-    ' · ',
-  );
+  const recorded = grade.reports[0]?.startProblems;
+  const startProblems = recorded ?? formerStartProblems(grade.reports);
+  // The peer of a student who has written only the seed ends at once, which needs no note.
+  const hasPassed = grade.items.some(({ verdict }) => verdict === 'pass');
+  const failures = (recorded ?? [])
+    .filter(({ cause }) => !hasPassed || cause === buildFailed)
+    .map(({ cause, error }) => `${cause}: ${truncate(error, errorCharactersMax)}`);
+  const copies = copyWarningsOf(grade.reports);
+  const note = [...(grade.notGraded ?? why), ...copies, ...unbuilt, ...failures].join(' · ');
   const items = scored.map(({ earned, lost, open, item, points, correction, label }) => {
     const { outcomes = [], isMarkedByStaff } = grade.items.find((one) => one.item === item) ?? {};
     const unknown =
@@ -112,6 +131,7 @@ export function rowOf(grade: Grade): ClassRow {
     ...(deductions && { deductions }),
     ...(note && { note }),
     ...(exposure && { exposure }),
+    ...(startProblems.length > 0 && { startProblems }),
   };
 }
 

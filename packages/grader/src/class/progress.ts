@@ -20,6 +20,7 @@ import { formatRoughly } from './duration-estimator.js';
 import { type ClassRow, exposureWarnings } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { similarGroupLines } from './similar-hand-ins.js';
+import { type StaffList, staffLists } from './staff-lists.js';
 
 /** Erases the current line. */
 const clearLine = '\r\u001b[K';
@@ -191,19 +192,29 @@ function rowLine(
   return [`${marks}  ${colors.bold(escapeControlCharacters(student))}`, ...rest].join(' · ');
 }
 
-/** What is said at the end: similar hand-ins, how many have no grade, and where the marks are. */
+/** What is said at the end: which hand-ins need a look, and where the marks are. */
 export function closingLines(rows: readonly ClassRow[], out: string): string[] {
   const ungraded = ungradedCount(rows);
   const review = `${typedCommand('lab review')} ${typedPath(relative('', out) || '.')}`;
   const places = Object.values(classFiles).map((file) => relative('', join(out, file)));
   const similar = similarGroupLines(rows).map((line) => `  ${line}`);
+  const needsReview = rows.some(({ open, late, outdated }) => open > 0 || late || outdated);
   return [
+    ...staffLists(rows).flatMap(listLines),
     ...(similar.length > 0 ? ['nearly the same hand-ins (no points change):', ...similar] : []),
     ...(ungraded > 0 ? [`${pluralize(ungraded, 'submission')} without a grade`] : []),
-    ...(rows.some(({ open }) => open > 0) ? [`to decide the open points: ${review}`] : []),
+    ...(needsReview ? [`to decide the open points: ${review}`] : []),
     ...exposureWarnings(rows),
     `marks: ${places.join(' · ')}`,
   ];
+}
+
+function listLines({ title, groups }: StaffList): string[] {
+  const below = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
+  const all = groups.flatMap(({ title: cause, lines }) =>
+    cause ? [cause, ...below(lines)] : lines,
+  );
+  return [`${title}:`, ...below(all)];
 }
 
 /** The number of submissions without a grade. */

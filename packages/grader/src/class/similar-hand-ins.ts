@@ -17,8 +17,14 @@ export interface Similarity {
   readonly percent: number;
 }
 
-/** @param all the fingerprints of each hand-in. The result has the same order. */
-export function similaritiesOf(all: readonly (readonly number[])[]): (Similarity | undefined)[] {
+/**
+ * @param all the fingerprints of each hand-in. The result has the same order.
+ * @param teams of the hand-ins, since partners have the same code.
+ */
+export function similaritiesOf(
+  all: readonly (readonly number[])[],
+  teams: readonly (string | undefined)[] = [],
+): (Similarity | undefined)[] {
   const handIns = all.map(({ length }, group) => ({ size: length, group, percent: 0 }));
   const owners = new Map<number, number[]>();
   for (const [index, one] of handIns.entries()) {
@@ -31,6 +37,7 @@ export function similaritiesOf(all: readonly (readonly number[])[]): (Similarity
     }
     const joined = new Set<number>();
     for (const [owner, other] of handIns.slice(0, index).entries()) {
+      if (teams[index] !== undefined && teams[index] === teams[owner]) continue;
       const shared = counts[owner] ?? 0;
       const share = shared / Math.min(one.size, other.size);
       if (shared < sharedPrintsMin || share < similarShare) continue;

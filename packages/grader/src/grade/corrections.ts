@@ -35,6 +35,7 @@ const entrySchema = z
       points: z.number().min(0, `write 0 or more; ${deductionFix}`).optional(),
       deduct: z.number().min(0, 'write the points without a minus sign').max(pointsMax).optional(),
       because: text.describe('the reason, which the student reads'),
+      'hand-in': text.optional(),
     },
     {
       error: ({ code, path }) =>
@@ -50,9 +51,10 @@ const entrySchema = z
   .refine(({ points, deduct }) => points === undefined || deduct === undefined, {
     error: 'keep either `points`, which an item earns, or `deduct`, which lowers the total',
   })
-  .transform(({ points = 0, deduct, because }): Correction => {
-    if (deduct === undefined) return { points, because };
-    return { points: deduct, because, isDeduction: true };
+  .transform(({ points = 0, deduct, because, 'hand-in': handIn }): Correction => {
+    const tie = handIn !== undefined && { handIn };
+    if (deduct === undefined) return { points, because, ...tie };
+    return { points: deduct, because, isDeduction: true, ...tie };
   });
 
 export const correctionsSchema = z.record(text, z.record(text, entrySchema));
@@ -70,6 +72,27 @@ export function correctionsOf(all: Corrections, student: string): ReadonlyMap<st
     { ...ruling, isRuling: true },
   ]);
   return new Map([...rulings, ...(all.get(student) ?? [])]);
+}
+
+/**
+ * Points that staff gave for one hand-in do not count for another. A deduction stays, since a later
+ * hand-in is no less late. A correction that names no hand-in counts for any.
+ */
+export function countsFor(correction: Correction, handIn: string | undefined): boolean {
+  const { handIn: seen = handIn, isDeduction } = correction;
+  return isDeduction === true || handIn === undefined || seen === handIn;
+}
+
+/** The corrections that count for the students' present hand-ins. */
+export function withoutVoid(
+  all: Corrections,
+  handInOf: (student: string) => string | undefined,
+): Corrections {
+  return new Map(
+    [...all].map(([student, own]) => {
+      return [student, new Map([...own].filter(([, one]) => countsFor(one, handInOf(student))))];
+    }),
+  );
 }
 
 /** Tells staff how to rule on these items; nothing if there are none. */
@@ -144,7 +167,7 @@ export function loadCorrections(
       return [problemAt([name, given], escapeControlCharacters(fix))];
     };
     return Object.entries(corrections).flatMap(([given, entry]) => {
-      const { points, because, isDeduction } = entry;
+      const { points, isDeduction } = entry;
       const { parts, doubt } = readingOf(given, points, items, context);
       if (student === rulingsKey && (isDeduction || parts[0]?.isMarkedByStaff))
         return problemAt([name, given], "this cannot be a ruling: put it under a student's name");
@@ -164,7 +187,7 @@ export function loadCorrections(
       return parts.flatMap((part, index) => {
         const left = Math.max(0, points - worthOf(parts.slice(0, index)));
         const share = Math.min(part.points, index === 0 ? left : roundPoints(left));
-        return decide(part.item, { points: share, because }, given, stableName(part));
+        return decide(part.item, { ...entry, points: share }, given, stableName(part));
       });
     });
   });

@@ -33,6 +33,8 @@ export interface Correction {
   readonly isRuling?: true;
   /** The points of a deduction are taken from the total. Its name is that of no item. */
   readonly isDeduction?: true;
+  /** The hash of the hand-in that staff saw, if the correction names it. */
+  readonly handIn?: string;
 }
 
 /** A deduction as it counts in a grade. */

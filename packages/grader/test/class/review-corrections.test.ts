@@ -162,3 +162,28 @@ test('a link stays a link, and a private file stays private', () => {
   expect(readFileSync(target, 'utf8')).toContain(seen.because);
   expect(statSync(target).mode & 0o777).toBe(0o600);
 });
+
+test.each([
+  ['lines', 'Kim Jun:\n  registers:\n    points: 1\n    because: "Seen."\n'],
+  ['braces', 'Kim Jun:\n  registers: { points: 1, because: "Seen." }\n'],
+])(
+  'a correction in %s gets its hand-in beside a new deduction, and loses both again',
+  (_, start) => {
+    const { file, text, decisionOf } = fileWith(start);
+    const typed = { points: 1, because: 'Seen.' };
+    const late = { id: 'late', item: 'late', points: 7, shownBy: [] };
+    const changes = [
+      { item: registers, before: typed, after: { ...typed, handIn: '0123' } },
+      {
+        item: late,
+        before: undefined,
+        after: { ...seen, isDeduction: true, handIn: '0123' } as const,
+      },
+    ].map((change) => ({ ...change, student: 'Kim Jun' }));
+    expect(file.write(changes)).toBeUndefined();
+    expect(decisionOf('Kim Jun', 'late')).toEqual(changes[1]?.after);
+    const undone = changes.map((one) => ({ ...one, before: one.after, after: one.before }));
+    expect(file.write(undone)).toBeUndefined();
+    expect(text()).toBe(start);
+  },
+);

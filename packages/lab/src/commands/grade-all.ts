@@ -13,6 +13,7 @@ import {
 } from '@hearsay/grader/class/class-settings';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { gradeClass } from '@hearsay/grader/class/grade-class';
+import { examineHandIns, withHashes } from '@hearsay/grader/class/hand-in-facts';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
 import { loadSheets, writeSheets } from '@hearsay/grader/class/platforms/sheets/sheet-files';
 import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
@@ -130,16 +131,16 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     values.rubric === undefined && resolve(files.rubric ?? '') === defaultCourseFile;
   const course = isSettled && !wasImplied ? undefined : await impliedCourse(files.adapter, uploads);
   const rubric = course ?? files.rubric ?? rubricOption.fallback;
-  const setup = await loadGradingSetup({ ...files, rubric }, correctable);
-  refuseAdapter(setup.rubric, values.adapter);
-  if (course !== undefined) cli.print([`grading by the course "${setup.rubric.title}"`]);
-  cli.note(setup.warnings.map(formatProblem));
-  const corrections = [...setup.corrections.values()].flatMap((one) => [...one]);
-  if (corrections.length > 0) {
+  const loaded = await loadGradingSetup({ ...files, rubric }, correctable);
+  refuseAdapter(loaded.rubric, values.adapter);
+  if (course !== undefined) cli.print([`grading by the course "${loaded.rubric.title}"`]);
+  cli.note(loaded.warnings.map(formatProblem));
+  const { length: count } = [...loaded.corrections.values()].flatMap((one) => [...one]);
+  if (count > 0) {
     const source = files.corrections ?? defaultCorrectionsFile;
-    cli.print([`${pluralize(corrections.length, 'correction')} from ${source}`]);
+    cli.print([`${pluralize(count, 'correction')} from ${source}`]);
   }
-  const sheets = orThrow(loadSheets(values, setup.rubric));
+  const sheets = orThrow(loadSheets(values, loaded.rubric));
   const isAll = again === 'all';
   const chosen = findStudent(again, submissions);
   if (again !== '' && !isAll && chosen === undefined) {
@@ -162,11 +163,15 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     keepFirstMarks(out);
     saveSettings({ ...files, rubric: course ?? files.rubric }, out, folder);
 
+    const handIns = await withHashes(ownSubmissions);
+    const { facts, corrections } = examineHandIns(handIns, loaded.corrections, out, sheets.moodle);
+    const setup = { ...loaded, corrections };
     const rows = await gradeClass({
       folder,
       out,
       title,
       setup,
+      facts,
       isDraft: values.quick && setup.method.confirmsFailures,
       part: shard && { shard, students: submissions.map(({ student }) => student) },
       processesMax,

@@ -4,8 +4,10 @@ import { basename, relative } from 'node:path';
 import { file, unset } from '@hearsay/common/options/builders';
 import { durationText, formatRoughly } from '@hearsay/grader/class/duration-estimator';
 import { withCopyWarnings } from '@hearsay/grader/class/solution-copies';
+import { handInHash } from '@hearsay/grader/class/uploads/hand-in-hash';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { findCourseFolder } from '@hearsay/grader/course/program-file';
+import { countsFor, withoutVoid } from '@hearsay/grader/grade/corrections';
 import type { Explanation } from '@hearsay/grader/grade/grading-method';
 import { hideFromSubmissions } from '@hearsay/grader/program/confinement/staff-files';
 import { asDraft, gradeAndWrite } from '@hearsay/grader/report/grading-setup';
@@ -15,6 +17,7 @@ import { failureLines, programFaultLines } from '@hearsay/grader/report/scenario
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { jsonOption } from '@hearsay/runtime/cli/command';
+import { printable } from '@hearsay/runtime/cli/printable';
 import {
   adapterOption,
   correctionsOption,
@@ -71,8 +74,14 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   // In the corrections of a class, a student can have the platform's name.
   const submissions = [{ student: name, aliases: [parseFileName(name).student] }];
   const correctable = { submissions, areAll: false };
-  const fullSetup = await loadGradingSetup({ ...values, rubric: rubricFile }, correctable);
-  cli.note(fullSetup.warnings.map(formatProblem));
+  const loaded = await loadGradingSetup({ ...values, rubric: rubricFile }, correctable);
+  cli.note(loaded.warnings.map(formatProblem));
+  const handIn = await handInHash([{ path: root, kind: 'folder' }]);
+  const fullSetup = { ...loaded, corrections: withoutVoid(loaded.corrections, () => handIn) };
+  for (const [item, correction] of loaded.corrections.get(name) ?? []) {
+    if (countsFor(correction, handIn)) continue;
+    cli.tell(`the correction of "${printable(item)}" is for another hand-in, and does not count`);
+  }
   const { course } = fullSetup.rubric;
   const rng = values.rng ?? course?.rng ?? rngOption.fallback;
   refuseAdapter(fullSetup.rubric, values.adapter);

@@ -11,6 +11,7 @@ import {
   unfinishedLines,
 } from '@hearsay/grader/class/class-shard';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
+import { examineHandIns } from '@hearsay/grader/class/hand-in-facts';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
 import { loadSheets, writeSheets } from '@hearsay/grader/class/platforms/sheets/sheet-files';
 import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
@@ -81,7 +82,11 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
   cli.atEnd(lock.value);
   try {
     const method = await methodFor(rubric);
-    const rows = orThrow(await mergeClass(shards, out, method, corrections?.corrections));
+    const given = corrections?.corrections ?? appliedCorrections(shards, rubric);
+    // The file may have changed since the parts read it.
+    const handIns = submissions.map((one) => (corrections ? { ...one, outdated: [] } : one));
+    const { facts, corrections: applied } = examineHandIns(handIns, given, out, sheets.moodle);
+    const rows = orThrow(await mergeClass(shards, out, method, applied, facts));
     new ClassProgress(cli.out, cli.style).printCorrected(rows);
     cli.print([
       ...unfinishedLines(shards),
@@ -89,7 +94,6 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
       ...classRulingHint(rows, rubric.items),
       ...closingLines(rows, out),
     ]);
-    const applied = corrections?.corrections ?? appliedCorrections(shards, rubric);
     const setup = { rubric, corrections: applied };
     cli.print(await writeSheets(sheets, { rows, submissions, setup, out }));
     cli.printJson(rows);

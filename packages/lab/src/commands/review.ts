@@ -56,14 +56,18 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
   const sources = submissions
     ? attempt(() => findSubmissions(resolve(submissions), resolve(out)))
     : [];
-  const read = await readQuestions(out, rubric, sources, (done, all) =>
-    cli.progress.show(`read ${done} of ${all} reports`),
+  const path = files.corrections ?? defaultCorrectionsFile;
+  const fileFor = (students: readonly string[]) =>
+    new CorrectionsFile(path, rubric, students, readFirstMarks(out));
+  const read = await readQuestions(
+    out,
+    rubric,
+    sources,
+    (done, all) => cli.progress.show(`read ${done} of ${all} reports`),
+    (students) => orThrow(fileFor(students).read()),
   );
   cli.progress.clear();
-  const { students, questions, isDraft } = orThrow(read);
-  const path = files.corrections ?? defaultCorrectionsFile;
-  const file = new CorrectionsFile(path, rubric, students, readFirstMarks(out));
-  orThrow(file.read());
+  const { students, questions, isDraft, record } = orThrow(read);
   if (questions.length === 0) {
     cli.print(['no item is open, doubtful or failed']);
     return 0;
@@ -78,7 +82,8 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
   ];
   const command = `${typedCommand('lab grade-all')} ${words.map(typedPath).join(' ')}`;
   const title = basename(resolve(submissions ?? out));
-  const server = await serveReview(questions, file, { title, command }, values.webPort);
+  const texts = { title, command };
+  const server = await serveReview(questions, fileFor(students), texts, values.webPort, record);
   cli.catchInterrupt();
   cli.tell(`open this address; your decisions are saved in ${path}; Ctrl-C ends`);
   cli.print([server.url]);

@@ -5,6 +5,7 @@ import { parseAdapter } from '@hearsay/assisted/adapters/load-adapter';
 import { loadRubric } from '@hearsay/assisted/grading/rubric-file';
 import { parseScenario } from '@hearsay/assisted/run/scenario/load-scenarios';
 import { withLastSettings } from '@hearsay/grader/class/class-settings';
+import { HandInRecord } from '@hearsay/grader/class/hand-in-record';
 import { readGradebook } from '@hearsay/grader/class/platforms/sheets/canvas-gradebook';
 import { fillSheet } from '@hearsay/grader/class/platforms/sheets/grade-sheet';
 import { readWorksheet } from '@hearsay/grader/class/platforms/sheets/moodle-worksheet';
@@ -13,6 +14,8 @@ import { loadProgramFile } from '@hearsay/grader/course/program-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
 import { isCourseFile, loadCourse } from '@hearsay/grader/grade/course-file';
 import type { Rubric } from '@hearsay/grader/grade/rubric';
+import { cmakeConfiguration } from '@hearsay/grader/program/submission/cmake-step';
+import { readSource } from '@hearsay/grader/program/submission/source';
 import { parsedCharactersMax } from '@hearsay/grader/yaml/syntax-correction';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { planCharactersMax, planSchema } from '@hearsay/simulator/plans/plan';
@@ -90,6 +93,18 @@ export const labFileParsers: readonly Parser[] = [
     samples: ['seed: { build: make "a b", run: ./seed }\npeer:\n  run: python3 peer.py\n'],
   },
   {
+    name: 'presets of CMake',
+    isCostly: true,
+    accepts: async (text) => {
+      const folder = dirname(scratchFile('CMakePresets.json', text));
+      const source = await readSource(folder, '');
+      return cmakeConfiguration(source, ['cmake', '--build', '--preset', 'a'])?.at(-1) !== 'a';
+    },
+    samples: [
+      '{"buildPresets":[{"name":"a","inherits":["b"]},{"name":"b","configurePreset":"c"}]}',
+    ],
+  },
+  {
     name: 'corrections',
     isCostly: true,
     accepts: (text) =>
@@ -114,7 +129,8 @@ export const labFileParsers: readonly Parser[] = [
     accepts: (text) => {
       const read = text.includes('Section') ? readGradebook : readWorksheet;
       const worksheet = read(bytesOf(text), 'Gossip');
-      const grade = { student: 'Kim Jun', ids: [], earned: 3, possible: 4, feedback: ['Good.'] };
+      const claim = { student: 'Kim Jun', ids: ['7'], names: ['Kim Jun'] };
+      const grade = { ...claim, earned: 3, possible: 4, feedback: ['Good.'] };
       return worksheet.ok && fillSheet(worksheet.value, [grade]).filled > 0;
     },
     // The CSV library takes ten times as long for a row with too few cells.
@@ -154,6 +170,7 @@ export const labFileParsers: readonly Parser[] = [
     samples: [
       '{"version":1,"rubric":"../ours.yaml"}',
       '{"runHash":"a","trouble":null}',
+      '{"version":1,"entries":[{"student":"Kim","handIn":"a","corrected":{"b":"c"}}]}',
       '{"command":"fuzz","shard":{"number":1,"count":1},"job":{"rng":1},"results":[]}',
       '{"id":"a","folder":"a","factsCount":1,"outcomes":[{"evidence":[0]}]}\n{"atMs":1}\n',
     ],
@@ -168,11 +185,13 @@ async function acceptsInClassFolder(text: string): Promise<boolean> {
     // Its callers expect it to throw.
     return (await loadReports(folder).catch(() => [])).length > 0;
   }
-  for (const name of ['settings.json', 'memory.json', 'shard.json']) scratchFile(name, text);
+  for (const name of ['settings.json', 'memory.json', 'shard.json', 'hand-ins.json'])
+    scratchFile(name, text);
   const none = { adapter: undefined, rubric: undefined, corrections: undefined };
   return [
     withLastSettings(none, folder).rubric,
     loadSavedGrading(folder, { runHash: 'a', earlierRunHashes: [] }),
     readShards([folder]).ok,
+    new HandInRecord(folder).handInOf('Kim'),
   ].some(Boolean);
 }

@@ -11,9 +11,11 @@ const forms = { give: find<HTMLFormElement>('#give'), take: find<HTMLFormElement
 const pointsField = find<HTMLInputElement>('[name=points]');
 const reasonField = (kind: Kind) => find<HTMLInputElement>('[name=because]', forms[kind]);
 type Kind = keyof typeof forms;
+const deductionVerbs = { give: 'Deduct', take: 'Excuse' };
 
 let decisions: readonly (Decision | null)[] = [];
 let rulings: typeof decisions = [];
+let outdated: readonly boolean[] = [];
 let selected = questions[0] as HTMLDetailsElement;
 /** The changes of this page, which `u` undoes from the last one on. */
 const made: DecisionChange[][] = [];
@@ -23,7 +25,10 @@ let queue: Promise<unknown> = Promise.resolve();
 const indexOf = (question: HTMLElement) => Number(question.dataset.index);
 const pointsOf = (question: HTMLElement) => Number(question.dataset.points);
 const decisionOf = (question: HTMLElement) => decisions[indexOf(question)] ?? undefined;
-const inForceOf = (question: HTMLElement) => decisionOf(question) ?? rulings[indexOf(question)];
+const isDeduction = (question: HTMLElement) => question.dataset.kind === 'deduction';
+/** A decision about an earlier hand-in has to be made again. */
+const inForceOf = (question: HTMLElement) =>
+  outdated[indexOf(question)] ? undefined : (decisionOf(question) ?? rulings[indexOf(question)]);
 /** A confirmed failure needs no decision. */
 const isLeft = (question: HTMLElement) => !inForceOf(question) && question.dataset.tone !== 'fail';
 
@@ -46,16 +51,35 @@ function select(question = selected): void {
   const decision = decisionOf(selected);
   find('#selected').textContent = find('h3 span', selected).textContent;
   pointsField.max = String(pointsOf(selected));
-  pointsField.value = String(decision?.points || pointsOf(selected));
+  pointsField.value = String(decision?.points || (isDeduction(selected) ? '' : pointsOf(selected)));
+  const verbs = isDeduction(selected) ? deductionVerbs : { give: 'Give', take: 'Take' };
   for (const kind of ['give', 'take'] as const) {
     const isOwn = decision !== undefined && decision.points > 0 === (kind === 'give');
     reasonField(kind).value = (isOwn ? decision.because : selected.dataset[kind]) ?? '';
+    find('span', forms[kind]).textContent = verbs[kind];
+    // A deduction reverses which button helps the student.
+    forms[kind].className = (kind === 'give') === isDeduction(selected) ? 'fail' : 'pass';
   }
 }
 
 function selectNextUndecided(): void {
   const at = questions.indexOf(selected);
   select([...questions.slice(at), ...questions].find(isLeft));
+}
+
+function showDecision(question: HTMLElement): void {
+  const [decision, own] = [inForceOf(question), decisionOf(question)];
+  const textOf = ({ points }: Decision) =>
+    isDeduction(question) ? `${points} deducted` : `${points} of ${pointsOf(question)}`;
+  const best = isDeduction(question) ? 0 : pointsOf(question);
+  const tone = decision?.points === best ? 'pass' : 'fail';
+  question.className = decision ? tone : (question.dataset.tone ?? '');
+  find('.sign', question).textContent = decision
+    ? textOf(decision)
+    : (question.dataset.state ?? '');
+  const scope = own ? '' : 'Ruling for the course: ';
+  const earlier = own ? `For the earlier hand-in: ${textOf(own)}. ${own.because}` : '';
+  find('small', question).textContent = decision ? scope + decision.because : earlier;
 }
 
 /** Sends changes and shows the answer. Returns whether they were saved. */
@@ -66,16 +90,8 @@ async function post(changes: readonly DecisionChange[]): Promise<boolean> {
     : { problem: await response.text() };
   decisions = answer.decisions ?? decisions;
   rulings = answer.rulings ?? rulings;
-  for (const question of questions) {
-    const decision = inForceOf(question);
-    const tone = decision?.points === pointsOf(question) ? 'pass' : 'fail';
-    question.className = decision ? tone : (question.dataset.tone ?? '');
-    find('.sign', question).textContent = decision
-      ? `${decision.points} of ${pointsOf(question)}`
-      : (question.dataset.state ?? '');
-    const scope = decisionOf(question) ? '' : 'Ruling for the course: ';
-    find('small', question).textContent = decision ? scope + decision.because : '';
-  }
+  outdated = answer.outdated ?? outdated;
+  questions.forEach(showDecision);
   find('#left').textContent = String(questions.filter(isLeft).length);
   const count = changes.length === 1 ? '1 change' : `${changes.length} changes`;
   if (answer.problem === undefined) tell(changes.length > 0 ? `Saved ${count}.` : '', 'pass');
@@ -105,12 +121,17 @@ async function decide(kind: Kind, isForGroup: boolean): Promise<void> {
   if (!forms[kind].reportValidity()) return;
   const [points, because] = [pointsField.valueAsNumber, reasonField(kind).value.trim()];
   const group = questions.filter(
-    (one) => one.parentNode === selected.parentNode && !inForceOf(one),
+    (one) =>
+      one.parentNode === selected.parentNode &&
+      isDeduction(one) === isDeduction(selected) &&
+      !inForceOf(one),
   );
   if (isForGroup && group.length === 0) return tell('This group is decided already.', 'fail');
   const isSaved = await change(isForGroup ? group : [selected], (one) => ({
     points: kind === 'take' ? 0 : points === pointsOf(selected) ? pointsOf(one) : points,
     because: (because !== selected.dataset[kind] && because) || (one.dataset[kind] ?? ''),
+    ...(isDeduction(one) && { isDeduction: true }),
+    ...(one.dataset.handIn && { handIn: one.dataset.handIn }),
   }));
   if (isSaved) selectNextUndecided();
 }

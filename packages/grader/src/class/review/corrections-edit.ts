@@ -75,7 +75,9 @@ function studentSplices(
       entries.find((entry) => wasNamed(change.item, keyOf(entry))),
   }));
   const added = new Map(
-    found.flatMap(({ item, after, entry }) => (after && !entry ? [[stableName(item), after]] : [])),
+    found.flatMap(({ item, after, entry }) =>
+      after && !entry ? [[stableName(item), fieldsOf(after)]] : [],
+    ),
   );
   const withdrawn = found.flatMap(({ after, entry }) => (!after && entry ? entry : []));
   const [first] = blocks;
@@ -85,8 +87,9 @@ function studentSplices(
       ? insertion(text, first.value, added, lineEndAfter(text, endOf(first)))
       : insertion(text, root, { [student]: added }, text.length);
   return [
-    ...(added.size > 0 ? [insert()] : []),
+    // A new field and a new entry can begin at the same place, and then keep this order.
     ...found.flatMap(({ after, entry }) => (after && entry ? update(text, entry, after) : [])),
+    ...(added.size > 0 ? [insert()] : []),
     ...blocks.flatMap((block) => {
       const gone = entriesOf(block.value).filter((entry) => withdrawn.includes(entry));
       const isLeftEmpty = gone.length > 0 && gone.length === entriesOf(block.value).length;
@@ -96,14 +99,30 @@ function studentSplices(
   ];
 }
 
-/** Replaces the values that differ. */
-function update(text: string, { value: map }: Entry, after: Correction): Splice[] {
-  return entriesOf(map).flatMap((field): Splice[] => {
-    const wanted = after[keyOf(field) as keyof Correction];
-    if (!isScalar(field.value) || field.value.value === wanted) return [];
+/** A correction under the names that the file has. */
+function fieldsOf({ points, because, isDeduction, handIn }: Correction): Record<string, unknown> {
+  return {
+    [isDeduction ? 'deduct' : 'points']: points,
+    because,
+    ...(handIn && { 'hand-in': handIn }),
+  };
+}
+
+/** Replaces the values that differ, and adds or removes the hand-in. */
+function update(text: string, entry: Entry, after: Correction): Splice[] {
+  const fields = entriesOf(entry.value);
+  const wanted = fieldsOf(after);
+  const added = Object.entries(wanted).filter(([key]) => !fields.some((one) => keyOf(one) === key));
+  const changed = fields.flatMap((field): Splice[] => {
+    const value = wanted[keyOf(field)];
+    if (value === undefined) return [removal(text, entry.value, field)];
+    if (!isScalar(field.value) || field.value.value === value) return [];
     const [from, end] = field.value.range;
-    return [[from, from + text.slice(from, end).trimEnd().length, JSON.stringify(wanted)]];
+    return [[from, from + text.slice(from, end).trimEnd().length, JSON.stringify(value)]];
   });
+  if (added.length === 0) return changed;
+  const end = lineEndAfter(text, endOf(entry));
+  return [...changed, insertion(text, entry.value, Object.fromEntries(added), end)];
 }
 
 /** Adds entries to a map in its own style. @param at where the lines of a block end. */

@@ -7,7 +7,15 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { parse } from 'csv-parse/sync';
-import { type GradedItem, gradeOf, type ItemOutcome, isInapplicable } from '../../grade/grade.js';
+import type { Corrections } from '../../grade/corrections.js';
+import {
+  type Correction,
+  type GradedItem,
+  gradeOf,
+  type ItemOutcome,
+  isInapplicable,
+} from '../../grade/grade.js';
+import { formatPoints } from '../../grade/points.js';
 import { isNamed, type Rubric, wasNamed } from '../../grade/rubric.js';
 import { normalizeName } from '../../grade/student-lookup.js';
 import { readProject } from '../../program/submission/project-text.js';
@@ -15,10 +23,14 @@ import { truncate } from '../../report/event-text.js';
 import { errorGroups } from '../../report/program-faults.js';
 import { copyWarningsOf, logsPathOf, type ScenarioReport } from '../../run/outcome.js';
 import { classFiles } from '../class-overview.js';
-import { allOpenNote } from '../marks-table.js';
+import { platformFacts } from '../hand-in-facts.js';
+import { HandInRecord } from '../hand-in-record.js';
+import { allOpenNote, type ClassRow } from '../marks-table.js';
 import { loadReports, readSavedGrading } from '../saved-grading.js';
 import type { StudentSubmission } from '../uploads/find-submissions.js';
+import { handInHash } from '../uploads/hand-in-hash.js';
 import { type SourceLine, sourceSearch } from './source-lines.js';
+import { type WrittenAnswer, writtenAnswer } from './written-answer.js';
 
 /** An item of one student that staff should decide. */
 export interface Question {
@@ -37,6 +49,12 @@ export interface Question {
   readonly findings: readonly Finding[];
   /** Whether a ruling for the course would decide the item. */
   readonly takesRuling: boolean;
+  /** The hash of the hand-in, to which a decision is tied. */
+  readonly handInHash?: string | undefined;
+  /** What the student has written for an item that staff marks. */
+  readonly answer?: WrittenAnswer;
+  /** Whether the question is how many points to deduct. Its item then stands for the total. */
+  readonly isDeduction?: true;
 }
 
 export interface Finding extends ItemOutcome {
@@ -59,7 +77,11 @@ export interface ClassQuestions {
   readonly questions: readonly Question[];
   /** Whether there are draft grades. */
   readonly isDraft: boolean;
+  readonly record: HandInRecord;
 }
+
+/** The cause of a question whose correction was made for an earlier hand-in. */
+const outdatedCause = 'Handed in again after your decision';
 
 /** @param out the folder of the results. */
 export async function readQuestions(
@@ -67,6 +89,7 @@ export async function readQuestions(
   rubric: Rubric,
   submissions: readonly StudentSubmission[] = [],
   onProgress?: (done: number, all: number) => void,
+  correctionsOf: (students: readonly string[]) => Corrections = () => new Map(),
 ): Promise<Result<ClassQuestions, string>> {
   const table = join(out, classFiles.table);
   const marks = attempt<Record<string, string>[]>(() =>
@@ -83,12 +106,19 @@ export async function readQuestions(
     return failure(`the rubric "${rubric.title}" lacks the item "${strange}": ${fix}`);
   }
   const stored = storedGradings(join(out, 'reports'));
-  const students: string[] = [];
+  const students = marks.map(
+    ({ student = '' }) => stored.get(normalizeName(student))?.row.student ?? student,
+  );
+  const corrections = correctionsOf(students);
+  const record = new HandInRecord(out);
+  const facts = platformFacts(submissions, out);
   const questions: Question[] = [];
   let isDraft = false;
-  for (const { student: listed = '', note = '' } of marks) {
-    const found = stored.get(normalizeName(listed));
-    const { student = listed, items = [], note: whyUngraded } = found?.row ?? {};
+  for (const [index, student] of students.entries()) {
+    const listed = marks[index] ?? {};
+    const saved = stored.get(normalizeName(student));
+    const found = saved && isInTable(saved.row, listed) ? saved : undefined;
+    const { items = [], note: whyUngraded } = found?.row ?? {};
     const reports = found ? await loadReports(found.folder).catch(() => undefined) : [];
     if (reports === undefined) {
       return failure(`${found?.folder} is damaged: grade this student again with --again`);
@@ -96,33 +126,83 @@ export async function readQuestions(
     const isUnjudged = items.every(({ open, isCorrected }) => open > 0 || isCorrected);
     const copies = copyWarningsOf(reports);
     const isReason = ![allOpenNote, ...copies].some((other) => whyUngraded?.startsWith(other));
-    const why = found === undefined ? note : isUnjudged && isReason && whyUngraded;
+    const isCourse = rubric.course !== undefined;
+    const why =
+      found === undefined ? listed.note : !isCourse && isUnjudged && isReason && whyUngraded;
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
     const submission = submissions.find((one) => one.student === student);
     const search = found && searchOf(join(out, 'submissions', basename(found.folder)), submission);
-    const handIn = handInOf(out, submission, found?.folder);
+    const subject = {
+      student,
+      folder: found?.folder,
+      handIn: handInOf(out, submission, found?.folder),
+      handInHash:
+        record.handInOf(student) ?? (submission && (await handInHash(submission.uploads))),
+      findings: [],
+      takesRuling: false,
+    };
+    const outdated = record.outdatedOf(student, corrections);
     for (const item of grade.items.filter(({ points }) => points > 0)) {
-      const subject = { student, item, folder: found?.folder, handIn };
+      const reopened = outdated.includes(item.item) && outdatedCause;
       if (item.isMarkedByStaff) {
-        const about = rubric.course?.items?.find(({ id }) => id === item.id)?.about;
-        const task = { cause: `To mark: ${item.item}`, doubts: about ? [about] : [] };
-        questions.push({ ...subject, ...task, findings: [], takesRuling: false });
+        const { items: tasks = [] } = rubric.course ?? {};
+        const about = tasks.find(({ id }) => id === item.id)?.about;
+        const answer = writtenAnswer(
+          item.id,
+          tasks,
+          subject.handIn.map(({ path }) => path),
+        );
+        const cause = reopened || `To mark: ${item.item}`;
+        questions.push({ ...subject, item, cause, doubts: about ? [about] : [], answer });
         continue;
       }
       const doubts = why
         ? [why]
         : [...item.outcomes.flatMap((one) => doubtsOf(one, reports)), ...copies];
-      const cause = why ? noGradeCause + generalized(why) : causeOf(item, doubts, found?.isDraft);
+      const cause =
+        reopened || (why ? noGradeCause + generalized(why) : causeOf(item, doubts, found?.isDraft));
       if (!cause) continue;
       const findings = findingsOf(item, reports, search);
       const takesRuling = !why && isInapplicable(item);
-      questions.push({ ...subject, cause, doubts, findings, takesRuling });
+      questions.push({ ...subject, item, cause, doubts, findings, takesRuling });
     }
-    students.push(student);
-    onProgress?.(students.length, marks.length);
+    const { late } = facts.get(student) ?? {};
+    for (const name of deductionNames(corrections.get(student), outdated, late, rubric)) {
+      const item = { item: name, points: grade.possible, earned: 0, shownBy: [], outcomes: [] };
+      questions.push({
+        ...subject,
+        item: { ...item, verdict: 'unknown' },
+        cause: outdated.includes(name) ? outdatedCause : 'Late, as the platform says',
+        doubts: late ? [`The platform says: ${late}`] : [],
+        isDeduction: true,
+      });
+    }
+    onProgress?.(index + 1, marks.length);
     isDraft ||= found?.isDraft === true;
   }
-  return success({ students, questions, isDraft });
+  return success({ students, questions, isDraft, record });
+}
+
+/** The report of an earlier hand-in stays in its folder until the new one has a grade. */
+function isInTable({ items }: ClassRow, listed: Readonly<Record<string, string>>): boolean {
+  const judged = items.filter(({ open, isCorrected }) => open === 0 && !isCorrected);
+  return judged.every(({ item, points }) => listed[`${item} (${formatPoints(points)})`] !== '');
+}
+
+/** The deductions to ask for: one for a late hand-in, and those made for an earlier hand-in. */
+function deductionNames(
+  own: ReadonlyMap<string, Correction> = new Map(),
+  outdated: readonly string[],
+  late: string | undefined,
+  { items }: Rubric,
+): Set<string> {
+  const made = [...own].flatMap(([name, { isDeduction }]) => (isDeduction ? name : []));
+  const usual = items.some((item) => isNamed(item, 'late')) ? 'late hand-in' : 'late';
+  const forLateness = late && (made.find((name) => /\blate/i.test(name)) ?? usual);
+  return new Set([
+    ...made.filter((name) => outdated.includes(name)),
+    ...(forLateness ? [forLateness] : []),
+  ]);
 }
 
 /** The uploads are listed too, since a written report may lie beside the program's archive. */

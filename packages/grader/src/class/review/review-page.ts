@@ -14,6 +14,7 @@ import { findingRows, pageOf } from '../../report/page-parts.js';
 import { pageName } from '../../report/write-report.js';
 import { confirmedCause, type Finding, noGradeCause, type Question } from './questions.js';
 import { handInName } from './report-files.js';
+import type { WrittenAnswer } from './written-answer.js';
 
 /** What the page says besides the questions. */
 export interface ReviewTexts {
@@ -22,6 +23,9 @@ export interface ReviewTexts {
   /** The command that updates the marks. */
   readonly command: string;
 }
+
+/** The link above an answer leads to the rest. */
+const answerCharactersMax = 20_000;
 
 const reviewStyle = new Markup(`
 main { padding-bottom: 240px; }
@@ -38,7 +42,8 @@ input, button { font: inherit; color: inherit; padding: 3px 10px; border-radius:
   border: 1px solid var(--soft); background: var(--paper); }
 button { cursor: pointer; }
 form button { color: var(--tone); background: var(--tint); border-color: var(--tone); }
-form button:first-child { width: 84px; }
+form button:first-child { width: 96px; }
+.answer { margin: 4px 0 12px; padding: 8px 12px; font: inherit; }
 [name=points] { width: 70px; }
 [name=because] { flex: 1 1 200px; }
 kbd { font: 600 12px ui-monospace, monospace; }
@@ -47,12 +52,12 @@ kbd { font: 600 12px ui-monospace, monospace; }
 `);
 
 const panel = html`<aside aria-label="Decision"><b id="selected"></b>
-<form id="give" class="pass"><button><kbd>g</kbd> Give</button>
-<input name="points" type="number" min="0" step="any" required aria-label="Points to give">
-<input name="because" required aria-label="Reason for giving the points">
+<form id="give" class="pass"><button><kbd>g</kbd> <span>Give</span></button>
+<input name="points" type="number" min="0" step="any" required aria-label="Points">
+<input name="because" required aria-label="Reason for these points">
 <button name="group"><kbd>G</kbd> Whole group</button></form>
-<form id="take" class="fail"><button><kbd>t</kbd> Take</button>
-<input name="because" required aria-label="Reason for taking the points">
+<form id="take" class="fail"><button><kbd>t</kbd> <span>Take</span></button>
+<input name="because" required aria-label="Reason for no points">
 <button name="group"><kbd>T</kbd> Whole group</button></form>
 <div><button id="undo"><kbd>u</kbd> Undo</button>
 <button id="withdraw"><kbd>w</kbd> Withdraw the decision</button>
@@ -90,8 +95,8 @@ ${sections}${panel}<script>${new Markup(active.script)}</script>`;
 }
 
 function questionBlock([index, question]: [number, Question], files: string): Markup {
-  const { student, item, cause, doubts, folder, findings } = question;
-  const expected = findings[0] && ` Expected: ${findings[0].expected}`;
+  const { student, item, cause, doubts, folder, findings, handInHash, isDeduction } = question;
+  const [give, take] = suggestedReasons(question);
   const state = verdictWords[item.verdict];
   const linkTo = (path: string, text: string) => {
     const parts = [basename(folder ?? ''), ...path.split('/')].map(encodeURIComponent);
@@ -100,16 +105,40 @@ function questionBlock([index, question]: [number, Question], files: string): Ma
   };
   return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
  data-tone="${cause.startsWith(confirmedCause) ? 'fail' : 'unknown'}"
- data-give="Staff reviewed this item${!item.isMarkedByStaff && ' and found it met'}."
- data-take="Staff reviewed this item and found it not met.${expected}">
+ data-give="${give}" data-take="${take}" data-hand-in="${handInHash}"
+ data-kind="${isDeduction ? 'deduction' : 'item'}">
 <summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
-><small></small></h3><span>${pluralize(item.points, 'point')}</span></summary><div class="body">
+><small></small></h3><span>${isDeduction ? 'deduction' : pluralize(item.points, 'point')}</span
+></summary><div class="body">
 ${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}
+${question.answer && answerBlock(question.answer, files)}
 ${findings.map((finding) => findingBlock(finding, linkTo))}
 ${handInLine(question, files)}
 <p class="soft">Item <code>${stableName(item)}</code>${folder && linkTo(pageName, 'report')}</p>
 </div></details>
 `;
+}
+
+/** The reasons for some points and for none, which staff can edit. */
+function suggestedReasons({ item, findings, isDeduction }: Question): [string, string] {
+  if (isDeduction) return ['The hand-in was late.', 'The delay is excused.'];
+  const expected = findings[0] ? ` Expected: ${findings[0].expected}` : '';
+  return [
+    `Staff reviewed this item${item.isMarkedByStaff ? '' : ' and found it met'}.`,
+    `Staff reviewed this item and found it not met.${expected}`,
+  ];
+}
+
+function answerBlock({ expected, files: found }: WrittenAnswer, files: string): Content {
+  if (found.length === 0 && expected.length > 0)
+    return html`<p class="outcome">The hand-in has no ${expected.join(' and no ')}.</p>`;
+  return found.map(({ name, part, path, text }) => {
+    const parts = [handInName(part), ...path.split('/').filter(Boolean)].map(encodeURIComponent);
+    const lines = truncate(text.trim(), answerCharactersMax).split(/\r\n?|\n/);
+    return html`<p><a href="${files}${parts.join('/')}"
+	 target="_blank" rel="noreferrer">${name}</a></p>
+${text && html`<pre class="answer">${linesOf(lines)}</pre>`}`;
+  });
 }
 
 function handInLine({ handIn, item }: Question, files: string): Content {

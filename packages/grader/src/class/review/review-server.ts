@@ -13,6 +13,7 @@ import type { ReviewAnswer } from '@hearsay/web/review-messages';
 import { listen, send, type WebServer } from '@hearsay/web/server';
 import * as z from 'zod';
 import { rulingsKey } from '../../grade/corrections.js';
+import type { HandInRecord } from '../hand-in-record.js';
 import type { CorrectionsFile } from './corrections-file.js';
 import type { Question } from './questions.js';
 import { sendReportFile } from './report-files.js';
@@ -22,7 +23,14 @@ import { type ReviewTexts, reviewPage } from './review-page.js';
 const requestMegabytesMax = 2;
 const reasonCharactersMax = 10_000;
 
-const decision = z.object({ points: z.number().min(0), because: z.string().min(1) }).optional();
+const decision = z
+  .object({
+    points: z.number().min(0),
+    because: z.string().min(1),
+    isDeduction: z.literal(true).exactOptional(),
+    handIn: z.string().min(1).exactOptional(),
+  })
+  .optional();
 const changesSchema = z.array(z.object({ index: z.int(), before: decision, after: decision }));
 
 /** Throws a `UsageError` if it cannot listen. The address of the result contains the token. */
@@ -31,6 +39,7 @@ export async function serveReview(
   file: CorrectionsFile,
   texts: ReviewTexts,
   webPort: number | undefined,
+  record?: HandInRecord,
 ): Promise<WebServer> {
   const script = pageFile('review.js');
   const policy =
@@ -66,7 +75,12 @@ export async function serveReview(
       const changes = changesSchema.safeParse(await json(body).catch(() => undefined)).data;
       if (changes === undefined || changes.some(({ index }) => questions[index] === undefined))
         return refuse(400, 'This is not a list of decisions.');
-      send(response, 200, 'application/json', JSON.stringify(decide(changes, questions, file)));
+      send(
+        response,
+        200,
+        'application/json',
+        JSON.stringify(decide(changes, questions, file, record)),
+      );
     },
   );
   return { ...server, url: new URL(path, server.url).href };
@@ -93,6 +107,7 @@ function decide(
   changes: z.output<typeof changesSchema>,
   questions: readonly Question[],
   file: CorrectionsFile,
+  record: HandInRecord | undefined,
 ): ReviewAnswer {
   const wanted = changes.map(({ index, before, after }) => {
     return { ...(questions[index] as Question), before, after };
@@ -114,7 +129,11 @@ function decide(
       ({ item, takesRuling }) =>
         (takesRuling && read.value.get(rulingsKey)?.get(item.item)) || null,
     );
-    return { decisions, rulings, problem };
+    const outdated = questions.map(({ student, item }, index) => {
+      const made = decisions[index];
+      return Boolean(made && record?.isOutdated(student, item.item, made));
+    });
+    return { decisions, rulings, outdated, problem };
   } catch (error) {
     return { problem: `${file.path} cannot be changed: ${(error as Error).message}` };
   }

@@ -17,7 +17,8 @@ import {
   tableText,
   widthOf,
 } from './csv-table.js';
-import type { GradeSheet, Mark, StudentRow, WrittenSheet } from './grade-sheet.js';
+import type { GradeSheet, Mark, WrittenSheet } from './grade-sheet.js';
+import type { StudentRow } from './owners.js';
 
 interface Gradebook {
   readonly header: CsvRow;
@@ -39,7 +40,7 @@ const layout: CsvLayout = {
 /** An assignment's title is followed by its id. */
 const assignmentPattern = / \(\d+\)$/;
 /** NAME_ID_NUMBER_FILE, with LATE after the name. An anonymous id is not that of the user. */
-const idPattern = /^(?!anon_)[^_]*(?:_late)?_(\d+)_\d+_/i;
+const uploadPattern = /^(?!(?:late_)?anon_)(?<name>.*?)(?:_late)?_(?<id>\d+)_\d+_/i;
 
 /** @param title chooses among several assignments. */
 export function readGradebook(bytes: Buffer, title: string): Result<GradeSheet, string> {
@@ -65,7 +66,7 @@ export function readGradebook(bytes: Buffer, title: string): Result<GradeSheet, 
   const students = rows.flatMap((row) => {
     const id = cellOf(row, idColumn);
     const name = row.cells.slice(0, idColumn).join(' ').replace(', ', ' ');
-    return /^\d+$/.test(id) ? { ...row, id, name } : [];
+    return /^\d+$/.test(id) ? { ...row, id, name, details: [] } : [];
   });
   if (students.length === 0) return failure(`has no student with an ID: ${exportFix}`);
   const gradebook = { header, pointsRow, sectionColumn, column: column.value };
@@ -73,7 +74,8 @@ export function readGradebook(bytes: Buffer, title: string): Result<GradeSheet, 
     students,
     maximum,
     takesFeedback: false,
-    idPattern,
+    uploadPattern,
+    passesGradesToTeams: true,
     write: (marks) => writeGradebook(gradebook, marks),
   });
 }

@@ -4,10 +4,11 @@
  */
 
 import { dirname, join } from 'node:path';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { correctionsOf } from '../../../grade/corrections.js';
 import { gradeOf } from '../../../grade/grade.js';
 import { formatPoints } from '../../../grade/points.js';
-import { sawCharactersMax, truncate } from '../../../report/event-text.js';
+import { formatEvent, sawCharactersMax, truncate } from '../../../report/event-text.js';
 import {
   deductionNote,
   gradeView,
@@ -16,6 +17,7 @@ import {
   pointsText,
 } from '../../../report/grade-view.js';
 import type { GradingSetup } from '../../../report/grading-setup.js';
+import { faultLines } from '../../../report/program-faults.js';
 import type { ClassRow } from '../../marks-table.js';
 import { loadReports } from '../../saved-grading.js';
 
@@ -37,28 +39,36 @@ export async function feedbackOf(
   const { student, page, deductions = [] } = row;
   const reports = page ? await loadReports(join(out, dirname(page))).catch(() => undefined) : [];
   const grade = gradeOf(student, rubric, reports ?? [], correctionsOf(corrections, student));
-  const { scored } = gradeView(grade);
+  const { scored, reports: shown } = gradeView(grade);
+  const firstItems = new Map<string, string>();
   const itemLines = row.items.flatMap(
     ({ item, points, earned, lost, open, isCorrected }, index) => {
       if (open > 0) return `${item}. ${openNotes(open).join('')}`;
       if (lost === 0 && !isCorrected) return [];
       const head = `${item} (${formatPoints(earned)} of ${formatPoints(points)})`;
       const view = scored[index];
-      return [head, ...(view ? reasonsOf(view) : [])];
+      const faults = view && lost > 0 ? faultsOf(view) : [];
+      // A build that fails has the same evidence in each stage.
+      const first = firstItems.get(faults.join()) ?? item;
+      firstItems.set(faults.join(), first);
+      const isRepeated = first !== item && faults.length > 0;
+      const staffNote = view?.staffNote ? [`- ${view.staffNote}`] : [];
+      return [head, ...(isRepeated ? [`- The same as in "${first}".`] : faults), ...staffNote];
     },
   );
   return {
-    lines: [pointsText(row), ...deductions.map(deductionNote), ...itemLines],
+    lines: [pointsText(row), ...deductions.map(deductionNote), ...faultLines(shown), ...itemLines],
     lacksReasons: reports === undefined,
   };
 }
 
-function reasonsOf({ outcomes, lost, staffNote }: ItemView): string[] {
-  const fault = lost > 0 ? outcomes.find(({ verdict }) => verdict === 'fail') : undefined;
-  const reasons = [
-    fault && `The grader saw: ${truncate(fault.saw, sawCharactersMax)}`,
-    fault?.hint && `Hint: ${fault.hint}`,
-    staffNote,
-  ];
-  return reasons.flatMap((reason) => (reason ? `- ${reason}` : []));
+function faultsOf({ outcomes }: ItemView): string[] {
+  return outcomes
+    .filter(({ verdict }) => verdict === 'fail')
+    .flatMap(({ saw, conversation = [], evidence, hint }) => [
+      `- The grader saw: ${saw}`,
+      ...[...conversation, ...evidence.map(formatEvent)].map((line) => `| ${line}`),
+      ...(hint ? [`- Hint: ${hint}`] : []),
+    ])
+    .map((line) => escapeControlCharacters(truncate(line, sawCharactersMax)));
 }

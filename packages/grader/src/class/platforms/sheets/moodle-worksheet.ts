@@ -22,7 +22,8 @@ import {
   tableText,
   widthOf,
 } from './csv-table.js';
-import type { GradeSheet, Mark, StudentRow, WrittenSheet } from './grade-sheet.js';
+import type { GradeSheet, Mark, WrittenSheet } from './grade-sheet.js';
+import type { StudentRow } from './owners.js';
 
 interface Worksheet extends CsvLayout {
   readonly header: CsvRow;
@@ -43,16 +44,15 @@ export function readWorksheet(bytes: Buffer): Result<GradeSheet, string> {
   if (!table.ok) return table;
   const { header, rows } = table.value;
   const isKept = (row: CsvRow) => row.line > header.line && isStudent(row);
-  const students = rows
-    .filter(isKept)
-    .map((row) => ({ ...row, id: idOf(row), name: cellOf(row, nameColumn) }));
-  const [first] = students;
+  const kept = rows.filter(isKept);
+  const [first] = kept;
   if (first === undefined) return failure(`has no students below its header: ${downloadFix}`);
-  const maximumColumn = maximumColumnOf(header, students);
+  const maximumColumn = maximumColumnOf(header, kept);
   if (!maximumColumn.ok) {
-    if (students.some((row) => idOf(row) !== '')) return maximumColumn;
+    if (kept.some((row) => idOf(row) !== '')) return maximumColumn;
     return failure(`does not have the participants' numbers in its first column: ${downloadFix}`);
   }
+  const students = kept.map((row) => studentOf(row, header, maximumColumn.value - 1));
   const worksheet: Worksheet = {
     ...table.value,
     students,
@@ -64,9 +64,31 @@ export function readWorksheet(bytes: Buffer): Result<GradeSheet, string> {
     students,
     maximum: numberOf(cellOf(first, maximumColumn.value)),
     takesFeedback: worksheet.feedbackColumn !== undefined,
-    idPattern: /_(\d+)_assignsubmission_/,
+    // The students without a group form one, which has no number.
+    uploadPattern: /^(?<name>.+?)(?:_(?<id>\d+))?_assignsubmission_/,
+    passesGradesToTeams: false,
     write: (marks) => writeWorksheet(worksheet, marks),
   });
+}
+
+/** The status's title in many languages. */
+const statusPattern = /^(stat|estad|estat|stav|durum|tila|статус|ステータス|状态)/i;
+/** In any language, lateness is the part of a status with a duration. An extension has a year. */
+const latePattern = / - ((?:(?! - )\D)*\d{1,3}\D(?:(?! - |\d{4}).)*)(?: - |$)/;
+
+function studentOf(row: CsvRow, header: CsvRow, gradeColumn: number): StudentRow {
+  // An anonymous assignment has no names, so its status may come first.
+  const columns = [...header.cells.keys()].slice(nameColumn, gradeColumn);
+  const status = columns.find((at) => statusPattern.test(cellOf(header, at)));
+  const cellsAt = (some: readonly number[]) => some.map((at) => cellOf(row, at));
+  const statuses = cellsAt(status === undefined ? columns : [status]);
+  return {
+    ...row,
+    id: idOf(row),
+    name: cellOf(row, nameColumn),
+    details: cellsAt(columns.slice(1)),
+    late: statuses.map((cell) => latePattern.exec(cell)?.[1]).find(Boolean),
+  };
 }
 
 /** Returns false for a note or a row of sums below the table. */
@@ -146,13 +168,15 @@ function writeWorksheet(worksheet: Worksheet, marks: ReadonlyMap<StudentRow, Mar
       return String(mark.points).replace('.', hasComma ? ',' : '.');
     });
   });
-  const zeros = [...marks.values()].flatMap(({ points, student }) => (points === 0 ? student : []));
+  const zeros = new Set(
+    [...marks.values()].flatMap((one) => (one.points === 0 ? one.student : [])),
+  );
   const feedbackFix = `enable "Feedback comments" in the assignment, and ${downloadFix}`;
   return {
     text: tableText(worksheet, [header.cells, ...rows], [header, ...students]),
     filled: marks.size,
     notes: [
-      ['Moodle may skip a grade of 0, so enter it by hand for', zeros],
+      ['Moodle may skip a grade of 0, so enter it by hand for', [...zeros]],
       ['lines without a student, which are left out', otherLines.map(String)],
       ['it has no column for feedback', feedbackColumn === undefined ? [feedbackFix] : []],
     ],

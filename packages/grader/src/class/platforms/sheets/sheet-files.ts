@@ -15,6 +15,7 @@ import { readGradebook } from './canvas-gradebook.js';
 import { type FeedbackSetup, feedbackOf } from './feedback.js';
 import { fillSheet, type GradeSheet, type SheetGrade, type SheetNote } from './grade-sheet.js';
 import { readWorksheet } from './moodle-worksheet.js';
+import { claimOf } from './owners.js';
 
 /** The key is also the name of the flag and of the written file. */
 const platforms = [
@@ -77,14 +78,16 @@ async function writeSheet(
 ): Promise<string[]> {
   const grades: SheetGrade[] = [];
   const unexplained: string[] = [];
+  const claimFor = ({ student }: ClassRow) =>
+    claimOf(submissions.find((one) => one.student === student) ?? { student, aliases: [] }, sheet);
   for (const row of rows.filter(hasGrade)) {
-    const aliases = submissions.find(({ student }) => student === row.student)?.aliases ?? [];
-    const ids = aliases.flatMap((name) => sheet.idPattern.exec(name)?.[1] ?? []);
     const feedback = sheet.takesFeedback ? await feedbackOf(row, setup, out) : undefined;
     if (feedback?.lacksReasons) unexplained.push(row.student);
-    grades.push({ ...row, ids, feedback: feedback?.lines });
+    grades.push({ ...row, ...claimFor(row), feedback: feedback?.lines });
   }
-  const { text, filled, missing, unmarked, notes, scaledTo } = fillSheet(sheet, grades);
+  const ungraded = rows.filter((row) => !hasGrade(row)).map(claimFor);
+  const written = fillSheet(sheet, grades, ungraded);
+  const { text, filled, missing, contradicted, teams, unmarked, notes, scaledTo } = written;
   replaceFile(file, text);
   const open = rows.filter((row) => row.open > 0 && hasGrade(row));
   const possible = formatPoints(grades[0]?.possible ?? 0);
@@ -93,7 +96,12 @@ async function writeSheet(
     ...notes,
     ['open points count as 0 there', open.map(({ student }) => student)],
     ['no row is clearly that of', missing],
-    ['these students get no grade', unmarked],
+    ['no grade is written, because the id and the name disagree', contradicted],
+    ['taken for teams, whose grade the platform passes from one member to the others', teams],
+    [
+      `these students get no grade${teams.length > 0 ? ', unless they are in a team' : ''}`,
+      unmarked,
+    ],
     ['the feedback lacks reasons until you grade with --again', unexplained],
   ];
   return [

@@ -8,7 +8,7 @@ import type { GradingSetup } from '../report/grading-setup.js';
 import type { StartProblem } from '../run/outcome.js';
 import { classPage } from './class-page.js';
 import type { ClassFacts } from './hand-in-facts.js';
-import { type ClassRow, marksTable, rowOf } from './marks-table.js';
+import { type ClassRow, marksTable, rowOf, shortError, unreadableCause } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { replaceFile } from './saved-grading.js';
 import type { Similarity } from './similar-hand-ins.js';
@@ -54,21 +54,22 @@ export function rowFor(
     ...(late && { late }),
     ...(outdated.length > 0 && { outdated }),
   };
+  const problemLines = problem?.split('\n').map(shortError);
   const graded = saved?.graded;
   if (graded === undefined) {
     const decided = corrections.get(student);
     const row = rowOf(gradeOf(student, rubric, [], problem ? forRetry(decided, rubric) : decided));
-    const why = problem ?? (runnable.ok ? 'not graded yet' : runnable.error.why);
+    const otherwise = runnable.ok ? 'not graded yet' : runnable.error.why;
     const startProblem = startProblemOf(problem, runnable);
     return {
       ...row,
       ...forStaff,
       ...(startProblem && { startProblems: [startProblem] }),
-      note: [...why.split('\n'), ...others].join(' · '),
+      note: [...(problemLines ?? otherwise.split('\n')), ...others].join(' · '),
     };
   }
   const draft = graded.isDraft ? ['draft: failures are not confirmed'] : [];
-  const notes = [problem?.split('\n') ?? graded.row.note ?? [], draft, others].flat();
+  const notes = [problemLines ?? graded.row.note ?? [], draft, others].flat();
   const page = `reports/${folderName}/report.html`;
   return { ...graded.row, page, ...forStaff, ...(notes.length > 0 && { note: notes.join(' · ') }) };
 }
@@ -91,7 +92,7 @@ function startProblemOf(
   const [cause, ...evidence] = problem?.split('\n') ?? [];
   if (cause !== undefined) return { cause, error: firstErrorIn(evidence) ?? '' };
   if (runnable.ok || runnable.error.kind !== 'unreadable') return undefined;
-  return { cause: 'the hand-in cannot be read', error: runnable.error.why.split('\n', 1).join() };
+  return { cause: unreadableCause, error: runnable.error.why.split('\n', 1).join() };
 }
 
 /** Writes the table and the page. Throws if that fails. */

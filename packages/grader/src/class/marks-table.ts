@@ -81,8 +81,13 @@ export interface ClassRow extends ComparedStudent, HandInRemarks {
   readonly startProblems?: readonly StartProblem[];
 }
 
-/** A compiler's error can fill a screen. */
-export const errorCharactersMax = 300;
+/** The cause among `startProblems` if the files of a submission lead to no program. */
+export const unreadableCause = 'the hand-in cannot be read';
+
+/** A compiler's error can fill a screen. Maven puts the cause at its end, so both ends stay. */
+export function shortError(error: string): string {
+  return error.replace(/^(.{150}).{2,}(.{150})$/su, '$1…$2');
+}
 
 /** The note of a program that has started, but whose items are all open. */
 export const allOpenNote = 'not graded: no item could be judged; the report says why';
@@ -99,7 +104,7 @@ export function rowOf(grade: Grade): ClassRow {
   const hasPassed = grade.items.some(({ verdict }) => verdict === 'pass');
   const failures = (recorded ?? [])
     .filter(({ cause }) => !hasPassed || cause === buildFailed)
-    .map(({ cause, error }) => `${cause}: ${truncate(error, errorCharactersMax)}`);
+    .map(({ cause, error }) => `${cause}: ${shortError(error)}`);
   const copies = copyWarningsOf(grade.reports);
   const note = [...(grade.notGraded ?? why), ...copies, ...unbuilt, ...failures].join(' · ');
   const items = scored.map(({ earned, lost, open, item, points, correction, label }) => {

@@ -1,8 +1,7 @@
 /** The hand-ins that staff should look at, which the terminal and the page of a class list. */
 
 import { escapeControlCharacters, escapeName } from '@hearsay/common/control-characters';
-import { truncate } from '../report/event-text.js';
-import { type ClassRow, errorCharactersMax } from './marks-table.js';
+import { type ClassRow, shortError } from './marks-table.js';
 
 export interface StaffList {
   readonly title: string;
@@ -27,7 +26,7 @@ function problemGroups(rows: readonly ClassRow[]): StaffList['groups'] {
     startProblems.map(({ cause, error }) => ({
       student,
       cause: page === undefined ? `${cause} (no grade)` : cause,
-      text: truncate(error, errorCharactersMax),
+      text: shortError(error),
     })),
   );
   return [...Map.groupBy(problems, ({ cause }) => cause)]

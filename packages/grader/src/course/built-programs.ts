@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { limitsSchema } from '../program/sandbox/limits.js';
+import type { MachineFault } from '../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { splitVariables } from '../program/shell-words.js';
 import { copyProblem, tryToLink } from '../program/submission/file-list.js';
@@ -59,6 +60,8 @@ export class BuiltPrograms {
   private readonly kept: KeptBuilds | undefined;
   private source: Promise<Source> | undefined;
   readonly warnings = new Set<string>();
+  /** A download that has failed, although its build has not. */
+  failedDownload: MachineFault | undefined;
 
   constructor(
     private readonly file: ProgramFile,
@@ -156,9 +159,9 @@ export class BuiltPrograms {
     return folder;
   }
 
-  private buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {
+  private async buildIn(folder: string, source: Source, commands: Command[]): Promise<void> {
     const { supervisor, signal, isOwnFolder = false } = this.options;
-    return buildProgram({
+    const failedDownload = await buildProgram({
       source,
       commands,
       folder,
@@ -167,6 +170,7 @@ export class BuiltPrograms {
       mayLinkLibraries: isOwnFolder && !installingPattern.test(commands.flat().join(' ')),
       resolve: (command) => this.resolve(command, folder, source),
     });
+    this.failedDownload ??= failedDownload;
   }
 
   /** A student may also name a command among the libraries of a parent folder. */

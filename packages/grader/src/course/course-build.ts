@@ -15,7 +15,7 @@ import {
   MachineFault,
   missingCommandIn,
 } from '../program/sandbox/machine-fault.js';
-import { firstErrorIn, waitedText } from '../program/sandbox/one-shot-command.js';
+import { computedText, firstErrorIn, waitedText } from '../program/sandbox/one-shot-command.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { splitVariables } from '../program/shell-words.js';
 import { missedFiles, type Source, withFiles } from '../program/submission/source.js';
@@ -44,8 +44,6 @@ export interface CourseBuild {
 interface FailedStep {
   readonly command: Command;
   readonly lines: readonly string[];
-  /** The line of its whole output that reports a failed download. */
-  readonly download: string | undefined;
 }
 
 /** Compilers and package managers need much more than a node. */
@@ -58,20 +56,25 @@ const limits = limitsSchema.parse({
 const compilerErrorPattern = /\.\w+:\d+(:\d+)?: (fatal )?error/;
 const networkPollMs = 100;
 
-/** Fills the folder with the built program. */
-export async function buildProgram(build: CourseBuild): Promise<void> {
+/**
+ * Fills the folder with the built program. A script may go on after a failed download. The result
+ * is then the fault to throw if the program does not start.
+ */
+export async function buildProgram(build: CourseBuild): Promise<MachineFault | undefined> {
   const { folder } = build;
   let { source } = build;
-  let { failed, withheld } = await tryBuild(build);
+  let { failed, download, withheld } = await tryBuild(build);
   const missing = withheld.filter(({ path }) => !existsSync(join(folder, path)));
   const kept = missing.filter(({ path }) => mayBeNeeded(path, source, failed));
   if (kept.length > 0) {
     source = withFiles(source, kept);
-    ({ failed } = await tryBuild({ ...build, source }));
+    ({ failed, download } = await tryBuild({ ...build, source }));
   }
-  if (failed === undefined) return;
+  if (failed === undefined) return download;
   const { command, lines } = failed;
-  const fault = await faultOfMachine(failed, { ...build, source });
+  const fault = lines.includes(computedText)
+    ? undefined
+    : (download ?? (await faultOfMachine(failed, { ...build, source })));
   if (fault !== undefined) throw fault;
   const problem = [`${buildFailed}: ${command.join(' ')}`, ...missedFiles(source, lines)];
   throw new StartFailure(problem.join('; '), 'Correct the first error.', lines);
@@ -80,6 +83,7 @@ export async function buildProgram(build: CourseBuild): Promise<void> {
 /** Whether a file that looks built, but that the build has not made, deserves a second build. */
 function mayBeNeeded(path: string, { doubtful }: Source, failed: FailedStep | undefined): boolean {
   if (failed === undefined) return !/\.(o|obj|a|lib)$/.test(path);
+  if (failed.lines.includes(computedText)) return false;
   if (!failed.lines.some((line) => compilerErrorPattern.test(line))) return true;
   // An old product must not hide an error in its source. Only Java compiles against binaries.
   return /\.(jar|class)$/.test(path) && doubtful.some((one) => one.path === path);
@@ -94,25 +98,26 @@ async function tryBuild(build: CourseBuild, isOffline = false) {
   };
   const { words: first = [], variables } = steps[0] ?? {};
   const withheld = await prepareBuild(source, first, placeOf(variables), build.mayLinkLibraries);
+  let download: MachineFault | undefined;
   for (const { words: command, variables } of steps) {
     // The same file then builds on the student's Windows and on the Linux of staff.
     const libraries = /^(gcc|g\+\+|clang)/.test(command[0] ?? '') ? system.socketLibraries : [];
     const words = [...command.flatMap((word) => expanded(word, folder)), ...libraries];
     const printed = await runBuild(source, await build.resolve(words), placeOf(variables));
     signal.throwIfAborted();
-    if (printed === undefined) continue;
     const linesOf = (text: string) =>
       stripVTControlCharacters(text)
         .replaceAll(folder + sep, '')
         .split('\n');
-    const download = failedDownloadIn(linesOf(readFileSync(outputFileOf(folder), 'utf8')));
-    return { withheld, failed: { command, lines: linesOf(printed), download } as FailedStep };
+    const line = failedDownloadIn(linesOf(readFileSync(outputFileOf(folder), 'utf8')));
+    if (line !== undefined) download ??= new MachineFault('a download of the build failed', [line]);
+    if (printed !== undefined)
+      return { withheld, download, failed: { command, lines: linesOf(printed) } };
   }
-  return { withheld, failed: undefined };
+  return { withheld, download, failed: undefined };
 }
 
-async function faultOfMachine({ lines, download }: FailedStep, build: CourseBuild) {
-  if (download !== undefined) return new MachineFault('a download of the build failed', [download]);
+async function faultOfMachine({ lines }: FailedStep, build: CourseBuild) {
   const error = [firstErrorIn(lines) ?? []].flat();
   const command = missingCommandIn(lines.join('\n'));
   if (command !== undefined) return new MachineFault(`this machine has no \`${command}\``, error);

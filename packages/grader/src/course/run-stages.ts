@@ -94,6 +94,7 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
     await removeFolder(workFolder);
   }
   const startProblems = starts.problems;
+  if (startProblems.length > 0 && programs.failedDownload) throw programs.failedDownload;
   return reports.map((report, index) => (index === 0 ? { ...report, startProblems } : report));
 }
 
@@ -208,7 +209,11 @@ export async function loadStage({ id, code }: Stage): Promise<(tester: Tester) =
   throw new Error(`the stage \`${id}\` cannot be loaded: ${fix}`);
 }
 
-function findingOf(failure: unknown, entries: readonly Entry[], { id }: Stage): Partial<Outcome> {
+function findingOf(
+  failure: unknown,
+  entries: readonly Entry[],
+  { id, isHidden }: Stage,
+): Partial<Outcome> {
   if (failure instanceof StageFailure) {
     const { rule, hint } = failure.demand;
     return { saw: summary(entries, failure), rule, hint, conversation: excerpt(entries, failure) };
@@ -217,6 +222,7 @@ function findingOf(failure: unknown, entries: readonly Entry[], { id }: Stage): 
     const conversation = [...failure.printed, `← ${failure.message}`].map(escapeControlCharacters);
     return { saw: failure.message, hint: failure.hint, conversation };
   }
-  if (isMachineFault(failure)) throw failure;
+  // An error that names a hidden stage is kept from the student.
+  if (isMachineFault(failure) && !isHidden) throw failure;
   throw new Error(`the stage \`${id}\` cannot run: ${(failure as Error).message ?? failure}`);
 }

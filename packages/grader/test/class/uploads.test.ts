@@ -227,3 +227,12 @@ test('devices and pipes are not opened, and links are not followed', async () =>
   ]);
   expect(await ownAdapterFile(join(folder, 'in'))).toBeUndefined();
 });
+
+test('two students with one name in Canvas each keep their own files together', () => {
+  const names = ['wuli_1_7_seed.py', 'wuli_1_8_peer.py', 'wuli_2_9_a.zip', 'wuli_2_10_a.pdf'];
+  const folder = folderWith(
+    Object.fromEntries([...names, 'kim_3_11_a.zip'].map((one) => [one, ''])),
+  );
+  const files = findSubmissions(folder, '').map(({ uploads }) => uploads.map(({ file }) => file));
+  expect(files).toEqual([['a.zip'], ['seed.py', 'peer.py'], ['a.pdf', 'a.zip']]);
+});

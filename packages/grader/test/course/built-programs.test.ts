@@ -316,6 +316,7 @@ test.each([
 
 test.each([
   { build: `sh -c 'echo "curl: (22) The requested URL returned error: 429"; exit 1'`, run: 'true' },
+  { build: `echo 'curl: (7) Failed to connect'`, run: 'false' },
   { build: 'sh -c no-such-compiler', run: 'true' },
   { run: 'sh -c no-such-interpreter' },
   { run: `sh -c 'kill -KILL $$'` },

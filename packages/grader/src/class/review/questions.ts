@@ -1,35 +1,28 @@
 /**
- * Finds what staff has to decide in the results of a class: the open items, and those whose verdict
- * is doubtful. It also offers the confirmed failures. It reads the results of any version.
+ * Finds what staff has to decide in the results of a class: the open items, those whose verdict
+ * is doubtful, late hand-ins, and decisions about earlier hand-ins. It also offers the confirmed
+ * failures. It reads the results of any version.
  */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { attempt, failure, type Result, success } from '@hearsay/common/result';
-import { parse } from 'csv-parse/sync';
+import { failure, type Result, success } from '@hearsay/common/result';
 import type { Corrections } from '../../grade/corrections.js';
-import {
-  type Correction,
-  type GradedItem,
-  gradeOf,
-  type ItemOutcome,
-  isInapplicable,
-} from '../../grade/grade.js';
-import { formatPoints } from '../../grade/points.js';
-import { isNamed, type Rubric, wasNamed } from '../../grade/rubric.js';
-import { normalizeName } from '../../grade/student-lookup.js';
+import { type GradedItem, gradeOf, type ItemOutcome, isInapplicable } from '../../grade/grade.js';
+import type { Rubric } from '../../grade/rubric.js';
 import { readProject } from '../../program/submission/project-text.js';
 import { truncate } from '../../report/event-text.js';
 import { errorGroups } from '../../report/program-faults.js';
 import { copyWarningsOf, logsPathOf, type ScenarioReport } from '../../run/outcome.js';
-import { classFiles } from '../class-overview.js';
 import { platformFacts } from '../hand-in-facts.js';
 import { HandInRecord } from '../hand-in-record.js';
-import { allOpenNote, type ClassRow } from '../marks-table.js';
-import { loadReports, readSavedGrading } from '../saved-grading.js';
+import { allOpenNote } from '../marks-table.js';
+import { loadReports } from '../saved-grading.js';
 import type { StudentSubmission } from '../uploads/find-submissions.js';
 import { handInHash } from '../uploads/hand-in-hash.js';
+import { deductionItems } from './deductions.js';
 import { type SourceLine, sourceSearch } from './source-lines.js';
+import { readStoredClass } from './stored-class.js';
 import { type WrittenAnswer, writtenAnswer } from './written-answer.js';
 
 /** An item of one student that staff should decide. */
@@ -91,33 +84,15 @@ export async function readQuestions(
   onProgress?: (done: number, all: number) => void,
   correctionsOf: (students: readonly string[]) => Corrections = () => new Map(),
 ): Promise<Result<ClassQuestions, string>> {
-  const table = join(out, classFiles.table);
-  const marks = attempt<Record<string, string>[]>(() =>
-    parse(readFileSync(table), { bom: true, columns: true }),
-  );
-  if (marks?.[0]?.student === undefined)
-    return failure(`${table} is damaged or has no student: grade the class again`);
-  const titles = Object.keys(marks[0]).flatMap((one) => /^(.*) \([\d.]+\)$/s.exec(one)?.[1] ?? []);
-  const strange = titles.find(
-    (title) => !rubric.items.some((item) => isNamed(item, title) || wasNamed(item, title)),
-  );
-  if (strange !== undefined) {
-    const fix = 'name the rubric of this class with --rubric, or grade it again';
-    return failure(`the rubric "${rubric.title}" lacks the item "${strange}": ${fix}`);
-  }
-  const stored = storedGradings(join(out, 'reports'));
-  const students = marks.map(
-    ({ student = '' }) => stored.get(normalizeName(student))?.row.student ?? student,
-  );
+  const stored = readStoredClass(out, rubric);
+  if (!stored.ok) return stored;
+  const students = stored.value.map(({ student }) => student);
   const corrections = correctionsOf(students);
   const record = new HandInRecord(out);
   const facts = platformFacts(submissions, out);
   const questions: Question[] = [];
   let isDraft = false;
-  for (const [index, student] of students.entries()) {
-    const listed = marks[index] ?? {};
-    const saved = stored.get(normalizeName(student));
-    const found = saved && isInTable(saved.row, listed) ? saved : undefined;
+  for (const [index, { student, note, found }] of stored.value.entries()) {
     const { items = [], note: whyUngraded } = found?.row ?? {};
     const reports = found ? await loadReports(found.folder).catch(() => undefined) : [];
     if (reports === undefined) {
@@ -126,9 +101,9 @@ export async function readQuestions(
     const isUnjudged = items.every(({ open, isCorrected }) => open > 0 || isCorrected);
     const copies = copyWarningsOf(reports);
     const isReason = ![allOpenNote, ...copies].some((other) => whyUngraded?.startsWith(other));
+    // A course stores no report without a grade.
     const isCourse = rubric.course !== undefined;
-    const why =
-      found === undefined ? listed.note : !isCourse && isUnjudged && isReason && whyUngraded;
+    const why = found === undefined ? note : !isCourse && isUnjudged && isReason && whyUngraded;
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
     const submission = submissions.find((one) => one.student === student);
     const search = found && searchOf(join(out, 'submissions', basename(found.folder)), submission);
@@ -167,42 +142,16 @@ export async function readQuestions(
       questions.push({ ...subject, item, cause, doubts, findings, takesRuling });
     }
     const { late } = facts.get(student) ?? {};
-    for (const name of deductionNames(corrections.get(student), outdated, late, rubric)) {
-      const item = { item: name, points: grade.possible, earned: 0, shownBy: [], outcomes: [] };
-      questions.push({
-        ...subject,
-        item: { ...item, verdict: 'unknown' },
-        cause: outdated.includes(name) ? outdatedCause : 'Late, as the platform says',
-        doubts: late ? [`The platform says: ${late}`] : [],
-        isDeduction: true,
-      });
+    const own = corrections.get(student);
+    for (const item of deductionItems(rubric, late !== undefined, own, outdated)) {
+      const cause = outdated.includes(item.item) ? outdatedCause : 'Late, as the platform says';
+      const doubts = late ? [`The platform says: ${late}`] : [];
+      questions.push({ ...subject, item, cause, doubts, isDeduction: true });
     }
-    onProgress?.(index + 1, marks.length);
+    onProgress?.(index + 1, students.length);
     isDraft ||= found?.isDraft === true;
   }
   return success({ students, questions, isDraft, record });
-}
-
-/** The report of an earlier hand-in stays in its folder until the new one has a grade. */
-function isInTable({ items }: ClassRow, listed: Readonly<Record<string, string>>): boolean {
-  const judged = items.filter(({ open, isCorrected }) => open === 0 && !isCorrected);
-  return judged.every(({ item, points }) => listed[`${item} (${formatPoints(points)})`] !== '');
-}
-
-/** The deductions to ask for: one for a late hand-in, and those made for an earlier hand-in. */
-function deductionNames(
-  own: ReadonlyMap<string, Correction> = new Map(),
-  outdated: readonly string[],
-  late: string | undefined,
-  { items }: Rubric,
-): Set<string> {
-  const made = [...own].flatMap(([name, { isDeduction }]) => (isDeduction ? name : []));
-  const usual = items.some((item) => isNamed(item, 'late')) ? 'late hand-in' : 'late';
-  const forLateness = late && (made.find((name) => /\blate/i.test(name)) ?? usual);
-  return new Set([
-    ...made.filter((name) => outdated.includes(name)),
-    ...(forLateness ? [forLateness] : []),
-  ]);
 }
 
 /** The uploads are listed too, since a written report may lie beside the program's archive. */
@@ -241,18 +190,6 @@ function findingsOf(
       source: search?.([...texts, ...(outcome.conversation?.slice(-1) ?? [])]),
     };
   });
-}
-
-/** The saved grades by the names of their students. */
-function storedGradings(reports: string) {
-  const folders = existsSync(reports) ? readdirSync(reports) : [];
-  return new Map(
-    folders.flatMap((name) => {
-      const folder = join(reports, name);
-      const graded = readSavedGrading(folder)?.graded;
-      return graded ? [[normalizeName(graded.row.student), { ...graded, folder }] as const] : [];
-    }),
-  );
 }
 
 /** A note that begins with the name of an expectation is about a failure that did not count. */

@@ -153,11 +153,13 @@ function canvasKeyOf(file: NamedUpload, files: readonly NamedUpload[]): string {
   const canvas = files.filter(({ canvasNumber }) => canvasNumber > 0);
   const own = canvas.filter((one) => one.student === student && one.id === id);
   // Canvas has exactly one number for each student.
-  const alike = canvas.filter((one) => one.student === student || one.id === id);
-  if (own.length !== alike.length) return name;
+  if (canvas.some((one) => one.id === id && one.student !== student)) return name;
   const key = `${student}_${id}`;
   const attempts = attemptsOf(own);
   if (isOneProgram(own)) return key;
+  // Two students may have one name, but so have `lab_1_…` and `lab_2_…`.
+  const hasNamesake = canvas.some((one) => one.student === student && one.id !== id);
+  if (hasNamesake && attempts.at(-1)?.filter(mayBeProgram).length !== 1) return name;
   const archives = attempts.at(-1)?.filter(({ kind }) => kind !== 'file') ?? [];
   if (archives.length > 1) return name;
   const isSure = attempts.length > 1 || student.startsWith('anon_') || own.length < canvas.length;

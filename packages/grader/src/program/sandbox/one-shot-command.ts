@@ -24,7 +24,8 @@ const tickMs = 250;
 
 /** The last line of a command that was stopped because it neither computed nor ended. */
 export const waitedText = `it timed out after waiting for ${limitSeconds} seconds`;
-const computedText = `it timed out after computing for ${limitSeconds} seconds, perhaps in a loop`;
+/** The last line of a command that has used up its processor time. */
+export const computedText = `it timed out after computing for ${limitSeconds} seconds, perhaps in a loop`;
 
 /** Decides when a command has had its time. All times are in seconds. */
 export class CommandClock {
@@ -59,7 +60,7 @@ export class CommandClock {
 /** The first error names the cause. Many lines of progress may come before it. */
 const linesMax = 12;
 /** Go names only the place of an error. */
-const errorPattern = /\berror(:|\[|\]| \w)|undefined reference|\*\*\*|\.go:\d+:\d+: /i;
+const errorPattern = /error:|\berror(\[|\]| \w)|undefined reference|\*\*\*|\.go:\d+:\d+: /i;
 
 /** The line that best says why a command has failed. */
 export function firstErrorIn(lines: readonly string[]): string | undefined {

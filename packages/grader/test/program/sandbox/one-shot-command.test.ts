@@ -56,6 +56,7 @@ test('a build that something else has killed is a fault of the machine', async (
 test.each([
   [['[ERROR] COMPILATION ERROR : ', '[ERROR] Seed.java:[3,1] ; expected', '[INFO] 1 error'], 1],
   [['# gossip', './main.go:3:2: undefined: x', './main.go:4:2: undefined: y'], 1],
+  [['seed.mjs:3', 'SyntaxError: Unexpected end', 'Node.js v26'], 1],
   [['Copying', 'cannot copy', ''], 1],
 ])('the first error of %j is its line %i', (lines, index) => {
   expect(firstErrorIn(lines)).toBe(lines[index]);

@@ -9,7 +9,7 @@ import { hasGrade } from '../../../grade/grade.js';
 import { formatPoints } from '../../../grade/points.js';
 import type { Rubric } from '../../../grade/rubric.js';
 import type { NamedSubmission } from '../../../grade/student-lookup.js';
-import type { ClassRow } from '../../marks-table.js';
+import { type ClassRow, unreadableCause } from '../../marks-table.js';
 import { replaceFile } from '../../saved-grading.js';
 import { readGradebook } from './canvas-gradebook.js';
 import { type FeedbackSetup, feedbackOf } from './feedback.js';
@@ -85,7 +85,10 @@ async function writeSheet(
     if (feedback?.lacksReasons) unexplained.push(row.student);
     grades.push({ ...row, ...claimFor(row), feedback: feedback?.lines });
   }
-  const ungraded = rows.filter((row) => !hasGrade(row)).map(claimFor);
+  // A report that was uploaded beside the program does not compete for its row.
+  const ungraded = rows
+    .filter((row) => !hasGrade(row) && row.startProblems?.[0]?.cause !== unreadableCause)
+    .map(claimFor);
   const written = fillSheet(sheet, grades, ungraded);
   const { text, filled, missing, contradicted, teams, unmarked, notes, scaledTo } = written;
   replaceFile(file, text);

@@ -34,11 +34,13 @@ function problemGroups(rows: readonly ClassRow[]): StaffList['groups'] {
     .map(([cause, group]) => ({ title: escapeControlCharacters(cause), lines: linesOf(group) }));
 }
 
-/** Students with the same text share a line. */
+/** Students with the same text share a line, even if it has another port or line number. */
 function linesOf(entries: readonly { student: string; text: string | undefined }[]): string[] {
   const listed = entries.filter(({ text }) => text !== undefined);
-  return [...Map.groupBy(listed, ({ text = '' }) => text)].map(([text, group]) => {
+  const keyOf = ({ text = '' }: (typeof listed)[number]) => text.replace(/\d{5}|(:\d+)+:/g, 'N');
+  return [...Map.groupBy(listed, keyOf).values()].map((group) => {
     const names = group.map(({ student }) => escapeName(student)).join(' · ');
-    return text === '' ? names : `${names}: ${escapeControlCharacters(text)}`;
+    const text = group[0]?.text;
+    return text ? `${names}: ${escapeControlCharacters(text)}` : names;
   });
 }

@@ -8,6 +8,7 @@ import { system } from '@hearsay/runtime/system/system';
 import * as z from 'zod';
 import type { CpuLoad } from '../../history/run-event.js';
 import { readSchedulingTimes, type SchedulingTimes } from './process-table.js';
+import { markingScript } from './process-tracker.js';
 
 export type Limits = z.output<typeof limitsSchema>;
 
@@ -45,7 +46,8 @@ const userProcessesMax = 8_192;
  */
 const script = `exec 2>&1
 { ulimit -c 0; ulimit -f "$1"; ulimit -n "$2"; ulimit -t "$3"
-ulimit -u "$4" || ulimit -p "$4"; } 2>/dev/null
+ulimit -u "$4" || ulimit -p "$4"
+${markingScript}; } 2>/dev/null
 shift 4
 exec nice -n 5 "$@"`;
 

@@ -72,6 +72,12 @@ export function readEnvironment(pid: number): Buffer | undefined {
   return attempt(() => readFileSync(path)) ?? readAsOwner(['/bin/cat'], path);
 }
 
+/** The digits of a process's soft limit on file locks; empty if it has none. */
+export function readLockLimit(pid: number): string {
+  const text = attempt(() => readFileSync(`/proc/${pid}/limits`, 'latin1')) ?? '';
+  return /^Max file locks +(\d+)/m.exec(text)?.[1] ?? '';
+}
+
 /** What a process and its ended children have written; 0 if this user may not read that. */
 export function writtenBytesOf(pid: number): number {
   const text = attempt(() => readFileSync(`/proc/${pid}/io`, 'latin1')) ?? '';

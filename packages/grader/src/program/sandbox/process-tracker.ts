@@ -1,25 +1,31 @@
 /**
  * Finds out which processes belong to which node, even if they fork, lose their parent, or start a
- * new session. Every node has a marker in its environment, which descendants inherit. Processes
- * that change their environment are recognized by parent or session, and stay recognized. Only a
- * process that escapes in all three ways between two scans is lost.
+ * new session. Every node has a marker in its environment and in its limit on file locks, which
+ * descendants inherit. Linux shows that limit but no longer enforces it, so no program changes it
+ * by chance. Processes are also recognized by parent or session, and stay recognized. Only a
+ * process that escapes in all four ways between two scans is lost.
  *
  * Processes older than the lab are ignored, and their environment is not read.
  */
 
-import { randomBytes } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
-import { processIds, readEnvironment, readProcess } from './process-table.js';
+import { processIds, readEnvironment, readLockLimit, readProcess } from './process-table.js';
 
 const markerVariable = 'HEARSAY_LAB';
+/** The shell's commands that copy the marker into the limit. Its flag differs between shells. */
+export const markingScript = `mark=\${${markerVariable}%.*}\${${markerVariable}#*.}
+ulimit -S -w "$mark" || ulimit -S -x "$mark"`;
 /**
  * Scans before a process counts as unrelated: between fork and exec, its environment may be empty.
  */
 const checksMax = 2;
 
 export class ProcessTracker {
-  /** Prefix of all markers of this lab; unique on this machine. */
-  readonly marker = `${markerVariable}=${randomBytes(16).toString('hex')}.`;
+  /** It is unique on this machine. With a node's number behind it, it still fits into a limit. */
+  private readonly labNumber = String(randomInt(1e10, 1e11));
+  /** Prefix of all markers of this lab. */
+  readonly marker = `${markerVariable}=${this.labNumber}.`;
   private readonly tracked = new Map<number, ProcessEntry & { readonly node: number }>();
   /** Number of scans of each unrelated process. */
   private readonly unrelated = new Map<number, number>();
@@ -27,7 +33,7 @@ export class ProcessTracker {
 
   /** The environment variable for a node's processes. */
   markerFor(node: number): Record<string, string> {
-    return { [markerVariable]: `${this.marker.slice(markerVariable.length + 1)}${node}` };
+    return { [markerVariable]: `${this.labNumber}.${node}` };
   }
 
   /**
@@ -80,7 +86,14 @@ export class ProcessTracker {
     if (entry.startTicks < this.startTicks || entry.pid === process.pid) return undefined;
     const known = this.tracked.get(entry.pid);
     if (known?.startTicks === entry.startTicks) return known.node;
-    return this.nodeByFamily(entry) ?? this.nodeByMarker(entry.pid);
+    return this.nodeByFamily(entry) ?? this.nodeByLimit(entry.pid) ?? this.nodeByMarker(entry.pid);
+  }
+
+  private nodeByLimit(pid: number): number | undefined {
+    const limit = readLockLimit(pid);
+    return limit.startsWith(this.labNumber)
+      ? Number(limit.slice(this.labNumber.length))
+      : undefined;
   }
 
   private nodeByMarker(pid: number): number | undefined {

@@ -123,6 +123,21 @@ test('a daemon with an empty environment is found by its parent or session', asy
   expect(before.filter((pid) => isAlive(pid))).toEqual([]);
 });
 
+test('a daemon that has left its parent, its session and its environment at once is found', async () => {
+  const { observed, program } = runner.start([
+    'env',
+    '-i',
+    'setsid',
+    'sh',
+    '-c',
+    'sleep 60 & echo $!',
+  ]);
+  await expect.poll(() => observed.texts).toHaveLength(1);
+  const daemon = Number(observed.texts[0]);
+  await program.end();
+  expect(isAlive(daemon)).toBe(false);
+});
+
 test('processes that fork and exit repeatedly are all found', async () => {
   // Each process lives only briefly, in its own session.
   const forkChain =

@@ -36,6 +36,15 @@ test('open, doubtful and failed items are asked, with causes that students share
   expect(isDraft).toBe(true);
 });
 
+test('the report of an earlier hand-in is not shown while the new one has no grade', async () => {
+  const { out } = await sampleQuestions();
+  const table = join(out, 'marks.csv');
+  writeFileSync(table, readFileSync(table, 'utf8').replace(/^Bob,.*/m, 'Bob,,,,8,0,no compiler'));
+  const read = await readQuestions(out, sampleRubric);
+  const asked = read.ok ? read.value.questions.filter(({ student }) => student === 'Bob') : [];
+  expect(asked).toMatchObject(Array(2).fill({ cause: 'No grade: no compiler', folder: undefined }));
+});
+
 test('another rubric and damaged results are errors with a remedy', async () => {
   const { out } = await sampleQuestions();
   const errorOf = async (rubric = sampleRubric) => {

@@ -16,12 +16,13 @@ import { folderWith, scratchFolder } from '../../../../test/kit/folders.js';
 import { skipFor, whyMissing } from '../../../../test/kit/missing-tools.js';
 import { type BuiltProgram, BuiltPrograms } from '../../src/course/built-programs.js';
 import { separateBuild } from '../../src/course/compiling-runs.js';
+import { testFolder } from '../../src/course/own-folder.js';
 import { loadProgramFile } from '../../src/course/program-file.js';
 import { StartFailure } from '../../src/course/start-command.js';
 import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
 import { filesOf, readSource } from '../../src/program/submission/source.js';
 import { zipOf } from '../class/zip.js';
-import { play } from './solution.js';
+import { courseOf, play } from './solution.js';
 
 type Files = Parameters<typeof folderWith>[0];
 const machO = Buffer.from('cffaedfe0000', 'hex');
@@ -324,4 +325,14 @@ test.each([
   await expect(play(handIn(commands), ['seed-listens'])).rejects.toThrow(
     /^(a download|this machine has no `no-such|the system has killed)/,
   );
+});
+
+test('a fault of the machine names a hidden stage, so that students are not shown it', async () => {
+  const stages = courseOf(2025)
+    .stages.slice(0, 1)
+    .map((stage) => ({ ...stage, isHidden: true }));
+  const run = { stages, edition: 2025, rng: 1, onFinish: () => {} } as const;
+  const submission = handIn({ run: `sh -c 'kill -KILL $$'` });
+  const result = await testFolder({ ...run, submission, signal: new AbortController().signal });
+  expect(result).toMatchObject({ error: expect.stringContaining('`seed-listens`') });
 });

@@ -25,7 +25,7 @@ const tickMs = 250;
 /** The last line of a command that was stopped because it neither computed nor ended. */
 export const waitedText = `it timed out after waiting for ${limitSeconds} seconds`;
 /** The last line of a command that has used up its processor time. */
-export const computedText = `it timed out after computing for ${limitSeconds} seconds, perhaps in a loop`;
+export const computedText = `it timed out after computing for ${limitSeconds} seconds`;
 
 /** Decides when a command has had its time. All times are in seconds. */
 export class CommandClock {

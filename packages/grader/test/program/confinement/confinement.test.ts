@@ -227,7 +227,8 @@ test.runIf(isRoot)(
   'without namespaces, a process that hides ends with its submission',
   async () => {
     vi.stubEnv('HEARSAY_NO_NAMESPACES', '1');
-    const script = `prlimit --locks=unlimited env -i setsid sh -c 'sleep 600 >/dev/null 2>&1 & echo $!'`;
+    const hidden = 'prlimit --locks=unlimited env -i setsid';
+    const script = `${hidden} sh -c 'sleep 600 >/dev/null 2>&1 & echo $!'`;
     const { lines } = await submit(staffHome(), [script]);
     expect(lines).toEqual([expect.stringMatching(/^\d+$/)]);
     await expect.poll(() => readProcess(Number(lines[0]))).toBeUndefined();

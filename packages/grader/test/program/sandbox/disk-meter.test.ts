@@ -1,0 +1,27 @@
+/** Nodes pay for what appears in their shared folders, but not for what a build puts there. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { scratchFolder } from '../../../../../test/kit/folders.js';
+import { DiskAccount, DiskMeter } from '../../../src/program/sandbox/disk-meter.js';
+
+const mebibyte = 2 ** 20;
+
+test('nodes share new files that no build explains, until the files are deleted', async () => {
+  const shared = scratchFolder();
+  const meter = new DiskMeter(() => [shared]);
+  const nodes = [1, 2].map(() => ({ disk: new DiskAccount(scratchFolder()), processes: [] }));
+  const write = (name: string) => writeFileSync(join(shared, name), Buffer.alloc(4 * mebibyte, 1));
+  const charged = async () => {
+    await meter.measure(nodes);
+    return nodes.map(({ disk }) => Math.round(disk.bytes / mebibyte));
+  };
+  write('from before');
+  expect(await charged()).toEqual([0, 0]);
+  await meter.whileBuilding(Promise.resolve(write('of a build')));
+  expect(await charged()).toEqual([0, 0]);
+  write('of a node');
+  expect(await charged()).toEqual([2, 2]);
+  rmSync(join(shared, 'of a node'));
+  expect(await charged()).toEqual([0, 0]);
+});

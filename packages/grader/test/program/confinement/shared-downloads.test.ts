@@ -5,10 +5,14 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { folderWith } from '../../../../../test/kit/folders.js';
 import { SharedDownloads } from '../../../src/program/confinement/shared-downloads.js';
 import { filesBelow } from '../../../src/program/submission/program-folder.js';
+
+// The shared files are removed at the exit of the process, which Vitest skips.
+beforeEach(() => void vi.stubEnv('TMPDIR', folderWith()));
+afterEach(() => void vi.unstubAllEnvs());
 
 /** Serves `the PATH` for each path, or refuses everything with this status. */
 async function mirror(status = 200) {
@@ -62,7 +66,6 @@ test('a mirror that refuses is asked only once, and the hand-in goes on without 
 
 test("Go's modules come from the first server of GOPROXY", async () => {
   vi.stubEnv('GOPROXY', `${(await mirror()).url},direct`);
-  onTestFinished(() => void vi.unstubAllEnvs());
   const downloads = new SharedDownloads();
   const path = 'example.org/a/@v/v1.0.0.zip';
   await downloads.collect(folderWith({ [`go/pkg/mod/cache/download/${path}`]: `the /${path}` }));

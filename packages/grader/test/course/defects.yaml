@@ -633,6 +633,8 @@ others:
   - "`program.yaml` has the commands"
   - "`build` is optional"
   - "may still contain one wildcard"
+  - "A command may begin with variables"
+  - "Your programs get a UTF-8 locale"
   - "virtual environment or jars stay"
   - "The seed may keep a reported peer"
   - "If lists differ, use any"

@@ -7,7 +7,7 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import { formatAddress, type NodeRole } from '@hearsay/common/address';
 import { listeningAddresses } from '../program/sandbox/listening-ports.js';
 import { firstErrorIn } from '../program/sandbox/one-shot-command.js';
-import { hasProcessTable, isRunnable, readProcess } from '../program/sandbox/process-table.js';
+import { cpuSecondsOf, hasProcessTable, isRunnable } from '../program/sandbox/process-table.js';
 import { buildFailed, type StartProblem } from '../run/outcome.js';
 import { StartFailure } from './start-command.js';
 import type { StudentNode } from './tester/student-node.js';
@@ -84,9 +84,7 @@ export class SilentStarts {
       const others = addresses.map(formatAddress).join(' and ');
       if (others !== '')
         return new StageFailure(`${name} listens at ${others} instead of ${node.address}`, demand);
-      const seconds = process.processes
-        .map((pid) => readProcess(pid)?.cpuWithChildrenSeconds ?? 0)
-        .reduce((sum, one) => sum + one, 0);
+      const seconds = cpuSecondsOf(process.processes);
       const isBusy = seconds > formerSeconds || process.processes.some(isRunnable);
       if (!isBusy) {
         const saw = `${name} runs, but never begins to listen: it may ${idleCauses}`;

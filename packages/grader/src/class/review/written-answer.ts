@@ -45,9 +45,9 @@ export function writtenAnswer(
 ): WrittenAnswer {
   const textsOf = (item?: (typeof items)[number]) => `${item?.id} ${item?.title} ${item?.about}`;
   const own = textsOf(items.find((item) => item.id === id));
-  const isQuestion = /A15|answer|question/i.test(own);
-  const expected = own.match(namedFilePattern) ?? (isQuestion ? [usualFile] : []);
-  const isUsualFree = items.every((item) => !/A15|answer|question/i.test(textsOf(item)));
+  const isQuestion = (texts: string) => /A15|answer|question/i.test(texts);
+  const expected = own.match(namedFilePattern) ?? (isQuestion(own) ? [usualFile] : []);
+  const isUsualFree = !items.map(textsOf).some(isQuestion);
   const stems = [...expected, id ?? [], isUsualFree ? usualFile : []].flat().map(stemOf);
   const files = parts.flatMap((part) => {
     const paths = isFile(part) ? [''] : filesBelow(part);

@@ -6,6 +6,7 @@
 import { execFile } from 'node:child_process';
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { sumOf } from '@hearsay/common/averages';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { system } from '@hearsay/runtime/system/system';
 import { blockBytes } from './limits.js';
@@ -69,7 +70,7 @@ export class DiskMeter {
       disk.folderBytes = nowBytes;
     }
     if (shared.length === 0) return;
-    const sharedBytes = sum(shared.map((folder) => sizes.get(folder) ?? 0));
+    const sharedBytes = sumOf(shared, (folder) => sizes.get(folder) ?? 0);
     const areAlone = !hadOtherWriters && !this.hasOtherWriters && this.buildCount === 0;
     divide(sharedBytes - this.sharedBytes, nodes, areAlone);
     this.sharedBytes = sharedBytes;
@@ -83,19 +84,16 @@ export class DiskMeter {
 function divide(growth: number, nodes: readonly Writer[], areAlone: boolean): void {
   const written = nodes.map(({ disk, processes }) => {
     const before = disk.writtenBytes;
-    disk.writtenBytes = sum(processes.map(({ pid }) => writtenBytesOf(pid)));
+    disk.writtenBytes = sumOf(processes, ({ pid }) => writtenBytesOf(pid));
     return Math.max(0, disk.writtenBytes - before);
   });
   // The nodes that have written files are the ones that can delete them.
   const weights = growth < 0 ? nodes.map(({ disk }) => disk.sharedBytes) : written;
-  const explained = Math.sign(growth) * Math.min(Math.abs(growth), sum(weights));
+  const totalWeight = sumOf(weights, (weight) => weight);
+  const explained = Math.sign(growth) * Math.min(Math.abs(growth), totalWeight);
   const rest = areAlone ? Math.max(0, growth - explained) / nodes.length : 0;
   for (const [index, { disk }] of nodes.entries())
-    disk.sharedBytes += (explained * (weights[index] ?? 0)) / (sum(weights) || 1) + rest;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, one) => total + one, 0);
+    disk.sharedBytes += (explained * (weights[index] ?? 0)) / (totalWeight || 1) + rest;
 }
 
 /** After a timeout, the sizes printed so far are used. */

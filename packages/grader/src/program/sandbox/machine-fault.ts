@@ -6,6 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
+import { sumOf } from '@hearsay/common/averages';
 import { attempt } from '@hearsay/common/result';
 import type { ExitStatus } from '@hearsay/runtime/process/running-process';
 import { readProc } from '@hearsay/runtime/system/files';
@@ -59,11 +60,10 @@ export function machineFaultIn(
 
 /** How many processes the system has killed for lack of memory; 0 if it does not tell. */
 export function memoryKills(): number {
-  const counts = killCountFiles.map((file) => {
+  return sumOf(killCountFiles, (file) => {
     const text = attempt(() => readFileSync(file, 'latin1')) ?? '';
     return Number(/^oom_kill (\d+)$/m.exec(text)?.[1] ?? 0);
   });
-  return counts.reduce((sum, one) => sum + one, 0);
 }
 
 /** Whether a program, or the one that its shell ran, has ended by SIGKILL. */
@@ -114,5 +114,5 @@ export function failedConnections(): number {
     return column < 0 ? [] : rows[at + 1]?.split(' ')[column];
   });
   const ofIpv6 = readProc('net/snmp6').match(/(?<=^(Ip6OutNoRoutes|Udp6NoPorts)\s+)\d+/gm) ?? [];
-  return [...counts, ...ofIpv6].reduce((sum, one) => sum + Number(one), 0);
+  return sumOf([...counts, ...ofIpv6], Number);
 }

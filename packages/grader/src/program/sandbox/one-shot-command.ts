@@ -7,7 +7,7 @@ import { programEnvironment } from './environment.js';
 import { isKill, MachineFault, memoryKills } from './machine-fault.js';
 import type { OutputLine } from './output-recorder.js';
 import type { ProcessSupervisor, SandboxCommand } from './process-supervisor.js';
-import { hasProcessTable, isRunnable, readProcess } from './process-table.js';
+import { cpuSecondsOf, hasProcessTable, isRunnable } from './process-table.js';
 import { SandboxedProgram } from './sandboxed-program.js';
 
 export interface OneShotCommand extends SandboxCommand {
@@ -106,9 +106,8 @@ async function run(command: OneShotCommand, supervisor: ProcessSupervisor, signa
     const elapsedMs = performance.now() - tickedMs;
     tickedMs += elapsedMs;
     const { processes } = program;
-    const used = processes.map((pid) => readProcess(pid)?.cpuWithChildrenSeconds ?? 0);
+    const seconds = cpuSecondsOf(processes);
     const isActive = processes.some(isRunnable);
-    const seconds = used.reduce((sum, one) => sum + one, 0);
     overdue ??= clock.advance(elapsedMs / 1_000, seconds, isActive);
     // Gradle and .NET leave a server running for the next build.
     const isOver = hasProcessTable && program.hasFirstProcessEnded && !isActive;

@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { setPriority } from 'node:os';
+import { sumOf } from '@hearsay/common/averages';
 import { attempt } from '@hearsay/common/result';
 import * as entries from '@hearsay/runtime/process/process-entry';
 import { system } from '@hearsay/runtime/system/system';
@@ -51,6 +52,11 @@ export function readSchedulingTimes(pid: number): Map<number, SchedulingTimes> {
     times.set(thread, { ranMs: ranNs / 1e6, waitedMs: waitedNs / 1e6, turns });
   }
   return times;
+}
+
+/** The processor time that the processes have used, including that of their ended children. */
+export function cpuSecondsOf(pids: readonly number[]): number {
+  return sumOf(pids, (pid) => readProcess(pid)?.cpuWithChildrenSeconds ?? 0);
 }
 
 /** Whether a thread of the process runs, or waits for a processor or the disk. */

@@ -59,7 +59,8 @@ export async function readSource(
     return !isProduct;
   });
   const { derived, isDoubtful } = productsAmong(root, filesOf(listed), runWords);
-  const isDerived = ({ path }: Entry) => derived.includes(path);
+  const derivedPaths = new Set(derived);
+  const isDerived = ({ path }: Entry) => derivedPaths.has(path);
   products.push(...listed.filter(isDerived));
   return {
     root,

@@ -1,4 +1,4 @@
-/** A grade reaches those who have earned it, alone or in a team, and nobody else. */
+/** Each grade is written to the rows of the student or the team that made the hand-in. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { orThrow } from '@hearsay/runtime/cli/usage-error';

@@ -37,7 +37,8 @@ interface Writer {
 }
 
 export class DiskMeter {
-  private sharedBytes = 0;
+  /** The last known size of each shared folder. */
+  private readonly sharedSizes = new Map<string, number>();
   private buildCount = 0;
   /** Whether more than the nodes may have written since the last check. */
   private hasOtherWriters = true;
@@ -70,10 +71,15 @@ export class DiskMeter {
       disk.folderBytes = nowBytes;
     }
     if (shared.length === 0) return;
-    const sharedBytes = sumOf(shared, (folder) => sizes.get(folder) ?? 0);
+    let growth = 0;
+    for (const folder of shared) {
+      const beforeBytes = this.sharedSizes.get(folder) ?? 0;
+      const nowBytes = sizes.get(folder) ?? beforeBytes;
+      growth += nowBytes - beforeBytes;
+      this.sharedSizes.set(folder, nowBytes);
+    }
     const areAlone = !hadOtherWriters && !this.hasOtherWriters && this.buildCount === 0;
-    divide(sharedBytes - this.sharedBytes, nodes, areAlone);
-    this.sharedBytes = sharedBytes;
+    divide(growth, nodes, areAlone);
   }
 }
 

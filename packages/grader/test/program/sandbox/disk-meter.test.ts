@@ -1,5 +1,5 @@
 /** Nodes pay for what appears in their shared folders, but not for what a build puts there. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { scratchFolder } from '../../../../../test/kit/folders.js';
@@ -24,4 +24,19 @@ test('nodes share new files that no build explains, until the files are deleted'
   expect(await charged()).toEqual([2, 2]);
   rmSync(join(shared, 'of a node'));
   expect(await charged()).toEqual([0, 0]);
+});
+
+test('nodes do not pay for old files after a measurement of their folder has failed', async () => {
+  const shared = scratchFolder();
+  const aside = join(scratchFolder(), 'aside');
+  const meter = new DiskMeter(() => [shared]);
+  const node = { disk: new DiskAccount(scratchFolder()), processes: [] };
+  writeFileSync(join(shared, 'from before'), Buffer.alloc(4 * mebibyte, 1));
+  await meter.measure([node]);
+  // A missing folder has no size, like one that takes too long to measure.
+  renameSync(shared, aside);
+  await meter.measure([node]);
+  renameSync(aside, shared);
+  await meter.measure([node]);
+  expect(node.disk.bytes).toBe(0);
 });

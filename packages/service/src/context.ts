@@ -9,7 +9,7 @@ import type {
   Trust,
 } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { readSigned, type Signer } from '@hearsay/common/signatures';
+import { readSigned, type SignedText, type Signer } from '@hearsay/common/signatures';
 import { type HostContext, hostContextOf } from './host-context.js';
 import { Lifecycle } from './lifecycle.js';
 import { MemoryBudget } from './memory/budget.js';
@@ -91,7 +91,11 @@ export class ServiceContext {
   /** Says why a text cannot be from its author, if so. A neighbor that forges one is banned. */
   forgeryReason(text: string, author: NodeId, neighbor: Neighbor): string | undefined {
     if (this.signer === undefined) return undefined;
-    const proof = this.readSigned(text);
+    return this.forgeryReasonOf(this.readSigned(text), author, neighbor);
+  }
+
+  /** The same in a network that signs, for a caller that has read the signature already. */
+  forgeryReasonOf(proof: SignedText | undefined, author: NodeId, neighbor: Neighbor) {
     // TLS has proved the neighbor's key, and the members of a closed network are trusted.
     const isOwnWord = proof !== undefined && proof.signer === neighbor.fingerprint;
     if (isOwnWord && closedBy(this.peer.settings) !== undefined) return undefined;

@@ -3,7 +3,7 @@
 import type { Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { readSigned } from '@hearsay/common/signatures';
+import { readSigned, type SignedText } from '@hearsay/common/signatures';
 import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
@@ -79,12 +79,13 @@ export class Receiver {
     const isNext = batch.first <= stream.position.next && batch.last >= stream.position.next;
     if (isNext && data.refused && !older && !source.acceptLoss(link, 'refused')) return undefined;
     if (!isNext) return void this.dropEarly(link, stream, source, data.last);
-    if (this.isSigned && !this.verify(stream, batch, neighbor))
+    const proof = this.isSigned ? this.service.readSigned(batch.header) : undefined;
+    if (this.isSigned && !this.verify(stream, batch, proof, neighbor))
       return void source.dropped(link, data.last);
     source.brought(link, bytes.length);
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = refused && new Map(refused.map((index) => [index, refusedOnTheWay]));
-    this.add(link, data.ageMs, { stream, batch, bytes, refusals });
+    this.add(link, data.ageMs, { stream, batch, bytes, refusals, signer: proof?.signer });
     return undefined;
   }
 
@@ -108,9 +109,9 @@ export class Receiver {
   private add(
     link: Link,
     ageMs: number,
-    fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'passed'>,
+    fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'signer' | 'passed'>,
   ): void {
-    const { stream, batch, bytes, refusals, passed } = fields;
+    const { stream, batch, bytes, refusals, signer, passed } = fields;
     const { inflow } = this.streams;
     const { neighbor } = link;
     inflow.charge(link, batch.entries.length);
@@ -127,7 +128,7 @@ export class Receiver {
       arrivedMs,
       publishedMs: arrivedMs - ageMs,
       from: neighbor.id,
-      signer: this.isSigned ? this.service.readSigned(batch.header)?.signer : undefined,
+      signer,
       neighbor,
       refusals,
       link,
@@ -163,8 +164,9 @@ export class Receiver {
     const [firstMs, lastMs] = [nowMs - pass.firstAgeMs, nowMs - ageMs];
     const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics, version };
     stream.identifyAuthor(this.streams.members.runAt(stream.author));
+    const signer = this.isSigned ? neighbor.fingerprint : undefined;
     if (batch === undefined || next === stream.position.next) stream.pass(passed);
-    else this.add(link, ageMs, { stream, batch, bytes, refusals: undefined, passed });
+    else this.add(link, ageMs, { stream, batch, bytes, refusals: undefined, signer, passed });
     if (counts !== undefined && stream.log.open) link.send({ type: 'retell', stream: stream.key });
     return undefined;
   }
@@ -188,9 +190,14 @@ export class Receiver {
   }
 
   /** Logs a forged batch. @returns whether the batch is genuine. */
-  private verify({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
-    const { header, author } = batch;
-    const reason = this.service.forgeryReason(header, author, neighbor);
+  private verify(
+    { idAt }: Stream,
+    batch: Batch,
+    proof: SignedText | undefined,
+    neighbor: Neighbor,
+  ): boolean {
+    const { author } = batch;
+    const reason = this.service.forgeryReasonOf(proof, author, neighbor);
     if (reason === undefined) return true;
     const id = messageIdOf(idOf(batch, 0, idAt));
     this.peer.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });

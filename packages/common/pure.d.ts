@@ -20,7 +20,7 @@ interface Math {
   random(): UseTheRandomOfTheContext;
 }
 
-type BufferEncoding = 'utf8' | 'latin1' | 'hex' | 'base64' | 'base64url';
+type BufferEncoding = 'utf8' | 'utf16le' | 'latin1' | 'hex' | 'base64' | 'base64url';
 
 interface Buffer<Memory extends ArrayBufferLike = ArrayBufferLike> extends Uint8Array<Memory> {
   toString(encoding?: BufferEncoding, start?: number, end?: number): string;
@@ -57,6 +57,9 @@ declare class TextDecoder {
   constructor(encoding?: string, options?: { fatal?: boolean; ignoreBOM?: boolean });
   decode(bytes?: Uint8Array, options?: { stream: boolean }): string;
 }
+
+/** The public types name it, but only the library uses it. */
+type AbortSignal = unknown;
 
 declare class URL {
   constructor(text: string);

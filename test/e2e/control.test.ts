@@ -158,6 +158,17 @@ test('ask names the members that answered, failed, have no handler or are silent
   await expectRun(`${ask} --for 5s --timeout 3s`, 1, 'silent: plain');
 });
 
+test('ask --one gives the request to a single member that can answer it', async () => {
+  await startPeer(6001, '--name idle --tag role=worker');
+  const handler = `--on query='echo "$HEARSAY_PEER_NAME" >> runs; echo done'`;
+  for (const port of [6002, 6003])
+    await startPeer(port, `--name w${port} --tag role=worker ${handler}`);
+  const ask = 'hearsay ask job --peer 6001 --one --for 1m --tag role=none';
+  expect(await expectRun(`${ask} --tag role=worker`, 0)).toMatch(/^w\d+: done\n$/);
+  expect(readFileSync(join(session.folder, 'runs'), 'utf8')).toMatch(/^w\d+\n$/);
+  await expectRun(ask, 1, 'no live member has these tags');
+});
+
 test('a command times out at a peer that is stopped, before or during its request', async () => {
   const peer = await startPeer(6001, `--on query='sleep 20'`);
   const asking = session.start('hearsay ask x --for 5m --timeout 3s');

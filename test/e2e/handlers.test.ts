@@ -75,3 +75,18 @@ test('kill -9 leaves no file of a running handler behind', async () => {
   peer.child.kill('SIGKILL');
   await expect.poll(folders).toEqual([]);
 });
+
+test('a closing peer lets its script finish a long answer to a request', async () => {
+  const script = 'echo running >&2; while [ ! -e go ]; do sleep 0.02; done; cat';
+  const { folder, other, peer, logged } = await peerWith('--on', `query=${script}`);
+  const text = 'x'.repeat(1_100_000);
+  const role = { tags: { role: 'web' } };
+  const answer = other.request(role, text, { timeout: '30s' });
+  await logged(/text=running/);
+  const ended = peer.end('SIGTERM');
+  const probe = () => other.request(role, 'q', { timeout: 50 }).catch(({ code }) => code);
+  await expect.poll(probe).toBe('MEMBER_UNAVAILABLE');
+  writeFileSync(join(folder, 'go'), '');
+  expect(JSON.parse((await answer).text).query.text === text).toBe(true);
+  expect(await ended).toBe(0);
+});

@@ -165,7 +165,19 @@ export interface PublishProgress {
   readonly recipients: number;
 }
 
-export interface AskOptions {
+/** Stands for any one live member with all these tags, which may be the asking peer itself. */
+export interface Role {
+  readonly tags: Tags;
+}
+
+export interface RequestOptions {
+  /** The longest wait for the answer. Default: 3 s. */
+  readonly timeout?: Duration | undefined;
+  /** Ends the wait with an `AbortError`. A responder that has started goes on. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface AskOptions extends RequestOptions {
   /** Only members with all these tags are asked. Default: all, this peer too. */
   readonly tags?: Tags | undefined;
   /** The longest wait for answers. Default: 3 s. */
@@ -175,6 +187,8 @@ export interface AskOptions {
 
 export interface Answer extends NamedMember {
   readonly text: string;
+  /** Only if the responder has returned bytes. `text` is then their UTF-8. */
+  readonly data?: Uint8Array;
   /** Why there is no answer, or no whole one: `no handler`, `exit code 1`, … */
   readonly error?: string;
   /** Since the query was sent. */
@@ -206,10 +220,15 @@ export interface Query {
 }
 
 /**
- * Returns an answer of up to 16 KiB. If it returns undefined, the asking peer gets the error `no
- * handler`. If it throws, the asking peer gets the exception's message as the error.
+ * Returns a text or bytes: up to 4 MiB for a request, and 16 KiB for a query. If it returns
+ * undefined, the asking peer gets the error `no handler`. If it throws, the asking peer gets the
+ * exception's message as the error.
+ *
+ * A peer of version 0.3.0 or older takes only 16 KiB of text. It gets an error for anything else.
  */
-export type Responder = (query: Query) => string | undefined | PromiseLike<string | undefined>;
+export type Responder = (
+  query: Query,
+) => string | Uint8Array | undefined | PromiseLike<string | Uint8Array | undefined>;
 
 /** About other peers in the whole network. The first listener starts the exchange of members. */
 export interface MemberEvents {
@@ -343,13 +362,18 @@ export interface PeerCalls {
    */
   ask(text: string, options?: AskOptions): Promise<AskResult>;
   /**
-   * Sends up to 16 KiB to one member, given by name or address, and resolves to its answer. Rejects
-   * with the code `UNKNOWN_MEMBER`, `MEMBER_UNAVAILABLE` (dead or too old) or `TIMEOUT`.
+   * Sends up to 4 MiB to one member, given by name or address, and resolves to its answer. Rejects
+   * with the code `UNKNOWN_MEMBER`, `MEMBER_UNAVAILABLE` (closing, dead or too old) or `TIMEOUT`.
+   * A member of version 0.3.0 or older takes only 16 KiB.
+   *
+   * With `{ tags }`, it asks the member with these tags that has the fewest open requests of this
+   * peer, and a suspect only if there is no other. A request that has certainly not started goes to
+   * another member. One that may have started is never repeated, and its error is `unconfirmed`.
    */
   request(
-    member: string | Member,
+    member: string | Member | Role,
     content: string | Uint8Array,
-    options?: Pick<AskOptions, 'timeout'>,
+    options?: RequestOptions,
   ): Promise<Answer>;
   /**
    * Sets or removes tags of the peer, and resolves to all its tags. The name and tags of a

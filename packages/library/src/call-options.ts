@@ -9,6 +9,7 @@ import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import type * as agent from '@hearsay/service/types';
 import type { Environment } from './environment.js';
 import {
+  AbortError,
   ConfigError,
   ConnectError,
   HearsayError,
@@ -25,6 +26,8 @@ const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 })
 const handoverTimeouts = duration({ min: 0, max: 24 * 3_600_000, example: 20_000 });
 const concurrencies = integer({ min: 1, max: 1_000_000, example: 8 });
 const publishNames = ['topic', 'receipts', 'timeout', 'onProgress'];
+const requestNames = ['timeout', 'signal'];
+const roleNames = ['tags'];
 const memberCounts = integer({ min: 1, max: SERVICE_LIMITS.memberPeersMax, example: 3 });
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
@@ -88,16 +91,62 @@ export function readAskOptions(
   given: api.AskOptions,
   defer: Environment['defer'],
 ): agent.QueryOptions {
-  checkNames(given, ['tags', 'timeout', 'onAnswer']);
+  checkNames(given, ['tags', 'timeout', 'onAnswer', 'signal']);
+  checkSignal(given.signal);
   const { tags, timeout, onAnswer } = given;
   return { tags, timeoutMs: msOf(timeout), onAnswer: deferred('onAnswer', onAnswer, defer) };
 }
 
-export function readRequest(member: string | api.Member, given: api.AskOptions) {
-  checkNames(given, ['timeout']);
-  const name = typeof member === 'string' ? member : member?.address;
-  if (typeof name === 'string') return { member: name, timeoutMs: msOf(given.timeout) };
-  throw invalidOption('member', member, 'Use a name, an address or a member.');
+export function readRequest(member: string | api.Member | api.Role, given: api.RequestOptions) {
+  checkNames(given, requestNames);
+  checkSignal(given.signal);
+  return { target: readTarget(member), timeoutMs: msOf(given.timeout) };
+}
+
+/** A member of the list has tags too, so its address comes first. */
+function readTarget(member: string | api.Member | api.Role): agent.Target {
+  if (typeof member === 'string') return member;
+  const { address, tags } = (member ?? {}) as Partial<api.Member & api.Role>;
+  if (typeof address === 'string') return address;
+  if (tags === undefined || 'address' in member)
+    throw invalidOption(
+      'member',
+      member,
+      "Use a name, an address, a member or { tags: { role: 'web' } }.",
+    );
+  checkNames(member, roleNames);
+  return { tags };
+}
+
+function checkSignal(signal: AbortSignal | undefined): void {
+  if (signal !== undefined && typeof signal?.aborted !== 'boolean')
+    throw invalidOption('signal', signal, 'Use the signal of an AbortController.');
+}
+
+/**
+ * Makes a request or a query that a signal can end. An invalid signal is left to `start`.
+ * @param name names the call in the error.
+ */
+export function abortable<T>(
+  name: string,
+  signal: AbortSignal,
+  start: (cancellation: agent.Cancellation) => Promise<T>,
+): Promise<T> {
+  const cancellation: agent.Cancellation = { isCancelled: false };
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const abort = () => {
+    const details = { cause: signal.reason, unconfirmed: cancellation.stop !== undefined };
+    reject(new AbortError('ABORT_ERR', `${name} was aborted`, details));
+    cancellation.isCancelled = true;
+    cancellation.stop?.();
+  };
+  if (signal.aborted) abort();
+  else {
+    signal.addEventListener?.('abort', abort);
+    const removeListener = () => signal.removeEventListener?.('abort', abort);
+    start(cancellation).then(resolve, reject).finally(removeListener);
+  }
+  return promise;
 }
 
 /** A pattern is copied, since the peer keeps it and the program may change its object. */
@@ -128,8 +177,7 @@ export function readHandlerOptions(
 export function readReadyOptions(given: api.ReadyOptions) {
   checkNames(given, ['members', 'timeout', 'signal']);
   const { members = 1, timeout, signal } = given;
-  if (signal !== undefined && typeof signal?.aborted !== 'boolean')
-    throw invalidOption('signal', signal, 'Use the signal of an AbortController.');
+  checkSignal(signal);
   const timeoutMs =
     timeout === undefined ? Infinity : readValue('timeout', timeout, readyTimeouts, 'ms');
   return { members: readValue('members', members, memberCounts), timeoutMs, signal };

@@ -5,10 +5,16 @@ import { tagsProblem } from '@hearsay/common/options/profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
 import { connectControl } from '@hearsay/service/cli/connect-control';
-import { bodyOf, type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
+import { type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
 import { lossText } from '@hearsay/service/handover/loss-text';
 import type { AgentEvent } from '@hearsay/service/types';
-import { errorOf, readAskOptions, readPublishOptions, readRequest } from './call-options.js';
+import {
+  abortable,
+  errorOf,
+  readAskOptions,
+  readPublishOptions,
+  readRequest,
+} from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption } from './option-reader.js';
@@ -59,13 +65,24 @@ export class PeerClient
 
   async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
     const options = readAskOptions(given, defer);
+    const { signal } = given;
     if (options.tags !== undefined) refuseOption(tagsProblem(options.tags));
-    return settled(this.#client.ask(text, options));
+    return sent('ask()', signal, () =>
+      this.#client.ask(text, {
+        ...options,
+        onAnswer: (one) => signal?.aborted || options.onAnswer?.(one),
+      }),
+    );
   }
 
-  async request(member: string | api.Member, content: string | Uint8Array, given = {}) {
-    const params = { ...readRequest(member, given), ...bodyOf(content) };
-    return settled<api.Answer>(this.#client.request('request', params));
+  async request(
+    member: string | api.Member | api.Role,
+    content: string | Uint8Array,
+    given: api.RequestOptions = {},
+  ) {
+    const { target, timeoutMs } = readRequest(member, given);
+    if (typeof target !== 'string') refuseOption(tagsProblem(target.tags));
+    return sent('request()', given.signal, () => this.#client.askOne(target, content, timeoutMs));
   }
 
   async setTags(changes: api.TagChanges): Promise<api.Tags> {
@@ -108,6 +125,19 @@ export class PeerClient
     else if (!this.emit('gap', event.gap) && this.#warnings.take(performance.now()))
       this.emit('warning', gapWarning(event.gap), { code: 'GAP' });
   }
+}
+
+/** The peer cannot be told of an abort, so it waits for the answers until the timeout. */
+function sent<T>(
+  name: string,
+  signal: AbortSignal | undefined,
+  send: () => Promise<T>,
+): Promise<T> {
+  if (signal === undefined) return settled(send());
+  return abortable(name, signal, (cancellation) => {
+    cancellation.stop = () => {};
+    return settled(send());
+  });
 }
 
 /** Settles after the callbacks that were deferred, and with the errors of the library. */

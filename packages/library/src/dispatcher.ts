@@ -8,14 +8,15 @@
 import type { EventEmitter } from 'node:events';
 import { quote } from '@hearsay/common/control-characters';
 import type { Timers } from '@hearsay/common/node/timers';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { Agent } from '@hearsay/service/agent';
 import type { Lane } from '@hearsay/service/link/windows';
 import { Unread } from '@hearsay/service/memory/unread';
 import type { Run, Subscription } from '@hearsay/service/topics/sink';
+import { Backpressure } from './backpressure.js';
 import type { Environment } from './environment.js';
 import type { Inbox, Received, Sequel, Task } from './inbox.js';
-import { MessageQueue, type QueueHost } from './message-queue.js';
-import { usualQueueSize } from './node-options.js';
+import { MessageQueue, type QueueHost, usualQueueSize } from './message-queue.js';
 import { type FailureListener, verdictOf } from './program-functions.js';
 import { type Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -27,6 +28,12 @@ const resumeBytes = backlogBytesMax / 2;
 const messageOverheadBytes = 1_000;
 /** While the inbox waits for a reader, it looks this often whether that reader still keeps up. */
 const roomCheckMs = 100;
+
+/**
+ * A closing peer waits this long for a loop to ask for its next message. Unlike a handler, a loop
+ * does not show whether it awaits `close`, or has been abandoned.
+ */
+const loopPatienceMs = 2_000;
 
 const noHandlers: Handler[] = [];
 
@@ -44,7 +51,7 @@ interface Waiting extends Received {
 
 export interface DispatcherHost {
   readonly peer: EventEmitter & { readonly closed: boolean; readonly address: string };
-  readonly queueSize: number;
+  readonly queueSize: number | undefined;
   readonly yieldsAfterEachMessage: boolean;
   readonly failed: FailureListener;
   notify(task: Task): void;
@@ -54,9 +61,10 @@ export interface DispatcherHost {
 }
 
 export class Dispatcher implements QueueHost {
-  /** `start` sets `agent` and `unread`. */
+  /** `start` sets these three. */
   private agent!: Agent;
   unread!: Unread;
+  backpressure!: Backpressure;
   readonly validators = new Map<string, api.Validator>();
   readonly handlers: TopicHandlers;
   /** The queue of the loops. */
@@ -75,7 +83,7 @@ export class Dispatcher implements QueueHost {
   ) {
     const newQueue = () => new MessageQueue(host.queueSize, this);
     this.queue = newQueue();
-    this.handlers = new TopicHandlers(newQueue, (topic, error) =>
+    this.handlers = new TopicHandlers(host.peer, newQueue, (topic, error) =>
       host.failed('HANDLER_FAILED', `a handler of ${quote(topic)} has failed`, error),
     );
     inbox.onMessage = (received) => this.handle(received as Waiting);
@@ -84,8 +92,9 @@ export class Dispatcher implements QueueHost {
   start(agent: Agent, timers: Timers): void {
     this.agent = agent;
     this.unread = new Unread(agent.memory, timers);
+    this.backpressure = new Backpressure(agent, this.environment, timers);
     // A program that asks for longer queues wants them to be limited only by the budget.
-    if (this.host.queueSize > usualQueueSize) this.unread.share.bytesMax = Infinity;
+    if ((this.host.queueSize ?? 0) > usualQueueSize) this.unread.share.bytesMax = Infinity;
     this.handlers.share = agent.memory.shares.subscriptions;
   }
 
@@ -93,9 +102,9 @@ export class Dispatcher implements QueueHost {
   readonly receive = (run: Run): void => {
     const { host, inbox } = this;
     const { messages, origin, topic = '' } = run;
+    if (host.peer.closed || !this.agent.life.takesWork) return;
     // Repair can also bring what this address has published before a restart.
-    if (host.peer.closed || (origin === 'member' && messages[0]?.author === host.peer.address))
-      return;
+    if (origin === 'member' && messages[0]?.author === host.peer.address) return;
     let bytes = 0;
     for (let at = 0; at < messages.length; at += 1) {
       const message = messages[at] as api.Message;
@@ -142,7 +151,7 @@ export class Dispatcher implements QueueHost {
     if (this.backlogBytes.messages >= this.unread.share.room) return true;
     if (queue.hasReaders && inbox.size >= queue.room) return true;
     // The queues of the handlers count as one, since there may be thousands.
-    const room = this.host.queueSize - (this.queuedCount - queue.length);
+    const room = (this.host.queueSize ?? usualQueueSize) - (this.queuedCount - queue.length);
     return this.handlers.queues.size > 0 && inbox.size >= room;
   }
 
@@ -191,8 +200,12 @@ export class Dispatcher implements QueueHost {
       // An earlier handler of the same message may have ended this one.
       if (!handler.hasEnded) isReaderAtWork = handler.deliver(message) || isReaderAtWork;
     }
-    if (!this.unread.makeRoom()) this.inbox.pause = Promise.all([this.inbox.pause, this.room()]);
     const listenerCount = host.peer.listenerCount('message');
+    if (host.queueSize === undefined && this.backpressure.isDue) {
+      const mustWait = listenerCount === 0 && this.areAllBehind(handlers, isQueued);
+      this.backpressure.add(message.receivedFrom, mustWait);
+    }
+    if (!this.unread.makeRoom()) this.inbox.pause = Promise.all([this.inbox.pause, this.room()]);
     if (listenerCount > 0) host.peer.emit('message', message);
     // A program that waits with `once` needs its turn.
     const isAwaited = listenerCount > 0 && host.peer.listenerCount('message') !== listenerCount;
@@ -200,8 +213,32 @@ export class Dispatcher implements QueueHost {
     return isReaderAtWork ? 'reads' : 'follows';
   }
 
+  /** Whether each reader of the last message has earlier ones to read. */
+  private areAllBehind(handlers: readonly Handler[], isQueued: boolean): boolean {
+    const isBehind = (queue: MessageQueue | undefined) => queue?.hasReaders && queue.length > 1;
+    return (
+      (!isQueued || isBehind(this.queue) === true) && handlers.every(({ queue }) => isBehind(queue))
+    );
+  }
+
   private readonly isHandled = (one: Subscription): boolean =>
     one.detail !== undefined && this.agent.table.isOfProgram(one);
+
+  // Closing
+
+  /** Whether the program has messages in hand. */
+  get isRunning(): boolean {
+    const hasBacklog = this.backlogBytes.messages > 0 && this.inbox.size > 0;
+    if (hasBacklog || this.handlers.isRunning) return true;
+    return this.queue.isInUseSince(this.environment.monotonicMs() - loopPatienceMs);
+  }
+
+  /** Names the messages that the program has not finished. */
+  get unfinished(): string[] {
+    const { handlers, queue } = this;
+    if (!queue.hasReaders || queue.length === 0) return handlers.unfinished;
+    return [...handlers.unfinished, `${pluralize(queue.length, 'message')} of a loop`];
+  }
 
   // The queues
 

@@ -115,6 +115,16 @@ export abstract class EmbeddedNode<
     return this.#closing !== undefined;
   }
 
+  /** Whether the node takes the program's calls, and tells it of events. */
+  protected get isServing(): boolean {
+    return !this.closed;
+  }
+
+  /** Whether the node has started, and has neither left nor crashed. */
+  protected get isRunning(): boolean {
+    return this.#running?.hasExited === false;
+  }
+
   /**
    * If the start fails, nothing is left open.
    * @param values may change during `setUp`.
@@ -158,9 +168,9 @@ export abstract class EmbeddedNode<
     return this;
   }
 
-  /** Schedules code of the program, unless the node is closing. */
+  /** Schedules code of the program, unless the node has stopped serving it. */
   protected notify(event: Task): void {
-    if (this.closed) return;
+    if (!this.isServing) return;
     if (this.#heldEvents === undefined) this.inbox.add(event);
     else this.#heldEvents.push(event);
   }

@@ -21,8 +21,9 @@ import type { HandoverDone } from '@hearsay/service/handover/handover';
 import { changeOf, type Maps } from '@hearsay/service/maps/maps';
 import type { Change } from '@hearsay/service/maps/replica';
 import type { Subscription } from '@hearsay/service/topics/sink';
-import type { AgentEvent } from '@hearsay/service/types';
+import type { AgentEvent, Cancellation } from '@hearsay/service/types';
 import {
+  abortable,
   errorOf,
   orThrow,
   readAskOptions,
@@ -42,13 +43,9 @@ import type { Environment, RunningNode } from './environment.js';
 import { AbortError, TimeoutError } from './errors.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
-import {
-  answer,
-  checkFunction,
-  type FailureListener,
-  shown,
-  verdictOf,
-} from './program-functions.js';
+import { checkFunction, type FailureListener, shown, verdictOf } from './program-functions.js';
+import { ProgramResponder } from './program-responder.js';
+import { RunningCalls } from './running-calls.js';
 import { type MapCall, SharedMap } from './shared-map.js';
 import type { Handler, TopicHandlers } from './topic-handlers.js';
 import type * as api from './types.js';
@@ -78,7 +75,9 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   #maps: Maps | undefined;
   #closeTimeoutMs: number | undefined;
   #loss: api.Loss | undefined;
-  #responder: { readonly call: api.Responder; remove(): void } | undefined;
+  readonly #responder: ProgramResponder;
+  /** A closing peer goes on serving its program until the work in hand has finished. */
+  #isServing = true;
   #worker: ClusterWorker | undefined;
   #controlSocket: { close(): void } | undefined;
 
@@ -108,6 +107,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     });
     this.#handlers = this.#dispatcher.handlers;
     this.#calls = new Calls(environment, this.inbox, this.#dispatcher);
+    this.#responder = new ProgramResponder(this, environment, this.notify.bind(this), this.#failed);
   }
 
   // Calls
@@ -119,7 +119,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     const published = this.#calls.start<api.PublishResult>(
       (done) => {
         const options = readPublishOptions(given, this.inbox.add);
-        if (this.closed) throw errorOf(closedError('publish()'));
+        if (!this.#isServing) throw errorOf(closedError('publish()'));
         this.node.agent.publish(content, options, done);
       },
       mayOvertake && !yields ? this.#usualPublish : { mayOvertake, isPaced: mayOvertake, onValue },
@@ -141,17 +141,25 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   readonly #usualPublish = { mayOvertake: true, isPaced: true, onValue: this.#warnIfAlone };
 
   ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
-    return this.#calls.start((done) => {
-      const options = readAskOptions(given, this.inbox.add);
-      this.#openAgent.ask(text, options, done);
-    });
+    const start = (cancellation?: Cancellation) =>
+      this.#calls.start<api.AskResult>((done) => {
+        const options = readAskOptions(given, this.inbox.add);
+        this.#openAgent.ask(text, { ...options, cancellation }, done);
+      });
+    return given?.signal ? abortable('ask()', given.signal, start) : start();
   }
 
-  request(member: string | api.Member, content: string | Uint8Array, given = {}) {
-    return this.#calls.start<api.Answer>((done) => {
-      const request = readRequest(member, given);
-      this.#openAgent.request(request.member, content, request, done);
-    }, requesting);
+  request(
+    member: string | api.Member | api.Role,
+    content: string | Uint8Array,
+    given: api.RequestOptions = {},
+  ) {
+    const start = (cancellation?: Cancellation) =>
+      this.#calls.start<api.Answer>((done) => {
+        const { target, timeoutMs } = readRequest(member, given);
+        this.#openAgent.request(target, content, { timeoutMs, cancellation }, done);
+      }, requesting);
+    return given?.signal ? abortable('request()', given.signal, start) : start();
   }
 
   fetchMembers(): Promise<api.MemberInfo[]> {
@@ -211,11 +219,11 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   }
 
   members(): api.MemberInfo[] {
-    return this.closed ? [] : this.node.agent.liveMembers();
+    return this.#isServing ? this.node.agent.liveMembers() : [];
   }
 
   neighbors(): api.Neighbor[] {
-    return this.closed ? [] : this.node.agent.neighbors();
+    return this.#isServing ? this.node.agent.neighbors() : [];
   }
 
   stats(): api.PeerStats {
@@ -224,6 +232,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   async ready(given: api.ReadyOptions = {}): Promise<void> {
     const { members, timeoutMs, signal } = readReadyOptions(given);
+    // The work in hand may check that its peer is ready, although that has begun to close.
+    if (this.closed && this.members().length >= members) return;
     if (!this.closed) this.node.agent.watchReadiness();
     if (members > 1 && !this.closed) this.node.agent.watchMembers();
     const whyNot = () => this.#monitor.whyNotReady(members);
@@ -267,8 +277,12 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     return this.node.agent.textBytesMax;
   }
 
+  protected override get isServing(): boolean {
+    return this.#isServing;
+  }
+
   get #openAgent() {
-    if (this.closed) throw errorOf(closedError());
+    if (!this.#isServing) throw errorOf(closedError());
     return this.node.agent;
   }
 
@@ -294,7 +308,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   /** A value is parsed only when its event is due, since all of them would double the maps. */
   #emitChanges(changes: readonly Change[]): void {
-    if (this.closed) return;
+    if (!this.#isServing) return;
     for (const change of changes) {
       const bytes = 1_000 + change.write.bytes;
       this.#dispatcher.addBacklog(bytes, 'maps', changeBytes);
@@ -307,7 +321,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   owner(key: string, given: api.OwnerOptions = {}): api.MemberInfo | undefined {
     const options = readOwnerOptions(key, given);
-    return this.closed ? undefined : this.node.agent.useOwners().of(key, options);
+    return this.#isServing ? this.node.agent.useOwners().of(key, options) : undefined;
   }
 
   watchOwner(key: string, listener: api.OwnerListener, given: api.OwnerOptions = {}) {
@@ -338,27 +352,14 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   respond(responder: api.Responder | undefined): void {
     checkFunction('responder', responder);
-    this.#warnIfReplaced('respond()', 'RESPONDER_REPLACED', this.#responder?.call, responder);
-    this.#responder?.remove();
-    this.#responder = undefined;
+    this.#warnIfReplaced('respond()', 'RESPONDER_REPLACED', this.#responder.call, responder);
+    this.#responder.call = responder;
     if (responder === undefined) return;
     const isOpen = closedBy(this.#values) === undefined && !this.listensOnLoopback;
     if (isOpen && this.mayWarn('open responder')) {
       const risk = `anyone who can reach ${this.address} can query the responder of this peer`;
       this.warn(`${risk}: close the network with a \`secret\``, 'OPEN_RESPONDER');
     }
-    const remove = this.node.agent.respond((query, reply) => {
-      const endMs = this.environment.monotonicMs() + query.timeoutMs;
-      this.notify(() => {
-        // Otherwise the backlog of a responder that cannot keep up would grow without end.
-        if (this.environment.monotonicMs() > endMs) return;
-        // The program may have replaced or removed its responder meanwhile.
-        const current = this.#responder?.call ?? (() => undefined);
-        answer(current, query, this.#failed, (given) => this.closed || reply(given));
-      });
-      return true;
-    });
-    this.#responder = { call: responder, remove };
   }
 
   validate(topic: string, validator: api.Validator | undefined): void {
@@ -400,6 +401,8 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
   #listen({ agent, context }: ServicePeer): void {
     const { receive } = this.#dispatcher;
     this.#dispatcher.start(agent, context.timers);
+    agent.respond(this.#responder.accept);
+    agent.life.work.add({ isRunning: () => this.#hasWork, end: () => this.#stopServing() });
     agent.listen((event) => this.#handleEvent(event), { echo: this.#values.echo, receive });
   }
 
@@ -485,27 +488,50 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
 
   override close(options: api.HandoverOptions): Promise<api.Loss | undefined>;
   override close(): Promise<void>;
-  override async close(given?: api.HandoverOptions): Promise<unknown> {
-    // As a listener, this method gets the name of a signal or an event.
+  override close(given?: api.HandoverOptions): Promise<unknown> {
+    return RunningCalls.closing(this, this.#close(given));
+  }
+
+  async #close(given: api.HandoverOptions | undefined): Promise<api.Loss | undefined> {
+    // As a listener, `close` gets the name of a signal or an event.
     if (isObject(given) && 'timeout' in given) this.#closeTimeoutMs ??= readHandoverTimeout(given);
+    if (!this.#hasWork) this.#isServing = false;
     await super.close();
     return this.#loss;
+  }
+
+  get #hasWork(): boolean {
+    if (!this.#isServing || !this.isRunning) return false;
+    return this.#responder.isRunning || this.#dispatcher.isRunning;
+  }
+
+  /** This runs inside the node, between the work in hand and the handover. */
+  #stopServing(): void {
+    this.#isServing = false;
+    this.node.agent.refuseWaiting(closedError('publish()'));
+    const count = this.#responder.unfinishedCount;
+    const requests = count > 0 ? [pluralize(count, 'request')] : [];
+    const unfinished = [...requests, ...this.#dispatcher.unfinished];
+    if (unfinished.length === 0) return;
+    const problem = `this peer closes before its program has finished ${unfinished.join(', ')}`;
+    const effect = 'That work goes on while the process runs, but can no longer use the peer';
+    const text = `${problem}. ${effect}: make it quicker, or raise --close-timeout`;
+    this.warn(text, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
 
   protected override async onClosing(running: RunningNode<ServicePeer>): Promise<void> {
     const { agent } = running.node;
     this.#worker?.closeEntrance();
     for (const giveUp of this.#waits) giveUp();
-    agent.refuseWaiting(closedError('publish()'));
     let isHandedOver = false;
     const done: HandoverDone = (loss) => {
       [isHandedOver, this.#loss] = [true, loss];
     };
     const timeoutMs = this.#closeTimeoutMs ?? this.#values.closeTimeoutMs;
-    const endMs = this.environment.monotonicMs() + timeoutMs;
     if (!running.hasExited) agent.handOver(done, timeoutMs);
     await this.environment.waitUntil(() => running.hasExited || isHandedOver, timeoutMs);
     if (!running.hasExited) agent.handOver(done, 0);
+    else if (!isHandedOver) this.#stopServing();
     if (!running.hasExited) {
       running.node.flushGossip();
       // After the goodbye, a neighbor refuses the datagrams that are still on their way.
@@ -516,12 +542,6 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       await this.environment.waitUntil(() => !running.node.hasConnections, LIMITS.leaveMs);
     }
     this.#controlSocket?.close();
-    if (this.#handlers.queues.size === 0) return;
-    const unfinished = await this.#handlers.finish(this.environment, this.inbox, endMs);
-    if (unfinished === 0) return;
-    const problem = `this peer closes before its handlers have finished (${unfinished})`;
-    const fix = 'the messages are handled only if the process keeps running';
-    this.warn(`${problem}: ${fix}`, 'HANDLERS_BEHIND', { isAboutClosing: true });
   }
 
   protected override onReleased(): void {

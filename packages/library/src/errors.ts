@@ -81,7 +81,7 @@ export class ConnectError extends HearsayError<
   override readonly name: string = 'ConnectError';
 }
 
-/** The signal was aborted during the start or during `ready`. `cause` is its reason. */
+/** The signal was aborted during the start, `ready`, `request` or `ask`. `cause` is its reason. */
 export class AbortError extends HearsayError<'ABORT_ERR'> {
   override readonly name: string = 'AbortError';
 }

@@ -1,12 +1,18 @@
-/** The messages that wait for a loop or a handler. If the queue is full, the oldest is dropped. */
+/**
+ * The messages that wait for a loop or a handler. If the queue is full, the oldest is dropped.
+ * Unless the program has chosen a size, only memory limits a queue that has a reader.
+ */
 import type { Gap, Message } from '@hearsay/common/api';
 import { Fifo } from '@hearsay/common/fifo';
 import type { Content, Unread } from '@hearsay/service/memory/unread';
 import { inOwnContext } from './async-context.js';
+import type { Backpressure } from './backpressure.js';
 import type { Environment } from './environment.js';
 import type { Inbox } from './inbox.js';
 import { Losses, type LossMemory } from './losses.js';
 
+/** The size of a queue without a reader. A reader that lags further is tested for its speed. */
+export const usualQueueSize = 1_024;
 /** If the queue is full, the readers get the time to read a batch before anything is dropped. */
 const batchMax = 512;
 const msPerMessage = 0.5;
@@ -22,6 +28,7 @@ export interface QueueHost {
   readonly inbox: Inbox;
   readonly environment: Environment;
   readonly unread: Unread;
+  readonly backpressure: Backpressure;
   readonly lossMemory: LossMemory;
   queuedCount: number;
   droppedCount: number;
@@ -46,11 +53,16 @@ export class MessageQueue {
   /** The part of their next step that the readers have taken, and when the step is due. */
   private progress = idle;
   private dueTick = 0;
+  /** When a loop last got a message. */
+  private handedMs = Number.NEGATIVE_INFINITY;
+  private readonly sizeMax: number;
 
   constructor(
-    private readonly sizeMax: number,
+    private readonly chosenSize: number | undefined,
     private readonly host: QueueHost,
-  ) {}
+  ) {
+    this.sizeMax = chosenSize ?? usualQueueSize;
+  }
 
   get hasReaders(): boolean {
     return this.readers.size > 0;
@@ -65,14 +77,21 @@ export class MessageQueue {
   }
 
   get keepsUp(): boolean {
-    return this.hasReaders && !this.isSlow && !this.host.unread.isOverdue(this.dueTick);
+    const { unread, backpressure } = this.host;
+    const isWaitedFor = !this.isSlow || backpressure.isHarmless;
+    return this.hasReaders && isWaitedFor && !unread.isOverdue(this.dueTick);
+  }
+
+  /** Whether a loop works on a message that it has got after this time. */
+  isInUseSince(sinceMs: number): boolean {
+    return this.readers.size > this.waitingReaders.length && this.handedMs > sinceMs;
   }
 
   /** Call this in a callback of the inbox. @returns whether it has woken a reader. */
   push(message: Message): boolean {
     const { host } = this;
     const { unread, inbox } = host;
-    if (this.room === 0) this.dropOldest();
+    if (this.room <= 0 && (this.chosenSize !== undefined || !this.hasReaders)) this.dropOldest();
     const { share } = unread;
     while (
       !this.hasReaders &&
@@ -108,6 +127,7 @@ export class MessageQueue {
     this.reportLosses();
     if (this.items.length === 0) return this.host.takeFor(this);
     const { message } = this.takeOldest();
+    this.host.backpressure.progressMs = this.host.environment.monotonicMs();
     this.progress += Math.max(1 / step.messages, (message.data?.length ?? 0) / step.bytes);
     if (this.items.length === 0) {
       this.isSlow = false;
@@ -154,7 +174,10 @@ export class MessageQueue {
       next: async () => {
         while (this.readers.has(reader)) {
           const value = this.take();
-          if (value !== undefined) return { done: false, value };
+          if (value !== undefined) {
+            this.handedMs = this.host.environment.monotonicMs();
+            return { done: false, value };
+          }
           if (this.hasEnded) break;
           await new Promise<void>((wake) => this.waitingReaders.push(wake));
         }

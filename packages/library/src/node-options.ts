@@ -24,7 +24,7 @@ import { checkNames, givenKeys, invalidOption, readOptions, readValue } from './
 import type { PeerOptions, SeedOptions, TopicOptions, TopicSelector } from './types.js';
 
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
-  readonly queueSize: number;
+  readonly queueSize: number | undefined;
   readonly echo: boolean;
   readonly publishRate: number;
   /** The option `port`, if this is a worker that listens on another port. */
@@ -32,7 +32,6 @@ export interface EmbeddedPeerValues extends PeerValues, SeedSource {
 }
 
 export const seedOptionNames = optionNames(seedOptions);
-export const usualQueueSize = 1_024;
 
 export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate', 'echo'];
 
@@ -84,6 +83,7 @@ export function readPeerOptions(
   const { usual, max } = publishRates(values);
   const rate = options.publishRate ?? usual;
   const rates = integer({ min: 1, max: Math.min(max, 1e8), example: Math.min(usual, 1_000) });
+  const queueSize = options.queueSize ?? undefined;
   const queueSizes = integer({ min: 1, max: 1_000_000, example: 1_024 });
   return {
     ...values,
@@ -96,7 +96,7 @@ export function readPeerOptions(
     gossipIntervalMs: isAutomatic ? values.gossipIntervalMs : Number.POSITIVE_INFINITY,
     // With a count, automatic messages are also sent with `udp` and in a mesh.
     gossipCount: completeSettings(values).gossipCount,
-    queueSize: readValue('queueSize', options.queueSize ?? usualQueueSize, queueSizes),
+    queueSize: queueSize === undefined ? undefined : readValue('queueSize', queueSize, queueSizes),
   };
 }
 

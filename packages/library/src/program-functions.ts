@@ -1,7 +1,6 @@
-/** Calls a program's responder or validator. Whatever it does, the peer gets a usable result. */
+/** Checks the functions that a program gives to a peer, and calls its validators. */
 import { inspect } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { Reply } from '@hearsay/service/types';
 import { invalidOption } from './option-reader.js';
 import type * as api from './types.js';
 
@@ -12,32 +11,6 @@ const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 export function checkFunction(name: string, value: unknown): void {
   if (value === undefined || typeof value === 'function') return;
   throw invalidOption(name, value, 'Use a function, or undefined to remove it.');
-}
-
-/** A responder that returns a text is answered for at once, without a promise. */
-export function answer(
-  responder: api.Responder,
-  query: api.Query,
-  failed: FailureListener,
-  reply: (answer: Reply) => void,
-): void {
-  const fail = (error: unknown) => {
-    failed('RESPONDER_FAILED', 'the responder has failed', error);
-    reply({ text: '', error: shown(error) });
-  };
-  const finish = (text: unknown) => {
-    if (typeof text === 'string') return reply({ text });
-    if (text === undefined) return reply({ text: '', error: 'no handler' });
-    fail(new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`));
-  };
-  let result: unknown;
-  try {
-    result = responder(query);
-  } catch (error) {
-    return fail(error);
-  }
-  if (typeof result === 'string') finish(result);
-  else Promise.resolve(result).then(finish, fail);
 }
 
 export async function verdictOf(

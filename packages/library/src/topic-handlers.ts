@@ -2,17 +2,17 @@
  * The handlers that a program has given to `subscribe`. A handler with a `concurrency` reads from a
  * queue of its own, as a `for await` loop does, and so has the same backpressure.
  */
+import { quote } from '@hearsay/common/control-characters';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { Share } from '@hearsay/service/memory/budget';
-import { inOwnContext, withoutContext } from './async-context.js';
-import type { Environment } from './environment.js';
-import type { Inbox } from './inbox.js';
 import type { MessageQueue } from './message-queue.js';
+import { RunningCalls } from './running-calls.js';
 import type { Message, TopicHandler, TopicMessage, TopicSelector } from './types.js';
 
-/** A closing peer waits this long for the next call of a handler to finish. */
-const stuckMs = 3_000;
 /** The memory of an empty queue and its closures. */
 const queueBytes = 1_000;
+/** A warning names the topics of at most this many handlers. */
+const namedTopicsMax = 5;
 
 /** The detail of a subscription that was made with a handler. */
 export interface Handler {
@@ -29,15 +29,25 @@ export interface Handler {
 
 type Failed = (error: unknown) => void;
 
+/** What a handler has in hand. */
+interface Load {
+  readonly topicOf: () => string;
+  readonly calls: RunningCalls;
+  readonly queue?: MessageQueue;
+}
+
 export class TopicHandlers {
   readonly queues = new Set<MessageQueue>();
   /** The queues are charged to the share of their subscriptions. */
   share: Share | undefined;
-  /** These count the calls of the handlers that have a `concurrency`. */
-  private started = 0;
-  private finished = 0;
+  /** These handlers have pending calls, even if they were removed. */
+  private readonly loads = new Set<Load>();
+  /** A handler may call `close` before it has returned its promise. */
+  private callingCount = 0;
 
+  /** @param owner the peer. */
   constructor(
+    private readonly owner: object,
     private readonly newQueue: () => MessageQueue,
     private readonly onFailed: (topic: string, error: unknown) => void,
   ) {}
@@ -45,18 +55,23 @@ export class TopicHandlers {
   /** @param selectorOf gives the topic or the pattern, which a warning names. */
   create(
     selectorOf: () => TopicSelector,
-    handler: TopicHandler,
+    call: TopicHandler,
     concurrency: number | undefined,
   ): Handler {
-    const failed = (error: unknown) => {
+    const topicOf = () => {
       const selector = selectorOf();
-      this.onFailed(typeof selector === 'string' ? selector : selector.pattern, error);
+      return typeof selector === 'string' ? selector : selector.pattern;
     };
+    const failed = (error: unknown) => this.onFailed(topicOf(), error);
+    if (concurrency !== undefined) return this.queued(topicOf, call, failed, concurrency);
+    let load: Load | undefined;
+    const settled = () => load?.calls.count === 0 && this.loads.delete(load);
     const deliver = (message: Message) => {
-      promiseOf(handler, message, failed)?.then(undefined, failed);
+      load ??= { topicOf, calls: new RunningCalls(this.owner) };
+      this.start(load, call, message, failed, settled);
       return false;
     };
-    return concurrency === undefined ? { deliver } : this.queued(handler, failed, concurrency);
+    return { deliver };
   }
 
   /** @returns the number of messages that were discarded with its queue. */
@@ -65,60 +80,64 @@ export class TopicHandlers {
     return handler.stop?.() ?? 0;
   }
 
-  /**
-   * Waits for the handlers that have a `concurrency`. A handler may be stuck, or may itself await
-   * `close`, so the wait lasts only while calls finish.
-   * @returns the number of messages that are still unfinished.
-   */
-  async finish(environment: Environment, inbox: Inbox, endMs: number): Promise<number> {
-    const isIdle = () => this.unfinished + inbox.size === 0;
-    for (let hasProgressed = true; hasProgressed && !isIdle();) {
-      const { finished } = this;
-      const waitMs = Math.min(endMs - environment.monotonicMs(), stuckMs);
-      const hasMoved = () => this.finished > finished || isIdle();
-      hasProgressed = waitMs > 0 && (await environment.waitUntil(hasMoved, waitMs));
-    }
-    return this.unfinished;
+  /** A queue waits only while its handler has calls, so the calls tell whether work is left. */
+  get isRunning(): boolean {
+    return this.callingCount > 0 || this.loads.values().some(({ calls }) => calls.awaitedCount > 0);
   }
 
-  private get unfinished(): number {
-    const waiting = [...this.queues].reduce((sum, { length }) => sum + length, 0);
-    return waiting + this.started - this.finished;
+  /** Names the messages that the handlers have not finished. */
+  get unfinished(): string[] {
+    const counts = [...this.loads]
+      .map((one) => [one.calls.awaitedCount + (one.queue?.length ?? 0), one.topicOf()] as const)
+      .filter(([count]) => count > 0);
+    const texts = counts
+      .slice(0, namedTopicsMax)
+      .map(([count, topic]) => `${pluralize(count, 'message')} of ${quote(topic)}`);
+    const more = counts.length - texts.length;
+    return more > 0 ? [...texts, `the messages of ${pluralize(more, 'further handler')}`] : texts;
   }
 
-  private queued(handler: TopicHandler, failed: Failed, concurrency: number): Handler {
+  private start(
+    load: Load,
+    call: TopicHandler,
+    message: Message,
+    failed: Failed,
+    settled: () => void,
+  ) {
+    const hadCalls = load.calls.count > 0;
+    this.callingCount += 1;
+    load.calls.run(call, message as TopicMessage, undefined, failed, settled);
+    this.callingCount -= 1;
+    if (!hadCalls && load.calls.count > 0) this.loads.add(load);
+  }
+
+  private queued(
+    topicOf: () => string,
+    call: TopicHandler,
+    failed: Failed,
+    concurrency: number,
+  ): Handler {
     const queue = this.newQueue();
     const reader = queue.read();
+    const calls = new RunningCalls(this.owner);
+    const load = { topicOf, calls, queue };
     this.queues.add(queue);
     this.share?.add(queueBytes);
-    let running = 0;
     const settled = () => {
-      running -= 1;
-      this.finished += 1;
       // Messages wait in the queue only while all places are taken.
-      while (running < concurrency) {
+      while (calls.count < concurrency) {
         const message = queue.take();
-        if (message === undefined) return;
-        start(message);
+        if (message === undefined) break;
+        this.start(load, call, message, failed, settled);
       }
-    };
-    const rejected = (error: unknown) => {
-      failed(error);
-      settled();
-    };
-    const start = (message: Message) => {
-      this.started += 1;
-      const promise = inOwnContext(() => promiseOf(handler, message, failed));
-      if (promise === undefined) this.finished += 1;
-      else running += 1;
-      promise?.then(settled, rejected);
+      if (calls.count === 0) this.loads.delete(load);
     };
     return {
       queue,
       deliver: (message) => {
-        if (running >= concurrency || queue.length > 0) return queue.push(message);
-        withoutContext(() => start(message));
-        return running >= concurrency;
+        if (calls.count >= concurrency || queue.length > 0) return queue.push(message);
+        this.start(load, call, message, failed, settled);
+        return calls.count >= concurrency;
       },
       stop: () => {
         if (this.queues.delete(queue)) this.share?.add(-queueBytes);
@@ -126,15 +145,5 @@ export class TopicHandlers {
         return queue.clear();
       },
     };
-  }
-}
-
-/** Calls a handler, and returns its promise if it has one. */
-function promiseOf(handler: TopicHandler, message: Message, failed: Failed) {
-  try {
-    const result = handler(message as TopicMessage) as Partial<Promise<unknown>> | undefined;
-    return typeof result?.then === 'function' ? Promise.resolve(result) : undefined;
-  } catch (error) {
-    return void failed(error);
   }
 }

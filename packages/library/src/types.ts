@@ -27,9 +27,8 @@ export interface TopicOptions {
 export interface HandlerOptions extends TopicOptions {
   /**
    * The most calls of the handler that may be pending at once; 1 handles the messages one after
-   * another. Further messages wait as they do for `for await`, up to `queueSize`. Removing the
-   * handler discards them. `close` waits for them, unless no call finishes for three seconds.
-   * Default: no limit.
+   * another. Further messages wait as they do for `for await`, which the option `queueSize`
+   * describes. Removing the handler discards them, and `close` waits for them. Default: no limit.
    */
   readonly concurrency?: number | undefined;
 }
@@ -133,11 +132,14 @@ interface PeerSettings extends NodeSettings {
   /** `on`: log each liveness request and reply. Default: `off`. */
   logLiveness: 'on' | 'off';
   /**
-   * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Default:
-   * 1,024. Beyond this number, the oldest is dropped, with a `gap` event. A full queue drops
-   * nothing while the program reads at least 2,000 messages per second.
+   * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Beyond this
+   * number, the oldest is dropped, with a `gap` event. A full queue drops nothing while the program
+   * reads at least 2,000 messages per second.
    *
-   * All queues together hold 64 MiB, or with a larger `queueSize` as much as the memory budget
+   * By default, only memory limits a queue, and a slow reader slows its publishers before that runs
+   * out. While no loop runs, the loops' queue keeps 1,024 messages.
+   *
+   * All queues together hold 64 MiB, or with a `queueSize` above 1,024 as much as the memory budget
    * allows. Beyond that, the senders wait for a reader that takes 32 messages or 512 KiB per
    * second, and a slower reader loses its oldest messages. While no loop runs, the loops' queue
    * keeps at most 256 MiB of large messages and bytes.
@@ -270,7 +272,7 @@ interface Node extends AsyncDisposable {
   readonly address: string;
   /** Fingerprint of its key, with TLS. */
   readonly fingerprint: string | undefined;
-  /** True from the call of `close` on. */
+  /** True from the call of `close` on, even while a peer finishes its work in hand. */
   readonly closed: boolean;
   /**
    * Leaves the network, completes the log file, and frees ports and timers. `await using` calls it
@@ -398,8 +400,15 @@ export interface Peer
    */
   flush(options?: HandoverOptions): Promise<void>;
   /**
-   * Waits like `flush`, and then closes in any case. If something could not be handed over, the
-   * peer emits a `warning`, and the call resolves with the loss.
+   * Takes no new messages or requests, and lets the responder, the handlers and the loops finish
+   * those that they have. They can make any call meanwhile. Then it waits like `flush`, and closes
+   * in any case. If something could not be handed over, the peer emits a `warning`, and the call
+   * resolves with the loss.
+   *
+   * All of this shares the timeout, of which the last fifth, but at most 2 seconds, is kept for the
+   * handover. The warning `HANDLERS_BEHIND` names the work that was cut off. The peer does not wait
+   * for a call that itself awaits `close`, for a responder whose callers have all timed out, or for
+   * a loop that takes more than 2 seconds for one message.
    *
    * The peer also hands over the messages that it holds for others, and rejects the calls of
    * `publish` that still wait for the rate limit. In a partition, it warns with `HANDOVER_DOUBTFUL`

@@ -15,8 +15,8 @@ export type WarningCode = ProgramWarningCode | SetupWarningCode | LogWarningCode
  * - `OPEN_RESPONDER`: strangers can query the responder.
  * - `PUBLISHED_ALONE`: a message was published without a neighbor.
  * - `GAP`: messages are lost, and the program does not listen for `gap`.
- * - `HANDLERS_BEHIND`: a handler is removed, or the peer closes, before the handler has finished
- *   the messages that wait for it.
+ * - `HANDLERS_BEHIND`: a handler is removed before it has finished its messages, or the peer closes
+ *   before a handler, a loop or the responder has finished.
  */
 export type ProgramWarningCode =
   | `${'HANDLER' | 'RESPONDER' | 'VALIDATOR'}_FAILED`

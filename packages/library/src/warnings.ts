@@ -142,7 +142,7 @@ export function gapWarning(gap: Gap): string {
       ? 'replace fewer peers while the network is split'
       : 'raise `retentionSize` and `retentionTime` at all peers',
     refused: 'give all peers the same validators and topic limits',
-    unread: 'read faster or raise `queueSize`',
+    unread: 'read faster, or raise `concurrency` or `queueSize`',
   }[gap.reason];
   return `this peer has missed ${gapText(gap)}: ${remedy}, and listen for \`gap\` to recover`;
 }

@@ -101,7 +101,7 @@ test.each([1, 4])('closing warns of a stuck handler, which still gets all %i', a
   receiver.subscribe('t', handler, { concurrency: 2 });
   await send(count);
   const startMs = network.elapsed;
-  await receiver.close();
+  await receiver.close({ timeout: '5s' });
   expect(network.elapsed - startMs).toBeLessThan(5_000);
   await finish();
   expect([codes, started]).toEqual([['HANDLERS_BEHIND'], numbers(count)]);

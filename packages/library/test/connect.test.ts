@@ -6,7 +6,13 @@ import { peerFolders, socketPath } from '@hearsay/runtime/control/socket-files';
 import { system } from '@hearsay/runtime/system/system';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { scratchFolder } from '../../../test/kit/folders.js';
-import { ConnectError, type ConnectedPeer, connectPeer, type Message } from '../src/index.js';
+import {
+  ConnectError,
+  type ConnectedPeer,
+  connectPeer,
+  type Message,
+  type PeerOptions,
+} from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { numbers, portOf, real, textsOf } from './nodes.js';
 
@@ -23,8 +29,14 @@ const pathFor = (ip: string, port: number) =>
 /** Named pipes have no folder in which this test's peer would be the only one. */
 const connectToOnly = (peer: number) => connectPeer(system.usesPipes ? { peer } : {});
 
-async function connected() {
-  const peer = await real.createPeer({ overlay: 'mesh', control: 'on', name: 'a', topics: ['t'] });
+async function connected(options: PeerOptions = {}) {
+  const peer = await real.createPeer({
+    overlay: 'mesh',
+    control: 'on',
+    name: 'a',
+    topics: ['t'],
+    ...options,
+  });
   const other = await real.createPeer({ overlay: 'mesh', connect: [peer.address], name: 'b' });
   const client = await connectPeer({ peer: portOf(peer) });
   onTestFinished(() => client.close());
@@ -63,7 +75,7 @@ test('leave tells its caller what the peer could not hand over', async () => {
 });
 
 test('leave closes the peer, removes its socket, and rejects what is pending', async () => {
-  const { peer, client } = await connected();
+  const { peer, client } = await connected({ closeTimeout: '1s' });
   peer.respond(() => new Promise(() => {}));
   const pending = client.ask('load', { timeout: '1m' }).catch((error) => error);
   const closed = once(client, 'close');
@@ -141,7 +153,7 @@ test.each<[string, boolean, (client: ConnectedPeer) => Promise<unknown>]>([
 });
 
 test('a query that an embedded peer has sent before it closes is unconfirmed', async () => {
-  const peer = await real.createPeer({ noSeeds: true });
+  const peer = await real.createPeer({ noSeeds: true, closeTimeout: '100ms' });
   peer.respond(() => new Promise(() => void peer.close()));
   await expect(peer.ask('load')).rejects.toMatchObject({ code: 'CLOSED', unconfirmed: true });
   await expect(peer.ask('load')).rejects.toMatchObject({ code: 'CLOSED', unconfirmed: false });
@@ -197,3 +209,22 @@ test.each([true, false])(
     expect(event).toEqual(listens ? gap : expect.stringContaining('missed up to 3 messages from'));
   },
 );
+
+test('a connected program asks a role, gets bytes, and can abort', async () => {
+  const { other, client } = await connected();
+  const role = { tags: await other.setTags({ role: 'worker' }) };
+  other.respond(({ data, text }) =>
+    text === 'hang' ? new Promise(() => {}) : (data ?? Buffer.of(255)),
+  );
+  await expect.poll(() => client.fetchMembers()).toMatchObject([{}, role]);
+  const bytes = Buffer.alloc(1_100_000, 200);
+  const { data } = await client.request(role, bytes, { timeout: '20s' });
+  expect(data && bytes.equals(data)).toBe(true);
+  expect((await client.ask('q', role)).answers).toMatchObject([{ data: Buffer.of(255) }]);
+  const controller = new AbortController();
+  const waiting = client.request(role, 'hang', { signal: controller.signal, timeout: '1s' });
+  controller.abort();
+  await expect(waiting).rejects.toMatchObject({ code: 'ABORT_ERR', unconfirmed: true });
+  const aborted = client.ask('q', { signal: controller.signal });
+  await expect(aborted).rejects.toMatchObject({ code: 'ABORT_ERR', unconfirmed: false });
+});

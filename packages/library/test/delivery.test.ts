@@ -100,7 +100,7 @@ test('a loop that awaits a publish for each message loses nothing of a burst', a
 
 test('the messages and gaps of a slow loop add up to what was published, in order', async () => {
   const network = createNetwork();
-  const { receiver, publish } = await lanPair(network);
+  const { receiver, publish } = await lanPair(network, { queueSize: 1_024 });
   let next = 0;
   receiver.on('gap', ({ missed }) => (next += missed));
   const published = publish(numbers(3_000)).then(() => network.run('5s'));

@@ -1,9 +1,12 @@
 /** Nodes for tests, real or simulated. They are closed when the test ends. */
+import { randomBytes } from 'node:crypto';
 import { expect, onTestFinished } from 'vitest';
 import { createPeer, createSeed, type Peer, type PeerOptions } from '../src/index.js';
 import type { Network } from '../src/testing/index.js';
 
 export type World = Pick<Network, 'createPeer' | 'createSeed' | 'runUntil'>;
+
+export const secret = randomBytes(32).toString('base64url');
 
 function closedAtEnd<N extends { close(): Promise<void> }>(node: N): N {
   onTestFinished(() => node.close());

@@ -48,7 +48,7 @@ const callBytes = 1_100;
 export class Agent {
   readonly table: SubscriptionTable;
   readonly subscribers: SubscriberCounts;
-  /** Called when the peer begins to hand over, and takes no more messages. */
+  /** Called when the peer begins to close, and takes no new work. */
   onClosing: (() => void) | undefined;
   private readonly context: ServiceContext;
   private readonly owners: Owners;
@@ -256,6 +256,14 @@ export class Agent {
     if (!isBusy) for (const done of heldBack) done();
   }
 
+  /**
+   * Lets these neighbors wait for a reader that is slow, but makes progress. Their publishers wait
+   * only as long as this call is repeated.
+   */
+  holdBack(neighbors: ReadonlySet<string>): void {
+    if (!this.context.isStopped) this.service.streams.inflow.holdBack(neighbors);
+  }
+
   /** Calls back when the program can take another message that a client publishes on the topic. */
   whenProgramHasRoom(topic: string, done: () => void): void {
     const { heldBack, table } = this;
@@ -290,25 +298,28 @@ export class Agent {
     // The caller may change its tags while the query waits.
     const kept = { ...options, tags: { ...options.tags } };
     const text = detached(given);
-    this.broadcast(text, done, (finish) => this.service.queries.ask(text, kept, finish));
+    this.broadcast(text, options, done, (finish) => this.service.queries.ask(text, kept, finish));
   }
 
-  /** Asks one member, given by its name or address. An answer may have an `error` of its own. */
+  /** Asks one member. An answer may have an `error` of its own. */
   request(
-    member: string,
+    to: types.Target,
     given: string | Uint8Array,
-    { timeoutMs = this.context.peer.limits.queryMs }: Pick<types.QueryOptions, 'timeoutMs'>,
+    options: types.RequestOptions,
     done: types.Done<api.Answer>,
   ): void {
+    const { timeoutMs = this.context.peer.limits.queryMs, cancellation } = options;
+    const tags = typeof to === 'string' ? undefined : to.tags;
     // For bytes, the check only needs to know whether there are any.
     const text = given instanceof Uint8Array ? `${given[0] ?? ''}` : given;
     const refusal =
-      checks.queryRefusal(text, { timeoutMs }) ?? this.service.requests.lengthRefusal(given);
+      checks.queryRefusal(text, { tags, timeoutMs }) ?? this.service.requests.lengthRefusal(given);
     if (refusal !== undefined) return done(refusal);
-    // The caller may change its bytes after this call.
+    // The caller may change its bytes and tags after this call.
+    const target = typeof to === 'string' ? to : { tags: { ...to.tags } };
     const content = typeof given === 'string' ? detached(given) : detachedBytes(given);
-    this.broadcast(content, done, (finish) =>
-      this.service.requests.send(member, content, timeoutMs, finish),
+    this.broadcast(content, options, done, (finish) =>
+      this.service.requests.send({ target, content, timeoutMs, cancellation, done: finish }),
     );
   }
 
@@ -344,6 +355,7 @@ export class Agent {
   /** Sends a query once the members are known, and charges it until it has ended. */
   private broadcast<T>(
     content: string | Buffer,
+    { cancellation }: types.RequestOptions,
     done: types.Done<T>,
     send: (done: types.Done<T>) => void,
   ): void {
@@ -361,8 +373,10 @@ export class Agent {
     };
     const finish: types.Done<T> = (result) =>
       end(context.isStopped ? failure({ ...ended, unconfirmed: true }) : result);
-    if (members.isSettled) send(finish);
-    else members.whenSettled(() => (context.isClosing ? end(failure(ended)) : send(finish)));
+    if (members.isSettled) return send(finish);
+    members.whenSettled(() =>
+      context.isClosing || cancellation?.isCancelled ? end(failure(ended)) : send(finish),
+    );
   }
 
   // Joining and leaving
@@ -388,7 +402,7 @@ export class Agent {
     return this.service.members.clocks.problem ?? this.service.catchUp.whyNot();
   }
 
-  /** The decisions about having joined. */
+  /** The decisions about having joined, and the work that closing waits for. */
   get life(): Lifecycle {
     return this.context.life;
   }
@@ -397,10 +411,6 @@ export class Agent {
   until(condition: () => boolean, withinMs: number, done: (isMet: boolean) => void): () => void {
     const { turn, peer } = this.context;
     return turn.until(condition, peer.runtime.monotonicMs() + withinMs, done);
-  }
-
-  get isClosing(): boolean {
-    return this.context.isClosing;
   }
 
   /** Waits until a member that stays has this peer's messages and all map entries so far. */
@@ -414,7 +424,7 @@ export class Agent {
     });
   }
 
-  /** This precedes each end of the peer, which takes no more messages or writes from now on. */
+  /** This precedes each end of the peer. `Lifecycle` describes its steps. */
   handOver(done: HandoverDone, timeoutMs = this.context.peer.settings.closeTimeoutMs): void {
     this.onClosing?.();
     this.service.handover.close(timeoutMs, done);

@@ -1,11 +1,19 @@
 /**
- * The phase of the service, and all decisions about whether the peer has joined its network.
+ * The phase of the service, all decisions about whether the peer has joined its network, and the
+ * order in which it closes.
  *
  * - `joining`: the first member list has yet to arrive, or has not been asked for. Topics, queries
  *   and requests wait.
  * - `settled`: the peer knows the other members and their subscriptions.
  * - `closing`: it hands its messages and maps over, and takes no more.
  * - `stopped`: it has said goodbye.
+ *
+ * Closing has one order, and all of it shares one timeout:
+ *
+ * 1. The peer takes no new work, and tells its neighbors so.
+ * 2. The work in hand finishes. The phase stays as it is, so that work can still make any call.
+ * 3. The peer hands over, in the phase `closing`.
+ * 4. It leaves.
  *
  * Whether the peer also has the maps of its network follows in maps/readiness.ts.
  */
@@ -18,6 +26,24 @@ import type { Turn } from './turn.js';
 const joinMs = 3_000;
 /** For this long after the start, messages wait for a neighbor, so that new peers can meet. */
 const meetingMs = 2_000;
+
+/** Work that does not finish leaves this part of the timeout for the handover. */
+const handoverReserve = { share: 1 / 5, msMax: 2_000 };
+/** The work of a program ends outside of the peer's events, so a closing peer checks this often. */
+const workCheckMs = 5;
+
+/** Something that a closing peer lets finish. */
+export interface Work {
+  isRunning(): boolean;
+  /** The peer waits no longer, and takes no more calls. What is unfinished must be reported. */
+  end?(): void;
+}
+
+export interface ClosingSteps {
+  /** Tells the neighbors that have not heard it yet that this peer takes no new work. */
+  announce(): void;
+  handOver(timeoutMs: number): void;
+}
 
 export interface FirstList {
   /** Whether each peer that the neighbors and the seeds have named is on the list. */
@@ -46,6 +72,9 @@ export class Lifecycle {
   /** If no member joins until this time, the first list may be complete. */
   private quietMs = 0;
   private readonly waiting: (() => void)[] = [];
+  readonly work = new Set<Work>();
+  /** Whether the peer accepts requests, queries and messages for its program. */
+  takesWork = true;
 
   constructor(
     private readonly host: ServiceHost,
@@ -120,6 +149,27 @@ export class Lifecycle {
 
   memberJoined(): void {
     this.quietMs = this.nowMs + this.limits.memberSettleMs;
+  }
+
+  /** Runs the first three steps of closing. A further call can shorten the wait. */
+  close(timeoutMs: number, steps: ClosingSteps): void {
+    const endMs = this.nowMs + timeoutMs;
+    const workEndMs = endMs - Math.min(handoverReserve.share * timeoutMs, handoverReserve.msMax);
+    this.takesWork = false;
+    const isFinished = () => ![...this.work].some((one) => one.isRunning());
+    const handOver = (leftMs: number) => {
+      for (const one of this.work) one.end?.();
+      this.work.clear();
+      this.enter('closing');
+      steps.handOver(leftMs);
+    };
+    if (timeoutMs === 0 || isFinished()) return handOver(timeoutMs);
+    const isOver = (nowMs: number) => {
+      steps.announce();
+      this.turn.lookAt(nowMs + workCheckMs);
+      return isFinished();
+    };
+    this.turn.until(isOver, workEndMs, () => handOver(Math.max(0, endMs - this.nowMs)));
   }
 
   enter(phase: Phase): void {

@@ -191,8 +191,12 @@ export const SERVICE_LIMITS = {
   queryRequestsMax: 100,
   /** Queries per second after the burst: each costs every member a connection. */
   queryRequestsPerSecondMax: 10,
-  /** Bytes of an answer or a request: a screen full of text, several times. */
+  /** Bytes of the answer to a query, and of a request or an answer that travels in one piece. */
   answerBytesMax: 16_384,
+  /** Bytes of a request or its answer. Versions up to 0.3.0 accept only `answerBytesMax`. */
+  requestBytesMax: 4_194_304,
+  /** Bytes of one part of these. A part fits into a frame, even in Base64. */
+  requestPartBytes: 122_880,
   /** Peers that are dialed at once to send them answers. */
   answerLinksMax: 256,
   /** Milliseconds until a request or an answer also takes a detour: TCP has resent it by then. */

@@ -36,6 +36,7 @@ import { Members } from './members/members.js';
 import { Answers } from './queries/answers.js';
 import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
+import { Receivers } from './queries/receivers.js';
 import { Requests } from './queries/requests.js';
 import { Receiver } from './streams/receiver.js';
 import type { Sender } from './streams/sender.js';
@@ -54,6 +55,7 @@ import {
   decodeAgentMessage,
   hasAgentTitle,
   probeTitle,
+  withData,
 } from './wire/agent-message.js';
 import type { StreamMessage } from './wire/stream-message.js';
 
@@ -125,7 +127,8 @@ export class MessagingService implements Service {
     this.delivery = new Delivery(context, list, this.subscriptions, this.answers, (one) =>
       this.lines.addToGossip(one),
     );
-    this.requests = new Requests(context, this.members, this.queries, this.answers);
+    const receivers = new Receivers(context, this.members, links);
+    this.requests = new Requests(context, list, receivers, this.queries, this.answers);
     this.streams = new Streams(context, {
       reader: this.delivery,
       members: this.members,
@@ -173,7 +176,9 @@ export class MessagingService implements Service {
       this.bridge,
     );
     this.queue = new PublishQueue(context, members, streams, this.publisher);
-    this.handover = new Handover(context, streams, this.queue, oldNodes);
+    this.handover = new Handover(context, streams, this.queue, oldNodes, (member) =>
+      this.queries.lastRequestOf(member),
+    );
   }
 
   useMaps(): Maps {
@@ -222,7 +227,7 @@ export class MessagingService implements Service {
     const { life, turn, isStopped } = this.context;
     if (isStopped) return;
     // A neighbor would not wait for answers that come after the goodbye.
-    this.answers.links.release();
+    this.answers.routes.links.release();
     this.streams.hurry();
     turn.end();
     this.streams.leave();
@@ -355,8 +360,11 @@ export class MessagingService implements Service {
       case 'keep':
         return void streams.receiveKeep(sender, message);
       case 'closing':
+        this.catchUp.neighborCloses();
+        this.handover.closingMembers.receive(link, message);
+        if (message.lastRequest) this.answers.declinedAfter(link.neighbor.id, message.lastRequest);
+        return undefined;
       case 'staying':
-        if (message.type === 'closing') this.catchUp.neighborCloses();
         return void this.handover.closingMembers.receive(link, message);
       case 'map':
         return this.useMaps().replication.receive(link, message, body)
@@ -432,7 +440,7 @@ export class MessagingService implements Service {
         ? this.context.trust.maySignFor(part.from, connection.fingerprint)
         : neighbor.id === part.from;
     if (!isOwnName) return "in another peer's name";
-    const whole = this.answers.join(connection, part);
+    const whole = this.answers.routes.join(connection, part);
     if (whole === undefined) return undefined;
     // A peer that is no neighbor can claim any address, so rate limits count its socket's IP.
     const source = neighbor?.id ?? connection.remote.ip;
@@ -441,8 +449,8 @@ export class MessagingService implements Service {
 
   private deliverDirect(whole: DirectMessage, source: string, signer: string | undefined) {
     const { queries, answers, topicLists } = this;
-    if (whole.type === 'Answer') return void answers.receive(whole);
-    if (whole.type === 'Request') return queries.receiveRequest(whole, source, signer);
+    if (whole.type === 'Answer') return answers.receive(withData(whole));
+    if (whole.type === 'Request') return queries.receiveRequest(withData(whole), source, signer);
     return queries.refusalOf(`topics ${source}`) ?? topicLists.receive(whole.from, whole.body.text);
   }
 

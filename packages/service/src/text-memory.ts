@@ -35,6 +35,12 @@ export function detachedBytes(content: string | Uint8Array): Buffer {
   return content.length < ownBufferBytesMin ? Buffer.from(content) : ownBytes(content);
 }
 
+/** Lets `text` decode the bytes when it is first read, since that is slow and often needless. */
+export function withLazyText<T extends { readonly text: string }>(object: T, data: Buffer): T {
+  let decoded: string | undefined;
+  return Object.defineProperty(object, 'text', { get: () => (decoded ??= data.toString()) });
+}
+
 const cacheBytesMax = 262_144;
 const entryBytes = 128;
 

@@ -27,7 +27,22 @@ export type Done<T> = (result: Result<T, AgentError>) => void;
 /** The public options, with their timeout as a number of milliseconds. */
 type InMs<Options> = Omit<Options, 'timeout'> & { readonly timeoutMs?: number | undefined };
 
-export type QueryOptions = InMs<api.AskOptions>;
+/** Lets a caller give up a request or a query. The caller ignores its later result. */
+export interface Cancellation {
+  isCancelled: boolean;
+  /** This is set once the call has been sent. It ends the wait for answers. */
+  stop?: () => void;
+}
+
+export interface RequestOptions {
+  readonly timeoutMs?: number | undefined;
+  readonly cancellation?: Cancellation | undefined;
+}
+
+export type QueryOptions = RequestOptions & Pick<api.AskOptions, 'tags' | 'onAnswer'>;
+
+/** The name or address of a member, or the tags of the members of which any may answer. */
+export type Target = string | api.Role;
 
 export interface PublishOptions extends InMs<Omit<api.PublishOptions, 'receipts'>> {
   /** `large` waits for the receipts of a large message only, whatever the profile. */
@@ -83,11 +98,21 @@ export type AgentEvent =
   /** Only queries that ask for the tags of this peer are reported. */
   | { readonly event: 'query'; readonly query: api.Query };
 
-/** A text that is longer than `answerBytesMax` is cut off, and `error` then says so. */
-export type Reply = Pick<api.Answer, 'text' | 'error'>;
+/** If the content is longer than its receiver takes, that gets an `error`. */
+export interface Reply extends Pick<api.Answer, 'text' | 'data' | 'error'> {
+  /** No responder has started the request, so another member may get it. */
+  readonly declined?: true;
+}
 
-/** Returns false if it does not handle the query. Otherwise it may call `reply` once. */
-export type Responder = (query: api.Query, reply: (reply: Reply) => void) => boolean;
+/**
+ * Returns false if it does not handle the query. Otherwise it may call `reply` once.
+ * @param bytesMax the longest answer that the asking peer takes.
+ */
+export type Responder = (
+  query: api.Query,
+  reply: (reply: Reply) => void,
+  bytesMax: number,
+) => boolean;
 
 /** A message is ignored if it has no verdict within `validationMs`. */
 export type Validator = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) => void;

@@ -59,7 +59,7 @@ export const serviceOptions = {
     isNeverGuessed: true,
   }),
   closeTimeoutMs: time('--close-timeout TIME', '20s', ['0s', '24h'], {
-    help: 'longest wait at the end for another member to acknowledge messages and maps',
+    help: 'longest wait at the end to finish requests, and to hand over messages and maps',
     isNeverGuessed: true,
   }),
   messageRate: count('--message-rate N', '1000', [1, 100_000_000], {

@@ -27,6 +27,8 @@ export interface Profile {
   readonly topicsVersion?: number | undefined;
   /** It has topics that neither the record nor the list with that hash names. */
   readonly hasMoreTopics?: true | undefined;
+  /** It takes long requests and answers, and answers that are bytes or decline a request. */
+  readonly takesParts?: true | undefined;
 }
 
 const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;

@@ -53,7 +53,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
   }
 
   protected whyNotJoined(members: number): string | undefined {
-    if (this.node.agent.isClosing) return 'this node is leaving';
+    if (!this.node.agent.life.takesWork) return 'this node is leaving';
     if (this.node.agent.life.isConnecting) return 'this peer is still looking for other peers';
     const isAlone = this.node.agent.neighbors().length === 0;
     const problem = (isAlone && whyNotFirst(this.node)) || this.node.agent.whyNotCaughtUp();

@@ -1,10 +1,12 @@
 /** The `hearsay ask` command: prints the answers to a query as they come, then a summary. */
 
 import type { Answer, AskResult, NamedMember, Tags } from '@hearsay/common/api';
+import { flag } from '@hearsay/common/options/builders';
 import type { Entries } from '@hearsay/common/options/profile';
 import { printable } from '@hearsay/runtime/cli/printable';
+import { answerToJson } from '../control/protocol.js';
 import { SERVICE_LIMITS } from '../limits.js';
-import { asUnconfirmed, ControlError } from './control-client.js';
+import { asUnconfirmed, type ControlClient, ControlError } from './control-client.js';
 import {
   controlCommand,
   exitCodes,
@@ -26,22 +28,28 @@ export const ask = controlCommand(
     examples: {
       'hearsay ask load': 'run the handlers for query:load',
       'hearsay ask "disk free?" --tag role=web --for 3s': 'ask the web servers',
+      'hearsay ask "resize 7.png" --tag role=worker --one': 'give a job to any one worker',
     },
     args: { usage: 'TEXT', help: 'the query' },
     options: {
       tags: tagFilter('ask only members with this tag'),
+      isForOne: flag('--one', { help: 'ask only one of these members, the least busy one' }),
       timeoutMs: waitOption(SERVICE_LIMITS.queryMs, 'longest wait for answers'),
     },
   },
-  async ({ tags, timeoutMs, json }, { cli, connect, tell }) => {
+  async ({ tags, isForOne, timeoutMs, json }, { cli, connect, tell }) => {
     const [text = ''] = cli.args;
     const combinations = combinationsOf(tags);
     const client = await connect();
     const onAnswer = (answer: Answer) =>
-      json ? cli.printJson({ type: 'answer', ...answer }) : cli.print(answerLines(answer));
-    const { answers, silent, dead, ms } = await merged(
-      combinations.map((one) => client.ask(text, { tags: one, timeoutMs, onAnswer })),
-    );
+      json
+        ? cli.printJson({ type: 'answer', ...answerToJson(answer) })
+        : cli.print(answerLines(answer));
+    const { answers, silent, dead, ms } = isForOne
+      ? await askOne(client, text, combinations, { timeoutMs, onAnswer })
+      : await merged(
+          combinations.map((one) => client.ask(text, { tags: one, timeoutMs, onAnswer })),
+        );
     const groups = {
       answered: answers.filter(({ error }) => error === undefined),
       noHandler: answers.filter(({ error }) => error === noHandler),
@@ -90,6 +98,26 @@ function combinationsOf(filter: Entries<string>): Tags[] {
     }
   }
   return combinations;
+}
+
+/** Tries the alternatives in their order, until one of them has a member for the request. */
+async function askOne(
+  client: ControlClient,
+  text: string,
+  combinations: readonly Tags[],
+  { timeoutMs, onAnswer }: { timeoutMs: number; onAnswer(answer: Answer): void },
+): Promise<AskResult> {
+  for (const tags of combinations) {
+    try {
+      const answer = await client.askOne({ tags }, text, timeoutMs);
+      onAnswer(answer);
+      return { answers: [answer], silent: [], dead: [], ms: answer.ms };
+    } catch (error) {
+      const { code, unconfirmed } = error as ControlError;
+      if (unconfirmed || (code !== 'UNKNOWN_MEMBER' && code !== 'MEMBER_UNAVAILABLE')) throw error;
+    }
+  }
+  return { answers: [], silent: [], dead: [], ms: 0 };
 }
 
 async function merged(queries: readonly Promise<AskResult>[]): Promise<AskResult> {

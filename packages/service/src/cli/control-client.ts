@@ -2,6 +2,7 @@
 
 import { connect, type Socket } from 'node:net';
 import type {
+  Answer,
   AskResult,
   ForgetResult,
   Loss,
@@ -16,18 +17,20 @@ import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { exactBytesText } from '@hearsay/common/sizes';
 import {
+  answerFromJson,
   base64Of,
   type ControlFailure,
   type ControlLine,
   encodeLine,
   eventFromJson,
   type Greeting,
+  type JsonAnswer,
   type JsonChange,
   type Method,
   type Params,
   protocolVersion,
 } from '../control/protocol.js';
-import type { AgentEvent, PublishOptions, QueryOptions } from '../types.js';
+import type { AgentEvent, PublishOptions, QueryOptions, Target } from '../types.js';
 
 export class ControlError extends Error {
   /**
@@ -128,8 +131,18 @@ export class ControlClient {
     return this.request('publish', { ...bodyOf(content), topic, timeoutMs, receipts }, onProgress);
   }
 
-  ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
-    return this.request('ask', { text, tags, timeoutMs }, onAnswer);
+  async ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
+    const onUpdate = (answer: JsonAnswer) => onAnswer?.(answerFromJson(answer));
+    const result: AskResult = await this.request('ask', { text, tags, timeoutMs }, onUpdate);
+    return { ...result, answers: result.answers.map(answerFromJson) };
+  }
+
+  /** Sends a request to one member. */
+  async askOne(to: Target, content: string | Uint8Array, timeoutMs?: number): Promise<Answer> {
+    const target = typeof to === 'string' ? { member: to } : { tags: to.tags };
+    return answerFromJson(
+      await this.request('request', { ...target, ...bodyOf(content), timeoutMs }),
+    );
   }
 
   /** @returns all tags of the peer. */
@@ -258,7 +271,7 @@ export class ControlClient {
   }
 }
 
-export function bodyOf(content: string | Uint8Array): Params<'publish' | 'request'> {
+function bodyOf(content: string | Uint8Array): Params<'publish' | 'request'> {
   const bytes = Buffer.byteLength(content);
   if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
   if (typeof content !== 'string') return { base64: base64Of(content) };

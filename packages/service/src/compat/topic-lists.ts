@@ -79,7 +79,7 @@ export class TopicLists {
 
   private send(to: NodeId, text: string): void {
     const head = { kind: 'direct', type: 'Topics', id: '0'.repeat(16) } as const;
-    this.answers.sendMessage(to, { ...head, from: this.peer.selfId, body: { text } });
+    this.answers.routes.send(to, { ...head, from: this.peer.selfId, body: { text } });
   }
 
   private claimsWith(hash: string): MemberClaim[] {

@@ -4,14 +4,14 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import type { Tags } from '@hearsay/common/api';
+import type { Answer, Tags } from '@hearsay/common/api';
 import { sumOf } from '@hearsay/common/averages';
 import { parseObject } from '@hearsay/common/json';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { isPattern } from '@hearsay/common/options/profile';
-import { type Result, success } from '@hearsay/common/result';
+import { failure, type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
 import { Charge, type Share } from '../memory/budget.js';
@@ -20,6 +20,7 @@ import type { AgentEvent } from '../types.js';
 import { eventLine } from './event-json.js';
 import { handleMapRequest } from './map-requests.js';
 import {
+  answerToJson,
   CONTROL_LIMITS,
   type ControlFailure,
   type ControlLimits,
@@ -100,15 +101,15 @@ export class ControlServer {
         return done(success({}));
       case 'members':
         return agent.refreshMembers((members) => done(success(members)));
-      case 'publish':
-      case 'request': {
-        const { text, base64 = '', ...options } = params;
-        const content = text ?? Buffer.from(base64, 'base64');
-        if (method === 'request') return agent.request(params.member ?? '', content, options, done);
-        return agent.publish(content, { receipts: 'large', ...options, onProgress: update }, done);
+      case 'publish': {
+        const { topic, timeoutMs, receipts = 'large' } = params;
+        const options = { topic, timeoutMs, receipts, onProgress: update } as const;
+        return agent.publish(contentIn(params), options, done);
       }
+      case 'request':
+        return this.request(params, done);
       case 'ask':
-        return agent.ask(params.text as string, { ...params, onAnswer: update }, done);
+        return this.ask(params, update, done);
       case 'setTags':
         return done(agent.setTags(params.tags as Tags));
       case 'forget':
@@ -123,6 +124,26 @@ export class ControlServer {
       default:
         return handleMapRequest(agent, method, params, session, done);
     }
+  }
+
+  private request(params: Params<'request'>, done: Done): void {
+    const { member, tags, timeoutMs } = params;
+    if (member !== undefined && tags !== undefined) {
+      const message = 'request needs either "member" or "tags" in "params"';
+      return done(failure({ code: 'INVALID_REQUEST', message }));
+    }
+    const target = tags === undefined ? (member ?? '') : { tags };
+    this.peer.agent.request(target, contentIn(params), { timeoutMs }, (result) =>
+      done(result.ok ? success(answerToJson(result.value)) : result),
+    );
+  }
+
+  private ask(params: Params<'ask'>, update: (update: object) => void, done: Done): void {
+    const onAnswer = (answer: Answer) => update(answerToJson(answer));
+    this.peer.agent.ask(params.text as string, { ...params, onAnswer }, (result) => {
+      if (!result.ok) return done(result);
+      done(success({ ...result.value, answers: result.value.answers.map(answerToJson) }));
+    });
   }
 
   private monitor({ gaps, pattern }: Params<'monitor'>, session: ControlSession, done: Done): void {
@@ -305,6 +326,10 @@ class ControlSession implements ControlListener {
     this.closed();
     this.channel.end();
   }
+}
+
+function contentIn({ text, base64 = '' }: Params<'publish' | 'request'>): string | Buffer {
+  return text ?? Buffer.from(base64, 'base64');
 }
 
 function isId(id: unknown): boolean {

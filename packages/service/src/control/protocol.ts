@@ -3,11 +3,12 @@
  * of the agent. docs/reference/protocol-extensions.md describes it.
  */
 
-import type { Gap, MapChange, Message, Tags } from '@hearsay/common/api';
+import type { Answer, Gap, MapChange, Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
 import { type Fields, isObject } from '@hearsay/common/json';
 import { pluralize } from '@hearsay/common/pluralize';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { withLazyText } from '../text-memory.js';
 import type { AgentError, AgentEvent } from '../types.js';
 import * as is from '../wire/field-checks.js';
 
@@ -58,7 +59,7 @@ const parameters = {
   members: {},
   publish: { ...content, timeoutMs: number, topic: text, receipts: boolean },
   ask: { text: main(text), tags, timeoutMs: number },
-  request: { member: text, ...content, timeoutMs: number },
+  request: { member: text, tags, ...content, timeoutMs: number },
   setTags: { tags: main(tags) },
   // Older clients fail at an event that they do not know, so a client must ask for gaps.
   monitor: { gaps: boolean, pattern: text },
@@ -150,6 +151,21 @@ export function eventFromJson(event: JsonEvent): AgentEvent {
   if (bytes === undefined) return { event: 'message', message: { ...rest, text } };
   const data = base64 === undefined ? Buffer.from(text) : Buffer.from(base64, 'base64');
   return { event: 'message', message: { ...rest, text: data.toString(), data } };
+}
+
+/** An answer of bytes has `base64`, and an empty `text` for clients that do not know that field. */
+export type JsonAnswer = Omit<Answer, 'data'> & { readonly base64?: string };
+
+export function answerToJson(answer: Answer): JsonAnswer {
+  const { address, name, data, error, ms } = answer;
+  if (data === undefined) return answer;
+  return { address, name, text: '', base64: base64Of(data), ...(error && { error }), ms };
+}
+
+export function answerFromJson({ base64, ...answer }: JsonAnswer): Answer {
+  if (base64 === undefined) return answer;
+  const data = Buffer.from(base64, 'base64');
+  return withLazyText({ ...answer, data }, data);
 }
 
 export function changeToJson({ map, key, value, ...rest }: MapChange): JsonChange {

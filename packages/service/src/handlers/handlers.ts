@@ -2,6 +2,8 @@
  * Runs the commands of `--on`. A handler gets its events one at a time and in order. Only queries
  * run side by side. They have a limit of their own, so that a slow deployment delays no answer.
  *
+ * A closing peer lets the handlers of queries finish while their askers wait. It ends the others.
+ *
  * Entries that a peer restores from its data file do not trigger a handler for `change`.
  */
 
@@ -13,7 +15,6 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent.js';
 import { changeToJson } from '../control/protocol.js';
 import type { HostContext } from '../host-context.js';
-import { SERVICE_LIMITS } from '../limits.js';
 import { type Content, Unread, type UnreadQueue } from '../memory/unread.js';
 import { memoryOfText } from '../text-memory.js';
 import type { Reply } from '../types.js';
@@ -24,7 +25,7 @@ export const HANDLER_LIMITS = {
   waitingEventsMax: 4_096,
   /** Each handler allows this much memory in the share `unread`, as long as the budget has room. */
   waitingBytesMax: 67_108_864,
-  /** What is logged of one run, for each of its two streams. */
+  /** What is logged of one run, for each of its two streams. An answer may have more bytes. */
   outputBytesMax: 65_536,
   outputLinesMax: 200,
   lineCharactersMax: 1_000,
@@ -37,7 +38,14 @@ interface Job {
   readonly event: HandledEvent;
   readonly content: Content;
   readonly arrivedMs: number;
-  readonly reply: ((reply: Reply) => void) | undefined;
+  readonly asker: Asker | undefined;
+}
+
+/** The peer that waits for the output of a query's handler. */
+interface Asker {
+  readonly bytesMax: number;
+  readonly endMs: number;
+  reply(reply: Reply): void;
 }
 
 /** Each handler has its own queue, so that one that hangs costs the others no event. */
@@ -53,6 +61,7 @@ export class Handlers {
   private readonly queues: readonly Queue[];
   /** The function that abandons each running command, with the queue of that command. */
   private readonly runs = new Map<() => void, Queue>();
+  private readonly askers = new Set<Asker>();
   private readonly dropRecords = new TokenBucket(20, 1);
   private readonly unread: Unread;
   private lastNumber = 0;
@@ -77,7 +86,10 @@ export class Handlers {
     const hasJobs = () => this.queues.some(({ jobs }) => jobs.length > 0);
     share.owners.push(() => (hasJobs() ? Infinity : 0));
     agent.listen((event) => this.handle(event));
-    agent.respond((query, reply) => this.answer(query, reply));
+    agent.respond((query, reply, bytesMax) => this.answer(query, reply, bytesMax));
+    agent.life.work.add({
+      isRunning: () => [...this.askers].some(({ endMs }) => peer.runtime.monotonicMs() < endMs),
+    });
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
       agent.watchMembers();
     }
@@ -117,23 +129,31 @@ export class Handlers {
   }
 
   /** The handler for the query's first word answers, or else the handler without a word. */
-  private answer(query: Query, reply: (reply: Reply) => void): boolean {
+  private answer(query: Query, reply: Asker['reply'], bytesMax: number): boolean {
     const queueFor = (word: string | undefined) =>
       this.queues.find(({ handler }) => handler.event === 'query' && handler.filter === word);
-    const queue = queueFor(query.text.trim().split(/\s/)[0]) ?? queueFor(undefined);
-    if (queue !== undefined) this.add(queue, { event: 'query', query }, reply);
-    return queue !== undefined;
+    const queue = queueFor(query.text.trim().split(/\s/, 1)[0]) ?? queueFor(undefined);
+    if (queue === undefined) return false;
+    const endMs = this.peer.runtime.monotonicMs() + query.timeoutMs;
+    const asker: Asker = {
+      bytesMax,
+      endMs,
+      reply: (one) => this.askers.delete(asker) && reply(one),
+    };
+    this.askers.add(asker);
+    this.add(queue, { event: 'query', query }, asker);
+    return true;
   }
 
   /** A full queue drops its oldest event, because the newest configuration is what counts. */
-  private add(queue: Queue, event: HandledEvent, reply?: Job['reply']): void {
+  private add(queue: Queue, event: HandledEvent, asker?: Asker): void {
     if (this.isStopped) return;
     if (queue.jobs.length >= HANDLER_LIMITS.waitingEventsMax) queue.dropOldest();
     const content =
       event.event === 'message'
         ? this.unread.addMessage(queue, event.message)
         : this.unread.addEvent(queue, event, eventBytes + memoryOfText(JSON.stringify(event)));
-    queue.jobs.push({ event, content, arrivedMs: this.peer.runtime.monotonicMs(), reply });
+    queue.jobs.push({ event, content, arrivedMs: this.peer.runtime.monotonicMs(), asker });
     this.unread.makeRoom();
     this.startWaiting();
   }
@@ -176,13 +196,14 @@ export class Handlers {
     const { on, command } = queue.handler;
     this.lastNumber += 1;
     const [number, startMs] = [this.lastNumber, runtime.monotonicMs()];
-    const outputOf = (stream: OutputStream) =>
-      new HandlerOutput((text) =>
+    const { asker } = job;
+    const outputOf = (stream: OutputStream, keptBytes = 0) =>
+      new HandlerOutput(Math.max(keptBytes, HANDLER_LIMITS.outputBytesMax), (text) =>
         runtime.record({ event: 'handler-output', on, run: number, stream, text }),
       );
-    const output = { stdout: outputOf('stdout'), stderr: outputOf('stderr') };
+    const output = { stdout: outputOf('stdout', asker?.bytesMax), stderr: outputOf('stderr') };
     const answer = (error: string | undefined) =>
-      job.reply?.({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
+      asker?.reply({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
     let exceededLimit: string | undefined;
     const endAtLimit = (problem: string) => {
       if (exceededLimit !== undefined) return;
@@ -208,9 +229,8 @@ export class Handlers {
     const child = this.shell.start(commandFor(command, job.event, this.self), {
       output: (stream, bytes) => {
         const wantsMore = output[stream].add(bytes);
-        if (job.reply !== undefined && output.stdout.bytes > SERVICE_LIMITS.answerBytesMax) {
-          endAtLimit(`ended after an answer of more than ${SERVICE_LIMITS.answerBytesMax} bytes`);
-        }
+        if (asker !== undefined && output.stdout.bytes > asker.bytesMax)
+          endAtLimit(`ended after an answer of more than ${asker.bytesMax} bytes`);
         return wantsMore;
       },
       ended: (problem) => {
@@ -226,7 +246,7 @@ export class Handlers {
   }
 
   private drop(queue: Queue, job: Job, reason: string): void {
-    job.reply?.({ text: '', error: reason });
+    job.asker?.reply({ text: '', error: reason });
     if (this.dropRecords.take(this.peer.runtime.monotonicMs())) this.recordDrop(queue, job, reason);
     else queue.unlogged += 1;
   }
@@ -250,17 +270,20 @@ class HandlerOutput {
   private lines = 0;
   private isCut = false;
 
-  constructor(private readonly log: (line: string) => void) {}
+  constructor(
+    private readonly bytesMax: number,
+    private readonly log: (line: string) => void,
+  ) {}
 
   /** @returns whether more is wanted. */
   add(chunk: Uint8Array): boolean {
-    const { outputBytesMax } = HANDLER_LIMITS;
-    if (this.bytes > outputBytesMax) return false;
-    const kept = chunk.subarray(0, outputBytesMax - this.bytes);
+    const { bytesMax } = this;
+    if (this.bytes > bytesMax) return false;
+    const kept = chunk.subarray(0, bytesMax - this.bytes);
     this.text += this.decoder.decode(kept, { stream: true });
     this.bytes += chunk.length;
-    this.logUpTo(this.text.lastIndexOf('\n') + 1);
-    if (this.bytes <= outputBytesMax) return true;
+    if (!this.isCut) this.logUpTo(this.text.lastIndexOf('\n') + 1);
+    if (this.bytes <= bytesMax) return true;
     this.end();
     this.logCut();
     return false;
@@ -273,7 +296,7 @@ class HandlerOutput {
 
   private logUpTo(end: number): void {
     const { outputLinesMax, lineCharactersMax } = HANDLER_LIMITS;
-    if (end <= this.lineStart) return;
+    if (end <= this.lineStart || this.isCut) return;
     const lines = this.text.slice(this.lineStart, end).split(/\r?\n/);
     this.lineStart = end;
     for (const line of lines.filter((one) => one !== '')) {

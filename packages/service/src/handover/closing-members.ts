@@ -2,12 +2,16 @@
  * Tells the neighbors that this peer closes. Each answers `staying`, or is closing too, so two
  * members that close at the same moment never rely on each other. Closing peers also pass on who
  * else closes, so that none of them waits for another when a whole network ends.
+ *
+ * The frame also names the neighbor's last request that this peer has accepted. It starts no later
+ * one, so the neighbor can give those to another member.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
+import type { RequestKey } from '../wire/agent-message.js';
 import type { StreamMessage } from '../wire/stream-message.js';
 
 export class ClosingMembers {
@@ -15,7 +19,10 @@ export class ClosingMembers {
   /** How many of the addresses each neighbor was told, and whether it has answered. */
   private readonly told = new WeakMap<Link, { count: number; hasAnswered: boolean }>();
 
-  constructor(private readonly context: ServiceContext) {}
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly lastRequestOf: (member: NodeId) => RequestKey | undefined,
+  ) {}
 
   receive(link: Link, intent: StreamMessage<'closing' | 'staying'>): void {
     const { context, addresses } = this;
@@ -24,7 +31,7 @@ export class ClosingMembers {
     if (intent.type === 'staying') return;
     const isNews = !context.closing.has(link.neighbor);
     context.closing.add(link.neighbor);
-    if (!context.isClosing) return void (isNews && link.send({ type: 'staying' }));
+    if (context.life.takesWork) return void (isNews && link.send({ type: 'staying' }));
     for (const address of [link.neighbor.id, ...(intent.others ?? [])])
       if (addresses.size < context.peer.limits.memberPeersMax) addresses.add(address);
   }
@@ -43,7 +50,7 @@ export class ClosingMembers {
       const count = context.closing.has(link.neighbor) ? addresses.size : 0;
       if (told?.count === count) continue;
       const others = [...addresses].slice(told?.count, count);
-      link.send({ type: 'closing', others });
+      link.send({ type: 'closing', others, lastRequest: this.lastRequestOf(link.neighbor.id) });
       this.told.set(link, { hasAnswered: false, ...told, count });
     }
   }

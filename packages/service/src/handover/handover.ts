@@ -15,6 +15,7 @@ import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
 import type { PublishQueue } from '../topics/publish-queue.js';
+import type { RequestKey } from '../wire/agent-message.js';
 import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
 
@@ -64,8 +65,9 @@ export class Handover {
     private readonly streams: Streams,
     private readonly queue: PublishQueue,
     private readonly oldNodes: OldNodes,
+    lastRequestOf: (member: NodeId) => RequestKey | undefined,
   ) {
-    this.closingMembers = new ClosingMembers(context);
+    this.closingMembers = new ClosingMembers(context, lastRequestOf);
   }
 
   flush(timeoutMs: number, done: HandoverDone): void {
@@ -73,13 +75,23 @@ export class Handover {
     this.streams.absent.flushed();
   }
 
-  /** A further call gets the same result, and can shorten the wait. */
+  /** Lets the work in hand finish first. A further call gets the same result, and can hurry. */
   close(timeoutMs: number, done: HandoverDone): void {
+    this.context.life.close(timeoutMs, {
+      announce: () => this.announce(),
+      handOver: (leftMs) => this.handOver(leftMs, done),
+    });
+  }
+
+  private announce(): void {
+    this.closingMembers.tell([...this.streams.links.open.values()]);
+  }
+
+  private handOver(timeoutMs: number, done: HandoverDone): void {
     const { context, queue, streams } = this;
     if (this.outcome !== undefined) return done(this.outcome.loss);
     this.closers.push(done);
     queue.close(ended);
-    context.life.enter('closing');
     this.closing ??= this.begin(true, timeoutMs, (loss) => this.closed(loss));
     this.closing.endMs = Math.min(this.closing.endMs, this.nowMs + timeoutMs);
     streams.hurry();
@@ -95,7 +107,7 @@ export class Handover {
     const wait: Wait = { isClose, ...times, queued: queue.countDown(), entries, isCopying: false };
     let loss: Loss | undefined;
     const isOver = (nowMs: number) => {
-      if (isClose) this.closingMembers.tell([...this.streams.links.open.values()]);
+      if (isClose) this.announce();
       const { heirs } = this;
       loss = this.advance(wait, heirs);
       context.turn.lookAt(Math.min(wait.repeatMs, wait.endMs));

@@ -27,6 +27,8 @@ export class Inflow {
   private readonly isBusy = { messages: false, maps: false };
   private readonly debts = new WeakMap<Link, Debts>();
   private readonly heldBack = new Set<Debts>();
+  /** These neighbors wait for a slow reader. */
+  private slowed: ReadonlySet<string> = new Set();
   /** These outlast the connections. All unlisted neighbors share one entry. */
   private readonly rates: BoundedMap<string, Debts['rates']>;
   private readonly rateTimer: Timer;
@@ -64,6 +66,13 @@ export class Inflow {
 
   setBusy(isBusy: boolean, lane: Lane): void {
     this.isBusy[lane] = isBusy;
+    this.retry();
+  }
+
+  /** A publisher stops waiting for a neighbor that shows no progress, so each is told of it. */
+  holdBack(neighbors: ReadonlySet<string>): void {
+    this.slowed = neighbors;
+    for (const { link } of this.heldBack) if (neighbors.has(link.neighbor.id)) link.reportReading();
     this.retry();
   }
 
@@ -118,7 +127,8 @@ export class Inflow {
     const { runtime, limits } = this.peer;
     if (this.isBusy[lane]) return false;
     const isJudging = this.unjudgedBytes > limits.streamWindowBytes;
-    if (lane === 'messages' && (isJudging || this.mustWait(link))) return false;
+    const isSlowed = this.slowed.size > 0 && this.slowed.has(link.neighbor.id);
+    if (lane === 'messages' && (isJudging || isSlowed || this.mustWait(link))) return false;
     const readyMs = (link.neighbor.isUnlisted ? this.ratesOf('') : rates)[lane].paidUntilMs;
     if (readyMs <= runtime.monotonicMs()) return true;
     this.rateTimer.set(Math.min(readyMs, this.rateTimer.atMs ?? Infinity));

@@ -352,11 +352,19 @@ export class Link implements FrameHandler {
   }
 
   private reportProgress(): void {
-    const { count: pieces } = this.pieces;
-    const expectsReads = this.pacer !== undefined || (pieces > 0 && this.sendable.has('read'));
-    if (!expectsReads) return sendUnaskedReply(this.peer, this.neighbor);
-    const isBusy = this.isHeldBack || undefined;
-    this.notices.replaceRead({ type: 'read', pieces, blockedMs: 0, isBusy });
+    const expectsReads =
+      this.pacer !== undefined || (this.pieces.count > 0 && this.sendable.has('read'));
+    if (expectsReads) this.sendRead(this.isHeldBack || undefined);
+    else sendUnaskedReply(this.peer, this.neighbor);
+  }
+
+  /** Tells the neighbor that its messages are being read, although it must wait. */
+  reportReading(): void {
+    if (this.pacer !== undefined) this.sendRead(undefined);
+  }
+
+  private sendRead(isBusy: true | undefined): void {
+    this.notices.replaceRead({ type: 'read', pieces: this.pieces.count, blockedMs: 0, isBusy });
     this.sendNow(this.notices);
   }
 

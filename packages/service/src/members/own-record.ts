@@ -72,7 +72,7 @@ export class OwnRecord {
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
     const { topicsText, ...described } = this.describeTopics();
-    const profile = { ...this.claim.profile, ...described };
+    const profile = { ...this.claim.profile, ...described, takesParts: true as const };
     const recordOf = (one: Profile) =>
       this.context.signed(`${selfId}:${incarnation}:${encodeProfile({ ...one, run: this.run })}`);
     let record = recordOf(profile);
@@ -127,8 +127,8 @@ export class OwnRecord {
     if (!short.hasMoreTopics || !areForOldNodes) return { ...short, topicsText: undefined };
     const { topics: listed, hasMoreTopics } = fitting(limits.topicListBytesMax - 1, () => true);
     const topicsText = JSON.stringify(listed);
-    // Beyond 19 characters of the address, hash and version would not fit into a signed message.
-    const { topics } = fitting(room - Math.max(0, selfId.length - 19), isKey);
+    // Beyond 17 characters of the address, hash and version would not fit into a signed message.
+    const { topics } = fitting(room - Math.max(0, selfId.length - 17), isKey);
     return { ...short, topics, hasMoreTopics, topicsHash: hashOfTopics(topicsText), topicsText };
   }
 

@@ -1,39 +1,44 @@
-/**
- * Waits for answers and receipts, and sends these and other direct messages. A message takes the
- * first route that is open:
- *
- * 1. A frame, if the receiver is a neighbor of a recent version (`DirectLinks`).
- * 2. Lines, if it is any other neighbor.
- * 3. Lines over a new connection, which all messages share until it has opened.
- * 4. A detour through other members, if that connection is late (`Detours`).
- */
+/** Waits for the answers and receipts of other members, and sends those of this peer. */
 
-import { addressOf, type NodeId } from '@hearsay/common/address';
+import type { NodeId } from '@hearsay/common/address';
 import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
-import { sumOf } from '@hearsay/common/averages';
-import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Connection } from '@hearsay/common/node/connections';
-import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
-import { Charge, type Share } from '../memory/budget.js';
-import type { Reply } from '../types.js';
-import { type DirectMessage, encodeAgentMessage, withBase64 } from '../wire/agent-message.js';
+import { withLazyText } from '../text-memory.js';
+import type { Cancellation, Reply } from '../types.js';
+import type { DirectMessage, RequestKey } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
 import type { Detours } from './detours.js';
-import { DirectLinks } from './direct-links.js';
 import { IdTable } from './id-table.js';
+import { Assemblies, isLongerThan, needsParts, partsOf } from './parts.js';
+import { Routes } from './routes.js';
 
-/** A dial that times out is repeated, since it may only have lost a packet. */
-const attemptsMax = 3;
 const errorCharactersMax = 100;
+
+type Received = Pick<DirectMessage, 'id' | 'from' | 'body' | 'data'>;
+type Asker = Pick<Envelope, 'id' | 'author'>;
+
+/** A request that was sent to one member. */
+export interface Attempt {
+  readonly to: NodeId;
+  /** A request to this peer itself has no key. */
+  readonly key: RequestKey | undefined;
+  /** Whether another member could take the request. */
+  mayMove(): boolean;
+  /**
+   * @param answer is undefined if none can come any more.
+   * @param isDeclined whether the member has certainly not started the request, and never will.
+   */
+  onEnd(answer: Answer | undefined, isDeclined: boolean): void;
+}
 
 interface CollectOptions {
   readonly expected: readonly NamedMember[];
   readonly timeoutMs: number;
+  readonly cancellation?: Cancellation | undefined;
   onAnswer(answer: Answer): void;
   onEnd(collected: Omit<AskResult, 'dead'>): void;
 }
@@ -44,42 +49,36 @@ interface Wait {
   readonly startMs: number;
   readonly endMs: number;
   timer: Timer | undefined;
+  readonly attempt: Attempt | undefined;
+  /** A copy of the request has been given to another route, so any copy may have arrived. */
+  isResent: boolean;
   /** Gets a member's answer, or none if the member has ended. @returns whether the wait is over. */
   hear(address: NodeId, answer?: Answer): boolean;
-  onEnd(lastAnswer?: Answer): void;
+  onEnd: Attempt['onEnd'];
 }
 
-/** The lines that wait for the connection to one peer, and their messages without a detour. */
-type Parcel = { text: string; messages: DirectMessage[]; isLate: boolean; charge: Charge };
-
-/** A parcel has each message as a text and as an object. */
-const parcelFactor = 4;
-
-/** A topic list is too long for a frame, and any other neighbor can supply it. */
-const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
-
 export class Answers {
-  readonly links: DirectLinks;
+  readonly routes: Routes;
   private readonly waits = new IdTable<Wait>();
   /** Most waits end early, so they get timers only when the first of them has reached its end. */
   private readonly firstTimer: Timer;
   private firstEndMs = Infinity;
-  private readonly share: Share;
-  private readonly parcels = new Map<NodeId, Parcel>();
-  private readonly beginnings = new WeakMap<Connection, string>();
-  private readonly listBeginnings = new BoundedMap<Connection, string>(64);
+  private readonly assemblies: Assemblies;
 
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
-    private readonly detours: Detours,
+    detours: Detours,
   ) {
-    this.links = new DirectLinks(context, detours, (to, message) => this.sendMessage(to, message));
-    this.share = context.memory.shares.responding;
-    this.share.owners.push(() => sumOf(this.parcels.values(), ({ charge }) => charge.bytes));
+    this.routes = new Routes(context, members, detours, {
+      takes: (message) => message.type !== 'Request' || this.markResent(message.id),
+      neverSent: (message) => message.type === 'Request' && this.withdraw(message.id),
+    });
+    this.assemblies = new Assemblies(context.peer, context.memory.shares.requests);
     // The callers charge each call while it waits, here or for the member list.
     const hasCalls = () => !this.waits.isEmpty || context.life.phase === 'joining';
     context.memory.shares.requests.owners.push(() => (hasCalls() ? Infinity : 0));
+    context.life.work.add({ isRunning: () => this.routes.isSendingAnswers });
     this.firstTimer = context.peer.timers.create(() => this.setTimers());
     members.listeners.add((change, { address }) => {
       // A member that is dead or has left will not answer.
@@ -90,7 +89,7 @@ export class Answers {
 
   /** Collects the answers to a message of this peer, until all expected ones have arrived. */
   collect(envelope: Pick<Envelope, 'id'>, options: CollectOptions): void {
-    const { expected, timeoutMs, onAnswer, onEnd } = options;
+    const { expected, timeoutMs, cancellation, onAnswer, onEnd } = options;
     const awaited = new Set(expected.map(({ address }) => address));
     const answers = new Map<NodeId, Answer>();
     const hear: Wait['hear'] = (address, answer) => {
@@ -105,17 +104,35 @@ export class Answers {
       const ms = Math.round(this.context.peer.runtime.monotonicMs() - wait.startMs);
       onEnd({ answers: [...answers.values()], silent, ms });
     });
+    if (cancellation) cancellation.stop = () => this.end(wait);
     if (awaited.size === 0) this.end(wait);
   }
 
-  /** Waits for one member's answer. `onEnd` gets undefined if that cannot come any more. */
-  expect(id: MessageId, from: NodeId, timeoutMs: number, onEnd: Wait['onEnd']): void {
-    this.begin(id, timeoutMs, (address) => address === from, onEnd);
+  /** Waits for one member's answer. */
+  expect(id: MessageId, attempt: Attempt, timeoutMs: number, cancellation?: Cancellation): void {
+    const wait = this.begin(id, timeoutMs, (from) => from === attempt.to, attempt.onEnd, attempt);
+    if (cancellation) cancellation.stop = () => this.end(wait);
   }
 
-  private begin(id: MessageId, timeoutMs: number, hear: Wait['hear'], onEnd: Wait['onEnd']): Wait {
+  private begin(
+    id: MessageId,
+    timeoutMs: number,
+    hear: Wait['hear'],
+    onEnd: Wait['onEnd'],
+    attempt?: Attempt,
+  ): Wait {
     const startMs = this.context.peer.runtime.monotonicMs();
-    const wait: Wait = { id, startMs, endMs: startMs + timeoutMs, timer: undefined, hear, onEnd };
+    const endMs = startMs + timeoutMs;
+    const wait: Wait = {
+      id,
+      startMs,
+      endMs,
+      timer: undefined,
+      attempt,
+      isResent: false,
+      hear,
+      onEnd,
+    };
     this.waits.set(id, wait);
     if (wait.endMs < this.firstEndMs) {
       this.firstEndMs = wait.endMs;
@@ -133,10 +150,67 @@ export class Answers {
     }
   }
 
-  private end(wait: Wait, lastAnswer?: Answer): void {
+  private end(wait: Wait, lastAnswer?: Answer, isDeclined = false): void {
     if (!this.waits.delete(wait.id)) return;
     wait.timer?.clear();
-    wait.onEnd(lastAnswer);
+    wait.onEnd(lastAnswer, isDeclined);
+  }
+
+  endAll(): void {
+    for (const wait of this.waits.values()) this.end(wait);
+  }
+
+  // Requests that have not started
+
+  /** A request whose call has ended is not sent again. @returns whether this one still waits. */
+  private markResent(id: MessageId): boolean {
+    const wait = this.waits.get(id);
+    if (wait !== undefined) wait.isResent = true;
+    return wait !== undefined;
+  }
+
+  /** The connection has ended before the request, or a part of it, could be written. */
+  private withdraw(id: MessageId): void {
+    const wait = this.waits.get(id);
+    if (wait?.isResent === false && wait.attempt?.mayMove()) this.end(wait, undefined, true);
+  }
+
+  /** A closing member has named the last request of this peer that it has accepted. */
+  declinedAfter(member: NodeId, [run, last, memberRun]: RequestKey): void {
+    for (const wait of this.waits.values()) {
+      const key = wait.attempt?.to === member ? wait.attempt.key : undefined;
+      if (key?.[0] === run && key[1] > last && key[2] === memberRun)
+        this.end(wait, undefined, true);
+    }
+  }
+
+  // Receiving
+
+  /**
+   * Late answers, second answers and those of unknown peers are ignored.
+   * @returns why the message was dropped, if it was malformed.
+   */
+  receive(message: DirectMessage): string | undefined {
+    const { id, from, body } = message;
+    if (body.part === undefined) return void this.deliver(message, this.bounded(body));
+    const wait = this.waits.get(id);
+    if (wait === undefined || (wait.attempt?.to ?? from) !== from) return undefined;
+    if (body.part[1] > this.context.peer.limits.answerBytesMax && !wait.attempt) return 'too long';
+    const whole = this.assemblies.add(message, body.part, wait.endMs);
+    if (whole === 'malformed') return 'malformed part';
+    const error = "the answer does not fit into the asking peer's memory";
+    if (whole === 'no room') this.deliver(message, { text: '', error });
+    else if (whole) this.deliver(whole, { text: whole.body.text, ...errorIn(body) }, whole.data);
+    return undefined;
+  }
+
+  private deliver({ id, from, body }: Received, reply: Reply, data?: Buffer): void {
+    this.waits.visit(id, body.count ?? 1, (wait) => {
+      const answer = this.answerOf(from, reply, wait.startMs);
+      if (answer === undefined) return;
+      const whole = data === undefined ? answer : withLazyText({ ...answer, data }, data);
+      if (wait.hear(from, whole)) this.end(wait, whole, body.declined === true);
+    });
   }
 
   private answerOf(address: NodeId, { text, error }: Reply, startMs: number): Answer | undefined {
@@ -147,154 +221,68 @@ export class Answers {
     return error === undefined ? { address, name, text, ms } : { address, name, text, error, ms };
   }
 
-  /** Parts follow each other on their connection. @returns the message after its last part. */
-  join(connection: Connection, part: DirectMessage): DirectMessage | undefined {
-    const { answerBytesMax, topicListBytesMax } = this.context.peer.limits;
-    const isList = part.type === 'Topics';
-    const beginnings = isList ? this.listBeginnings : this.beginnings;
-    let text = beginnings.get(connection) ?? '';
-    // Twice the size leaves room for Base64, and for noticing that an answer is too long.
-    if (text.length < (isList ? topicListBytesMax : 2 * answerBytesMax)) text += part.body.text;
-    if (part.body.more === true) return void beginnings.set(connection, text);
-    beginnings.delete(connection);
-    return { ...part, body: { ...part.body, text } };
-  }
-
-  /** Late answers, second answers and those of unknown peers are ignored. */
-  receive({ id, from, body }: Pick<DirectMessage, 'id' | 'from' | 'body'>): void {
-    const reply = this.bounded(body);
-    this.waits.visit(id, body.count ?? 1, (wait) => {
-      const answer = this.answerOf(from, reply, wait.startMs);
-      if (answer !== undefined && wait.hear(from, answer)) this.end(wait, answer);
-    });
-  }
-
-  endAll(): void {
-    for (const wait of this.waits.values()) this.end(wait);
-  }
-
   // Sending
 
+  takesParts(member: NodeId): boolean {
+    return this.members.entries.get(member)?.claim.profile.takesParts === true;
+  }
+
+  /** Sends a responder's reply. @param bytesMax the longest answer that the asker takes. */
+  answer(asker: Asker, reply: Reply, bytesMax: number): void {
+    const { answerBytesMax } = this.context.peer.limits;
+    const { text, data } = reply;
+    if (data === undefined && !(bytesMax > answerBytesMax && needsParts(text)))
+      return this.send(asker, reply);
+    const error = this.problemOf(asker.author, data ?? text, bytesMax);
+    if (error !== undefined) return this.send(asker, { text: '', error });
+    const head = this.messageOf(messageIdOf(asker.id), { text: '', ...errorIn(reply) });
+    for (const part of partsOf(head, data ?? text)) this.dispatch(asker.author, part);
+  }
+
+  private problemOf(asker: NodeId, content: string | Uint8Array, bytesMax: number) {
+    if (!this.takesParts(asker))
+      return 'the answer is bytes, which the version of the asking peer cannot read: upgrade it';
+    const bytes = Buffer.byteLength(content);
+    if (bytes > bytesMax) return `the answer has ${bytes} bytes, but the limit is ${bytesMax}`;
+    const fits = this.context.memory.shares.responding.fits(0, bytes);
+    return fits ? undefined : "the answer does not fit into the responding peer's memory";
+  }
+
   /** @param count makes this the receipt of that many consecutive messages of a stream. */
-  send({ id: hash, author: peer }: Pick<Envelope, 'id' | 'author'>, reply: Reply, count = 1): void {
-    const { selfId: from, limits } = this.context.peer;
+  send({ id: hash, author }: Asker, reply: Reply, count = 1): void {
+    const { receiptMessagesMax } = this.context.peer.limits;
     const { text, error } = this.bounded(reply);
-    for (let done = 0; done < count; done += limits.receiptMessagesMax) {
+    const declined = reply.declined && this.takesParts(author) ? true : undefined;
+    for (let done = 0; done < count; done += receiptMessagesMax) {
       const id = done === 0 ? messageIdOf(hash) : idAfter(messageIdOf(hash), done);
-      const part = count > 1 ? Math.min(count - done, limits.receiptMessagesMax) : undefined;
-      const body = { text, error, count: part };
-      const answer = { kind: 'direct', type: 'Answer', id, from, body, data: undefined } as const;
-      if (peer === from) this.receive(answer);
-      else this.sendMessage(peer, answer);
+      const some = count > 1 ? Math.min(count - done, receiptMessagesMax) : undefined;
+      this.dispatch(author, this.messageOf(id, { text, error, count: some, declined }));
     }
   }
 
-  sendMessage(peer: NodeId, message: DirectMessage): void {
-    if (!this.route(peer, message)) this.logFailure(message.id, peer, 'too many answers at once');
+  private messageOf(id: MessageId, body: DirectMessage['body']): DirectMessage {
+    const { selfId: from } = this.context.peer;
+    return { kind: 'direct', type: 'Answer', id, from, body, data: undefined };
   }
 
-  /** Tries the four routes in their order. @returns false if the message finds no room. */
-  private route(peer: NodeId, message: DirectMessage): boolean {
-    const neighbor = this.context.neighbors.get(peer);
-    // A member that has said goodbye waits for no answer.
-    if (neighbor === undefined && this.members.entries.get(peer)?.status === 'left') return true;
-    // A request has been charged by its call.
-    if (message.type === 'Answer' && this.isBacklogged) return false;
-    const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
-    const link = partner && mayDetour(message) ? this.detours.links.open.get(partner) : undefined;
-    if (this.links.send(link, message)) return true;
-    const text = this.linesOf(withBase64(message)).join('\n');
-    if (partner?.send(text)) return true;
-    const isInParcel = this.addToParcel(peer, message, text);
-    const parcel = this.parcels.get(peer);
-    if (!parcel?.isLate) return isInParcel;
-    this.divert(peer, parcel);
-    return isInParcel || (mayDetour(message) && this.detours.send(peer, [message]));
-  }
-
-  /** Requests that a responder holds must not keep the answers to other requests from leaving. */
-  private get isBacklogged(): boolean {
-    const { share, context } = this;
-    return share.isOverfull(share.objects + context.peer.limits.linkQueueBytesMax);
-  }
-
-  private addToParcel(peer: NodeId, message: DirectMessage, text: string): boolean {
-    const { limits, settings } = this.context.peer;
-    const parcel = this.parcels.get(peer);
-    if (parcel === undefined) {
-      if (this.parcels.size >= limits.answerLinksMax) return false;
-      // In a mesh, the link to a member that is not connected has failed already.
-      const [isLate, charge] = [settings.overlay === 'mesh', new Charge(this.share)];
-      this.dial(peer, { text, messages: [message], isLate, charge }, 1);
-    } else {
-      if (parcel.text.length >= limits.linkQueueBytesMax || this.share.isOverfull()) return false;
-      parcel.text += `\n${text}`;
-      parcel.messages.push(message);
-      parcel.charge.set(parcelFactor * parcel.text.length);
-    }
-    return true;
-  }
-
-  private divert(peer: NodeId, parcel: Parcel): void {
-    parcel.isLate = this.detours.send(peer, parcel.messages.filter(mayDetour));
-    if (parcel.isLate) parcel.messages = parcel.messages.filter((one) => !mayDetour(one));
-  }
-
-  private logFailure(id: MessageId, peer: NodeId, reason: string): void {
-    this.context.peer.log.write({ event: 'answer-failed', id, reason, peer });
+  private dispatch(to: NodeId, answer: DirectMessage): void {
+    if (to === answer.from) this.receive(answer);
+    else this.routes.send(to, answer);
   }
 
   private bounded({ text, error }: DirectMessage['body']): Reply {
     const { answerBytesMax } = this.context.peer.limits;
-    // A character takes up to three bytes.
-    const isCut = 3 * text.length > answerBytesMax && Buffer.byteLength(text) > answerBytesMax;
-    const problem = error ?? (isCut ? `cut off after ${answerBytesMax} bytes` : undefined);
-    const kept = isCut
-      ? Buffer.from(text.slice(0, answerBytesMax + 1))
-          .toString('utf8', 0, answerBytesMax)
-          .replace(/\ufffd$/, '')
-      : text;
-    if (problem === undefined) return { text: kept };
-    const line = problem.slice(0, errorCharactersMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ');
-    return { text: kept, error: line };
+    if (!isLongerThan(text, answerBytesMax))
+      return error === undefined ? { text } : { text, ...errorIn({ error }) };
+    const kept = Buffer.from(text.slice(0, answerBytesMax + 1))
+      .toString('utf8', 0, answerBytesMax)
+      .replace(/\ufffd$/, '');
+    return { text: kept, ...errorIn({ error: error ?? `cut off after ${answerBytesMax} bytes` }) };
   }
+}
 
-  /** Splits a message into parts that each fit into a line. */
-  private linesOf({ body: reply, ...head }: DirectMessage): string[] {
-    const whole = encodeAgentMessage({ ...head, body: reply });
-    if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
-    // In JSON a character takes up to six bytes, but printable ASCII at most two.
-    const pieces = reply.text.match(/[ -~]{150,440}|.{1,150}/gsu) ?? [];
-    const bodies = [
-      ...pieces.map((text) => ({ text, more: true as const })),
-      { ...reply, text: '' },
-    ];
-    return bodies.map((body) => encodeAgentMessage({ ...head, body }));
-  }
-
-  private dial(peer: NodeId, parcel: Parcel, attempt: number): void {
-    this.parcels.set(peer, parcel);
-    parcel.charge.set(parcelFactor * parcel.text.length);
-    const request = {
-      to: addressOf(peer),
-      // The text is read when the connection opens.
-      get text() {
-        return parcel.text;
-      },
-      isLineFramed: true,
-      answerTimeoutMs: this.context.peer.limits.dialMs,
-    };
-    const lateTimer = this.context.peer.timers.create(() => this.divert(peer, parcel));
-    lateTimer.after(2 * this.context.peer.limits.detourMs);
-    new OneShotRequest(this.context.peer, request, (outcome) => {
-      lateTimer.clear();
-      this.parcels.delete(peer);
-      parcel.charge.set(0);
-      if (outcome.kind !== 'failed') return;
-      if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
-      const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;
-      this.divert(peer, parcel);
-      for (const { id } of parcel.messages) this.logFailure(id, peer, reason);
-    });
-  }
+/** An error is one short line. */
+function errorIn({ error }: { readonly error?: string | undefined }): Pick<Reply, 'error'> {
+  if (error === undefined) return {};
+  return { error: error.slice(0, errorCharactersMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ') };
 }

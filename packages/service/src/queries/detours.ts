@@ -7,13 +7,17 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import { sumOf } from '@hearsay/common/averages';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import { Fifo } from '@hearsay/common/fifo';
 import type { Neighbor } from '@hearsay/common/node/service';
+import type { Timer } from '@hearsay/common/node/timers';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
 import type { MemberList } from '../members/member-list.js';
+import type { Share } from '../memory/budget.js';
 import type { Step } from '../turn.js';
 import {
   type DirectMessage,
@@ -29,10 +33,15 @@ type OnMessage = (message: DirectMessage, relay: NodeId, signer?: string) => str
 /** One relay may have died unnoticed. */
 const relaysMax = 2;
 const hopsMax = 3;
+/** A relay drops what it cannot pass on at once, so parts leave with such pauses. */
+const partPauseMs = 20;
 
 export class Detours {
   /** The lines of this turn share frames and signatures. */
   private readonly unsent = new Map<NodeId, string>();
+  private readonly parts = new Fifo<{ readonly to: NodeId; readonly line: string }>();
+  private readonly partTimer: Timer;
+  private readonly share: Share;
   /** When a message to or from a member has last needed a detour. */
   private readonly failedMs: BoundedMap<NodeId, number>;
   private readonly rates: RateLimiter;
@@ -46,6 +55,9 @@ export class Detours {
   ) {
     const { neighborMessagesPerSecondMax: rate, countedNeighborsMax } = context.peer.limits;
     this.step = context.turn.step('detours', () => this.flush());
+    this.partTimer = context.peer.timers.create(() => this.sendPart());
+    this.share = context.memory.shares.responding;
+    this.share.owners.push(() => sumOf(this.parts, ({ line }) => line.length));
     this.failedMs = new BoundedMap(countedNeighborsMax);
     this.rates = new RateLimiter(2 * rate, rate, countedNeighborsMax);
   }
@@ -68,7 +80,12 @@ export class Detours {
     const { limits } = this.context.peer;
     if (!this.canReach(to)) return false;
     for (const message of messages) {
-      const lines = `${this.unsent.get(to) ?? ''}${encodeAgentMessage(withBase64(message))}\n`;
+      const line = `${encodeAgentMessage(withBase64(message))}\n`;
+      if (message.body.part) {
+        this.addPart(to, line);
+        continue;
+      }
+      const lines = `${this.unsent.get(to) ?? ''}${line}`;
       this.unsent.set(to, lines);
       // A character takes up to three bytes.
       if (3 * lines.length >= limits.framePartBytesMax) this.flush();
@@ -79,10 +96,34 @@ export class Detours {
 
   private flush(): void {
     for (const [to, lines] of this.unsent) {
-      const head = { type: 'detour', from: this.context.peer.selfId, to, hops: 1 } as const;
-      const signature = this.context.signer?.sign(titleOf(head) + lines) ?? '';
-      this.pass(head, Buffer.from(lines + signature), this.relaysBut(to));
+      this.sendLines(to, lines);
       this.unsent.delete(to);
+    }
+  }
+
+  private sendLines(to: NodeId, lines: string): void {
+    const head = { type: 'detour', from: this.context.peer.selfId, to, hops: 1 } as const;
+    const signature = this.context.signer?.sign(titleOf(head) + lines) ?? '';
+    this.pass(head, Buffer.from(lines + signature), this.relaysBut(to));
+  }
+
+  get hasParts(): boolean {
+    return this.parts.length > 0;
+  }
+
+  private addPart(to: NodeId, line: string): void {
+    if (!this.share.fits(line.length)) return this.logFailure(to, line, 'too many answers at once');
+    this.parts.push({ to, line });
+    this.share.add(line.length);
+    if (!this.partTimer.isSet) this.sendPart();
+  }
+
+  private sendPart(): void {
+    for (let part = this.parts.shift(); part !== undefined; part = this.parts.shift()) {
+      this.share.add(-part.line.length);
+      if (this.members.liveAt(part.to) === undefined) continue;
+      this.sendLines(part.to, part.line);
+      return this.partTimer.after(partPauseMs);
     }
   }
 
@@ -116,21 +157,26 @@ export class Detours {
       const message = decodeAgentMessage(line);
       if (message?.kind !== 'direct' || message.type === 'Topics') return 'malformed detour';
       if (message.from !== head.from) return "in another peer's name";
-      if (message.body.text.length > 2 * peer.limits.answerBytesMax) return 'too long';
+      const { text, part } = message.body;
+      if (!part && text.length > 2 * peer.limits.answerBytesMax) return 'too long';
       problem = this.onMessage(message, relay, proof?.signer) ?? problem;
     }
     return problem;
   }
 
   private pass(head: Detour, body: Buffer, candidates: readonly Link[]): void {
-    const { random, log, limits } = this.context.peer;
+    const { random, limits } = this.context.peer;
     const frame = frameOf(head, body);
     // The next peer would blame this one for a frame that is too long.
     const fitting = frame.bytes.length <= limits.frameBytesMax ? candidates : [];
     const chosen = random.shuffle(fitting).slice(0, relaysMax);
     if (chosen.filter((one) => one.can.relayDetours && one.forward(frame)).length > 0) return;
-    const [id = ''] = /[0-9a-f]{16}/.exec(body.toString('latin1', 0, 32)) ?? [];
-    log.write({ event: 'answer-failed', id, reason: 'no way for a detour', peer: head.to });
+    this.logFailure(head.to, body.toString('latin1', 0, 32), 'no way for a detour');
+  }
+
+  private logFailure(peer: NodeId, line: string, reason: string): void {
+    const [id = ''] = /[0-9a-f]{16}/.exec(line) ?? [];
+    this.context.peer.log.write({ event: 'answer-failed', id, reason, peer });
   }
 
   private relaysBut(...excluded: NodeId[]): Link[] {

@@ -27,6 +27,14 @@ type Flight = { readonly frames: Frame[]; bytes: number; pieces: number; askedMs
 /** A frame that waits for the window is charged as a part of this peer's answers or requests. */
 type Waiting = { readonly frame: Frame; readonly endMs: number; readonly share: Share };
 
+/** The owner of the calls decides what becomes of a message whose route has failed. */
+export interface Resending {
+  /** The message is about to take another route. @returns false if it is no longer wanted. */
+  readonly takes: (message: DirectMessage) => boolean;
+  /** The route has failed before this copy of the message was written. */
+  neverSent(message: DirectMessage): void;
+}
+
 const newFlight = (): Flight => ({ frames: [], bytes: 0, pieces: 0, askedMs: 0 });
 
 export class DirectLinks {
@@ -40,6 +48,7 @@ export class DirectLinks {
   constructor(
     readonly context: ServiceContext,
     readonly detours: Detours,
+    readonly resending: Resending,
     readonly resend: (to: NodeId, message: DirectMessage) => void,
   ) {
     detours.links.listeners.push({
@@ -66,6 +75,14 @@ export class DirectLinks {
     }
     direct.add(message);
     return true;
+  }
+
+  /** Whether answers wait for the window of a neighbor that has been heard since then. */
+  hasAnswersFor(sinceMs: number): boolean {
+    const { responding } = this.context.memory.shares;
+    return [...this.byLink].some(
+      ([link, direct]) => link.connection.lastActiveMs > sinceMs && direct.bytesIn(responding) > 0,
+    );
   }
 
   release(): void {
@@ -142,7 +159,15 @@ class DirectLink implements Producer {
 
   closed(): void {
     this.holdTimer.clear();
-    this.askTimer.after(0);
+    this.all.context.peer.timers.create(() => this.reportUnsent()).after(0);
+  }
+
+  private reportUnsent(): void {
+    this.seal();
+    for (const { frame } of this.waiting)
+      for (const message of this.messagesIn(frame)) this.all.resending.neverSent(message);
+    this.ask();
+    this.goOn();
   }
 
   /** Requests that closely follow others wait for the neighbor's reply, and then share a write. */
@@ -267,7 +292,7 @@ class DirectLink implements Producer {
     const { detours } = this.all;
     const { id } = this.link.neighbor;
     if (!detours.canReach(id)) return false;
-    for (const frame of frames) detours.send(id, this.messagesIn(frame));
+    for (const frame of frames) detours.send(id, this.wantedIn(frame));
     return true;
   }
 
@@ -283,7 +308,11 @@ class DirectLink implements Producer {
   }
 
   private resend(frame: Frame): void {
-    for (const message of this.messagesIn(frame)) this.all.resend(this.link.neighbor.id, message);
+    for (const message of this.wantedIn(frame)) this.all.resend(this.link.neighbor.id, message);
+  }
+
+  private wantedIn(frame: Frame): DirectMessage[] {
+    return this.messagesIn(frame).filter(this.all.resending.takes);
   }
 
   /** The link keeps frames instead of messages, which would keep the garbage collector busy. */

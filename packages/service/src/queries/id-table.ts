@@ -21,6 +21,10 @@ export class IdTable<T> {
     return this.blocks.size === 0;
   }
 
+  get(id: MessageId): T | undefined {
+    return this.blockOf(id)?.slots[slotOf(id)];
+  }
+
   set(id: MessageId, value: T): void {
     let block = this.blockOf(id);
     if (block === undefined) {

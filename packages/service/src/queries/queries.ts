@@ -3,6 +3,8 @@
  * all members of a ring itself, they pass it only to the adjacent ones, which covers a link that
  * was cut in silence. A request goes directly to one member, whose responders see it as a query
  * without tags.
+ *
+ * A closing peer starts neither. It declines a request, and stays silent for a query.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -18,11 +20,12 @@ import type { ServiceContext } from '../context.js';
 import type { Broadcasts, Envelope } from '../link/broadcasts.js';
 import { hasTags } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
-import { memoryOfText } from '../text-memory.js';
+import { memoryOfText, withLazyText } from '../text-memory.js';
 import type { Done, QueryOptions, Reply, Responder } from '../types.js';
-import type { Broadcast, DirectMessage, QueryBody } from '../wire/agent-message.js';
+import type { Broadcast, DirectMessage, QueryBody, RequestKey } from '../wire/agent-message.js';
 import { type Direct, decodeDirectFrame } from '../wire/direct-frame.js';
 import type { Answers } from './answers.js';
+import { Assemblies } from './parts.js';
 import { SeenRequests } from './seen-requests.js';
 import { Unanswered } from './unanswered.js';
 
@@ -31,11 +34,16 @@ type Draft = { -readonly [Field in keyof Query]: Query[Field] };
 /** A responder's promises and closures take about this much for each request. */
 const overheadBytes = 512;
 
+export const noHandler: Reply = { text: '', error: 'no handler', declined: true };
+const isFull: Reply = { text: '', error: 'too many requests at once', declined: true };
+export const isClosing: Reply = { text: '', error: 'closing', declined: true };
+
 export class Queries {
   readonly responders = new Set<Responder>();
   private readonly rates: RateLimiter;
   private readonly seen: SeenRequests;
   private readonly unanswered: Unanswered;
+  private readonly assemblies: Assemblies;
   /** A closed network does not limit the rate of requests. */
   private readonly requestRates: RateLimiter | undefined;
 
@@ -49,6 +57,7 @@ export class Queries {
     this.seen = new SeenRequests(context.peer.limits);
     this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax);
     this.unanswered = new Unanswered(context.peer, context.memory.shares.responding);
+    this.assemblies = new Assemblies(context.peer, context.memory.shares.responding);
     const { settings } = context.peer;
     const rate = settings.messageRate;
     if (closedBy(settings) === undefined)
@@ -68,7 +77,12 @@ export class Queries {
 
   ask(
     text: string,
-    { tags = {}, timeoutMs = this.context.peer.limits.queryMs, onAnswer = () => {} }: QueryOptions,
+    {
+      tags = {},
+      timeoutMs = this.context.peer.limits.queryMs,
+      onAnswer = () => {},
+      cancellation,
+    }: QueryOptions,
     done: Done<AskResult>,
   ): void {
     const { limits, selfId, runtime } = this.context.peer;
@@ -87,6 +101,7 @@ export class Queries {
     this.answers.collect(envelope, {
       expected: this.members.select('live', isAsked),
       timeoutMs,
+      cancellation,
       onAnswer,
       onEnd: ({ answers, silent, ms }) => {
         const counts = { answers: answers.length, silent: silent.map(({ address }) => address) };
@@ -144,56 +159,78 @@ export class Queries {
   }
 
   /** @returns why the request was dropped, if it was. */
-  receiveRequest(request: DirectMessage, source: string, signer?: string): string | undefined {
-    const { id, from: author, body } = request;
-    const { runtime, limits } = this.context.peer;
-    if (body.once !== undefined) {
-      const [run, number, receiverRun] = body.once;
-      // The former process at this address may have run another copy.
-      if (receiverRun !== this.members.list.own.run) return 'request for another process';
-      const state = this.seen.add(author, run, number);
-      if (state !== 'new') return state === 'seen' ? undefined : 'request too late';
-    }
+  receiveRequest(message: DirectMessage, source: string, signer?: string): string | undefined {
+    const { runtime, limits, selfId } = this.context.peer;
+    const { id, from: author, body } = message;
+    const { once, part, ms = limits.queryMs } = body;
+    // The former process at this address may have run another copy.
+    if (once && once[2] !== this.members.list.own.run) return 'request for another process';
+    const request = part ? this.assemblies.add(message, part, runtime.monotonicMs() + ms) : message;
+    if (request === undefined) return undefined;
+    if (request === 'malformed') return 'malformed part';
+    const state = once ? this.seen.add(author, once[0], once[1]) : 'new';
+    if (state !== 'new') return state === 'seen' ? undefined : 'request too late';
     if (this.requestRates?.take(source, runtime.monotonicMs()) === false)
       return 'too many requests';
-    const { text, ms = limits.queryMs } = body;
-    const data = body.base64 === true ? Buffer.from(text, 'base64') : request.data;
-    const query = { id, text: data ? '' : text, author, tags: {}, timeoutMs: ms };
-    this.respond(query, signer, data);
+    const takesParts = this.answers.takesParts(author);
+    // A request of this peer itself belongs to its work in hand.
+    if (!this.context.life.takesWork && source !== selfId) {
+      // An older version would take this for the responder's answer. It gets only the goodbye.
+      if (takesParts) this.answers.send({ id, author }, isClosing);
+    } else if (request === 'no room') this.answers.send({ id, author }, isFull);
+    else {
+      const { data } = request;
+      const query = { id, text: data ? '' : request.body.text, author, tags: {}, timeoutMs: ms };
+      this.respond(
+        query,
+        signer,
+        takesParts ? limits.requestBytesMax : limits.answerBytesMax,
+        data,
+      );
+    }
     return undefined;
   }
 
-  private answer({ id, author, signer }: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {
-    if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
-    this.respond({ id: messageIdOf(id), text, author, tags, timeoutMs }, signer);
+  /** The last request of a member that this peer has accepted, if that is certain. */
+  lastRequestOf(member: NodeId): RequestKey | undefined {
+    const run = this.members.list.entries.get(member)?.claim.profile.run;
+    if (run === undefined || !this.answers.takesParts(member)) return undefined;
+    const number = this.seen.highestOf(member, run);
+    return number === undefined ? undefined : [run, number, this.members.list.own.run];
   }
 
-  private respond(query: Draft, signer: string | undefined, data?: Buffer): void {
-    const { runtime, log } = this.context.peer;
+  private answer({ id, author, signer }: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {
+    const { peer, life } = this.context;
+    if (!life.takesWork && author !== peer.selfId) return;
+    if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
+    const query = { id: messageIdOf(id), text, author, tags, timeoutMs };
+    this.respond(query, signer, peer.limits.answerBytesMax);
+  }
+
+  /** @param bytesMax the longest answer that the asking peer takes. */
+  private respond(query: Draft, signer: string | undefined, bytesMax: number, data?: Buffer): void {
+    const { runtime, log, limits } = this.context.peer;
     const { id, text, author, timeoutMs } = query;
     if (signer !== undefined) query.signer = signer;
-    const record = { event: 'query-received', text, id, author } as const;
-    if (data !== undefined) {
-      query.data = data;
-      // Decoding bytes is slow and often needless, so it waits until `text` is read.
-      let decoded: string | undefined;
-      const lazyText = { get: () => (decoded ??= data.toString()) };
-      for (const one of [query, record]) Object.defineProperty(one, 'text', lazyText);
+    if (data !== undefined) withLazyText(query, data).data = data;
+    if (this.context.logsMessages) {
+      const { answerBytesMax: end } = limits;
+      const beginning = data?.toString('utf8', 0, end) ?? text.slice(0, end);
+      log.writeRequired({ event: 'query-received', text: beginning, id, author });
     }
-    if (this.context.logsMessages) log.writeRequired(record);
     this.context.emit({ event: 'query', query });
     const nowMs = runtime.monotonicMs();
     const bytes = overheadBytes + memoryOfText(text) + (data?.length ?? 0);
     let cohort = this.unanswered.add(bytes, nowMs + timeoutMs);
-    if (cohort === undefined)
-      return this.answers.send({ id, author }, { text: '', error: 'too many requests at once' });
+    if (cohort === undefined) return this.answers.send(query, isFull);
     const reply = (answer: Reply) => {
       if (cohort === undefined || this.context.isStopped) return;
       this.unanswered.remove(cohort, bytes);
       cohort = undefined;
-      if (runtime.monotonicMs() <= nowMs + timeoutMs) this.answers.send({ id, author }, answer);
+      if (runtime.monotonicMs() <= nowMs + timeoutMs)
+        this.answers.answer({ id, author }, answer, bytesMax);
     };
-    for (const responder of this.responders) if (responder(query, reply)) return;
-    reply({ text: '', error: 'no handler' });
+    for (const responder of this.responders) if (responder(query, reply, bytesMax)) return;
+    reply(noHandler);
   }
 }

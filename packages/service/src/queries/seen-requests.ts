@@ -19,6 +19,7 @@ interface Author {
   /** The highest group that was forgotten. */
   forgotten: number;
   readonly groups: Map<number, number>;
+  highest: number;
 }
 
 export class SeenRequests {
@@ -39,6 +40,7 @@ export class SeenRequests {
     if ((bits & bit) !== 0) return 'seen';
     if (group <= author.forgotten) return 'forgotten';
     author.groups.set(group, bits | bit);
+    if (number > author.highest) author.highest = number;
     if (bits !== 0) return 'new';
     this.authors.setNewest(author.key, author);
     this.order.push([author, group]);
@@ -50,10 +52,23 @@ export class SeenRequests {
     return 'new';
   }
 
+  /** The highest number of a process, or undefined if the table may have forgotten that. */
+  highestOf(address: NodeId, run: number): number | undefined {
+    const hasForgotten = this.authors.size >= this.limits.memberPeersMax;
+    return hasForgotten ? undefined : (this.authors.get(`${address} ${run}`)?.highest ?? 0);
+  }
+
   private authorOf(address: NodeId, run: number): Author {
     if (this.last?.address === address && this.last.run === run) return this.last;
     const key = `${address} ${run}`;
-    this.last = this.authors.get(key) ?? { key, address, run, forgotten: -1, groups: new Map() };
+    this.last = this.authors.get(key) ?? {
+      key,
+      address,
+      run,
+      forgotten: -1,
+      groups: new Map(),
+      highest: 0,
+    };
     return this.last;
   }
 }

@@ -53,10 +53,14 @@ export class Retention {
   private readonly step: Step;
   private readonly timer: Timer;
 
-  /** @param isSpare whether a batch's author has it, and has not asked this peer to keep it. */
+  /**
+   * @param isSpare whether a batch's author has it, and has not asked this peer to keep it.
+   * @param unsentBytes counts the own messages that wait for the neighbors that still read.
+   */
   constructor(
     private readonly service: ServiceContext,
     private readonly isSpare: (stored: Stored) => boolean,
+    private readonly unsentBytes: () => number,
   ) {
     this.peer = service.peer;
     this.step = service.turn.step('retention', () => this.evict());
@@ -158,7 +162,8 @@ export class Retention {
     if (this.sizeBytes < this.peer.settings.retentionBytes)
       this.pages.splice(pagesFor(this.peer.limits.sendBufferBytes + this.largestBytes));
     if (endMs === Number.POSITIVE_INFINITY) this.largestBytes = 0;
-    else if (!this.timer.isSet) this.timer.set(endMs + stepMs);
+    else if (!this.timer.isSet)
+      this.timer.set(Math.max(endMs, this.peer.runtime.monotonicMs()) + stepMs);
   }
 
   /** @returns when the first of the remaining batches expires. */
@@ -177,7 +182,8 @@ export class Retention {
         const stored = shelf.batches.at(0);
         if (stored === undefined || isVoid) continue;
         const sinceMs = shelf === this.fetched ? stored.publishedMs : stored.storedMs;
-        isVoid = stored.storedMs <= expiredMs || isDropped(stored);
+        isVoid =
+          (stored.storedMs <= expiredMs && !this.isAwaited(shelf, stored)) || isDropped(stored);
         firstStoredMs = Math.min(firstStoredMs, stored.storedMs);
         if (sinceMs >= oldestMs && !isVoid) continue;
         oldest = shelf;
@@ -188,6 +194,11 @@ export class Retention {
       bytes -= this.removeOldest(oldest, oldest === this.spare && !isVoid);
       count -= 1;
     }
+  }
+
+  /** A publisher keeps what it has yet to send to a slow subscriber, however long that takes. */
+  private isAwaited(shelf: Shelf, { log, last }: Stored): boolean {
+    return shelf === this.own && log.bytesFrom(last + 1) < this.unsentBytes();
   }
 
   /** @param isEarly whether the author still retains the batch. @returns its cost. */

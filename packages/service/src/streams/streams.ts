@@ -145,10 +145,16 @@ export class Streams {
     this.links = options.links;
     this.inflow = options.inflow;
     this.keeper = new Keeper(service, this);
-    this.retention = new Retention(service, ({ log, storedMs }) => {
-      const stream = this.table.find(log.key)?.stream;
-      return stream?.log === log && this.keeper.shelfFor(stream, storedMs) === this.retention.spare;
-    });
+    this.retention = new Retention(
+      service,
+      ({ log, storedMs }) => {
+        const stream = this.table.find(log.key)?.stream;
+        return (
+          stream?.log === log && this.keeper.shelfFor(stream, storedMs) === this.retention.spare
+        );
+      },
+      () => this.own?.unsentBytes ?? 0,
+    );
     this.frames = new DataFrames(peer);
     this.absent = new AbsentMembers(peer, this.members, this.links);
     const mayMix = signer === undefined || closedBy(settings) !== undefined;

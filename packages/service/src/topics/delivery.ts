@@ -198,7 +198,8 @@ export class Delivery implements StreamReader {
         position.delivered();
       } else if (refused && !isVerdict(error)) add(refused, name ?? '', 1);
       // A closing program no longer reads its messages.
-      if (entry.wantsReceipt && !context.isClosing) receipts = withReceipt(receipts, index, error);
+      if (entry.wantsReceipt && context.life.takesWork)
+        receipts = withReceipt(receipts, index, error);
     }
     if (run?.messages.length) table.deliver(run);
     if (refused !== undefined) this.gaps.refused(stream, refused);

@@ -51,8 +51,29 @@ const isQuery = is.objectOf({
 
 const broadcastBodies = { ...topicBodies, Query: isQuery };
 
-type RequestKey = [run: number, number: number, receiverRun: number];
-const isRequestKey = is.tupleOf<RequestKey>(is.integer, is.integer, is.integer);
+/** This identifies a request, and the only process that may run it. */
+export type RequestKey = readonly [run: number, number: number, receiverRun: number];
+export const isRequestKey = is.where(
+  is.tupleOf<RequestKey>(is.integer, is.integer, is.integer),
+  (key) => key.length === 3,
+);
+
+/** UTF-8 cannot hold half of a surrogate pair, so a text that has one travels in UTF-16. */
+const encodings = ['bytes', 'utf8', 'utf16le'] as const;
+export type Part = readonly [index: number, totalBytes: number, (typeof encodings)[number]];
+
+/** Only members whose record has `takesParts` get these fields. */
+export const newerDirectFields = {
+  /** The bytes of this message are one part of a long content, or the bytes of an answer. */
+  part: is.optional(
+    is.where(
+      is.tupleOf<Part>(is.count, is.count, is.oneOf(...encodings)),
+      (part) => part.length === 3,
+    ),
+  ),
+  /** The member has not started the request, and never will. The answer's `error` says why. */
+  declined: is.mark,
+};
 
 const isDirectBody = is.objectOf({
   text: is.text,
@@ -64,8 +85,8 @@ const isDirectBody = is.objectOf({
   /** The timeout of a request, and whether its text is the Base64 of bytes. */
   ms: is.optional(is.positiveUpTo(SERVICE_LIMITS.queryMsMax)),
   base64: is.mark,
-  /** This identifies a request, and the only process that may run it. */
-  once: is.optional(is.where(isRequestKey, (key) => key.length === 3)),
+  once: is.optional(isRequestKey),
+  ...newerDirectFields,
 });
 
 /** `Member:status:ip:port:incarnation:profile` */
@@ -102,7 +123,7 @@ export interface DirectMessage {
   readonly id: string;
   readonly from: NodeId;
   readonly body: is.Checked<typeof isDirectBody>;
-  /** The bytes of a request, whose text is then empty. A line has them in Base64 instead. */
+  /** The bytes of a request or a part, whose text is then empty. A line has them in Base64. */
   readonly data?: Buffer | undefined;
 }
 
@@ -110,6 +131,13 @@ export interface DirectMessage {
 export function withBase64({ data, ...message }: DirectMessage): DirectMessage {
   if (data === undefined) return message;
   return { ...message, body: { ...message.body, text: data.toString('base64'), base64: true } };
+}
+
+/** Undoes `withBase64`. */
+export function withData(message: DirectMessage): DirectMessage {
+  const { base64, text, ...rest } = message.body;
+  if (base64 !== true) return message;
+  return { ...message, body: { ...rest, text: '' }, data: Buffer.from(text, 'base64') };
 }
 
 export const probeTitle = 'Member Probe:';

@@ -8,15 +8,32 @@ import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/fra
 import { isIntegerUpTo, isPrintable } from '@hearsay/common/protocol/member-profile';
 import { SERVICE_LIMITS } from '../limits.js';
 import { detachedBytes } from '../text-memory.js';
-import type { DirectMessage } from './agent-message.js';
+import { type DirectMessage, newerDirectFields } from './agent-message.js';
 import * as is from './field-checks.js';
 
 /** A text, or the length of what follows the JSON: positive for bytes, negative for UTF-8. */
 type Content = string | number;
 
+const isExtra = is.objectOf(newerDirectFields);
+type Extra = is.Checked<typeof isExtra>;
+
 type Item =
-  | readonly [kind: 'request', id: string, content: Content, number: number, ms: number]
-  | readonly [kind: 'answer', id: string, content: Content, count?: number, error?: string];
+  | readonly [
+      kind: 'request',
+      id: string,
+      content: Content,
+      number: number,
+      ms: number,
+      extra?: Extra,
+    ]
+  | readonly [
+      kind: 'answer',
+      id: string,
+      content: Content,
+      count?: number,
+      error?: string | null,
+      extra?: Extra,
+    ];
 
 export const directFields = {
   /** The runs of the sender and of the receiver, which all requests of the frame share. */
@@ -49,23 +66,23 @@ export class DirectWriter {
     return once === undefined || this.head.runs === undefined || this.head.runs[1] === once[2];
   }
 
-  add({
-    id,
-    body: { text, once, ms = SERVICE_LIMITS.queryMs, count, error },
-    data,
-  }: DirectMessage): void {
+  add({ id, body, data }: DirectMessage): void {
+    const { text, once, ms = SERVICE_LIMITS.queryMs, count, error, declined } = body;
     const { head } = this;
+    const extra = body.part || declined ? { part: body.part, declined } : undefined;
     const isLong = text.length >= longTextLength && !halfPairPattern.test(text);
     const part = isLong ? text : data;
     const bytes = part === undefined ? 0 : Buffer.byteLength(part);
     const content = part === undefined ? text : isLong ? -bytes : bytes;
     if (part !== undefined) this.parts.push(part);
     this.partBytes += bytes;
-    this.bytesMax += 64 + 6 * (error?.length ?? 0) + (bytes || 6 * text.length);
+    this.bytesMax += (extra ? 128 : 64) + 6 * (error?.length ?? 0) + (bytes || 6 * text.length);
     if (once !== undefined) {
       head.runs ??= [once[0], once[2]];
-      head.items.push(['request', id, content, once[1], ms]);
-    } else if (error !== undefined) head.items.push(['answer', id, content, count ?? 1, error]);
+      const item = ['request', id, content, once[1], ms] as const;
+      head.items.push(extra ? [...item, extra] : item);
+    } else if (extra) head.items.push(['answer', id, content, 1, error ?? null, extra]);
+    else if (error !== undefined) head.items.push(['answer', id, content, count ?? 1, error]);
     else head.items.push(count ? ['answer', id, content, count] : ['answer', id, content]);
   }
 
@@ -82,7 +99,7 @@ export class DirectWriter {
   }
 }
 
-/** @returns undefined if the frame is malformed. No message refers to the bytes of the frame. */
+/** @returns undefined if the frame is malformed. Only parts refer to the bytes of the frame. */
 export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: NodeId) {
   const messages: DirectMessage[] = [];
   let end = 0;
@@ -91,17 +108,21 @@ export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: N
     const [kind, id, content] = item;
     const start = end;
     if (typeof content === 'number') end += Math.abs(content);
-    const isBytes = typeof content === 'number' && content > 0;
+    const extra = item[5];
+    const isBytes = typeof content === 'number' && (content > 0 || extra?.part !== undefined);
     const text =
       typeof content === 'string' ? content : isBytes ? '' : part.toString('utf8', start, end);
+    const bytes = isBytes ? part.subarray(start, end) : undefined;
+    const data = bytes && !extra?.part ? detachedBytes(bytes) : bytes;
     if (kind === 'answer') {
-      if (isBytes) return undefined;
-      const body = { text, count: item[3], error: item[4] };
-      messages.push({ kind: 'direct', type: 'Answer', id, from, body, data: undefined });
+      if (isBytes && !extra?.part) return undefined;
+      const error = item[4] ?? undefined;
+      const body = { text, count: item[3], error, part: extra?.part, declined: extra?.declined };
+      messages.push({ kind: 'direct', type: 'Answer', id, from, body, data });
     } else {
       if (runs === undefined) return undefined;
-      const body = { text, ms: item[4], once: [runs[0], item[3], runs[1]] as const };
-      const data = isBytes ? detachedBytes(part.subarray(start, end)) : undefined;
+      const once = [runs[0], item[3], runs[1]] as const;
+      const body = { text, ms: item[4], once, part: extra?.part };
       messages.push({ kind: 'direct', type: 'Request', id, from, body, data });
     }
   }
@@ -110,12 +131,16 @@ export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: N
 
 function isItem(item: unknown): item is Item {
   if (!Array.isArray(item)) return false;
-  const [kind, id, content, number, last] = item;
+  const [kind, id, content, number, last, extra] = item;
+  if (extra !== undefined && !isExtra(extra)) return false;
+  const { answerBytesMax, requestPartBytes } = SERVICE_LIMITS;
   const size = typeof content === 'string' ? content.length : content;
-  if (!Number.isInteger(size) || Math.abs(size) > SERVICE_LIMITS.answerBytesMax) return false;
+  const sizeMax = extra?.part ? requestPartBytes : answerBytesMax;
+  if (!Number.isInteger(size) || Math.abs(size) > sizeMax) return false;
   if (typeof id !== 'string' || !idPattern.test(id)) return false;
   if (kind === 'request')
     return Number.isSafeInteger(number) && isIntegerUpTo(last, SERVICE_LIMITS.queryMsMax);
   const hasCount = number === undefined || isIntegerUpTo(number, SERVICE_LIMITS.receiptMessagesMax);
-  return kind === 'answer' && hasCount && (last === undefined || isPrintable(last));
+  const lacksError = last === undefined || (last === null && extra !== undefined);
+  return kind === 'answer' && hasCount && (lacksError || isPrintable(last));
 }

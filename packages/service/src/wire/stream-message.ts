@@ -9,6 +9,7 @@ import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { encodeBinaryFrame } from '@hearsay/common/protocol/framing';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
+import { isRequestKey } from './agent-message.js';
 import { directFields } from './direct-frame.js';
 import * as is from './field-checks.js';
 import { topicsFields } from './topics-frame.js';
@@ -146,7 +147,11 @@ const frames = {
   /** The author leaves, and its last message is the one before `next`. */
   end: { ...position, skipped },
   /** The sender is about to leave, and so are the members in `others`. */
-  closing: { others: is.optional(is.listOf(isName)) },
+  closing: {
+    others: is.optional(is.listOf(isName)),
+    /** The sender never starts a later request of the receiver than this one. */
+    lastRequest: is.optional(isRequestKey),
+  },
   /** A neighbor that is not about to leave answers `closing` with this frame. */
   staying: {},
   /** The receiver should fetch the messages that it lacks, since the sender may end. */

@@ -77,8 +77,8 @@ describe('a request', () => {
     const cluster = new AgentCluster().line(...named);
     expect(errorOf(request(cluster, 'b', ''))?.code).toBe('INVALID_TEXT');
     expect(errorOf(request(cluster, 'b', 'q', 0))?.code).toBe('INVALID_OPTION');
-    const error = errorOf(request(cluster, 'b', patternBytes(SERVICE_LIMITS.answerBytesMax + 1)));
-    expect(error?.message).toMatch(/has 16385 bytes, but the limit is 16384/);
+    const error = errorOf(request(cluster, 'b', patternBytes(SERVICE_LIMITS.requestBytesMax + 1)));
+    expect(error?.message).toMatch(/has 4194305 bytes, but the limit is 4194304/);
     expect(request(cluster, 'b', 'q')).toMatchObject({ value: { error: 'no handler' } });
   });
 

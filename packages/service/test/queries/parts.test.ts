@@ -1,0 +1,108 @@
+/** Long requests and answers travel in parts, on any route. */
+import type { Answer } from '@hearsay/common/api';
+import type { Result } from '@hearsay/common/result';
+import type { AgentError, Target } from '@hearsay/service/types';
+import { frameOf } from '@hearsay/service/wire/stream-message';
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { expect, test } from 'vitest';
+import { SERVICE_LIMITS } from '../../src/limits.js';
+import { AgentCluster, patternBytes } from '../helpers/agent-cluster.js';
+import { LanCluster } from '../helpers/lan-cluster.js';
+
+const slow = { tags: 'slow' };
+const content = Buffer.from(patternBytes(1_000_000));
+const { requestPartBytes } = SERVICE_LIMITS;
+
+/** The peer at the port echoes bytes. */
+function echoing(cluster: AgentCluster, port: number) {
+  const asked: number[] = [];
+  cluster.agent(port).respond(({ data = Buffer.of() }, reply) => {
+    asked.push(data.length);
+    reply({ text: '', data });
+    return true;
+  });
+  /** @returns whether the content has come back, or else the error. */
+  const echo = (to: Target = idAt(port)) => {
+    const outcome = cluster.finish<Result<Answer, AgentError>>((done) =>
+      cluster.agent(1).request(to, content, { timeoutMs: 20_000 }, done),
+    );
+    if (!outcome.ok) return outcome.error.code;
+    return outcome.value.error ?? content.equals(outcome.value.data as Buffer);
+  };
+  return { asked, echo };
+}
+
+test.each(['tcp', 'tls', 'udp'] as const)(
+  'they reach a member that is no neighbor over %s',
+  slow,
+  (transport) => {
+    const { asked, echo } = echoing(new AgentCluster({ transport }).line({ name: 'a' }, {}, {}), 3);
+    expect([echo(), asked]).toEqual([true, [content.length]]);
+  },
+);
+
+test.each([0, 12_000])(
+  'they get around a link that was cut %i ms ago, and run once',
+  slow,
+  (ageMs) => {
+    const cluster = new LanCluster().form(4, { transport: 'tls', secretFile: 'secret' });
+    const { asked, echo } = echoing(cluster, 2);
+    cluster.cut([1], [2]).wait(ageMs);
+    expect(echo()).toBe(true);
+    cluster.simulator.heal();
+    cluster.wait(25_000);
+    expect([asked, cluster.sharesAt(2).responding.bytes]).toEqual([[content.length], 0]);
+  },
+);
+
+test(
+  'a member without memory for a request declines it, so another of its role gets it',
+  slow,
+  () => {
+    const cluster = new LanCluster().form(3);
+    const [full, roomy] = [echoing(cluster, 2), echoing(cluster, 3)];
+    for (const port of [2, 3]) cluster.agent(port).setTags({ role: 'worker' });
+    cluster.wait(100).sharesAt(2).responding.bytesMax = 500_000;
+    expect(full.echo()).toBe('too many requests at once');
+    for (const _ of [1, 2]) expect(full.echo({ tags: { role: 'worker' } })).toBe(true);
+    expect([full.asked.length, roomy.asked.length]).toEqual([0, 2]);
+  },
+);
+
+test(
+  'a request to a role goes to another member if a distant one refuses the connection',
+  slow,
+  () => {
+    const worker = { tags: { role: 'worker' } };
+    const cluster = new AgentCluster().line({ name: 'a' }, worker, worker).wait(1_000);
+    const { echo } = echoing(cluster, 2);
+    cluster.peerAt(3).kill();
+    expect([echo(worker), echo(worker)]).toEqual([true, true]);
+  },
+);
+
+function sendPart(part: unknown[], bytes: number) {
+  const cluster = new LanCluster().form(2, { logEvents: 'all' });
+  const { asked } = echoing(cluster, 2);
+  const runs = [1, cluster.memberListAt(2).own.run];
+  const items = [['request', '0'.repeat(16), bytes, 1, 3_000, { part }]];
+  const frame = frameOf({ type: 'direct', runs, items } as never, Buffer.alloc(bytes));
+  for (const link of cluster.serviceAt(1).links.open.values()) link.forward(frame);
+  return { cluster: cluster.wait(50), asked };
+}
+
+test.each<[unknown[], number]>([
+  [[0, 2 * requestPartBytes, 'bytes'], 5],
+  [[1, 5, 'bytes'], 5],
+  [[0, SERVICE_LIMITS.requestBytesMax + 1, 'bytes'], requestPartBytes],
+  [[0, 5, 'hex'], 5],
+])('the malformed part %j is dropped', (part, bytes) => {
+  const { cluster, asked } = sendPart(part, bytes);
+  expect([recordsOf(cluster.peerAt(2), 'dropped').length, asked]).toEqual([1, []]);
+});
+
+test('the parts of a request that stays incomplete are freed after its timeout', () => {
+  const { cluster } = sendPart([0, 2 * requestPartBytes, 'bytes'], requestPartBytes);
+  expect(cluster.sharesAt(2).responding.bytes).toBeGreaterThan(requestPartBytes);
+  expect(cluster.wait(4_100).sharesAt(2).responding.bytes).toBe(0);
+});

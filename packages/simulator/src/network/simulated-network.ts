@@ -48,6 +48,8 @@ export class SimulatedNetwork {
   readonly deliveryQueue = new DeliveryQueue(this.clock);
   /** A firewall drops dials to these addresses, but the nodes there can dial others. */
   readonly firewalled = new Set<NodeId>();
+  /** Forwarded ports and load balancers. Each chooses the listener for a dial to its address. */
+  readonly forwards = new Map<NodeId, (from: NodeId) => NodeId>();
   readonly narrowLinks = new Set<{ node: { readonly id: NodeId }; up: Lane; down: Lane }>();
   /** The records of the name server. They may be changed while the network runs. */
   readonly hostNames = new Map<string, readonly string[]>();
@@ -205,7 +207,7 @@ export class SimulatedNetwork {
     // A lost SYN or answer leaves no connection on either side.
     if (this.poweredOff.has(to) || this.cuts.blocks(from, to) || this.cuts.blocks(to, from)) return;
     if (this.firewalled.has(to)) return;
-    const listener = this.listeners.get(to);
+    const listener = this.listeners.get(this.forwards.get(to)?.(from) ?? to);
     const { refusalMs } = this.dialLimits;
     if (listener === undefined)
       return this.clock.at(this.handshakeMs(dialer) + refusalMs, () => dialer.fail('refused'));

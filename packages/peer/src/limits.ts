@@ -29,6 +29,11 @@ export const PEER_LIMITS = {
   /** Milliseconds for the first seed to reach this peer, before the peer checks its own address. */
   reachedMs: 10_000,
   /**
+   * Further milliseconds for any node to reach it. A seed that lists the peer from an earlier run
+   * probes it only about once a minute.
+   */
+  reachedByAnyMs: 80_000,
+  /**
    * Milliseconds before the first refresh with too few neighbors; doubled each time up to
    * `refreshFewMs`.
    */
@@ -71,6 +76,13 @@ export const PEER_LIMITS = {
    */
   candidateRestMs: 5_000,
   candidateRestMsMax: 30_000,
+  /**
+   * Milliseconds before a load balancer is asked for further members. The pause doubles up to
+   * `candidateRestMs`, and begins so short because peers that start together form separate groups.
+   */
+  wayFirstMs: 50,
+  /** Probes in a row that may all lead back to this peer, before it takes itself to be alone. */
+  wayProbesMax: 8,
   /**
    * Milliseconds of the longest backoff for a neighbor that was lost before it had answered a
    * liveness request and stayed connected for an interval. Such a neighbor only blocks a place.

@@ -3,9 +3,10 @@
  * - A wrong clock, because of which its messages are refused. Liveness requests contain the time of
  *   their sender, so the peer compares its clock with those of seeds and neighbors.
  * - An unreachable address, because of which no seed lists it. A seed connects to a new peer; if
- *   none does, the peer tries to connect to itself.
+ *   none does, the peer tries to connect to itself. That also succeeds at the inner IP of a
+ *   container, so a peer with remote seeds also warns if no node at all connects to it.
  */
-import { formatEndpoint, type NodeId } from '@hearsay/common/address';
+import { addressOf, formatEndpoint, isLoopbackIp, type NodeId } from '@hearsay/common/address';
 import { type LivenessRequest, timestampMs } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import type { Discovery } from '../neighbors/discovery.js';
@@ -21,6 +22,8 @@ export class SelfCheck {
   private hasSeenSkew = false;
   /** Undefined once a seed has connected, or the check was made. */
   private addressCheckAtMs: number | undefined;
+  /** Undefined once a node with another IP has connected, or the warning was given. */
+  private warnAtMs: number | undefined = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly context: PeerContext,
@@ -33,9 +36,11 @@ export class SelfCheck {
   /** Called once an interval. */
   runChecks(nowMs: number): void {
     this.compareClocks();
+    if (nowMs >= (this.warnAtMs ?? Number.POSITIVE_INFINITY) && this.hasRemoteSeed) this.warn();
     const isDue = this.addressCheckAtMs !== undefined && nowMs >= this.addressCheckAtMs;
     if (!isDue || this.seeds.length === 0) return;
     this.addressCheckAtMs = undefined;
+    if (this.warnAtMs !== undefined) this.warnAtMs = nowMs + this.context.limits.reachedByAnyMs;
     this.checkAddress(this.context.settings.strikesMax);
   }
 
@@ -43,6 +48,8 @@ export class SelfCheck {
     const mayBeProbe = neighbor === undefined && connection.isLineFramed;
     const seeds = (mayBeProbe && this.discovery.probedBy?.(request)) || [];
     if (seeds.length > 0) this.addressCheckAtMs = undefined;
+    if (connection.direction === 'in' && request.ip !== this.context.self.ip)
+      this.warnAtMs = undefined;
     const requester = neighbor?.id ?? seeds[0] ?? formatEndpoint(request.ip, request.port);
     const isKnown = this.seeds.includes(requester) || this.neighbors.has(requester);
     const theirMs = timestampMs(request.timestamp);
@@ -60,6 +67,11 @@ export class SelfCheck {
   /** The seeds at which the peer is registered; none if all of them are classic programs. */
   private get seeds(): readonly NodeId[] {
     return this.discovery.canRefresh ? this.discovery.registeredSeeds : [];
+  }
+
+  private get hasRemoteSeed(): boolean {
+    const ips = this.seeds.map((seed) => addressOf(seed).ip);
+    return ips.some((ip) => ip !== this.context.self.ip && !isLoopbackIp(ip));
   }
 
   private compareClocks(): void {
@@ -92,19 +104,24 @@ export class SelfCheck {
 
   /** Packets can be lost, so only several failures in a row count. */
   private checkAddress(attemptsLeft: number): void {
-    const { runtime, connections, self, selfId } = this.context;
-    probeAddress(this.context, self, ({ kind }) => {
+    probeAddress(this.context, this.context.self, ({ kind }) => {
       if (kind === 'answered') return;
       if (attemptsLeft > 1) return this.checkAddress(attemptsLeft - 1);
-      runtime.record({
-        event: 'unreachable',
-        advertised: selfId,
-        seeds: this.seeds,
-        remedy:
-          connections.failedHandshakes.incomingProblem ??
-          'give --advertise an IP:PORT at which others can connect to this peer, and open the ' +
-            'port in its firewall: until then no seed lists it',
-      });
+      this.warn();
+    });
+  }
+
+  private warn(): void {
+    const { runtime, connections, selfId } = this.context;
+    this.warnAtMs = undefined;
+    runtime.record({
+      event: 'unreachable',
+      advertised: selfId,
+      seeds: this.seeds,
+      remedy:
+        connections.failedHandshakes.incomingProblem ??
+        'give --advertise an IP:PORT at which others can connect to this peer, and open the ' +
+          'port in its firewall: until then no seed lists it',
     });
   }
 }

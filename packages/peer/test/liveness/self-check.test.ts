@@ -106,6 +106,19 @@ describe('a peer warns that it cannot be reached', () => {
     expect(more).toEqual([]);
   });
 
+  test('reachedByAnyMs: if only the peer itself can connect to it, as in a container', () => {
+    const cluster = new TestCluster({ seeds: 0 });
+    const seeds = [toAddress('10.0.0.1:5001')];
+    Object.assign(cluster, { seedAddresses: seeds }).startSeeds();
+    const peer = cluster.startPeer({}, '172.17.0.2:6001');
+    const reachable = cluster.startPeer({}, '10.0.0.2:6002');
+    cluster.simulator.forwards.set(peer.id, (from) => (from === peer.id ? peer.id : 'nobody'));
+    cluster.simulator.run({ forMs: 120_000 });
+    const remedy = expect.stringContaining('--advertise');
+    expect(recordsOf(peer, 'unreachable')).toMatchObject([{ remedy }]);
+    expect(recordsOf(reachable, 'unreachable')).toEqual([]);
+  });
+
   test('but not if a seed has, or if the peer itself can', () => {
     const cluster = new TestCluster({ seeds: 2 });
     cluster.startSeeds();

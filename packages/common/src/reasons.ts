@@ -73,6 +73,9 @@ export const slowHandshakeRemedy =
   'the TLS handshake times out although TCP connects: look for a slow or lossy link, and for a ' +
   'busy or frozen node';
 
+export const sharedAddressRemedy =
+  'give each peer its own --advertise IP:PORT, such as the published port of its container';
+
 /** Why a connection was refused before its first message. */
 export type HandshakeFailure =
   | AdmissionFailure

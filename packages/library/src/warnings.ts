@@ -69,7 +69,8 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
     }
     case 'unreachable': {
       const others = record.seeds.length > 0 ? 'no seed can' : 'other members cannot';
-      return { text: `${others} reach ${record.advertised}: ${record.remedy}` };
+      const text = `${others} reach ${record.advertised}: ${record.remedy}`;
+      return { text, isCause: record.seeds.length === 0 };
     }
     case 'link-stalled': {
       const { neighbor, reason, remedy } = record;

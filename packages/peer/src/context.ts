@@ -17,10 +17,18 @@ export interface PeerContext extends NodeContext<PeerLimits> {
   readonly knownKeys: KnownKeys;
   /** Why the last attempt to connect to an address has failed. */
   readonly connectFailures: BoundedMap<NodeId, string>;
-  /** The peer behind each address that has answered as an entrance. */
-  readonly entrances: BoundedMap<NodeId, NodeId>;
+  /** The addresses that only lead to other peers. neighbors/ways.ts explains them. */
+  readonly ways: BoundedMap<NodeId, Way>;
   /** Peers and messages known from earlier runs, if they are kept. */
   readonly peerStore: PeerStore | undefined;
+}
+
+interface Way {
+  /** The peer that has answered there last. It may be this peer. */
+  readonly peer: NodeId;
+  readonly isEntrance: boolean;
+  /** The answers in a row that have named no new peer. */
+  readonly repeats: number;
 }
 
 type KeyOptions = Omit<KnownKeysOptions, 'log' | 'limits' | 'isClosed'>;
@@ -33,7 +41,11 @@ export function createContext(
   const { runtime, timers, connections, lookups, health, log, random, limits, self } = node;
   const isClosed = closedBy(settings) !== undefined;
   const knownKeys = new KnownKeys({ log, limits, isClosed, ...keys });
-  connections.identityMismatch = (one) => knownKeys.acceptDialed(one.from, one.fingerprint);
+  const ways = new BoundedMap<NodeId, Way>(limits.namedPeersMax);
+  connections.identityMismatch = ({ from, fingerprint }) =>
+    ways.has(from) && knownKeys.isInUse(fingerprint)
+      ? undefined
+      : knownKeys.acceptDialed(from, fingerprint);
   if (settings.stretchesTimeouts) health.scoreIntervalMs = settings.livenessIntervalMs;
   // With a spread, V8 would give each peer's context a shape of its own. That slows down every
   // message in a process with many peers.
@@ -52,7 +64,7 @@ export function createContext(
     banList: new BanList(runtime, limits),
     knownKeys,
     connectFailures: new BoundedMap(limits.namedPeersMax),
-    entrances: new BoundedMap(limits.namedPeersMax),
+    ways,
     peerStore: keys.peerStore,
   };
 }

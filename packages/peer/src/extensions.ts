@@ -106,6 +106,7 @@ export class Extensions {
 
   /** With TLS, the key of a known peer was found at another address. */
   peerMoved(before: NodeId, peer: NodeId): void {
+    if (this.context.ways.has(before)) return;
     const fingerprint = this.context.knownKeys.keyAt(peer) as string;
     this.context.runtime.record({ event: 'moved', peer, before, fingerprint });
     this.parts.discovery.forgetAddress?.(before);
@@ -125,8 +126,9 @@ export class Extensions {
 
   requestAnswered(request: LivenessRequest, source: ConnectionSource): void {
     this.selfCheck.livenessRequested(request, source);
-    if (source.neighbor === undefined) this.probesAnswered += 1;
-    else this.ring?.requested(source.neighbor);
+    if (source.neighbor !== undefined) return this.ring?.requested(source.neighbor);
+    this.probesAnswered += 1;
+    this.parts.neighbors.dialer.ways.requestArrived(request.timestamp);
   }
 
   /** With TLS, a reply ties the address in it to the neighbor's key. */

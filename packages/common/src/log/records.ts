@@ -233,7 +233,7 @@ export const RECORDS = {
   'majority-lacking': warning({ registered: 'number', needed: 'number', seeds: 'list' }),
   /** The peer's clock is so wrong that others refuse its messages. */
   'clock-differs': info({ aheadMs: 'number', others: 'list', remedy: 'text' }),
-  /** Seeds or other members cannot connect to the peer's address. */
+  /** Seeds or other members cannot connect to the peer's address, or another peer has it too. */
   unreachable: info({ advertised: 'text', seeds: 'list', remedy: 'text' }),
   /** A seed did not answer, or its connection closed. */
   'seed-lost': warning({ seed: 'text', reason: oneOf<SeedLoss>(), retryMs: 'number' }),

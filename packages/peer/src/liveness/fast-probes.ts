@@ -91,7 +91,7 @@ export class FastProbes {
       }
     };
     const connectTimeoutMs = Math.max(settings.livenessIntervalMs, limits.dialMs);
-    const request = probeAddress(this.context, neighbor.address, done, {
+    const request = probeAddress(this.context, neighbor.route, done, {
       connectTimeoutMs,
       onSent,
     });

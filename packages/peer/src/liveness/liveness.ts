@@ -117,7 +117,7 @@ export class Liveness {
       watch.answeredAtAddress ||= outcome.kind === 'answered';
       if (outcome.kind === 'failed') watch.failure = outcome.reason;
     };
-    watch.addressProbe = probeAddress(this.context, neighbor.address, done, { onSent });
+    watch.addressProbe = probeAddress(this.context, neighbor.route, done, { onSent });
   }
 
   /** The neighbor has sent a `Liveness Reply`. Its gossip does not count as a sign of life. */

@@ -8,6 +8,7 @@
  *   number of them. They get at most half of the places, and lose these to listed peers and to
  *   those that this peer picks. A peer that was listed once counts as listed from then on, because
  *   a restarted seed has a short list at first.
+ * - A peer that has accepted behind a forwarded port only claims its address, so it is judged too.
  * - A banned peer is refused, and with TLS so is a peer with an unexpected key.
  */
 import type { NodeId } from '@hearsay/common/address';
@@ -45,6 +46,23 @@ export class Admission {
     if (refusal === undefined) classic.recordForm(id, kind === 'hearsay' && !isTagged);
     else this.refuseRequest(connection, id, refusal);
     return refusal === undefined;
+  }
+
+  /** Judges the peer that has accepted behind a way. Returns true, or closes the connection. */
+  admitBehind(connection: Connection, id: NodeId): boolean {
+    const { banList, knownKeys, selfId, runtime, limits, connections } = this.context;
+    const { fingerprint, remote } = connection;
+    knownKeys.recordClaim(id, fingerprint);
+    const rival = this.table.get(id);
+    // If each has dialed a way to the other, both have accepted.
+    const isNew = runtime.monotonicMs() < (rival?.addedAtMs ?? 0) + limits.connectAnswerMs;
+    const isFree = rival?.connection === undefined || (isNew && !rival.isDialedByUs && selfId < id);
+    const isBanned = banList.isBanned(banKeyOf(remote.ip, id, fingerprint));
+    const isAllowed = id !== selfId && !isBanned && !knownKeys.refusalReason(id, fingerprint);
+    if (isAllowed && isFree) return true;
+    connections.close(connection);
+    if (isAllowed && rival !== undefined) this.doubted(rival);
+    return false;
   }
 
   /** Tells a Hearsay peer why its connection ends, and closes it. */

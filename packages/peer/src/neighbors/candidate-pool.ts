@@ -32,6 +32,8 @@ export class CandidatePool {
   private readonly retryTimer: Timer;
   /** Fires when the last of the shortened backoffs has ended. */
   private readonly earlyRetryTimer: Timer;
+  /** Fires when the next way is due. */
+  private readonly wayTimer: Timer;
 
   /** @param retry called when candidates may be available again. */
   constructor(
@@ -45,6 +47,10 @@ export class CandidatePool {
     this.requestRate = new TokenBucket(connectRequestsMax, connectRequestsPerSecondMax);
     this.retryTimer = context.timers.create(retry);
     this.earlyRetryTimer = context.timers.create(retry);
+    this.wayTimer = context.timers.create((nowMs) => {
+      this.wakeForWays(nowMs);
+      retry();
+    });
   }
 
   /** Returns fewer than `count` peers if there are no more, or the rate limit is reached. */
@@ -86,6 +92,20 @@ export class CandidatePool {
   /** Leaves a peer alone for a short time, without counting a failure. */
   pause(id: NodeId): void {
     this.startRest(id, this.context.limits.candidateRestMs, this.failuresOf(id));
+  }
+
+  /** Tries an address again after this pause, whatever has failed there before. */
+  retryAfter(id: NodeId, pauseMs: number): void {
+    this.lost.delete(id);
+    this.rests.delete(id);
+    this.startRest(id, pauseMs, 0);
+    this.wakeForWays(this.context.runtime.monotonicMs());
+  }
+
+  private wakeForWays(nowMs: number): void {
+    const endsMs = [...this.context.ways.keys()].map((id) => this.rests.get(id)?.untilMs ?? 0);
+    const nextMs = Math.min(...endsMs.filter((endMs) => endMs > nowMs));
+    if (Number.isFinite(nextMs)) this.wayTimer.set(nextMs);
   }
 
   recordRefusal(id: NodeId, reason: ConnectRefusal): void {

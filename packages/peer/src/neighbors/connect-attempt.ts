@@ -2,8 +2,11 @@
  * An attempt to connect to a peer whose kind is not known. A peer that answers with a line keeps
  * the connection open. A classic peer answers without a line end, and expects the next message over
  * another connection. A full classic peer does not answer at all.
+ *
+ * A Hearsay peer follows its acceptance with its extensions and a liveness request, which has its
+ * own address. If the dialed address may be a way to another one, the attempt waits for that.
  */
-import type { Address, NodeId } from '@hearsay/common/address';
+import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import { isTimeout } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -16,11 +19,19 @@ import { probeAddress } from './probe.js';
 
 export type ConnectOutcome =
   /** It has accepted. A classic peer does not keep the connection, so there is none. */
-  | { readonly kind: 'accepted'; readonly connection?: Connection; readonly isTagged?: boolean }
+  | {
+      readonly kind: 'accepted';
+      readonly connection?: Connection;
+      readonly isTagged?: boolean;
+      /** The address that it gives itself, if that is known. */
+      readonly peer?: NodeId | undefined;
+    }
   /** It is alive but refused. `duplicate`: there is already a connection. */
   | { readonly kind: 'refused'; readonly reason: ConnectRefusal }
   /** No peer is at this address, but its port leads to another one. */
   | { readonly kind: 'entrance'; readonly peer: NodeId }
+  /** This peer has answered a probe there. */
+  | { readonly kind: 'way'; readonly peer: NodeId }
   /** It could not be reached, or did not answer in time. A stalled dial has found a listener. */
   | { readonly kind: 'failed'; readonly reason: RequestFailure; readonly isStalled?: boolean };
 
@@ -51,18 +62,22 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
   hasSentRequest = false;
   private readonly contact: FirstContact;
   private readonly answerTimer: Timer;
+  /** The accepted connection and its lines so far, while the attempt awaits an address. */
+  private held: { readonly connection: Connection; readonly lines: string[] } | undefined;
 
   /** @param done called once, unless the attempt is cancelled. */
   constructor(
     private readonly context: PeerContext,
     address: Address,
     forms: Pick<FirstContactOptions, 'expectedForm' | 'mayDialAgain'>,
+    private readonly mayBeWay: boolean,
     private readonly done: (outcome: ConnectOutcome) => void,
   ) {
     const text = encode({ kind: 'connect-request', from: context.self, isTagged: false });
     const options = { to: address, role: 'peer', text, ...forms } as const;
     this.contact = new FirstContact(context, options, this);
     this.answerTimer = context.timers.create(() => {
+      if (this.held !== undefined) return this.handOver(this.held);
       this.cancel();
       this.done({ kind: 'failed', reason: 'unanswered', isStalled: this.hasSentRequest });
     });
@@ -79,10 +94,25 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
 
   messageReceived(connection: Connection, text: string): void {
     const message = decode(text);
+    if (this.held !== undefined) {
+      const isFirst = this.held.lines.push(text) === 1;
+      if (isFirst && text.startsWith('Extensions:'))
+        return this.answerTimer.after(this.context.limits.tlsAnswerMs);
+      const { ip, port } =
+        message.ok && message.value.kind === 'liveness-request' ? message.value : {};
+      return this.handOver(
+        this.held,
+        !isFirst && ip && port ? formatAddress({ ip, port }) : undefined,
+      );
+    }
     if (message.ok && message.value.kind === 'connect-accepted') {
       this.answerTimer.clear();
       const isTagged = this.contact.isTagged(connection);
       this.contact.keep(connection);
+      if (connection.isLineFramed && isTagged && this.mayBeWay) {
+        this.held = { connection, lines: [] };
+        return this.answerTimer.after(this.context.limits.reactionMs);
+      }
       if (connection.isLineFramed) return this.done({ kind: 'accepted', connection, isTagged });
       this.context.connections.close(connection);
       return this.done({ kind: 'accepted' });
@@ -110,5 +140,15 @@ export class ConnectAttempt implements Attempt, ConnectionHandler {
   cancel(): void {
     this.answerTimer.clear();
     this.contact.cancel();
+    if (this.held !== undefined) this.context.connections.close(this.held.connection);
+  }
+
+  /** The connection's next handler gets the lines that have followed the acceptance. */
+  private handOver({ connection, lines }: NonNullable<typeof this.held>, peer?: NodeId): void {
+    this.answerTimer.clear();
+    this.held = undefined;
+    this.done({ kind: 'accepted', connection, isTagged: true, peer });
+    for (const line of lines)
+      if (!connection.isClosed) connection.handler.messageReceived(connection, line);
   }
 }

@@ -63,6 +63,7 @@ export class DialQuota {
     const surplus = [...this.table.list()].filter(
       (neighbor) => neighbor !== kept && neighbor.isDialedByUs && neighbor.connection !== undefined,
     );
-    return random.shuffle(surplus).find(({ id }) => !this.discovery.fixedIds?.includes(id));
+    const fixed = this.discovery.fixedIds?.map((id) => this.context.ways.get(id)?.peer ?? id);
+    return random.shuffle(surplus).find(({ id }) => !fixed?.includes(id));
   }
 }

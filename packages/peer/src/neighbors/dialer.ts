@@ -15,10 +15,13 @@ import { DialQuota } from './dial-quota.js';
 import type { Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
 import type { NeighborTable } from './neighbor-table.js';
+import { Ways } from './ways.js';
 
 export interface DialerEvents {
   /** @param connection is undefined for a classic peer. */
   accepted(id: NodeId, connection: Connection | undefined): void;
+  /** Whether the peer that has accepted behind a way may become a neighbor. */
+  admitBehind(connection: Connection, id: NodeId): boolean;
   /** A neighbor has refused to restore its connection. */
   refused(neighbor: Neighbor, reason: ConnectRefusal): void;
   /** A dial has reached a listener, which gave no answer. */
@@ -31,6 +34,7 @@ export class Dialer {
   readonly candidates: CandidatePool;
   readonly quota: DialQuota;
   readonly classic: ClassicPeers;
+  readonly ways: Ways;
   private retryCount = 0;
 
   constructor(
@@ -42,6 +46,7 @@ export class Dialer {
     this.candidates = new CandidatePool(context, discovery, events.connectMore);
     this.quota = new DialQuota(context, discovery, table);
     this.classic = new ClassicPeers(context, discovery);
+    this.ways = new Ways(context, discovery, table, this.candidates);
   }
 
   /** Picks known peers at random, so that `wanted` attempts are under way once they are dialed. */
@@ -68,12 +73,20 @@ export class Dialer {
       this.handleOutcome(id, outcome);
       this.events.connectMore();
     };
+    const { table, ways } = this;
+    if (ways.needsOnlyProbe(id)) return void table.attempts.set(id, ways.probe(id, done));
+    const answered = (outcome: ConnectOutcome): void => {
+      ways.watchDuplicates(id, outcome);
+      if (!ways.needsProbeAfter(id, outcome)) return done(outcome);
+      table.attempts.set(id, ways.probe(id, done, outcome));
+    };
+    const to = table.get(id)?.route ?? addressOf(id);
     const mayDialAgain = () => !this.context.settings.refusesClassic && this.candidates.takeDial();
     const wasNeighbor = this.table.has(id) || this.candidates.lost.has(id);
     const forms = { expectedForm: this.classic.expectedFormAt(id, wasNeighbor), mayDialAgain };
     const attempt = this.classic.requesters.has(id)
-      ? confirmClassic(this.context, addressOf(id), done)
-      : new ConnectAttempt(this.context, addressOf(id), forms, done);
+      ? confirmClassic(this.context, to, done)
+      : new ConnectAttempt(this.context, to, forms, ways.arePossible, answered);
     this.table.attempts.set(id, attempt);
   }
 
@@ -87,10 +100,10 @@ export class Dialer {
       this.dial(neighbor.id);
   }
 
-  /** Dials a peer that has met an entrance, or that is behind one. */
+  /** Dials a peer that has met an entrance, or that is behind a way. */
   invite(id: NodeId): void {
-    const { selfId, entrances } = this.context;
-    if (this.table.hasLeft || id === selfId || entrances.has(id)) return;
+    const { selfId, ways } = this.context;
+    if (this.table.hasLeft || id === selfId || ways.has(id)) return;
     if (this.table.isNeighborOrPending(id) || this.isBanned(id)) return;
     if (this.table.ownCapacity() > this.table.pendingCount() && this.candidates.takeDial())
       this.dial(id);
@@ -99,7 +112,7 @@ export class Dialer {
   /** Forgets the failures of a peer that is connected now. @returns whether it counted as lost. */
   connected(id: NodeId): boolean {
     this.context.connectFailures.delete(id);
-    this.context.entrances.delete(id);
+    this.ways.connected(id);
     return this.candidates.lost.delete(id);
   }
 
@@ -160,11 +173,28 @@ export class Dialer {
     return banList.isBanned(banKeyOf(addressOf(id).ip, id, knownKeys.keyAt(id)));
   }
 
+  /** The connection stays, because the peer's own address may not be reachable from here. */
+  private acceptedBehind(connection: Connection, peer: NodeId): void {
+    const way = connection.from;
+    const isAdmitted = this.events.admitBehind(connection, peer);
+    if (!isAdmitted && peer === way) return this.candidates.recordAbsence(way, false);
+    this.ways.found(way, peer);
+    if (isAdmitted) this.events.accepted(peer, connection);
+    const neighbor = this.table.get(peer);
+    if (peer !== way && neighbor?.connection === connection) this.ways.route(neighbor, way);
+  }
+
   private handleOutcome(id: NodeId, outcome: ConnectOutcome): void {
     const known = this.table.get(id);
+    // An address that fails is a contact like any other, until a peer answers there again.
+    const hasFailed = outcome.kind === 'failed' || outcome.kind === 'refused';
+    if (hasFailed && !this.context.ways.get(id)?.isEntrance) this.context.ways.delete(id);
     switch (outcome.kind) {
       case 'accepted': {
-        const isClassic = outcome.connection === undefined;
+        const { connection, peer = id } = outcome;
+        const isBehindWay = peer !== id || this.context.ways.has(id);
+        if (connection !== undefined && isBehindWay) return this.acceptedBehind(connection, peer);
+        const isClassic = connection === undefined;
         // A classic neighbor is dialed again only to check whether it is still a classic program.
         if (isClassic && known?.kind === 'classic') return;
         if (isClassic && this.context.settings.refusesClassic)
@@ -172,7 +202,7 @@ export class Dialer {
         this.classic.recordForm(id, outcome.isTagged === false);
         // The rate limit is for dead addresses. It would hold up a join to a large mesh for long.
         if (known === undefined && usesRing(this.context.settings)) this.candidates.returnDial();
-        return this.events.accepted(id, outcome.connection);
+        return this.events.accepted(id, connection);
       }
       case 'refused':
         this.context.connectFailures.setNewest(id, outcome.reason);
@@ -184,9 +214,14 @@ export class Dialer {
       case 'entrance':
         // A peer that had this address has ended, as if its machine had refused the connection.
         this.context.connectFailures.setNewest(id, 'refused');
-        this.context.entrances.setNewest(id, outcome.peer);
+        this.context.ways.setNewest(id, { peer: outcome.peer, isEntrance: true, repeats: 0 });
         this.candidates.recordAbsence(id, this.table.size === 0);
         return this.invite(outcome.peer);
+      case 'way':
+        this.ways.found(id, outcome.peer);
+        // If the peer's own address has failed, the next request goes through the way.
+        if (!this.context.connectFailures.has(outcome.peer)) this.invite(outcome.peer);
+        return;
       case 'failed':
         this.context.connectFailures.setNewest(id, outcome.reason);
         // Whether a neighbor is dead is for `Liveness` to find out.

@@ -31,6 +31,8 @@ export interface GossipText {
 export class Neighbor {
   readonly id: NodeId;
   readonly addedAtMs: number;
+  /** Where this peer dials it. That is its address, unless only a forwarded port leads to it. */
+  route: Address;
   /** Undefined for a classic neighbor, and while the connection is broken. */
   connection: Connection | undefined;
   /** Fingerprint of its key; undefined without TLS. */
@@ -75,6 +77,7 @@ export class Neighbor {
     public isDialedByUs: boolean,
   ) {
     this.id = formatAddress(address);
+    this.route = address;
     this.classicSender = kind === 'classic' ? new ClassicSender(context, address) : undefined;
     this.patience = new Patience(context);
     this.addedAtMs = context.runtime.monotonicMs();
@@ -89,7 +92,7 @@ export class Neighbor {
 
   /** A node that connects can announce any address, so a ban applies to its socket's IP. */
   get banKey(): string {
-    const ip = this.isDialedByUs ? this.address.ip : this.connection?.remote.ip;
+    const ip = this.isDialedByUs ? this.route.ip : this.connection?.remote.ip;
     return banKeyOf(ip, this.id, this.fingerprint);
   }
 

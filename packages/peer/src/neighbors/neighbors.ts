@@ -45,6 +45,7 @@ export class Neighbors extends NeighborTable {
     super(context);
     this.dialer = new Dialer(context, discovery, this, {
       accepted: (id, connection) => this.add(addressOf(id), true, connection, id),
+      admitBehind: (connection, id) => this.admission.admitBehind(connection, id),
       refused: (neighbor, reason) => this.remove(neighbor, `refused: ${reason}`),
       stalled: peer.stalled,
       connectMore: () => this.connectMore(),

@@ -72,6 +72,13 @@ export class KnownKeys {
     return ownFingerprint === undefined || isClosed === true || this.keys.has(id);
   }
 
+  /** Whether this peer or a connected neighbor has the key. */
+  isInUse(fingerprint: Fingerprint | undefined): boolean {
+    const { ownFingerprint, neighborWithKey } = this.options;
+    if (fingerprint === undefined) return false;
+    return fingerprint === ownFingerprint || neighborWithKey(fingerprint) !== undefined;
+  }
+
   /** Remembers the address that the owner of a key has announced. */
   recordClaim(id: NodeId, fingerprint: Fingerprint | undefined): void {
     if (fingerprint === undefined) return;

@@ -1,6 +1,7 @@
 /** Tells a peer that is the only member from one that cannot reach the others. */
 
 import type { NodeId } from '@hearsay/common/address';
+import { sharedAddressRemedy } from '@hearsay/common/reasons';
 import type { Agent } from '@hearsay/service/agent';
 import { isLive } from '@hearsay/service/members/member-entry';
 import { failureAt } from '../liveness/refusals.js';
@@ -27,7 +28,9 @@ export function whyNotFirst(peer: PeerWithAgent): string | undefined {
   const [expected] = withoutEnded(peer, contactsOf(peer));
   if (expected === undefined) return undefined;
   const failure = peer.context.connectFailures.get(expected) ?? 'no answer';
-  return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
+  const why = 'this peer has no neighbor, and cannot connect to a peer that it expects';
+  if (failure !== 'self' && failure !== 'duplicate') return `${why} (${failure})`;
+  return `${why} (${failure}): if two peers have one address, ${sharedAddressRemedy}`;
 }
 
 export function expectsOthers(peer: PeerWithAgent, except: ReadonlySet<NodeId>): boolean {
@@ -52,13 +55,13 @@ export function areAllDown(peer: PeerWithAgent): boolean {
   return ids.every((id) => failureAt(peer.context, id) === 'refused');
 }
 
-/** An entrance stands for the peer behind it, and a worker of this host may be gone for good. */
+/** A way stands for the peer behind it, and a worker of this host may be gone for good. */
 export function contactsOf({ discovery, context, siblings }: PeerWithAgent): readonly NodeId[] {
   const ids = discovery.contacts?.ids ?? discovery.knownPeers;
-  const { entrances, selfId } = context;
-  if (entrances.size + siblings.length === 0) return ids;
+  const { ways, selfId } = context;
+  if (ways.size + siblings.length === 0) return ids;
   const isGone = (id: NodeId) => siblings.includes(id) && failureAt(context, id) === 'refused';
-  return ids.map((id) => entrances.get(id) ?? id).filter((id) => id !== selfId && !isGone(id));
+  return ids.map((id) => ways.get(id)?.peer ?? id).filter((id) => id !== selfId && !isGone(id));
 }
 
 /** A dead member may be alive behind a partition, unless its machine refuses connections. */

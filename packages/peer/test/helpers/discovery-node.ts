@@ -55,7 +55,7 @@ export class DiscoveryNode extends BaseNode {
       settings,
       self,
       selfId,
-      entrances: new BoundedMap(limits.namedPeersMax),
+      ways: new BoundedMap(limits.namedPeersMax),
       banList: new BanList(runtime, limits),
       knownKeys: new KnownKeys({
         log,

@@ -85,6 +85,8 @@ export class MemberList {
   readonly listeners = new Set<(change: MemberEventName, member: MemberInfo) => void>();
   /** `DistantSuspects` sets this. @returns whether a suspect that is no neighbor gets more time. */
   deferVerdict: (entry: MemberEntry) => boolean = () => false;
+  /** `Members` sets this. It gets each claim about this peer's address that must be refuted. */
+  ownClaimReceived: (claim: MemberClaim) => void = () => {};
   readonly own: OwnRecord;
   readonly exchange: ListExchange;
   readonly names = new NameIndex();
@@ -211,6 +213,7 @@ export class MemberList {
     if (this.own.isFromFuture(claim.incarnation)) return 'member from the future';
     if (claim.address === selfId) {
       this.own.announce(claim.incarnation);
+      this.ownClaimReceived(claim);
       // The link to the accuser may be cut, and this end would not notice that while it rests.
       for (const one of this.context.partners) this.context.neighbors.check(one);
       return undefined;

@@ -6,6 +6,7 @@
  *
  * A probe of an answering neighbor can only find a firewall, so it is rare with `--profile lan`.
  * A member of the ring that has only dialed is therefore probed once by the members next to it.
+ * So is a neighbor that this peer has reached only through a forwarded port.
  */
 
 import { addressOf, type NodeId } from '@hearsay/common/address';
@@ -98,9 +99,11 @@ export class MemberProbes {
     // A handshake would add to the queue, and time out.
     if (this.context.mayBeCongested(entry.claim.address)) return;
     this.turns += 1;
+    const neighbor = this.context.neighbors.get(entry.claim.address);
     const isSkipped = health.isCongested || this.turns % limits.neighborProbeIntervals !== 0;
     if (!this.context.isAnswering(entry.claim.address)) this.probeNow(entry);
     else if (!isSkipped) this.probeNeighbor(entry);
+    else if (neighbor?.connection?.direction === 'out') this.probeOnce(entry, neighbor);
   }
 
   /** A new member dials all others. If they all dialed it at once, the handshakes would fail. */
@@ -125,7 +128,8 @@ export class MemberProbes {
 
   private probeOnce(entry: MemberEntry, neighbor: Neighbor): void {
     const { health } = this.context.peer;
-    if (neighbor.connection?.direction !== 'in' || this.probedOnce.has(neighbor)) return;
+    const { connection, id } = neighbor;
+    if (connection === undefined || connection.from === id || this.probedOnce.has(neighbor)) return;
     if (health.isOverloaded || health.isCongested) return;
     this.probedOnce.add(neighbor);
     this.probeNeighbor(entry);
@@ -164,15 +168,19 @@ export class MemberProbes {
         return this.probe(entry, answerTimeoutMs, attempts - 1, done);
       // A member that has sent a new record meanwhile is alive.
       const isCurrent = entry.claim === claim;
-      if (outcome.kind === 'answered' && outcome.text !== probeAnswers.absent) {
+      const isHere = outcome.kind === 'answered' && outcome.text !== probeAnswers.absent;
+      if (isHere) {
         entry.rttMs = Math.round(10 * outcome.ms) / 10;
         this.members.probeAnswered(entry);
       } else if (outcome.kind === 'answered') {
+        // If the member still answers as a neighbor, its address leads to another process.
+        const isSameRun = entry.claim.profile.run === claim.profile.run;
+        if (isSameRun && this.context.isAnswering(claim.address)) this.unreached.probeFailed(entry);
         if (isCurrent) this.members.accuse(claim.address, 'dead');
       } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {
         if (isCurrent) this.unreached.probeFailed(entry);
       }
-      done?.(outcome.kind === 'answered');
+      done?.(isHere);
     };
     const to = addressOf(claim.address);
     if (!knowsDirectLines(claim.profile))

@@ -43,6 +43,7 @@ export class Members {
     this.list = new MemberList(context, profile, lagMs, start, probe);
     this.clocks = new Clocks(context, this.list);
     this.unreached = new UnreachedMembers(context, this.list);
+    this.list.ownClaimReceived = (claim) => this.unreached.ownClaimReceived(claim);
     this.list.listeners.add((change) => {
       if (change === 'join') context.life.memberJoined();
     });
@@ -141,9 +142,9 @@ export class Members {
 
   /** Answers whether a run of a member listens here. */
   answerProbe(connection: Connection, run: number): void {
-    const answer = probeAnswers[run === this.list.own.run ? 'here' : 'absent'];
-    this.context.peer.connections.send(connection, answer);
-    this.unreached.forgetOwnFailures();
+    const isHere = run === this.list.own.run;
+    this.context.peer.connections.send(connection, probeAnswers[isHere ? 'here' : 'absent']);
+    if (isHere) this.unreached.forgetOwnFailures();
   }
 
   /** Calls back all callers that still wait. */

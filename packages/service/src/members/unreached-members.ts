@@ -2,14 +2,16 @@
  * Handles a member that did not answer a probe at its address. A firewall may block only the
  * connections to that member, so the peer first asks for it through the network, which is SWIM's
  * indirect probe. A member that is alive then sends a new record, and learns of its problem.
+ * A peer also learns here that another process has its address.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
+import { sharedAddressRemedy } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
-import { encodeAgentMessage } from '../wire/agent-message.js';
+import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
 import { knowsDirectLines } from '../wire/compat/member-record.js';
 import type { MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
@@ -22,6 +24,8 @@ export class UnreachedMembers {
   private readonly sought = new WeakMap<MemberEntry, number>();
   /** The failed probes of this peer since one has arrived. */
   private ownFailures = 0;
+  /** The other run whose record has last claimed this peer's address, and since when it does. */
+  private rival: { readonly run: number | undefined; readonly sinceMs: number } | undefined;
   private readonly warningRate: TokenBucket;
   private readonly warningTimer: Timer;
 
@@ -79,6 +83,16 @@ export class UnreachedMembers {
     if (isCurrent || incarnation === 0) this.countOwnFailure();
   }
 
+  /** The records of a former run end with one refutation, but a running process writes more. */
+  ownClaimReceived({ status, profile: { run } }: MemberClaim): void {
+    const { runtime, settings } = this.context.peer;
+    if (status !== 'alive' || run === this.list.own.run) return;
+    const nowMs = runtime.monotonicMs();
+    if (this.rival === undefined || this.rival.run !== run) this.rival = { run, sinceMs: nowMs };
+    if (nowMs > this.rival.sinceMs + settings.strikesMax * settings.livenessIntervalMs)
+      this.warn(`another member has the same address: ${sharedAddressRemedy}`);
+  }
+
   /** A probe has arrived, or this peer was paused, so no firewall is to blame for the failures. */
   forgetOwnFailures(): void {
     this.ownFailures = 0;
@@ -104,7 +118,7 @@ export class UnreachedMembers {
       this.warningTimer.after(settings.livenessIntervalMs);
   }
 
-  private warn(): void {
+  private warn(remedy?: string): void {
     const { runtime, selfId, health, connections } = this.context.peer;
     if (health.isCongested || !this.warningRate.take(runtime.monotonicMs())) return;
     runtime.record({
@@ -112,6 +126,7 @@ export class UnreachedMembers {
       advertised: selfId,
       seeds: this.context.neighbors.registeredSeeds(),
       remedy:
+        remedy ??
         connections.failedHandshakes.incomingProblem ??
         'other members cannot connect to this peer, so it depends on its own connections: open ' +
           'its port in the firewall, or give --advertise an IP:PORT that leads to it',

@@ -65,6 +65,15 @@ describe.each([...modes, ['a mesh with TLS alone', { profile: 'lan', transport: 
       expect(seen).toEqual({ dead: [], warnings: [] });
     });
 
+    test('the last member is ready after the member behind its forwarded port has died', async () => {
+      const { environment, seen, run, second } = await joinThroughWay();
+      await run(10_000);
+      environment.crash(at(7001), 'ended');
+      await run(30_000);
+      await second.ready({ timeout: '1s' });
+      expect(new Set(seen.dead)).toEqual(new Set([at(7001)]));
+    });
+
     test('a member that only a tunnel leads to stays alive when its connection breaks', async () => {
       const { environment, seen, run, first, second } = await joinThroughWay(true);
       const texts = textsOf(first);
@@ -110,6 +119,24 @@ describe.each(modes)('behind one load balancer, in %s', (_, shared) => {
     { tags: 'slow' },
     async (count, choice) => {
       for (let rng = 1; rng <= 30; rng += 1) await startAll(rng, count, choice);
+    },
+  );
+
+  test.each([1, 2, 3, 4, 5])(
+    'only the killed peers are dead, and the last is ready (%i)',
+    async (rng) => {
+      const { simulator, environment, seen, start, run } = networkWith(
+        { ...shared, connect: [way] },
+        rng,
+      );
+      let turn = 0;
+      simulator.forwards.set(way, () => at(7001 + (turn++ % 3)));
+      const [last] = await Promise.all([start(7001), start(7002), start(7003)]);
+      await run(10_000);
+      for (const port of [7002, 7003]) environment.crash(at(port), 'ended');
+      await run(15_000);
+      await last.ready({ timeout: '1s' });
+      expect(new Set(seen.dead)).toEqual(new Set([at(7002), at(7003)]));
     },
   );
 

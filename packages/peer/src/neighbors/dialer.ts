@@ -186,9 +186,6 @@ export class Dialer {
 
   private handleOutcome(id: NodeId, outcome: ConnectOutcome): void {
     const known = this.table.get(id);
-    // An address that fails is a contact like any other, until a peer answers there again.
-    const hasFailed = outcome.kind === 'failed' || outcome.kind === 'refused';
-    if (hasFailed && !this.context.ways.get(id)?.isEntrance) this.context.ways.delete(id);
     switch (outcome.kind) {
       case 'accepted': {
         const { connection, peer = id } = outcome;

@@ -73,6 +73,7 @@ export class Ways {
       const peer = responderOf(outcome);
       if (peer === selfId && !isOwn) {
         this.warn(`the peer behind ${id} has the same address`);
+        ways.delete(id);
         return done({ kind: 'refused', reason: 'self' });
       }
       if (peer === id && otherwise !== undefined) return done(otherwise);

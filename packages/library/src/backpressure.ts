@@ -2,8 +2,9 @@
  * Lets a slow reader slow its publishers before its queue runs out of memory.
  *
  * Holding a neighbor back delays all of that neighbor's messages. So a neighbor is held back only
- * while all its messages have to wait in queues, and only while the readers make progress.
- * Otherwise the queues fill their memory, and the slow readers lose their oldest messages.
+ * while all its messages have to wait in queues, the readers make progress, and no other member
+ * gets its messages through this peer. Otherwise the queues fill their memory, and the slow readers
+ * lose their oldest messages.
  */
 import type { Timer, Timers } from '@hearsay/common/node/timers';
 import type { Agent } from '@hearsay/service/agent';
@@ -38,7 +39,7 @@ export class Backpressure {
   get isDue(): boolean {
     const { share } = this;
     if (share.bytes < harmlessBytes || share.room > share.objects + share.bytes / 8) return false;
-    return this.environment.monotonicMs() < this.progressMs + stuckMs;
+    return !this.agent.isRelay && this.environment.monotonicMs() < this.progressMs + stuckMs;
   }
 
   /** Whether the peer can wait for its slow readers without delaying any other reader. */

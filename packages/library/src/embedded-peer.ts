@@ -41,6 +41,7 @@ import { Dispatcher } from './dispatcher.js';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, TimeoutError } from './errors.js';
+import { optionTables, withOptionNames } from './flag-options.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
 import { checkFunction, type FailureListener, shown, verdictOf } from './program-functions.js';
@@ -243,8 +244,10 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
     if (this.closed)
       throw errorOf({ code: 'CLOSED', message: 'the peer was closed before it was ready' });
     const problem = isMet ? undefined : whyNot();
-    if (problem !== undefined)
-      throw new TimeoutError('TIMEOUT', `not ready after ${timeoutMs} ms: ${problem}`);
+    if (problem !== undefined) {
+      const text = withOptionNames(problem, optionTables.peer);
+      throw new TimeoutError('TIMEOUT', `not ready after ${timeoutMs} ms: ${text}`);
+    }
     // The events that have made the peer ready come first.
     await new Promise<void>((resolve) => this.inbox.add(resolve));
   }

@@ -63,6 +63,22 @@ test('it does not stall another member that subscribes too', async () => {
   expect(count).toBe(1_003);
 });
 
+test('it does not stall a member that gets its messages through it', async () => {
+  const { network, receiver, workFor, publish } = await setUp();
+  await receiver.close();
+  const line = { profile: 'lan', overlay: 'ranked', topics: ['rows'] } as const;
+  const first = await network.createPeer({ ...line, noSeeds: true });
+  const relay = await network.createPeer({ ...line, neighbors: [first.address] });
+  const last = await network.createPeer({ ...line, neighbors: [relay.address] });
+  let count = 0;
+  last.subscribe('rows', () => count++);
+  relay.subscribe('rows', workFor(500), { concurrency: 1 });
+  await publish(3, 'first', first);
+  await publish(1_000, Buffer.alloc(100_000), first);
+  await network.run('10s');
+  expect([last.neighbors().length, count]).toEqual([1, 1_003]);
+});
+
 test('it does not stall another handler of its own peer', async () => {
   const { network, receiver, counts, workFor, publish } = await setUp();
   let count = 0;

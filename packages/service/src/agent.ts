@@ -256,6 +256,11 @@ export class Agent {
     if (!isBusy) for (const done of heldBack) done();
   }
 
+  /** Whether other members may depend on this peer for the messages that it receives. */
+  get isRelay(): boolean {
+    return this.context.peer.settings.overlay !== 'mesh' && this.service.links.open.size > 1;
+  }
+
   /**
    * Lets these neighbors wait for a reader that is slow, but makes progress. Their publishers wait
    * only as long as this call is repeated.

@@ -7,7 +7,7 @@ import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
-import { withLazyText } from '../text-memory.js';
+import { detachedBytes, withLazyText } from '../text-memory.js';
 import type { Cancellation, Reply } from '../types.js';
 import type { DirectMessage, RequestKey } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
@@ -236,7 +236,9 @@ export class Answers {
     const error = this.problemOf(asker.author, data ?? text, bytesMax);
     if (error !== undefined) return this.send(asker, { text: '', error });
     const head = this.messageOf(messageIdOf(asker.id), { text: '', ...errorIn(reply) });
-    for (const part of partsOf(head, data ?? text)) this.dispatch(asker.author, part);
+    // The responder may change its bytes after its reply.
+    for (const part of partsOf(head, data ? detachedBytes(data) : text))
+      this.dispatch(asker.author, part);
   }
 
   private problemOf(asker: NodeId, content: string | Uint8Array, bytesMax: number) {

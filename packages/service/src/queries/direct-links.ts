@@ -18,7 +18,7 @@ import { type Producer, ranks } from '../link/producer.js';
 import type { Share } from '../memory/budget.js';
 import type { DirectMessage } from '../wire/agent-message.js';
 import { type Direct, DirectWriter, decodeDirectFrame } from '../wire/direct-frame.js';
-import { decodeStreamMessage, type Frame } from '../wire/stream-message.js';
+import { decodeStreamMessage, type Frame, joinedOf } from '../wire/stream-message.js';
 import type { Detours } from './detours.js';
 
 /** Frames that share one confirmation, which has come when the neighbor has read `pieces`. */
@@ -35,6 +35,7 @@ export interface Resending {
   neverSent(message: DirectMessage): void;
 }
 
+const sizeOf = ({ bytes, body }: Frame) => bytes.length + (body?.[0]?.length ?? 0);
 const newFlight = (): Flight => ({ frames: [], bytes: 0, pieces: 0, askedMs: 0 });
 
 export class DirectLinks {
@@ -154,7 +155,7 @@ class DirectLink implements Producer {
   }
 
   bytesIn(share: Share): number {
-    return sumOf(this.waiting, (one) => (one.share === share ? one.frame.bytes.length : 0));
+    return sumOf(this.waiting, (one) => (one.share === share ? sizeOf(one.frame) : 0));
   }
 
   closed(): void {
@@ -184,7 +185,7 @@ class DirectLink implements Producer {
     const { all, writer, link } = this;
     if (writer === undefined) return;
     this.writer = undefined;
-    const frame = { name: 'direct', bytes: writer.finish() } as const;
+    const frame = writer.finish();
     const nowMs = all.context.peer.runtime.monotonicMs();
     if (writer.head.runs !== undefined)
       [this.requestedMs, this.heardBytes] = [nowMs, link.heardBytes];
@@ -196,12 +197,12 @@ class DirectLink implements Producer {
     const { responding, requests } = all.context.memory.shares;
     const share = this.hasAnswers ? responding : requests;
     this.waiting.push({ frame, endMs: nowMs + this.lifeMs, share });
-    share.add(0, frame.bytes.length);
+    share.add(0, sizeOf(frame));
   }
 
   private shift(): Frame | undefined {
     const oldest = this.waiting.shift();
-    oldest?.share.add(0, -oldest.frame.bytes.length);
+    oldest?.share.add(0, -sizeOf(oldest.frame));
     return oldest?.frame;
   }
 
@@ -215,7 +216,7 @@ class DirectLink implements Producer {
     this.askSoon();
     const isFull = this.bytesInFlight >= directWindowBytes;
     const frame = isFull && !all.isReleased ? undefined : this.shift();
-    const bytes = frame?.bytes.length ?? 0;
+    const bytes = frame ? sizeOf(frame) : 0;
     this.unasked.bytes += bytes;
     this.bytesInFlight += bytes;
     return frame;
@@ -316,8 +317,8 @@ class DirectLink implements Producer {
   }
 
   /** The link keeps frames instead of messages, which would keep the garbage collector busy. */
-  private messagesIn({ bytes }: Frame): DirectMessage[] {
-    const frame = decodeStreamMessage(bytes.subarray(binaryHeadBytes));
+  private messagesIn({ bytes, body = [] }: Frame): DirectMessage[] {
+    const frame = decodeStreamMessage(joinedOf([bytes.subarray(binaryHeadBytes), ...body]));
     const { selfId } = this.all.context.peer;
     return (frame && decodeDirectFrame(frame.message as Direct, frame.part, selfId)) ?? [];
   }

@@ -25,17 +25,14 @@ export function needsParts(content: string | Uint8Array): boolean {
   return isLongerThan(content, answerBytesMax);
 }
 
-/** A full part is a view of the content. The last one is a copy, as it may wait for a frame. */
-export function partsOf(head: DirectMessage, content: string | Uint8Array): DirectMessage[] {
+/** The parts are views of the content, which must therefore never change. */
+export function partsOf(head: DirectMessage, content: string | Buffer): DirectMessage[] {
   const isText = typeof content === 'string';
   const encoding = isText && !content.isWellFormed() ? 'utf16le' : 'utf8';
-  const whole = isText
-    ? Buffer.from(content, encoding)
-    : Buffer.from(content.buffer, content.byteOffset, content.length);
+  const whole = isText ? Buffer.from(content, encoding) : content;
   return Array.from({ length: countOf(whole.length) }, (_, index) => {
     const part = [index, whole.length, isText ? encoding : 'bytes'] as const;
-    const view = whole.subarray(index * partBytes, (index + 1) * partBytes);
-    const data = view.length < partBytes && !isText ? detachedBytes(view) : view;
+    const data = whole.subarray(index * partBytes, (index + 1) * partBytes);
     return { ...head, body: { ...head.body, text: '', part }, data };
   });
 }

@@ -94,17 +94,15 @@ export class Routes {
     const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
     const link = partner && mayDetour(message) ? this.detours.links.open.get(partner) : undefined;
     if (this.links.send(link, message)) return true;
-    // The sender of bytes may change them after this call.
-    const copy = withBase64(message);
-    const text = this.linesOf(copy).join('\n');
+    const text = this.linesOf(withBase64(message)).join('\n');
     if (partner?.send(text)) return true;
-    const isInParcel = this.addToParcel(peer, copy, text);
+    const isInParcel = this.addToParcel(peer, message, text);
     const parcel = this.parcels.get(peer);
     if (!parcel?.isLate) return isInParcel;
     this.divert(peer, parcel);
     return (
       isInParcel ||
-      (mayDetour(message) && this.detours.send(peer, [copy].filter(this.resending.takes)))
+      (mayDetour(message) && this.detours.send(peer, [message].filter(this.resending.takes)))
     );
   }
 

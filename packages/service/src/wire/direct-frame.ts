@@ -86,16 +86,20 @@ export class DirectWriter {
     else head.items.push(count ? ['answer', id, content, count] : ['answer', id, content]);
   }
 
-  /** @returns the whole frame, into which each part is copied only once. */
-  finish(): Buffer {
+  /** Copies each part only once, and long bytes at the end not at all. These must not change. */
+  finish(): { name: 'direct'; bytes: Buffer; body?: Buffer[] | undefined } {
+    const { parts, partBytes } = this;
     const start = encodeBinaryFrame(`${JSON.stringify(this.head)}\n`);
-    if (this.parts.length === 0) return start;
-    const frame = Buffer.allocUnsafe(start.length + this.partBytes);
-    let end = start.copy(frame);
-    for (const part of this.parts)
-      end += typeof part === 'string' ? frame.write(part, end) : part.copy(frame, end);
-    frame.writeUInt32BE(end - binaryHeadBytes, 1);
-    return frame;
+    if (parts.length === 0) return { name: 'direct', bytes: start };
+    const last = parts.at(-1) as string | Buffer;
+    const tail =
+      typeof last !== 'string' && last.length > SERVICE_LIMITS.answerBytesMax ? last : undefined;
+    const bytes = Buffer.allocUnsafe(start.length + partBytes - (tail?.length ?? 0));
+    let end = start.copy(bytes);
+    for (const part of tail ? parts.slice(0, -1) : parts)
+      end += typeof part === 'string' ? bytes.write(part, end) : part.copy(bytes, end);
+    bytes.writeUInt32BE(start.length + partBytes - binaryHeadBytes, 1);
+    return { name: 'direct', bytes, body: tail && [tail] };
   }
 }
 

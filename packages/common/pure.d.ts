@@ -53,11 +53,6 @@ declare const Buffer: {
   isBuffer(value: unknown): value is Buffer;
 };
 
-declare class TextDecoder {
-  constructor(encoding?: string, options?: { fatal?: boolean; ignoreBOM?: boolean });
-  decode(bytes?: Uint8Array, options?: { stream: boolean }): string;
-}
-
 /** The public types name it, but only the library uses it. */
 type AbortSignal = unknown;
 
@@ -70,6 +65,14 @@ declare class URL {
 declare module 'node:buffer' {
   function isAscii(bytes: Uint8Array): boolean;
   function isUtf8(bytes: Uint8Array): boolean;
+}
+
+// Under Jest, jsdom has no global `TextDecoder`.
+declare module 'node:util' {
+  class TextDecoder {
+    constructor(encoding?: string, options?: { fatal?: boolean; ignoreBOM?: boolean });
+    decode(bytes?: Uint8Array, options?: { stream: boolean }): string;
+  }
 }
 
 declare module 'node:crypto' {

@@ -10,6 +10,7 @@
 
 import { formatAddress, parseAddress } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
+import { isBytes } from '@hearsay/common/bytes';
 import { isObject } from '@hearsay/common/json';
 import {
   isPattern,
@@ -316,7 +317,7 @@ export class Agent {
     const { timeoutMs = this.context.peer.limits.queryMs, cancellation } = options;
     const tags = typeof to === 'string' ? undefined : to.tags;
     // For bytes, the check only needs to know whether there are any.
-    const text = given instanceof Uint8Array ? `${given[0] ?? ''}` : given;
+    const text = isBytes(given) ? `${given[0] ?? ''}` : given;
     const refusal =
       checks.queryRefusal(text, { tags, timeoutMs }) ?? this.service.requests.lengthRefusal(given);
     if (refusal !== undefined) return done(refusal);

@@ -4,6 +4,7 @@
  */
 
 import type { TagChanges, Tags } from '@hearsay/common/api';
+import { isBytes } from '@hearsay/common/bytes';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { tagsProblem, topicProblem } from '@hearsay/common/options/profile';
 import { isIntegerUpTo } from '@hearsay/common/protocol/member-profile';
@@ -52,7 +53,7 @@ const invalid = (message: string) => refusal('INVALID_TEXT', message);
 /** The size of a text or of bytes, and 0 for anything else. */
 export function bytesOf(content: unknown): number {
   if (typeof content === 'string') return Buffer.byteLength(content);
-  return content instanceof Uint8Array ? content.length : 0;
+  return isBytes(content) ? content.length : 0;
 }
 
 export function publishRefusal(
@@ -61,7 +62,7 @@ export function publishRefusal(
   limits: Limits = LIMITS,
   bytes = bytesOf(content),
 ) {
-  if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
+  if (typeof content !== 'string' && !isBytes(content)) {
     const cause = `publish() takes a string or bytes, not ${typeof content}`;
     return invalid(`${cause}: convert it with JSON.stringify`);
   }
@@ -101,7 +102,7 @@ export function entryProblem(write: MapWrite): string | undefined {
   if (!('value' in write)) return undefined;
   if (value === undefined) return 'the value is undefined: use null, or delete the key';
   const room = { bytes: measuredBytesMax };
-  const found = value instanceof Uint8Array ? undefined : notJsonIn(value, room);
+  const found = isBytes(value) ? undefined : notJsonIn(value, room);
   if (found !== undefined)
     return `JSON cannot hold ${found}: convert it, or give the whole value as bytes`;
   const bytes = room.bytes < 0 ? Infinity : bytesIn(value);

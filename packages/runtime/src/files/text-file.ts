@@ -5,6 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { TextDecoder } from 'node:util';
 import { LIMITS } from '@hearsay/common/limits';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from './system-error.js';

@@ -4,6 +4,7 @@
  */
 
 import type { Answer, Gap, MapChange, Message, Tags } from '@hearsay/common/api';
+import { isBytes } from '@hearsay/common/bytes';
 import { quote } from '@hearsay/common/control-characters';
 import { type Fields, isObject } from '@hearsay/common/json';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -169,7 +170,7 @@ export function answerFromJson({ base64, ...answer }: JsonAnswer): Answer {
 }
 
 export function changeToJson({ map, key, value, ...rest }: MapChange): JsonChange {
-  const content = value instanceof Uint8Array ? { base64: base64Of(value) } : { value };
+  const content = isBytes(value) ? { base64: base64Of(value) } : { value };
   return { map, key, ...(value === undefined ? { deleted: true } : content), ...rest };
 }
 

@@ -7,6 +7,7 @@
  * Entries that a peer restores from its data file do not trigger a handler for `change`.
  */
 
+import { TextDecoder } from 'node:util';
 import type { NamedMember, Query } from '@hearsay/common/api';
 import type { OutputStream, Shell } from '@hearsay/common/node/shell';
 import type { Handler } from '@hearsay/common/options/handler';

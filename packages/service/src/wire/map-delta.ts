@@ -10,6 +10,7 @@
 
 import { type NodeId, parseNodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import { isBytes } from '@hearsay/common/bytes';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { attempt } from '@hearsay/common/result';
 import { SERVICE_LIMITS } from '../limits.js';
@@ -78,8 +79,7 @@ export function emptyPart(writer: WriterName, after: number, last = after, forgo
 /** @param value is undefined for a deletion. */
 export function writeOf(number: number, stamp: number, map: string, key: string, value: unknown) {
   const isDeletion = value === undefined;
-  const content =
-    value instanceof Uint8Array ? [Buffer.from(value).toString('base64'), 'base64'] : [value];
+  const content = isBytes(value) ? [Buffer.from(value).toString('base64'), 'base64'] : [value];
   const line = JSON.stringify([number, stamp, map, key, ...(isDeletion ? [] : content)]);
   return { number, stamp, map, key, isDeletion, line, bytes: Buffer.byteLength(line) };
 }
@@ -100,7 +100,7 @@ export function isMapKey(key: unknown): key is string {
 }
 
 export function bytesIn(value: unknown): number {
-  return value instanceof Uint8Array ? value.length : Buffer.byteLength(JSON.stringify(value));
+  return isBytes(value) ? value.length : Buffer.byteLength(JSON.stringify(value));
 }
 
 /**

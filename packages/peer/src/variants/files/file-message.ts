@@ -10,6 +10,7 @@
  */
 
 import { type Address, parseIp, portMax } from '@hearsay/common/address';
+import { isBytes } from '@hearsay/common/bytes';
 import { type Fields, isObject } from '@hearsay/common/json';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { decode, Encoder } from '@msgpack/msgpack';
@@ -284,8 +285,7 @@ function parseRequestId(
 ): RequestId | undefined {
   const value = fields[key];
   const received = fieldBytes(datagram, key);
-  const isLong =
-    (typeof value === 'string' || value instanceof Uint8Array) && !isShortEnough(value);
+  const isLong = (typeof value === 'string' || isBytes(value)) && !isShortEnough(value);
   if (received === undefined || received.length > idBytesMax || isLong) return undefined;
   const id = hasLostBytes(value) ? bytesOfText(received) : plainId(value);
   const isCanonical = id !== undefined && Buffer.compare(encodeAside(id), received) === 0;
@@ -295,7 +295,7 @@ function parseRequestId(
 function plainId(value: unknown): Exclude<RequestId, RawMsgpack> | undefined {
   if (typeof value === 'number' || typeof value === 'bigint') return value;
   // A copy, since the original would keep the whole datagram in memory.
-  if (value instanceof Uint8Array) return isShortEnough(value) ? new Uint8Array(value) : undefined;
+  if (isBytes(value)) return isShortEnough(value) ? new Uint8Array(value) : undefined;
   return hasLostBytes(value) ? undefined : parseShortText(value);
 }
 
@@ -330,7 +330,7 @@ function parseSha256(value: unknown): string | undefined {
 /** @param isClassic whether the sender only supports base64. */
 function contentsOf(value: unknown, isClassic: boolean): Uint8Array | undefined {
   if (typeof value === 'string') return Buffer.from(value, 'base64');
-  if (!(value instanceof Uint8Array)) return undefined;
+  if (!isBytes(value)) return undefined;
   // Python programs send base64 as bytes.
   return isClassic ? Buffer.from(Buffer.from(value).toString('latin1'), 'base64') : value;
 }

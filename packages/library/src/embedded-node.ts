@@ -41,8 +41,13 @@ interface WarningExtras extends Pick<WarningDetails, 'error'> {
   readonly isAboutClosing?: boolean | undefined;
 }
 
-/** The lock of a file names only a process, so it cannot tell the nodes of one process apart. */
-const filesInUse = new Set<string>();
+/**
+ * The lock of a file names only a process, so it cannot tell the nodes of one process apart. A
+ * reload may load the library again, so all its copies share this set.
+ */
+const filesKey = Symbol.for('hearsay.filesInUse');
+const filesInUse: Set<string> = Reflect.get(process, filesKey) ?? new Set();
+Reflect.defineProperty(process, filesKey, { value: filesInUse });
 
 /** A subject may name a topic, of which a program can have any number. */
 const warnedSubjectsMax = 256;
@@ -249,7 +254,8 @@ export abstract class EmbeddedNode<
   protected claimFile(path: string, flag: string): void {
     const file = resolve(path);
     if (filesInUse.has(file)) {
-      const line = `${path}: another node of this process writes it: name another with ${flag}`;
+      const fix = `close that node first, or name another with ${flag}`;
+      const line = `${path}: another node of this process writes it: ${fix}`;
       throw new StartError('INVALID_FILE', line);
     }
     filesInUse.add(file);

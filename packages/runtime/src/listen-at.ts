@@ -5,7 +5,8 @@ import { formatAddress, parseIp } from '@hearsay/common/address';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import { codeOf } from './files/system-error.js';
 import { StartError } from './start-error.js';
-import { listenProblem } from './system/ports.js';
+import { isOwnPort } from './system/own-ports.js';
+import { closeFirst, listenProblem } from './system/ports.js';
 
 /** Throws a {@link StartError} that names the flag. @returns the bound address as `IP:port`. */
 export async function listenAt(
@@ -19,9 +20,11 @@ export async function listenAt(
   server.listen({ host: ip === '::' ? undefined : ip, port, exclusive: true });
   const code = await once(server, 'listening').then(() => undefined, codeOf);
   if (code !== undefined) {
-    const { cause, choice } = listenProblem(code, { ip: host, port });
+    // A host name may stand for any IP of this machine.
+    const isOwn = code === 'EADDRINUSE' && isOwnPort({ ip: parseIp(host) ?? '::', port });
+    const { cause, choice } = listenProblem(code, { ip: host, port }, isOwn);
     const problem = ['EADDRINUSE', 'EACCES'].includes(code)
-      ? `the port ${cause}: choose ${choice}`
+      ? `the port ${cause}: ${isOwn ? `${closeFirst}, or ` : ''}choose ${choice}`
       : `${code}: use an IP of this machine, or 0.0.0.0`;
     const line = `${flag} cannot listen on ${host}:${port}: ${problem}`;
     throw new StartError(code === 'EADDRINUSE' ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);

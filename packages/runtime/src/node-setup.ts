@@ -18,6 +18,7 @@ import {
   listen,
 } from './sockets/listen.js';
 import { StartError } from './start-error.js';
+import { isOwnPort } from './system/own-ports.js';
 
 export interface NodeSetup<N extends Node = Node> {
   readonly role: NodeRole;
@@ -84,8 +85,14 @@ export function cannotListen(
   errors: readonly ListenError[],
 ): StartError {
   const isTaken = errors.some(({ code }) => code === 'EADDRINUSE');
-  const line = describeListenErrors(errors, inUseFix);
+  const line = describeListenErrors(errors.map(withOwner), inUseFix);
   return new StartError(isTaken ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);
+}
+
+function withOwner(error: ListenError): ListenError {
+  const { address, code, datagramPort, isOwn } = error;
+  if (code !== 'EADDRINUSE' || isOwn !== undefined) return error;
+  return { ...error, isOwn: isOwnPort(address, datagramPort === undefined ? 'tcp' : 'udp') };
 }
 
 /** Throws a {@link StartError} if other nodes could not dial the advertised address. */

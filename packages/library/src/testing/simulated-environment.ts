@@ -126,7 +126,7 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
       (one) => this.nodes.get(formatAddress(one))?.process?.isDead !== false,
     );
     if (free !== undefined) return free;
-    const errors = wanted.map((address) => ({ address, code: 'EADDRINUSE' }));
+    const errors = wanted.map((address) => ({ address, code: 'EADDRINUSE', isOwn: true }));
     throw cannotListen(setup, errors);
   }
 

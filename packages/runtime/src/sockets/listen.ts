@@ -7,7 +7,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from '../files/system-error.js';
-import { listenProblem } from '../system/ports.js';
+import { closeFirst, listenProblem } from '../system/ports.js';
 import { DatagramSocket } from './datagram-socket.js';
 import { socketIp } from './socket-address.js';
 
@@ -20,6 +20,8 @@ export interface ListenError {
   readonly datagramPort?: DatagramPort;
   /** The system's error code, such as `EADDRINUSE`. */
   readonly code: string;
+  /** Whether this process itself has the port. */
+  readonly isOwn?: boolean;
 }
 
 export interface Listening {
@@ -95,9 +97,9 @@ async function listenOn(address: Address): Promise<Result<Listening, ListenError
 
 /** One line with all causes and the fix. */
 export function describeListenErrors(errors: readonly ListenError[], inUseFix?: string): string {
-  const causes = errors.map(({ address, datagramPort, code }) => {
+  const causes = errors.map(({ address, datagramPort, code, isOwn }) => {
     const use = datagramPort === undefined ? '' : ' for datagrams (UDP)';
-    return `${formatAddress(address)} ${listenProblem(code, address).cause}${use}`;
+    return `${formatAddress(address)} ${listenProblem(code, address, isOwn).cause}${use}`;
   });
   return `cannot listen: ${causes.join(', ')}; ${fixFor(errors, inUseFix)}`;
 }
@@ -107,8 +109,9 @@ function fixFor(errors: readonly ListenError[], inUseFix: string | undefined): s
   const { choice } = problems.find(({ isOfIp }) => !isOfIp) ?? {};
   if (choice === undefined) return 'choose one of its addresses with --host';
   const isInUse = errors.some(({ code }) => code === 'EADDRINUSE');
-  if (inUseFix !== undefined && isInUse) return inUseFix;
   const isSeparatePort = errors.every(({ datagramPort = 'same' }) => datagramPort !== 'same');
   const flag = isSeparatePort ? '--share-port' : '--port';
-  return `choose ${choice} with ${flag}${isInUse ? ', or stop the program that uses it' : ''}`;
+  const choose = `choose ${choice} with ${flag}`;
+  if (errors.some(({ isOwn }) => isOwn)) return `${closeFirst}, or ${inUseFix ?? choose}`;
+  return isInUse ? (inUseFix ?? `${choose}, or stop the program that uses it`) : choose;
 }

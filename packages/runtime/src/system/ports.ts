@@ -20,12 +20,20 @@ export function likelyUser(port: number): string {
     : '';
 }
 
-/** @param code the system's error code, such as `EADDRINUSE`. */
-export function listenProblem(code: string, { ip, port }: Address): ListenProblem {
+/** What to do about a port that this process itself has. An alternative follows it. */
+export const closeFirst = 'first close what has it, such as the peer of a module before its reload';
+
+/**
+ * @param code the system's error code, such as `EADDRINUSE`.
+ * @param isOwn whether this process itself has the port.
+ */
+export function listenProblem(code: string, { ip, port }: Address, isOwn = false): ListenProblem {
   const otherIp = { choice: 'one of its addresses', isOfIp: true };
   switch (code) {
-    case 'EADDRINUSE':
-      return { cause: `is in use by another program${likelyUser(port)}`, choice: 'another port' };
+    case 'EADDRINUSE': {
+      const user = isOwn ? 'this process' : `another program${likelyUser(port)}`;
+      return { cause: `is in use by ${user}`, choice: 'another port' };
+    }
     case 'EACCES':
     case 'EPERM':
       if (isWindows) {

@@ -3,7 +3,7 @@
  * in its failure.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from './kit/folders.js';
 import { packageNames } from './kit/packages.js';
@@ -74,6 +74,40 @@ test('the page makes no markup from text', () => {
 test('only the folder runtime/src/system asks which system this is: add an ability there', () => {
   const others = sources.filter(({ path }) => !path.startsWith('packages/runtime/src/system/'));
   expect(findings(others, /process\.platform|\bis(Windows|MacOs)\b/)).toEqual([]);
+});
+
+/** The source with this path, and all sources that it loads. */
+function loadedBy(path: string, found = new Set<SourceFile>()): Set<SourceFile> {
+  const file = sources.find((one) => one.path === path);
+  if (file === undefined || found.has(file)) return found;
+  found.add(file);
+  const imports = /(?:^(?:import|export) (?!type )[^;]*from |\bimport\()'([^']+)'/gm;
+  for (const [, name = ''] of file.text.matchAll(imports)) {
+    const imported = name.startsWith('.')
+      ? posix.join(path, '..', name.replace(/js$/, 'ts'))
+      : name.replace(/^@hearsay\/(\w+)\/(.+)/, 'packages/$1/src/$2.ts');
+    loadedBy(imported, found);
+  }
+  return found;
+}
+
+const library = [
+  ...loadedBy('packages/library/src/testing/index.ts', loadedBy('packages/library/src/index.ts')),
+];
+
+test('the library has no clock or timer that a test can fake: use runtime/src/system/real-time.ts', () => {
+  const others = library.filter(({ path }) => path !== 'packages/runtime/src/system/real-time.ts');
+  expect(others.length).toBeGreaterThan(200);
+  const fakeable = [
+    /(?<![.\w])((set|clear)(Timeout|Interval|Immediate)|queueMicrotask)\b/,
+    /\b(Date\.now|performance\.now|process\.(hrtime|nextTick)|AbortSignal\.timeout)\b/,
+    /new Date\(\)|'node:timers/,
+  ];
+  expect(fakeable.flatMap((pattern) => findings(others, pattern))).toEqual([]);
+});
+
+test('the library recognizes the bytes of every realm: use `isBytes` of common/src/bytes.ts', () => {
+  expect(findings(library, /instanceof (Uint8Array|ArrayBuffer)\b/)).toEqual([]);
 });
 
 test('every property is awaited, because a test would otherwise end before it can fail', () => {

@@ -4,7 +4,14 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 
-let neutral = new AsyncResource('hearsay');
+/** The leak checks of Jest and Vitest report each resource that does not deny being active. */
+class Scope extends AsyncResource {
+  hasRef(): boolean {
+    return false;
+  }
+}
+
+let neutral = new Scope('hearsay');
 let isNeutral = false;
 
 /**
@@ -28,9 +35,9 @@ function findInNode(): void {
 
 function findInDeno(): void {
   const deno = Reflect.get(globalThis, 'Deno');
-  new AsyncResource('hearsay').runInAsyncScope(() => {
+  new Scope('hearsay').runInAsyncScope(() => {
     deno?.[deno.internal]?.core?.setAsyncContext?.(undefined);
-    neutral = new AsyncResource('hearsay');
+    neutral = new Scope('hearsay');
   });
 }
 
@@ -41,7 +48,7 @@ function findInBun(): Promise<unknown> {
   const importSection = [2, 8, 1, 1, 0x61, 1, 0x62, 3, 0x7f, 0];
   const imports = {
     get a() {
-      neutral = new AsyncResource('hearsay');
+      neutral = new Scope('hearsay');
       isNeutral = true;
       return { b: 0 };
     },
@@ -57,5 +64,5 @@ export function withoutContext<T>(schedule: (given: T) => unknown, given?: T): v
 
 /** Calls code of the program, so that a context which it enters does not outlast the call. */
 export function inOwnContext<T>(call: () => T): T {
-  return new AsyncResource('hearsay').runInAsyncScope(call);
+  return new Scope('hearsay').runInAsyncScope(call);
 }

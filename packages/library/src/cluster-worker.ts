@@ -19,6 +19,7 @@ import type { HttpServer } from '@hearsay/runtime/http/serve-http';
 import type { Machine } from '@hearsay/runtime/machine';
 import { type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
 import { type Listening, listen } from '@hearsay/runtime/sockets/listen';
+import { realTime, type Timer } from '@hearsay/runtime/system/real-time';
 import { WorkerLocks } from '@hearsay/runtime/worker-locks';
 import { takeWorkerPort } from '@hearsay/runtime/worker-port';
 import type { EmbeddedPeerValues } from './node-options.js';
@@ -37,7 +38,7 @@ export class ClusterWorker {
   private readonly offset: number;
   private entrance: Server | undefined;
   private httpServer: HttpServer | undefined;
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
   private pollNow: (() => Promise<void>) | undefined;
   private isClosing = false;
 
@@ -108,12 +109,12 @@ export class ClusterWorker {
   keepEntranceOpen(parts: EntranceParts): void {
     if (this.offset === 0 || this.isClosing) return;
     const poll = async () => {
-      clearTimeout(this.timer);
+      realTime.clearTimeout(this.timer);
       this.pollNow = undefined;
       if (!(await this.openEntrance(parts))) this.keepEntranceOpen(parts);
     };
     this.pollNow = poll;
-    this.timer = setTimeout(poll, entrancePollMs).unref();
+    this.timer = realTime.setTimeout(poll, entrancePollMs).unref();
   }
 
   /** The neighbor may have had the given port, or the entrance. */
@@ -143,7 +144,7 @@ export class ClusterWorker {
   /** Closing can take seconds, during which another worker should have the entrance. */
   closeEntrance(): void {
     this.isClosing = true;
-    clearTimeout(this.timer);
+    realTime.clearTimeout(this.timer);
     this.httpServer?.close();
     this.entrance?.close();
   }

@@ -3,6 +3,7 @@
 import { isObject } from '@hearsay/common/json';
 import { tagsProblem } from '@hearsay/common/options/profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import { realTime } from '@hearsay/runtime/system/real-time';
 import { publishRefusal, withoutRemoved } from '@hearsay/service/checks';
 import { connectControl } from '@hearsay/service/cli/connect-control';
 import { type ControlClient, ControlError } from '@hearsay/service/cli/control-client';
@@ -122,7 +123,7 @@ export class PeerClient
     if (this.closed || event.event === 'query') return;
     if (event.event === 'message') this.emit('message', event.message);
     else if (event.event !== 'gap') this.emit(`member-${event.event}`, event.member);
-    else if (!this.emit('gap', event.gap) && this.#warnings.take(performance.now()))
+    else if (!this.emit('gap', event.gap) && this.#warnings.take(realTime.monotonicMs()))
       this.emit('warning', gapWarning(event.gap), { code: 'GAP' });
   }
 }

@@ -1,6 +1,5 @@
 /** Runs the nodes of the library with real sockets and clocks. */
 import { existsSync } from 'node:fs';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Node } from '@hearsay/common/node/runtime';
 import { config } from '@hearsay/common/options/node-options';
 import { ipToward, realMachine } from '@hearsay/runtime/machine';
@@ -8,6 +7,7 @@ import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runt
 import { afterPromises, EventLoop } from '@hearsay/runtime/sockets/event-loop';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { StartError } from '@hearsay/runtime/start-error';
+import { realTime } from '@hearsay/runtime/system/real-time';
 import { isClusterWorker } from '@hearsay/runtime/worker-port';
 import { serveControl } from '@hearsay/service/cli/serve-control';
 import { withoutContext } from './async-context.js';
@@ -24,12 +24,15 @@ export const realEnvironment: Environment = {
   isClusterWorker,
   start,
   bindHttp,
-  monotonicMs: () => performance.now(),
-  wallMs: () => Date.now(),
+  monotonicMs: realTime.monotonicMs,
+  wallMs: realTime.wallMs,
   waitUntil,
   waitForDisk: (work) => work,
   defer: (callback, isUrgent) =>
-    withoutContext(isUrgent && eventLoop.isCatchingUp ? afterPromises : setImmediate, callback),
+    withoutContext(
+      isUrgent && eventLoop.isCatchingUp ? afterPromises : realTime.setImmediate,
+      callback,
+    ),
   afterPromises,
 };
 
@@ -83,10 +86,10 @@ async function start<N extends Node>(
 }
 
 async function waitUntil(condition: () => boolean, withinMs: number): Promise<boolean> {
-  const untilMs = performance.now() + withinMs;
+  const untilMs = realTime.monotonicMs() + withinMs;
   while (!condition()) {
-    if (performance.now() >= untilMs) return false;
-    await elapsed(pollMs);
+    if (realTime.monotonicMs() >= untilMs) return false;
+    await realTime.sleep(pollMs);
   }
   return true;
 }

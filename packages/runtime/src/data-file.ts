@@ -12,6 +12,7 @@ import { describeError } from './files/system-error.js';
 import { StartError } from './start-error.js';
 import { changesWithin } from './system/claim.js';
 import { removePath } from './system/files.js';
+import { realTime } from './system/real-time.js';
 
 export interface DataFile<Data> {
   readonly path: string;
@@ -39,7 +40,7 @@ export async function openDataFile<Data>(
     const own = loadContent(path, format);
     // An older version in another container shows itself only by writing.
     const recentMs = LIMITS.lockSilenceMs / 3;
-    const mayRun = own.hasOlderWriter && Date.now() - Number(own.stats?.mtimeMs) < recentMs;
+    const mayRun = own.hasOlderWriter && realTime.wallMs() - Number(own.stats?.mtimeMs) < recentMs;
     if (mayRun && (await changesWithin(path, recentMs)))
       throw new StartError('INVALID_FILE', inUse);
     if (own.warning !== undefined) warn(own.warning);

@@ -2,11 +2,11 @@
  * Resolves the host names of config.txt and flags while a node starts. A node waits for a name only
  * if it cannot start without it. It then retries, since Compose starts all containers at once.
  */
-import { setTimeout as elapsed } from 'node:timers/promises';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
 import { usableIps } from '@hearsay/common/node/host-name';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type FoundIps, lookUpAll } from './sockets/look-up.js';
+import { realTime } from './system/real-time.js';
 
 export interface ResolveOptions {
   /** Ends the retries. */
@@ -29,7 +29,8 @@ export async function ipsOf(host: string, options: ResolveOptions): Promise<Foun
   const literalIp = parseIp(host);
   if (literalIp !== undefined) return success([literalIp]);
   if (lookup !== undefined) return lookup(host);
-  return lookUpAll(host, isPatient ? signal : AbortSignal.timeout(firstLookupMs), patientLookupMs);
+  const lookUp = (stop: AbortSignal | undefined) => lookUpAll(host, stop, patientLookupMs);
+  return isPatient ? lookUp(signal) : realTime.withTimeout(firstLookupMs, lookUp);
 }
 
 /**
@@ -44,13 +45,13 @@ export async function retryLookups<T>(
   options: ResolveOptions,
 ): Promise<T> {
   const { signal, retryForMs = 10_000, retryPauseMs = 500 } = options;
-  const untilMs = performance.now() + retryForMs;
+  const untilMs = realTime.monotonicMs() + retryForMs;
   for (let isFirst = true; ; isFirst = false) {
     const result = await attempt({ ...options, isPatient: !isFirst });
     const lack = lackOf(result);
-    if (lack === undefined || performance.now() >= untilMs || signal?.aborted) return result;
+    if (lack === undefined || realTime.monotonicMs() >= untilMs || signal?.aborted) return result;
     if (isFirst) warn(`${lack}: trying again for ${retryForMs / 1_000} s`);
-    await elapsed(retryPauseMs);
+    await realTime.sleep(retryPauseMs);
   }
 }
 

@@ -14,6 +14,7 @@ import { attempt } from '@hearsay/common/result';
 import { errorCodeOf } from './files/system-error.js';
 import { launchFor } from './system/command-line.js';
 import { groupOptions, ownVariables, signalGroup } from './system/processes.js';
+import { realTime, type Timer } from './system/real-time.js';
 import { system } from './system/system.js';
 
 /** Between SIGTERM and SIGKILL. */
@@ -35,8 +36,8 @@ const exitCodeHints: Record<number, string> = {
 export const systemShell: Shell = {
   start: (command, listener) => new SystemProcess(command, listener),
   after: (ms, callback) => {
-    const timer = setTimeout(callback, ms);
-    return () => clearTimeout(timer);
+    const timer = realTime.setTimeout(callback, ms);
+    return () => realTime.clearTimeout(timer);
   },
 };
 
@@ -52,7 +53,7 @@ class SystemProcess implements ShellProcess {
   private child: ChildProcess | undefined;
   private problem: string | undefined;
   private hasExited = false;
-  private killTimer: NodeJS.Timeout | undefined;
+  private killTimer: Timer | undefined;
 
   constructor(
     command: ShellCommand,
@@ -61,7 +62,7 @@ class SystemProcess implements ShellProcess {
     if (running.size === 0) process.on('exit', abandonAll);
     running.add(this);
     // Starting takes milliseconds, in which the peer should not hold back what it forwards.
-    setImmediate(() => {
+    realTime.setImmediate(() => {
       try {
         if (running.has(this)) this.start(command);
       } catch (error) {
@@ -73,7 +74,7 @@ class SystemProcess implements ShellProcess {
   end(): void {
     if (this.hasExited || this.killTimer !== undefined) return;
     this.signal('SIGTERM');
-    this.killTimer = setTimeout(() => {
+    this.killTimer = realTime.setTimeout(() => {
       this.signal('SIGKILL');
       this.finish();
     }, graceMs);
@@ -123,7 +124,9 @@ class SystemProcess implements ShellProcess {
     if (code === null) this.problem = `ended by ${signal}`;
     else if (code !== 0) this.problem = `exit code ${code}${exitCodeHints[code] ?? ''}`;
     // An immediate follows a poll, so the pipes are read even if this process was paused.
-    setTimeout(() => setImmediate(() => this.finishUnlessEnding()), lastOutputMs).unref();
+    realTime
+      .setTimeout(() => realTime.setImmediate(() => this.finishUnlessEnding()), lastOutputMs)
+      .unref();
   }
 
   /** A child of the shell may ignore SIGTERM, and must not run beside the next command. */
@@ -141,7 +144,7 @@ class SystemProcess implements ShellProcess {
   private release(): void {
     running.delete(this);
     if (running.size === 0) process.off('exit', abandonAll);
-    clearTimeout(this.killTimer);
+    realTime.clearTimeout(this.killTimer);
     this.child?.unref();
     for (const stream of [this.child?.stdout, this.child?.stderr]) if (stream) discard(stream);
     // On Windows, a virus scanner or a background process may hold a file. The peer does not wait.

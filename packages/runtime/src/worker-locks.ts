@@ -12,6 +12,7 @@ import { folderProblem, peerFolders } from './control/socket-files.js';
 import { FileLock } from './files/file-lock.js';
 import { writeErrorOf } from './files/make-folder.js';
 import { isAlive } from './system/processes.js';
+import { realTime, type Timer } from './system/real-time.js';
 import { system } from './system/system.js';
 
 /** A lock's name has the parent's ID and the given address, and then a port and the worker's ID. */
@@ -24,7 +25,7 @@ const restoreMs = 1_000;
 export class WorkerLocks {
   private readonly prefix: string;
   private readonly own: FileLock[] = [];
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
 
   /** Returns undefined if there is no folder that only this user can write. */
   static open(given: Address): WorkerLocks | undefined {
@@ -45,7 +46,7 @@ export class WorkerLocks {
     const lock = new FileLock(join(this.folder, `${this.prefix}${port}_${process.pid}`));
     lock.renew();
     this.own.push(lock);
-    this.timer ??= setInterval(() => this.restore(), restoreMs).unref();
+    this.timer ??= realTime.setInterval(() => this.restore(), restoreMs).unref();
   }
 
   private restore(): void {
@@ -68,7 +69,7 @@ export class WorkerLocks {
   }
 
   release(): void {
-    clearInterval(this.timer);
+    realTime.clearInterval(this.timer);
     for (const lock of this.own.splice(0)) lock.release();
   }
 }

@@ -4,10 +4,10 @@
  * fail as any process does.
  */
 import type { Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import { cannotListen, releasePorts } from './node-setup.js';
 import { type DatagramPort, type Listening, listen } from './sockets/listen.js';
+import { realTime } from './system/real-time.js';
 import type { WorkerLocks } from './worker-locks.js';
 
 /** The size of the range. During a reload, twice the number of workers and an entrance must fit. */
@@ -68,7 +68,7 @@ async function takeGivenPort(options: WorkerPortOptions): Promise<Listening | un
     const isInUse = bound.error.every(({ code }) => code === 'EADDRINUSE');
     if (!isInUse || polls === lockPollsMax) throw cannotListen({}, bound.error);
     if (locks === undefined) break;
-    await sleep(lockPollMs);
+    await realTime.sleep(lockPollMs);
   }
   return undefined;
 }

@@ -2,8 +2,11 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../test/kit/fake-time.js';
 import { scratchFolder } from '../../../test/kit/folders.js';
 import { openLines } from './line-file.js';
+
+followFakeTimers();
 
 const disk = vi.hoisted(() => ({
   errorOf: undefined as ((call: string, values: unknown[]) => string | false) | undefined,

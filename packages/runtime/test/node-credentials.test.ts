@@ -4,6 +4,7 @@ import { chmodSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../test/kit/fake-time.js';
 import { scratchFolder } from '../../../test/kit/folders.js';
 import { until } from '../../../test/kit/until.js';
 import { trustOfSecret } from '../src/keys/admission.js';
@@ -13,6 +14,8 @@ import { realMachine } from '../src/machine.js';
 import { credentialsFor } from '../src/node-credentials.js';
 import { createIssued, type IssuedCertificate } from './keys/certificates.js';
 import { openNode } from './observed-node.js';
+
+followFakeTimers();
 
 type Flags = Partial<Parameters<typeof credentialsFor>[0]>;
 

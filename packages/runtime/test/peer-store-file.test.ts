@@ -16,9 +16,12 @@ import { fingerprintOf } from '@hearsay/common/fingerprint';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../test/kit/fake-time.js';
 import { scratchFolder } from '../../../test/kit/folders.js';
 import { Program } from '../../../test/kit/programs.js';
 import { openPeerStoreFile } from '../src/files/peer-store-file.js';
+
+followFakeTimers();
 
 const fingerprint = fingerprintOf(Buffer.from('one'));
 const one = { id: '127.0.0.1:8081', fingerprint };

@@ -3,12 +3,10 @@
  * each step that concerns the user's code, until all promises that follow from it have run. So that
  * code takes no virtual time, and a run depends on no real clock.
  */
-import timers from 'node:timers';
+
+import { realTime } from '@hearsay/runtime/system/real-time';
 import type { Simulator } from '@hearsay/simulator/simulator';
 import { withoutContext } from '../async-context.js';
-
-/** Fake timers replace the global function, `process.nextTick`, and even the module's property. */
-const { setImmediate } = timers;
 
 interface Waiter {
   readonly condition: () => boolean;
@@ -63,7 +61,7 @@ export class Scheduler {
   private stepSoon(): void {
     if (this.isStepDue || this.waiters.size + this.callbacks.length === 0) return;
     this.isStepDue = true;
-    withoutContext(() => setImmediate(this.stepNow));
+    withoutContext(() => realTime.setImmediate(this.stepNow));
   }
 
   private readonly stepNow = (): void => {

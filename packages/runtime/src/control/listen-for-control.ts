@@ -11,6 +11,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { errorCodeOf } from '../files/system-error.js';
+import { realTime, type Timer } from '../system/real-time.js';
 import { system } from '../system/system.js';
 import {
   folderProblem,
@@ -88,8 +89,8 @@ class WatchedSocket implements ControlSocket {
   path: string;
   private binding: Binding | undefined;
   private lastProblem: string | undefined;
-  private readonly checkTimer = setTimeout(() => void this.check(), checkMs).unref();
-  private readonly cleanUpTimer: NodeJS.Timeout | undefined;
+  private readonly checkTimer = realTime.setTimeout(() => void this.check(), checkMs).unref();
+  private readonly cleanUpTimer: Timer | undefined;
 
   constructor(
     first: Binding,
@@ -101,10 +102,9 @@ class WatchedSocket implements ControlSocket {
     this.path = first.path;
     // In a folder that the user has chosen, a peer leaves all other sockets alone.
     if (!usesPipes && !process.env[folderVariable]) {
-      this.cleanUpTimer = setTimeout(
-        () => removeStaleSockets(this.path).catch(() => {}),
-        cleanUpDelayMs,
-      ).unref();
+      this.cleanUpTimer = realTime
+        .setTimeout(() => removeStaleSockets(this.path).catch(() => {}), cleanUpDelayMs)
+        .unref();
     }
     if (openSockets.size === 0) process.on('exit', closeAll);
     openSockets.add(this);
@@ -113,8 +113,8 @@ class WatchedSocket implements ControlSocket {
   close(): void {
     if (!openSockets.delete(this)) return;
     if (openSockets.size === 0) process.off('exit', closeAll);
-    clearTimeout(this.checkTimer);
-    clearTimeout(this.cleanUpTimer);
+    realTime.clearTimeout(this.checkTimer);
+    realTime.clearTimeout(this.cleanUpTimer);
     if (this.binding !== undefined) unbind(this.binding);
     for (const client of this.clients) client.destroy();
   }
@@ -224,8 +224,8 @@ function serve(socket: Socket, owner: SocketOwner): void {
     end: () => {
       // Closing at once would fail the client's writes before it has read the reason.
       socket.end();
-      const lingering = setTimeout(() => socket.destroy(), lingerMs).unref();
-      socket.on('close', () => clearTimeout(lingering));
+      const lingering = realTime.setTimeout(() => socket.destroy(), lingerMs).unref();
+      socket.on('close', () => realTime.clearTimeout(lingering));
     },
   });
   socket.on('data', (chunk: Buffer) => listener.received(chunk));

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import { read } from 'node:fs';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { realTime } from '../system/real-time.js';
 
 const readChunk = promisify(read);
 
@@ -68,7 +68,7 @@ export class FileDigest {
       if (bytesRead === 0) throw new Error('the file was truncated');
       this.hash.update(this.chunk.subarray(0, bytesRead));
       this.hashedBytes += bytesRead;
-      if (chunks % chunksInRow === 0) await elapsed(1, undefined, { ref: false });
+      if (chunks % chunksInRow === 0) await realTime.sleep(1, { ref: false });
     }
   }
 }

@@ -8,10 +8,10 @@
  */
 import { existsSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { attempt } from '@hearsay/common/result';
 import { type Claim, claimPattern, isClaimAlive, makeClaim } from '../system/claim.js';
 import { removePath } from '../system/files.js';
+import { realTime } from '../system/real-time.js';
 import { makeFolder } from './make-folder.js';
 
 /** Nodes that start together all withdraw, and try again after a random part of these times. */
@@ -33,7 +33,7 @@ export class FileLock {
   async acquire(): Promise<boolean> {
     for (const pauseMs of pausesMs) {
       if (!(await this.isUsedByOther()) && this.renew()) return true;
-      await sleep(Math.random() * pauseMs);
+      await realTime.sleep(Math.random() * pauseMs);
     }
     return false;
   }

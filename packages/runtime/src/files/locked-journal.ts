@@ -9,6 +9,7 @@ import { sumOf } from '@hearsay/common/averages';
 import type { Journal, Lines } from '@hearsay/common/node/journal';
 import { attempt } from '@hearsay/common/result';
 import { isSameFile, removePath, renamePath, syncFolder } from '../system/files.js';
+import { realTime } from '../system/real-time.js';
 import { Checksums, savedCountIn, verify } from './checksums.js';
 import type { FileLock } from './file-lock.js';
 import { describeError } from './system-error.js';
@@ -129,7 +130,7 @@ export class LockedJournal implements Journal {
     // Windows and shared folders rename no open file.
     this.closeHandles();
     if (isEvidence && fs.existsSync(path)) {
-      const kept = `${path}.damaged-${Date.now()}`;
+      const kept = `${path}.damaged-${realTime.wallMs()}`;
       renamePath(path, kept);
       this.options.warn(`${path}: its former content is kept in ${kept}`);
     }

@@ -17,6 +17,7 @@ import {
 } from '@hearsay/common/node/peer-store';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { isHeld } from '../system/files.js';
+import { realTime } from '../system/real-time.js';
 import { checkSameFile, describeProblem, readJournal, replaceJournal } from './journal-file.js';
 import { describeError } from './system-error.js';
 
@@ -37,7 +38,7 @@ export function openPeerStoreFile(
     const store = new InMemoryPeerStore(limits);
     const parsed = parsePeerStore(text, store);
     if (!parsed.ok) return failure(describeProblem(file, parsed.error));
-    return success(new PeerStoreFile(file, store.forNextRun(Date.now()), warn, limits));
+    return success(new PeerStoreFile(file, store.forNextRun(realTime.wallMs()), warn, limits));
   } catch (error) {
     return failure(`${path}: ${describeError(error)}: change that, or ${alternative}`);
   }
@@ -107,7 +108,7 @@ class PeerStoreFile implements PeerStore {
     const { messageWindowMs, clockSkewMs } = this.limits;
     // The author's clock may be ahead, and so may the clock that checks the age.
     const oldMs = messageWindowMs + 2 * clockSkewMs;
-    return this.isFull || Date.now() - this.rewrittenAtMs > oldMs;
+    return this.isFull || realTime.wallMs() - this.rewrittenAtMs > oldMs;
   }
 
   private get isFull(): boolean {
@@ -125,7 +126,7 @@ class PeerStoreFile implements PeerStore {
       if (!isHeld(error) || this.isFull) throw error;
       // Another program keeps the file open, so the old file serves until the next rewrite.
       this.file ??= openSync(this.path, 'a+');
-      this.rewrittenAtMs = Date.now();
+      this.rewrittenAtMs = realTime.wallMs();
     }
   }
 
@@ -136,6 +137,6 @@ class PeerStoreFile implements PeerStore {
     this.file = file;
     this.bytes = fstatSync(file).size;
     this.rewrittenBytes = this.bytes;
-    this.rewrittenAtMs = Date.now();
+    this.rewrittenAtMs = realTime.wallMs();
   }
 }

@@ -5,10 +5,10 @@
 
 import { accessSync, closeSync, constants, readSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { FileList, FileStore, SharedFile } from '@hearsay/common/node/file-store';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { realTime } from '../system/real-time.js';
 import { FileDigest } from './file-digest.js';
 import { isUnchanged, listFolder, type OpenFile, openWithin } from './folder-file.js';
 import { codeOf } from './system-error.js';
@@ -95,7 +95,7 @@ class SharedFolder implements FileStore {
     const file = openWithin(this.root, name);
     if (file === undefined) return undefined;
     this.openFiles.set(name, file);
-    setTimeout(() => this.close(name, file), cacheMs).unref();
+    realTime.setTimeout(() => this.close(name, file), cacheMs).unref();
     return file;
   }
 
@@ -159,7 +159,7 @@ class DigestCache {
     if (known !== undefined || this.waiting.has(version)) return known;
     if (this.waiting.size < waitingMax) {
       const isLarge = stats.size > smallBytesMax;
-      this.waiting.set(version, { name, isLarge, seenAtMs: performance.now() });
+      this.waiting.set(version, { name, isLarge, seenAtMs: realTime.monotonicMs() });
       if (!this.runningQueues.has(isLarge)) void this.computeAll(isLarge);
     }
     return undefined;
@@ -169,8 +169,8 @@ class DigestCache {
     this.runningQueues.add(areLarge);
     for (const [version, { name, isLarge, seenAtMs }] of this.waiting) {
       if (isLarge !== areLarge) continue;
-      const remainingMs = seenAtMs + minimumAgeMs - performance.now();
-      if (remainingMs > 0) await elapsed(remainingMs, undefined, { ref: false });
+      const remainingMs = seenAtMs + minimumAgeMs - realTime.monotonicMs();
+      if (remainingMs > 0) await realTime.sleep(remainingMs, { ref: false });
       const digest = await this.compute(name, version);
       this.waiting.delete(version);
       if (digest !== undefined) this.digests.set(version, digest);

@@ -9,6 +9,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import { listenAt } from '../listen-at.js';
+import { realTime } from '../system/real-time.js';
 import { metricsText } from './metrics.js';
 
 export interface HttpServer {
@@ -43,10 +44,10 @@ export async function serveHttp(
   server.maxRequestsPerSocket = 1;
   const clients = new BoundedMap<Socket, true>(clientsMax, (_, oldest) => oldest.destroy());
   server.on('connection', (socket) => {
-    const timer = setTimeout(() => socket.destroy(), clientMs);
+    const timer = realTime.setTimeout(() => socket.destroy(), clientMs);
     clients.set(socket, true);
     socket.on('close', () => {
-      clearTimeout(timer);
+      realTime.clearTimeout(timer);
       clients.delete(socket);
     });
   });

@@ -3,9 +3,10 @@
  * is derived from it, so every node that has the secret can issue its own certificate. With `--ca`
  * the authorities and the certificate come from files. In both cases, TLS verification decides.
  */
-import { hkdfSync, type KeyObject, type X509Certificate } from 'node:crypto';
+import { createHmac, type KeyObject, type X509Certificate } from 'node:crypto';
 import type { Result } from '@hearsay/common/result';
 import { keyFromSecret } from '@hearsay/common/signatures';
+import { realTime } from '../system/real-time.js';
 import { issueCertificate } from './x509.js';
 
 /** One way into a closed network: a secret, or all authorities of a `--ca` file. */
@@ -31,8 +32,10 @@ export interface Admission {
 
 /** Nodes of all versions must derive the same values, so the texts in here never change. */
 export function trustOfSecret(secret: string): Trust {
+  // This is HKDF (RFC 5869) for up to 32 bytes. Vitest would report Node's `hkdfSync` as a leak.
+  const key = createHmac('sha256', 'hearsay').update(secret).digest();
   const derive = (purpose: string, bytes: number) =>
-    Buffer.from(hkdfSync('sha256', secret, 'hearsay', purpose, bytes)).toString('hex');
+    createHmac('sha256', key).update(`${purpose}\x01`).digest().toString('hex', 0, bytes);
   const label = derive('label', 8);
   const authority = { name: label, privateKey: keyFromSecret(derive('authority', 32)) };
   return {
@@ -64,17 +67,19 @@ export function watchTrustFiles(
   let applied = snapshot();
   let previous = applied;
   return (onChange) => {
-    const timer = setInterval(() => {
-      const current = snapshot();
-      // Files that are being written must first stay the same for one interval.
-      const isSettled = current === previous;
-      previous = current;
-      if (!isSettled || current === applied) return;
-      applied = current;
-      const trusts = read();
-      if (trusts.ok) onChange(trusts.value, file);
-      else warn(`${trusts.error}; until then, this node uses what it has read before`);
-    }, pollMs / 2).unref();
-    return () => clearInterval(timer);
+    const timer = realTime
+      .setInterval(() => {
+        const current = snapshot();
+        // Files that are being written must first stay the same for one interval.
+        const isSettled = current === previous;
+        previous = current;
+        if (!isSettled || current === applied) return;
+        applied = current;
+        const trusts = read();
+        if (trusts.ok) onChange(trusts.value, file);
+        else warn(`${trusts.error}; until then, this node uses what it has read before`);
+      }, pollMs / 2)
+      .unref();
+    return () => realTime.clearInterval(timer);
   };
 }

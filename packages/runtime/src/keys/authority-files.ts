@@ -6,6 +6,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { FileUse } from '../files/text-file.js';
+import { realTime } from '../system/real-time.js';
 import type { Trust } from './admission.js';
 import { type Certificates, chainOf, hasIssued, isRoot, nameOf } from './chains.js';
 import { isValidAt } from './credentials.js';
@@ -71,7 +72,7 @@ export function readAuthorityFiles(
 function problemOf(chain: Certificates): string | undefined {
   for (const one of chain) {
     const name = one === chain[0] ? 'this certificate' : `its authority ${nameOf(one)}`;
-    if (!isValidAt(one, Date.now()))
+    if (!isValidAt(one, realTime.wallMs()))
       return `${name} ${describeValidity(one)}: renew it, or correct the clock`;
     if (neededUsages.some((usage) => one.keyUsage?.includes(usage) === false)) {
       const fix = 'get one with serverAuth and clientAuth';

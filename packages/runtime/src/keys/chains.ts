@@ -1,6 +1,7 @@
 /** The chain that leads from a node's certificate to an authority that the node trusts. */
 import { X509Certificate } from 'node:crypto';
 import { attempt } from '@hearsay/common/result';
+import { realTime } from '../system/real-time.js';
 import { isValidAt } from './credentials.js';
 
 export type Certificates = readonly [X509Certificate, ...X509Certificate[]];
@@ -15,7 +16,7 @@ export function chainOf(
   authorities: readonly X509Certificate[],
 ): Certificates | undefined {
   // A file may hold both the old and the renewed certificate of an authority.
-  const rank = (one: X509Certificate) => (isValidAt(one, Date.now()) ? expiryMsOf(one) : 0);
+  const rank = (one: X509Certificate) => (isValidAt(one, realTime.wallMs()) ? expiryMsOf(one) : 0);
   const bestFirst = (all: readonly X509Certificate[]) => all.toSorted((a, b) => rank(b) - rank(a));
   const unused = new Set([...bestFirst(authorities), ...bestFirst(intermediates)]);
   const from = (subject: X509Certificate): Certificates | undefined => {

@@ -10,6 +10,7 @@ import { errorCodeOf } from '../files/system-error.js';
 import { type FileUse, readTextFile } from '../files/text-file.js';
 import { typedCommand } from '../process/typed-command.js';
 import { removePath } from '../system/files.js';
+import { realTime } from '../system/real-time.js';
 import { system } from '../system/system.js';
 import type { Certificates } from './chains.js';
 import { type Credentials, credentialsOf, verifyCertificate } from './credentials.js';
@@ -33,7 +34,7 @@ export function readCredentials(
   const pair = readKeyPair(keyFile, certificateFile, { warn });
   if (!pair.ok) return pair;
   const [certificate] = pair.value.certificates;
-  const identity = verifyCertificate(certificate, Date.now());
+  const identity = verifyCertificate(certificate, realTime.wallMs());
   if (identity.ok) return success(credentialsOf(pair.value.privateKey, certificate));
   const problem =
     identity.error === 'certificate-forged'

@@ -9,6 +9,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { keyFromSecret } from '@hearsay/common/signatures';
+import { realTime } from '../system/real-time.js';
 import type { Admission } from './admission.js';
 import { issueCertificate } from './x509.js';
 
@@ -43,7 +44,7 @@ export async function makeCredentials(days?: number): Promise<Credentials> {
  * Without them it is valid at any time.
  */
 export function selfSigned(privateKey: KeyObject, days?: number): Credentials {
-  const inDays = (count: number) => new Date(Date.now() + count * dayMs);
+  const inDays = (count: number) => new Date(realTime.wallMs() + count * dayMs);
   const validity = days === undefined ? undefined : ([inDays(-1), inDays(days)] as const);
   const self = { name: 'hearsay', privateKey };
   return credentialsOf(privateKey, issueCertificate(self, self, { validity }));

@@ -2,6 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { AdmissionFailure } from '@hearsay/common/reasons';
+import { realTime, type Timer } from '../system/real-time.js';
 import { expiryMsOf, nameOf } from './chains.js';
 
 const dayMs = 86_400_000;
@@ -19,7 +20,7 @@ const checkMs = 1_000;
 export class ExpiryWatch {
   /** The time of the next warning about each certificate of the chain. */
   private warnAtMs = new Map<X509Certificate, number>();
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
 
   constructor(private readonly record: (record: LogRecord) => void) {}
 
@@ -30,8 +31,8 @@ export class ExpiryWatch {
     // The year 9999 stands for a certificate that never expires (RFC 5280).
     if (!(expiry.getUTCFullYear() < 9999)) return;
     this.warnAtMs = new Map(chain.map((one) => [one, firstWarningMsOf(one)]));
-    this.timer = setInterval(() => this.check(chain), checkMs).unref();
-    queueMicrotask(() => {
+    this.timer = realTime.setInterval(() => this.check(chain), checkMs).unref();
+    void Promise.resolve().then(() => {
       this.record({ event: 'certificate-read', expires: expiry.toISOString() });
       this.check(chain);
     });
@@ -39,19 +40,21 @@ export class ExpiryWatch {
 
   /** Why other nodes refuse the chain, if a part of it has expired. */
   get failure(): AdmissionFailure | undefined {
-    const index = [...this.warnAtMs.keys()].findIndex((one) => expiryMsOf(one) <= Date.now());
+    const index = [...this.warnAtMs.keys()].findIndex(
+      (one) => expiryMsOf(one) <= realTime.wallMs(),
+    );
     if (index < 0) return undefined;
     return index === 0 ? 'own-certificate-expired' : 'own-authority-expired';
   }
 
   close(): void {
-    clearInterval(this.timer);
+    realTime.clearInterval(this.timer);
     this.warnAtMs.clear();
   }
 
   /** A warning is repeated each day, and when the certificate has expired. */
   private check(chain: readonly X509Certificate[]): void {
-    const nowMs = Date.now();
+    const nowMs = realTime.wallMs();
     for (const [certificate, atMs] of this.warnAtMs) {
       if (nowMs < atMs) continue;
       const expiryMs = expiryMsOf(certificate);

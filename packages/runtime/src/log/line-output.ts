@@ -5,6 +5,7 @@
  */
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
+import { type Immediate, realTime, type Timer } from '../system/real-time.js';
 
 export interface LogLine {
   readonly record: LogRecord;
@@ -38,8 +39,8 @@ const charactersMax = 65_536;
 export class LineOutput {
   private batch: LogLine[] = [];
   private characters = 0;
-  private firstFlush: NodeJS.Immediate | undefined;
-  private flushTimer: NodeJS.Timeout | undefined;
+  private firstFlush: Immediate | undefined;
+  private flushTimer: Timer | undefined;
   private omittedCount = 0;
   private hasFallenBehind = false;
   private ended: Promise<void> | undefined;
@@ -52,8 +53,8 @@ export class LineOutput {
     // The first line is written soon, because it marks the file as used by this node. It waits for
     // the end of this turn: a test or a user who sees the line may signal the process, which must
     // be ready.
-    this.firstFlush ??= setImmediate(() => this.flush());
-    this.flushTimer ??= setTimeout(() => this.flush(), LIMITS.gatheredLinesMs);
+    this.firstFlush ??= realTime.setImmediate(() => this.flush());
+    this.flushTimer ??= realTime.setTimeout(() => this.flush(), LIMITS.gatheredLinesMs);
     this.batch.push(line);
     this.characters += line.text.length;
     // The screen must get a peer's last Message List together with `stopped`, which follows it.
@@ -83,7 +84,7 @@ export class LineOutput {
 
   private takeBatch(): readonly LogLine[] {
     const { batch } = this;
-    clearTimeout(this.flushTimer);
+    realTime.clearTimeout(this.flushTimer);
     this.flushTimer = undefined;
     this.batch = [];
     this.characters = 0;

@@ -21,6 +21,7 @@ import { dirname } from 'node:path';
 import { makeFolder } from '../files/make-folder.js';
 import { describeError } from '../files/system-error.js';
 import { isSameFile } from '../system/files.js';
+import { realTime, type Timer } from '../system/real-time.js';
 import { findLogOwner, isRegularFile, rotateLog } from './log-rotation.js';
 
 /** Milliseconds between checks whether the file still exists and can be written. */
@@ -52,8 +53,8 @@ export class LogFile {
   private truncations = 0;
   /** Called when the queue is empty or the last attempt has failed. */
   private onEnded: (() => void) | undefined;
-  private retryTimer: NodeJS.Timeout | undefined;
-  private checkTimer: NodeJS.Timeout | undefined;
+  private retryTimer: Timer | undefined;
+  private checkTimer: Timer | undefined;
   private readonly onChange = () => this.check();
 
   /**
@@ -103,7 +104,7 @@ export class LogFile {
   /** Resolves when the system has accepted all lines, or cannot. */
   async end(): Promise<void> {
     unwatchFile(this.path, this.onChange);
-    clearTimeout(this.checkTimer);
+    realTime.clearTimeout(this.checkTimer);
     await new Promise<void>((resolve) => {
       this.onEnded = resolve;
       this.writeNext();
@@ -114,10 +115,12 @@ export class LogFile {
   /** For what `watchFile` cannot see: a disk with room again, a write undone between two polls. */
   private checkSoon(): void {
     if (this.onEnded !== undefined) return;
-    this.checkTimer ??= setTimeout(() => {
-      this.checkTimer = undefined;
-      this.check();
-    }, checkMs).unref();
+    this.checkTimer ??= realTime
+      .setTimeout(() => {
+        this.checkTimer = undefined;
+        this.check();
+      }, checkMs)
+      .unref();
   }
 
   private writeNext(): void {
@@ -169,7 +172,7 @@ export class LogFile {
 
   private fail(error: NodeJS.ErrnoException): void {
     if (error.code === 'EAGAIN') {
-      this.retryTimer ??= setTimeout(() => {
+      this.retryTimer ??= realTime.setTimeout(() => {
         this.retryTimer = undefined;
         this.writeNext();
       }, pipeRetryMs);

@@ -10,6 +10,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { withNote } from '@hearsay/common/log/severity';
+import { realTime } from '../system/real-time.js';
 import { LineOutput, type LogLine } from './line-output.js';
 import { LogFile } from './log-file.js';
 
@@ -83,7 +84,7 @@ export class RecordFile {
 
 /** The record as it is written, with the present time and its node. */
 export function entryOf(record: LogRecord, options: RecordFileOptions): LogEntry {
-  const { role, address, wallMs = Date.now } = options;
+  const { role, address, wallMs = realTime.wallMs } = options;
   return { wallMs: wallMs(), role, address, record: withNote(record) };
 }
 

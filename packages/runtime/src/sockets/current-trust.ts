@@ -8,6 +8,7 @@ import { awaitProofs } from '@hearsay/common/node/key-proofs';
 import type { Admission, Trust } from '../keys/admission.js';
 import { asTrustAnchor } from '../keys/chains.js';
 import type { ExpiryWatch } from '../keys/expiry-watch.js';
+import { realTime, type Timer } from '../system/real-time.js';
 
 export interface TrustEvents {
   record(record: LogRecord): void;
@@ -25,7 +26,7 @@ export class CurrentTrust {
   private authorities = new Set<string>();
   private readonly keys = new Map<Fingerprint, AdmittedKey>();
   private readonly stopWatching: (() => void) | undefined;
-  private proofTimer: NodeJS.Timeout | undefined;
+  private proofTimer: Timer | undefined;
 
   constructor(
     admission: Admission,
@@ -69,7 +70,7 @@ export class CurrentTrust {
 
   close(): void {
     this.stopWatching?.();
-    clearTimeout(this.proofTimer);
+    realTime.clearTimeout(this.proofTimer);
   }
 
   private use(trusts: readonly Trust[]): void {
@@ -82,7 +83,7 @@ export class CurrentTrust {
   private change(trusts: readonly Trust[], file: string): void {
     this.use(trusts);
     this.events.record({ event: 'trust-changed', file, trusted: this.authorities.size });
-    clearTimeout(this.proofTimer);
+    realTime.clearTimeout(this.proofTimer);
     const unproven = () => [...this.keys].filter(([, { trust }]) => !this.isCurrent(trust));
     awaitProofs({
       unprovenKeys: () => new Set(unproven().map(([fingerprint]) => fingerprint)),
@@ -93,7 +94,7 @@ export class CurrentTrust {
         this.events.record({ event: 'trust-ended', connections: sockets.length });
       },
       after: (delayMs, nextRound) => {
-        this.proofTimer = setTimeout(nextRound, delayMs);
+        this.proofTimer = realTime.setTimeout(nextRound, delayMs);
       },
     });
   }

@@ -8,6 +8,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
+import { realTime } from '../system/real-time.js';
 
 /** The node's own turns are shorter than this. */
 const stretchMs = 100;
@@ -21,7 +22,7 @@ export class EventLoop {
   private untilMs: number | undefined;
 
   /** Call this only if the loop has turned since the last call, or catching up would never end. */
-  turned(nowMs = performance.now()): void {
+  turned(nowMs = realTime.monotonicMs()): void {
     const isAfterGap = nowMs - this.turnMs >= stretchMs;
     this.turnMs = nowMs;
     // Reading the idle time costs more than reading the clock, so most turns leave it out.
@@ -35,12 +36,13 @@ export class EventLoop {
   }
 
   get isCatchingUp(): boolean {
-    if (this.untilMs !== undefined && performance.now() >= this.untilMs) this.untilMs = undefined;
+    if (this.untilMs !== undefined && realTime.monotonicMs() >= this.untilMs)
+      this.untilMs = undefined;
     return this.untilMs !== undefined;
   }
 }
 
 /** A tick that a microtask has scheduled runs when no microtask is left. */
 export function afterPromises(callback: () => void): void {
-  void Promise.resolve(callback).then(process.nextTick);
+  void Promise.resolve(callback).then(realTime.nextTick);
 }

@@ -11,6 +11,7 @@
  */
 
 import { LIMITS } from '@hearsay/common/limits';
+import { realTime } from '../system/real-time.js';
 import type { EventLoop } from './event-loop.js';
 
 const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
@@ -46,7 +47,7 @@ export class FairReader {
    * @returns false if the chunk is held: stop reading until `resume` is called.
    */
   take(source: ReadSource, chunk: Uint8Array): boolean {
-    const startMs = performance.now();
+    const startMs = realTime.monotonicMs();
     this.eventLoop?.turned(startMs);
     const held = this.pending.get(source);
     if (held !== undefined || !this.mayPass(source, chunk)) {
@@ -55,7 +56,7 @@ export class FairReader {
       return false;
     }
     source.deliver(chunk);
-    this.spentMs += performance.now() - startMs;
+    this.spentMs += realTime.monotonicMs() - startMs;
     if (this.spentMs >= uncountedMs) this.scheduleTurn();
     return true;
   }
@@ -84,7 +85,7 @@ export class FairReader {
    */
   afterTurn(callback: () => void): void {
     // A turn that is already scheduled may belong to the previous poll.
-    setImmediate(() => {
+    realTime.setImmediate(() => {
       if (this.isTurnScheduled) this.turnCallbacks.push(callback);
       else callback();
     });
@@ -93,12 +94,12 @@ export class FairReader {
   private scheduleTurn(): void {
     if (this.isTurnScheduled) return;
     this.isTurnScheduled = true;
-    setImmediate(() => this.runTurn());
+    realTime.setImmediate(() => this.runTurn());
   }
 
   private runTurn(): void {
     this.isTurnScheduled = false;
-    const startMs = performance.now();
+    const startMs = realTime.monotonicMs();
     if (this.isAccepting(startMs)) return this.scheduleTurn();
     this.spentMs = 0;
     const endMs = startMs + turnMs;
@@ -109,7 +110,7 @@ export class FairReader {
       source.deliver(chunk.subarray(0, length));
       if (chunk.length > length) this.pending.set(source, chunk.subarray(length));
       else source.resume();
-      if (performance.now() >= endMs) break;
+      if (realTime.monotonicMs() >= endMs) break;
     }
     if (this.pending.size > 0) this.scheduleTurn();
     for (const callback of this.turnCallbacks.splice(0)) callback();

@@ -3,6 +3,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { CertificateFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import { expiryMsOf } from '../keys/chains.js';
+import { realTime } from '../system/real-time.js';
 
 /** Why an authority of `--ca` has not admitted the certificate of this connection. */
 export function certificateFailureOf(
@@ -12,7 +13,9 @@ export function certificateFailureOf(
   const code = `${socket.authorizationError}`;
   if (code === 'CERT_NOT_YET_VALID') return 'certificate-not-yet-valid';
   if (code === 'CERT_HAS_EXPIRED')
-    return expiryMsOf(certificate) <= Date.now() ? 'certificate-expired' : 'authority-expired';
+    return expiryMsOf(certificate) <= realTime.wallMs()
+      ? 'certificate-expired'
+      : 'authority-expired';
   if (/ISSUER|SIGNATURE|SELF_SIGNED|UNTRUSTED/.test(code)) return 'unknown-authority';
   // Node has no code for a weak key, and the same code for a wrong usage and a wrong issuer.
   const { _handle: tls } = socket as { _handle?: { verifyError?(): Error | null } };

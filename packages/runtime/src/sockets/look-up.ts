@@ -5,10 +5,10 @@
  * occupies one of Node's few threads, and the process cannot exit. So on Linux the name servers are
  * probed first. Unless they answer at once, a child process waits for the system's resolver.
  */
-import { setTimeout as elapsed } from 'node:timers/promises';
 import { parseIp } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from '../files/system-error.js';
+import { realTime } from '../system/real-time.js';
 import { lookUpInChild } from './look-up-child.js';
 import { namesToAsk, probe } from './name-servers.js';
 
@@ -35,7 +35,7 @@ export async function lookUpAll(
   waitMs = usualWaitMs,
 ): Promise<FoundIps> {
   const names = await namesToAsk(host);
-  if (await areAnsweredPromptly(names)) {
+  if (await realTime.withTimeout(promptMs, (prompt) => areAnswered(names, prompt))) {
     slowLookups.delete(host);
     return lookUpHere(host);
   }
@@ -46,8 +46,7 @@ export async function lookUpAll(
   return (await probe(names, signal)) === 'denied' ? found : timeout;
 }
 
-async function areAnsweredPromptly(names: readonly string[]): Promise<boolean> {
-  const signal = AbortSignal.timeout(promptMs);
+async function areAnswered(names: readonly string[], signal: AbortSignal): Promise<boolean> {
   for (const name of names) {
     const outcome = await probe([name], signal);
     if (outcome !== 'denied') return outcome === 'found';
@@ -72,12 +71,13 @@ async function lookUpSlowly(host: string, signal: AbortSignal | undefined, waitM
     slow.last = found === undefined ? await lookUpHere(host) : canonical(found);
     slow.running = undefined;
   });
-  const waiting = new AbortController();
-  const stop = () => waiting.abort();
+  const waiting = Promise.withResolvers<void>();
+  const stop = () => waiting.resolve();
   signal?.addEventListener('abort', stop);
-  const timer = elapsed(waitMs, undefined, { signal: waiting.signal }).catch(() => {});
-  await Promise.race([slow.running, timer]);
+  const timer = realTime.setTimeout(stop, waitMs);
+  await Promise.race([slow.running, waiting.promise]);
   signal?.removeEventListener('abort', stop);
+  realTime.clearTimeout(timer);
   stop();
   return slow.last ?? timeout;
 }

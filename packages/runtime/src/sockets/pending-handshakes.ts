@@ -15,6 +15,7 @@ import type { Limits } from '@hearsay/common/limits';
 import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { failure, success } from '@hearsay/common/result';
 import type { Trust } from '../keys/admission.js';
+import { realTime, type Timer } from '../system/real-time.js';
 import { isWholeRecord } from './client-hello.js';
 import type { ConnectCallback, ReadySocket } from './transport.js';
 
@@ -29,7 +30,7 @@ export interface Greeting {
 interface PendingHandshake {
   readonly socket: Socket;
   readonly onResult: ConnectCallback;
-  readonly timeout: NodeJS.Timeout;
+  readonly timeout: Timer;
   /** `waiting` has sent data, which OpenSSL has not seen yet. */
   stage: 'silent' | 'waiting' | 'started';
   greeting?: Greeting | undefined;
@@ -75,7 +76,7 @@ export class PendingHandshakes {
     };
     // If this process was paused, the client's last message may be waiting in the socket.
     const giveUp = () => afterNextPoll(() => fail('handshake-timed-out'));
-    const timeout = setTimeout(giveUp, this.limits.handshakeMs);
+    const timeout = realTime.setTimeout(giveUp, this.limits.handshakeMs);
     const handshake: PendingHandshake = { socket, onResult, timeout, stage: 'silent' };
     this.byEndpoints.set(key, handshake);
     this.hasAccepted = true;
@@ -102,7 +103,7 @@ export class PendingHandshakes {
     const newest = this.isTurnScheduled ? undefined : [...this.starters].at(-1);
     if (newest === undefined) return;
     this.isTurnScheduled = true;
-    setImmediate(() => {
+    realTime.setImmediate(() => {
       this.isTurnScheduled = false;
       this.takeTurn();
     });
@@ -183,7 +184,7 @@ export class PendingHandshakes {
     if (handshake === undefined) return undefined;
     this.byEndpoints.delete(key);
     this.starters.delete(handshake);
-    clearTimeout(handshake.timeout);
+    realTime.clearTimeout(handshake.timeout);
     return handshake;
   }
 }
@@ -210,7 +211,7 @@ function readAhead(socket: Socket, first: Buffer, onRecord: (putBack: () => Buff
 }
 
 function afterNextPoll(callback: () => void): void {
-  setImmediate(() => setImmediate(callback));
+  realTime.setImmediate(() => realTime.setImmediate(callback));
 }
 
 function endpointsKey(socket: Socket): string {

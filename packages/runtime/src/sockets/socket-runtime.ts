@@ -6,7 +6,6 @@
  */
 
 import type { Server, Socket } from 'node:net';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, sameAddress } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
@@ -14,6 +13,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
 import { type Result, success } from '@hearsay/common/result';
 import type { Credentials } from '../keys/credentials.js';
+import { realTime } from '../system/real-time.js';
 import type { TrustEvents } from './current-trust.js';
 import type { DatagramSocket } from './datagram-socket.js';
 import { afterPromises, type EventLoop } from './event-loop.js';
@@ -126,11 +126,11 @@ export class SocketRuntime implements Runtime {
   }
 
   monotonicMs(): number {
-    return performance.now();
+    return realTime.monotonicMs();
   }
 
   wallMs(): number {
-    return Date.now();
+    return realTime.wallMs();
   }
 
   dial(to: Address): ConnectionId {
@@ -244,7 +244,10 @@ export class SocketRuntime implements Runtime {
     const flushing = Promise.all(
       [...this.connections.values()].map((connection) => connection.flushed()),
     );
-    await Promise.race([flushing, elapsed(this.limits.lingerMs, undefined, { ref: false })]);
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    const timer = realTime.setTimeout(() => resolve(undefined), this.limits.lingerMs).unref();
+    flushing.then(resolve, reject);
+    await promise.finally(() => realTime.clearTimeout(timer));
   }
 
   /** Whether the other side has yet to close a connection that the node has closed. */
@@ -293,7 +296,7 @@ export class SocketRuntime implements Runtime {
     // neighbors sent at the same time are therefore forwarded in one write.
     if (!this.isImmediateSet) {
       this.isImmediateSet = true;
-      setImmediate(this.endAfterPoll);
+      realTime.setImmediate(this.endAfterPoll);
       eventLoop?.turned();
     }
     if (this.isCatchingUp()) afterPromises(this.endEarly);

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId, ConnectionInfo, Node } from '@hearsay/common/node/runtime';
 import type { DialFailure } from '@hearsay/common/reasons';
+import { realTime, type Timer } from '../system/real-time.js';
 import type { FairReader, ReadSource } from './fair-reader.js';
 import { readIntoSharedBuffer } from './read-buffer.js';
 import { dialFailureOf } from './socket-address.js';
@@ -36,7 +37,7 @@ export class TcpConnection implements ReadSource {
   private encryptedBytesAtChunk = 0;
   private failure: DialFailure = 'unreachable';
   /** For dialing, and later for closing. */
-  private timeout: NodeJS.Timeout | undefined;
+  private timeout: Timer | undefined;
   /** Events that must follow the bytes that `reader` holds. */
   private delayedEvents: (() => void)[] = [];
 
@@ -87,7 +88,7 @@ export class TcpConnection implements ReadSource {
     });
     socket.on('close', () => {
       if (socket !== this.socket) return;
-      clearTimeout(this.timeout);
+      realTime.clearTimeout(this.timeout);
       this.afterPendingBytes(() => {
         this.onClosed();
         if (this.isOpen) this.node?.closed(id);
@@ -122,7 +123,7 @@ export class TcpConnection implements ReadSource {
   open(info: ConnectionInfo): void {
     // The node has closed it while dialing; only its last bytes are sent.
     if (this.node === undefined || this.socket.destroyed) return;
-    clearTimeout(this.timeout);
+    realTime.clearTimeout(this.timeout);
     this.isOpen = true;
     this.isEncrypted = info.fingerprint !== undefined;
     this.encryptedBytesAtChunk = encryptedBytesOf(this.socket);
@@ -137,7 +138,7 @@ export class TcpConnection implements ReadSource {
       this.fail(isReached ? 'handshake-timed-out' : 'timed-out');
     };
     // If this process was paused, the answer may be waiting in the socket.
-    this.timeout = setTimeout(() => this.reader.afterTurn(giveUp), dialMs);
+    this.timeout = realTime.setTimeout(() => this.reader.afterTurn(giveUp), dialMs);
   }
 
   /** Fails a dial; the node receives `dialFailed`. */
@@ -189,8 +190,8 @@ export class TcpConnection implements ReadSource {
       return;
     }
     this.socket.end();
-    clearTimeout(this.timeout);
-    this.timeout = setTimeout(() => this.socket.destroy(), lingerMs);
+    realTime.clearTimeout(this.timeout);
+    this.timeout = realTime.setTimeout(() => this.socket.destroy(), lingerMs);
   }
 
   detach(): void {

@@ -46,6 +46,7 @@ import {
 } from '../keys/credentials.js';
 import { ExpiryWatch } from '../keys/expiry-watch.js';
 import { issueCertificate } from '../keys/x509.js';
+import { realTime } from '../system/real-time.js';
 import { serverNameOf } from './client-hello.js';
 import { CurrentTrust, contextOptions, type TrustEvents } from './current-trust.js';
 import { certificateFailureOf, handshakeFailureOf } from './handshake-causes.js';
@@ -195,7 +196,7 @@ export class TlsTransport implements Transport {
   ): Result<ReadySocket, HandshakeFailure> {
     if (this.trust === undefined) {
       if (certificate?.issuer === `CN=${closedName}`) return failure('needs-secret');
-      const identity = verifyCertificate(certificate, Date.now());
+      const identity = verifyCertificate(certificate, realTime.wallMs());
       return identity.ok ? success({ socket, fingerprint: identity.value }) : identity;
     }
     if (certificate === undefined || trust === undefined) return failure('no-secret');

@@ -5,8 +5,9 @@
  * After a pause of the process, a plain timer would run before the poll, and neighbors would seem
  * late although their replies are waiting in the sockets. So the timer only schedules an immediate,
  * which runs after the poll. The program's own work may come between the two, so the callback gets
- * the time up to which the input is handled. All times are those of `performance.now()`.
+ * the time up to which the input is handled. All times are those of `realTime.monotonicMs`.
  */
+import { type Immediate, realTime, type Timer } from '../system/real-time.js';
 
 /** `setTimeout` fires at once for longer delays. */
 const timeoutMsMax = 2 ** 31 - 1;
@@ -19,8 +20,8 @@ export class WakeTimer {
   private deadlineMs: number | undefined;
   /** The time for which a timeout or an immediate is active. */
   private armedMs: number | undefined;
-  private timeout: NodeJS.Timeout | undefined;
-  private immediate: NodeJS.Immediate | undefined;
+  private timeout: Timer | undefined;
+  private immediate: Immediate | undefined;
   /** Changes whenever the timer is set or cleared, to ignore outdated callbacks. */
   private armCount = 0;
   private postponements = 0;
@@ -45,8 +46,8 @@ export class WakeTimer {
   }
 
   private disarm(): void {
-    clearTimeout(this.timeout);
-    clearImmediate(this.immediate);
+    realTime.clearTimeout(this.timeout);
+    realTime.clearImmediate(this.immediate);
     this.armCount += 1;
     this.armedMs = undefined;
   }
@@ -54,18 +55,18 @@ export class WakeTimer {
   private arm(deadlineMs: number): void {
     this.disarm();
     this.armedMs = deadlineMs;
-    const delayMs = Math.ceil(deadlineMs - performance.now());
+    const delayMs = Math.ceil(deadlineMs - realTime.monotonicMs());
     if (delayMs > 0) {
       const timeoutMs = delayMs < longMs ? delayMs : Math.min(delayMs + 1, timeoutMsMax);
-      this.timeout = setTimeout(this.fireAfterPoll, timeoutMs);
+      this.timeout = realTime.setTimeout(this.fireAfterPoll, timeoutMs);
     } else {
       // The current poll may have started before this time.
-      this.immediate = setImmediate(this.fireAfterPoll);
+      this.immediate = realTime.setImmediate(this.fireAfterPoll);
     }
   }
 
   private readonly fireAfterPoll = (): void => {
-    const polledSinceMs = performance.now();
+    const polledSinceMs = realTime.monotonicMs();
     const { armCount } = this;
     this.postponements = 0;
     this.deliverPending(() => {
@@ -83,11 +84,11 @@ export class WakeTimer {
     }
     this.deadlineMs = undefined;
     this.armedMs = undefined;
-    const wokeMs = performance.now();
+    const wokeMs = realTime.monotonicMs();
     this.onWake(polledSinceMs);
     if ((this.armedMs ?? wokeMs) >= wokeMs) return;
     // This time has passed since the last poll, and the next poll comes before any new immediate.
-    clearImmediate(this.immediate);
+    realTime.clearImmediate(this.immediate);
     this.fireAfterPoll();
   }
 }

@@ -12,11 +12,11 @@ import { closeSync, ftruncateSync, openSync, readlinkSync, statSync, utimesSync 
 import { connect, createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { LIMITS } from '@hearsay/common/limits';
 import { attempt } from '@hearsay/common/result';
 import { readProc, removePath } from './files.js';
 import { hasFileOpen } from './processes.js';
+import { realTime } from './real-time.js';
 import { system } from './system.js';
 
 export interface Claim {
@@ -48,12 +48,17 @@ function withShortPath<T>(folder: string, name: string, use: (path: string) => T
   }
 }
 
+function setTimes(path: string): void {
+  const seconds = realTime.wallMs() / 1_000;
+  utimesSync(path, seconds, seconds);
+}
+
 function socketIn(folder: string) {
   const name = newName(socketScope(folder));
   const path = join(folder, name);
   const server = createServer((socket) => socket.destroy()).on('error', () => {});
   withShortPath(folder, name, (short) => server.listen({ path: short, exclusive: true }).unref());
-  const touch = () => utimesSync(path, new Date(), new Date());
+  const touch = () => setTimes(path);
   try {
     touch();
     if (server.listening) return { path, touch, close: () => server.close() };
@@ -70,7 +75,7 @@ function fileIn(folder: string) {
   const file = openSync(path, 'wx');
   const touch = () => {
     // Not every file system allows the first call, and not every one sets the time in the second.
-    attempt(() => utimesSync(path, new Date(), new Date()));
+    attempt(() => setTimes(path));
     ftruncateSync(file);
   };
   return { path, touch, close: () => closeSync(file) };
@@ -80,9 +85,9 @@ function fileIn(folder: string) {
 export function makeClaim(folder: string): Claim {
   const socket = system.hasProc && attempt(() => socketIn(folder));
   const { path, touch, close } = socket || fileIn(folder);
-  const timer = setInterval(() => attempt(touch), touchMs).unref();
+  const timer = realTime.setInterval(() => attempt(touch), touchMs).unref();
   const withdraw = () => {
-    clearInterval(timer);
+    realTime.clearInterval(timer);
     close();
     attempt(() => removePath(path));
   };
@@ -121,7 +126,7 @@ export async function changesWithin(path: string, withinMs: number): Promise<boo
   const first = changedAt();
   const pauseMs = 50;
   for (let waitedMs = 0; waitedMs < withinMs; waitedMs += pauseMs) {
-    await sleep(pauseMs);
+    await realTime.sleep(pauseMs);
     const latest = changedAt();
     if (latest === undefined) return false;
     if (latest !== first) return true;

@@ -5,6 +5,7 @@ import { constants, uptime } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { isHeld, isSameFile } from './files.js';
+import { realTime } from './real-time.js';
 import { isWindows, system } from './system.js';
 
 /** False for our own ID, which another process may have had in an earlier container. */
@@ -38,7 +39,7 @@ export function hasFileOpen(pid: number, path: string): boolean {
     }
   }
   // macOS does not tell, but no writer has survived a restart of the machine.
-  if (!system.hasProc) return stats.mtimeMs > Date.now() - 1_000 * uptime();
+  if (!system.hasProc) return stats.mtimeMs > realTime.wallMs() - 1_000 * uptime();
   const folder = `/proc/${pid}/fd`;
   const isThatFile = (name: string) =>
     isSameFile(statSync(`${folder}/${name}`, { throwIfNoEntry: false }), stats);

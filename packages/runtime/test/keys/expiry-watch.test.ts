@@ -1,9 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { makeCredentials } from '../../src/keys/credentials.js';
 import { ExpiryWatch } from '../../src/keys/expiry-watch.js';
 import { createIssued } from './certificates.js';
+
+followFakeTimers();
 
 const hourMs = 3_600_000;
 

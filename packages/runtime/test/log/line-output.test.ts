@@ -1,6 +1,9 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { LineOutput } from '../../src/log/line-output.js';
+
+followFakeTimers();
 
 /** Writes batches of lines to an output that is blocked until the test accepts bytes. */
 function createOutput() {

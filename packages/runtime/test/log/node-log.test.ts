@@ -14,6 +14,7 @@ import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { Program } from '../../../../test/kit/programs.js';
 import { until } from '../../../../test/kit/until.js';
@@ -27,6 +28,8 @@ import {
   startedLine,
   writeOpenedByOther,
 } from './open-log.js';
+
+followFakeTimers();
 
 test('the first line is written at once, since it names the node that owns the file', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout'] });

@@ -3,10 +3,13 @@ import { PassThrough } from 'node:stream';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import winston from 'winston';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { Screen } from '../../src/cli/terminal.js';
 import { LogFile } from '../../src/log/log-file.js';
 import { droppedRecord, linesOf, openLog } from './open-log.js';
+
+followFakeTimers();
 
 const peer = '127.0.0.1:6003';
 const row: LogRecord = {

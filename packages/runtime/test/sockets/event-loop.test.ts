@@ -2,6 +2,9 @@
 import { performance } from 'node:perf_hooks';
 import { EventLoop } from '@hearsay/runtime/sockets/event-loop';
 import { afterEach, expect, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
+
+followFakeTimers();
 
 afterEach(() => vi.restoreAllMocks());
 

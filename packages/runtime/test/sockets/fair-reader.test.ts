@@ -1,7 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LIMITS } from '@hearsay/common/limits';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { FairReader, type ReadSource } from '../../src/sockets/fair-reader.js';
+
+followFakeTimers();
 
 const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
 

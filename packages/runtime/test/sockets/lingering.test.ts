@@ -1,8 +1,11 @@
 import { Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { until } from '../../../../test/kit/until.js';
 import { connectClient, openNode } from '../observed-node.js';
+
+followFakeTimers();
 
 /** A node that may have two closing connections, and three clients. */
 async function threeConnections() {

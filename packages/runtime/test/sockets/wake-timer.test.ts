@@ -1,6 +1,9 @@
 /** Each wake costs an idle process more than the work that it then does. */
 import { WakeTimer } from '@hearsay/runtime/sockets/wake-timer';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
+
+followFakeTimers();
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -2,6 +2,7 @@
 import { readFileSync, renameSync, type Stats, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { followFakeTimers } from '../../../../test/kit/fake-time.js';
 import { scratchFolder } from '../../../../test/kit/folders.js';
 import { openPeerStoreFile } from '../../src/files/peer-store-file.js';
 import { limitsOrWarn } from '../../src/sockets/connection-limits.js';
@@ -9,6 +10,8 @@ import { describeListenErrors } from '../../src/sockets/listen.js';
 import { launchFor, typedPath } from '../../src/system/command-line.js';
 import { isSameFile } from '../../src/system/files.js';
 import { openLines } from '../line-file.js';
+
+followFakeTimers();
 
 vi.mock('../../src/system/system.js', async (importOriginal) => {
   const { platform } = process;

@@ -12,6 +12,7 @@ import {
   searchedFolders,
   socketsIn,
 } from '@hearsay/runtime/control/socket-files';
+import { realTime, type Timer } from '@hearsay/runtime/system/real-time';
 import { system } from '@hearsay/runtime/system/system';
 import type { Greeting } from '../control/protocol.js';
 import { ControlClient, ControlError } from './control-client.js';
@@ -123,7 +124,7 @@ async function greet(
   isWanted: (greeting: Greeting) => boolean = () => false,
 ): Promise<Candidate[]> {
   const silent = new Set<ControlClient>();
-  let grace: NodeJS.Timeout | undefined;
+  let grace: Timer | undefined;
   const candidates = files.map(async (file) => {
     const client = new ControlClient(file.path, formatAddress(file.listen), silenceMs);
     silent.add(client);
@@ -134,14 +135,14 @@ async function greet(
       return [];
     }
     if (!(outcome instanceof ControlError) && isWanted(outcome)) {
-      grace ??= setTimeout(() => {
+      grace ??= realTime.setTimeout(() => {
         for (const other of silent) other.close();
       }, namesakeMs);
     }
     return [{ ...file, client, outcome }];
   });
   const all = await Promise.all(candidates);
-  clearTimeout(grace);
+  realTime.clearTimeout(grace);
   return all.flat();
 }
 

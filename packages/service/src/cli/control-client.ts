@@ -16,6 +16,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { exactBytesText } from '@hearsay/common/sizes';
+import { realTime, type Timer } from '@hearsay/runtime/system/real-time';
 import {
   answerFromJson,
   base64Of,
@@ -80,7 +81,7 @@ export class ControlClient {
   readonly closed: Promise<ControlError>;
   private readonly socket: Socket;
   private readonly pending = new Map<unknown, PendingRequest>();
-  private readonly checkTimer: NodeJS.Timeout;
+  private readonly checkTimer: Timer;
   private onEvent: ((event: AgentEvent) => void) | undefined;
   private onChange: ((change: JsonChange) => void) | undefined;
   private lastId = greetingId;
@@ -116,7 +117,9 @@ export class ControlClient {
         resolve(this.end(new ControlError('CLOSED', line)));
       });
     });
-    this.checkTimer = setInterval(() => this.checkSilence(), silenceMs / silentChecksMax).unref();
+    this.checkTimer = realTime
+      .setInterval(() => this.checkSilence(), silenceMs / silentChecksMax)
+      .unref();
   }
 
   /** The peer itself comes first. */
@@ -263,7 +266,7 @@ export class ControlClient {
   /** @returns the first reason. */
   private end(reason: ControlError): ControlError {
     this.endReason ??= reason;
-    clearInterval(this.checkTimer);
+    realTime.clearInterval(this.checkTimer);
     this.socket.destroy();
     for (const { reject } of this.pending.values()) reject(this.endReason);
     this.pending.clear();

@@ -12,6 +12,7 @@ import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import { readIntoSharedBuffer } from '@hearsay/runtime/sockets/read-buffer';
 import { socketIp } from '@hearsay/runtime/sockets/socket-address';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
+import { realTime } from '@hearsay/runtime/system/real-time';
 import { version } from '@hearsay/runtime/version';
 import { REDIS_LIMITS } from '../redis/limits.js';
 import { type RedisHost, RedisServer } from '../redis/redis-server.js';
@@ -70,13 +71,13 @@ export async function openRedisPort(endpoint: Endpoint, password: string | undef
   return {
     /** Call this in the turn in which the port has opened, before the peer starts. */
     serve: (peer: Pick<RedisHost, 'agent' | 'record'>) => {
-      const host = { ...peer, version, password, monotonicMs: () => performance.now(), after };
+      const host = { ...peer, version, password, monotonicMs: () => realTime.monotonicMs(), after };
       const started = new RedisServer(host, { ...REDIS_LIMITS, clientsMax });
       server = started;
       listener.on('connection', (socket) => serve(socket, started));
       // Some clients never repeat what they have sent over a connection that ended at once.
       peer.agent.onClosing = () => listener.close();
-      setImmediate(() => started.start());
+      realTime.setImmediate(() => started.start());
       peer.record({ event: 'redis-listening', url });
       return started;
     },
@@ -89,8 +90,8 @@ export async function openRedisPort(endpoint: Endpoint, password: string | undef
 }
 
 function after(ms: number, callback: () => void): void {
-  if (ms === 0) process.nextTick(callback);
-  else setTimeout(callback, ms).unref();
+  if (ms === 0) realTime.nextTick(callback);
+  else realTime.setTimeout(callback, ms).unref();
 }
 
 function serve(socket: Socket, server: RedisServer): void {
@@ -111,8 +112,8 @@ function serve(socket: Socket, server: RedisServer): void {
     end: () => {
       // Closing with unread requests would reset the connection, and discard the last replies.
       socket.end().resume().unref();
-      const lingering = setTimeout(() => socket.destroy(), lingerMs).unref();
-      socket.on('close', () => clearTimeout(lingering));
+      const lingering = realTime.setTimeout(() => socket.destroy(), lingerMs).unref();
+      socket.on('close', () => realTime.clearTimeout(lingering));
     },
     destroy: () => socket.destroy(),
   });

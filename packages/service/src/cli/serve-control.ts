@@ -3,6 +3,7 @@ import type { Address } from '@hearsay/common/address';
 import { type Result, success } from '@hearsay/common/result';
 import { type ControlSocket, listenForControl } from '@hearsay/runtime/control/listen-for-control';
 import { isSocketOf, portOrAddress } from '@hearsay/runtime/control/socket-files';
+import { realTime } from '@hearsay/runtime/system/real-time';
 import { type ControlledPeer, ControlServer } from '../control/control-server.js';
 
 /**
@@ -14,7 +15,7 @@ export async function serveControl(
   listen: Address,
   peer: Omit<ControlledPeer, 'monotonicMs'>,
 ): Promise<Result<ControlSocket, string>> {
-  const server = new ControlServer({ ...peer, monotonicMs: () => performance.now() });
+  const server = new ControlServer({ ...peer, monotonicMs: () => realTime.monotonicMs() });
   const owner = { accept: server.accept.bind(server), record: peer.record };
   const main = await listenForControl({ listen }, owner);
   if (!main.ok) return main;

@@ -110,6 +110,10 @@ test('the library recognizes the bytes of every realm: use `isBytes` of common/s
   expect(findings(library, /instanceof (Uint8Array|ArrayBuffer)\b/)).toEqual([]);
 });
 
+test('the library makes no resource that leak checks report: use `Scope` of async-context.ts', () => {
+  expect(findings(library, /new AsyncResource\b|AsyncResource\.bind/)).toEqual([]);
+});
+
 test('every property is awaited, because a test would otherwise end before it can fail', () => {
   expect(findings(code, /await fc\.assert\(/).length).toBeGreaterThan(100);
   expect(findings(code, /(?<!await )\bfc\.assert\(/)).toEqual([]);

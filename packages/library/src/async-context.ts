@@ -5,7 +5,7 @@
 import { AsyncResource } from 'node:async_hooks';
 
 /** The leak checks of Jest and Vitest report each resource that does not deny being active. */
-class Scope extends AsyncResource {
+export class Scope extends AsyncResource {
   hasRef(): boolean {
     return false;
   }

@@ -1,12 +1,12 @@
 /** The options and errors of `publish` and `ask`, the same for embedded and connected peers. */
 
-import { AsyncResource } from 'node:async_hooks';
 import { duration, integer } from '@hearsay/common/options/parsers';
 import { selectorProblem, tagsProblem } from '@hearsay/common/options/profile';
 import type { Result } from '@hearsay/common/result';
 import { ControlError } from '@hearsay/service/cli/control-client';
 import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import type * as agent from '@hearsay/service/types';
+import { Scope } from './async-context.js';
 import type { Environment } from './environment.js';
 import {
   AbortError,
@@ -212,6 +212,6 @@ function deferred<T>(
   if (callback === undefined) return undefined;
   if (typeof callback !== 'function') throw invalidOption(name, callback, 'Use a function.');
   // The callback belongs to the call, so it runs in the caller's asynchronous context.
-  const bound = AsyncResource.bind(callback);
+  const bound = new Scope('hearsay').bind(callback);
   return (value: T) => defer(() => bound(value));
 }

@@ -3,13 +3,13 @@
  * them. A call that itself awaits `close` cannot finish first, so closing must not wait for it. The
  * asynchronous context tells which call that is.
  */
-import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { Fifo } from '@hearsay/common/fifo';
-import { withoutContext } from './async-context.js';
+import { Scope, withoutContext } from './async-context.js';
 
 /** The asynchronous context of one call at a time. */
 interface Context {
-  scope: AsyncResource;
+  scope: Scope;
   calls: RunningCalls | undefined;
   awaitsClose: boolean;
 }
@@ -25,7 +25,7 @@ const storage = new AsyncLocalStorage<Context>();
 function newContext(): Context {
   const context = { calls: undefined, awaitsClose: false } as Context;
   withoutContext(() => {
-    context.scope = storage.run(context, () => new AsyncResource('hearsay'));
+    context.scope = storage.run(context, () => new Scope('hearsay'));
   });
   return context;
 }

@@ -40,6 +40,7 @@ interface Buffer<Memory extends ArrayBufferLike = ArrayBufferLike> extends Uint8
 }
 
 declare const Buffer: {
+  readonly poolSize: number;
   from(text: string, encoding?: BufferEncoding): Buffer<ArrayBuffer>;
   from(content: string | ArrayLike<number>): Buffer<ArrayBuffer>;
   from(memory: ArrayBufferLike, offset?: number, length?: number): Buffer;

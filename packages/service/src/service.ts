@@ -41,6 +41,7 @@ import { Requests } from './queries/requests.js';
 import { Receiver } from './streams/receiver.js';
 import type { Sender } from './streams/sender.js';
 import { Streams } from './streams/streams.js';
+import { discard } from './text-memory.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
 import { PublishQueue } from './topics/publish-queue.js';
@@ -384,8 +385,12 @@ export class MessagingService implements Service {
         return void this.roundTrips.receiveSync(link, message);
       case 'synced':
         return void this.roundTrips.receiveSynced(link, message);
-      case 'direct':
-        return this.queries.receiveFrame(link.neighbor, message, body);
+      case 'direct': {
+        const problem = this.queries.receiveFrame(link.neighbor, message, body);
+        // All that the frame has brought was copied.
+        if (problem === undefined) discard(body);
+        return problem;
+      }
       case 'hello':
         streams.greeted(sender, message);
         this.subscriptions.greeted(link);

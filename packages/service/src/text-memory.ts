@@ -35,6 +35,14 @@ export function detachedBytes(content: string | Uint8Array): Buffer {
   return content.length < ownBufferBytesMin ? Buffer.from(content) : ownBytes(content);
 }
 
+/**
+ * Frees a long buffer at once, which no code may use afterwards. Left to the garbage collector,
+ * every few megabytes of such buffers cost a full collection. Short ones may share Node's slab.
+ */
+export function discard(bytes: Buffer): void {
+  if (bytes.length > Buffer.poolSize) (bytes.buffer as ArrayBuffer).transfer(0);
+}
+
 /** Lets `text` decode the bytes when it is first read, since that is slow and often needless. */
 export function withLazyText<T extends { readonly text: string }>(object: T, data: Buffer): T {
   let decoded: string | undefined;

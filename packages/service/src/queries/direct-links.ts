@@ -35,6 +35,9 @@ export interface Resending {
   neverSent(message: DirectMessage): void;
 }
 
+/** A link that confirms a long frame this quickly gets a wider window, until it is slower again. */
+const fastLink = { confirmedMs: 25, windowFactor: 4 };
+
 const sizeOf = ({ bytes, body }: Frame) => bytes.length + (body?.[0]?.length ?? 0);
 const newFlight = (): Flight => ({ frames: [], bytes: 0, pieces: 0, askedMs: 0 });
 
@@ -102,6 +105,7 @@ class DirectLink implements Producer {
   private unasked = newFlight();
   private readonly flights = new Fifo<Flight>();
   private bytesInFlight = 0;
+  private windowBytes: number;
   private hasAnswers = false;
   /** When the last requests left, and how many bytes the neighbor had sent by then. */
   private requestedMs = Number.NEGATIVE_INFINITY;
@@ -115,7 +119,8 @@ class DirectLink implements Producer {
     private readonly link: Link,
     private readonly pacer: Pacer,
   ) {
-    const { timers } = all.context.peer;
+    const { timers, limits } = all.context.peer;
+    this.windowBytes = limits.directWindowBytes;
     this.holdTimer = timers.create(() => link.wake(this));
     this.askTimer = timers.create(() => {
       this.ask();
@@ -210,11 +215,10 @@ class DirectLink implements Producer {
   private take(): Frame | undefined {
     const { all, waiting } = this;
     if (waiting.length === 0) return undefined;
-    const { directWindowBytes } = all.context.peer.limits;
-    if (this.bytesInFlight >= directWindowBytes) this.releaseConfirmed();
+    if (this.bytesInFlight >= this.windowBytes) this.releaseConfirmed();
     this.dropExpired();
     this.askSoon();
-    const isFull = this.bytesInFlight >= directWindowBytes;
+    const isFull = this.bytesInFlight >= this.windowBytes;
     const frame = isFull && !all.isReleased ? undefined : this.shift();
     const bytes = frame ? sizeOf(frame) : 0;
     this.unasked.bytes += bytes;
@@ -262,8 +266,15 @@ class DirectLink implements Producer {
 
   private releaseConfirmed(): void {
     const { readPieces } = this.pacer;
-    while ((this.flights.at(0)?.pieces ?? Infinity) <= readPieces)
-      this.bytesInFlight -= this.flights.shift()?.bytes ?? 0;
+    const { directWindowBytes, framePartBytesMax } = this.all.context.peer.limits;
+    while ((this.flights.at(0)?.pieces ?? Infinity) <= readPieces) {
+      const { bytes, askedMs } = this.flights.shift() as Flight;
+      const isQuick = this.link.readMs - askedMs < fastLink.confirmedMs;
+      this.bytesInFlight -= bytes;
+      if (!isQuick) this.windowBytes = directWindowBytes;
+      else if (bytes >= framePartBytesMax)
+        this.windowBytes = fastLink.windowFactor * directWindowBytes;
+    }
   }
 
   private divertLate(nowMs: number): void {

@@ -7,13 +7,15 @@ import { sumOf } from '@hearsay/common/averages';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import { SERVICE_LIMITS } from '../limits.js';
-import type { Share } from '../memory/budget.js';
-import { detachedBytes } from '../text-memory.js';
+import { Charge, type Share } from '../memory/budget.js';
+import { detachedBytes, ownBytes } from '../text-memory.js';
 import type { DirectMessage, Part } from '../wire/agent-message.js';
 
 const { answerBytesMax, requestBytesMax, requestPartBytes: partBytes } = SERVICE_LIMITS;
 const sweepMs = 1_000;
-/** The objects of a part and of its message take about this much. */
+/** A message is given up after this time without a further part. */
+const silenceMs = 30_000;
+/** The objects of an incomplete message take about this much. */
 const overheadBytes = 512;
 
 export function isLongerThan(content: string | Uint8Array, bytesMax: number): boolean {
@@ -43,71 +45,79 @@ function countOf(totalBytes: number): number {
 
 interface Assembly {
   readonly totalBytes: number;
-  readonly parts: Map<number, Buffer>;
-  readonly endMs: number;
-  /** Even a short part may keep a whole frame in memory. */
-  heldBytes: number;
+  readonly indexes: Set<number>;
+  /** This is reserved with the first full part, so that a few bytes cannot claim much memory. */
+  whole: Buffer | undefined;
+  /** A short last part that has come before all others. */
+  tail: Buffer | undefined;
+  endMs: number;
+  readonly charge: Charge;
 }
 
-/** The messages of which only some parts have arrived. */
+/** The messages of which only some parts have arrived. They keep no bytes of a frame. */
 export class Assemblies {
   private readonly open = new Map<string, Assembly>();
   private readonly timer: Timer;
 
   constructor(
-    { timers }: HostContext,
+    private readonly peer: HostContext,
     private readonly share: Share,
   ) {
-    this.timer = timers.create((nowMs) => this.sweep(nowMs));
-    share.owners.push(() => sumOf(this.open.values(), ({ heldBytes }) => heldBytes));
+    this.timer = peer.timers.create((nowMs) => this.sweep(nowMs));
+    share.owners.push(() => sumOf(this.open.values(), ({ charge }) => charge.bytes));
   }
 
   /**
    * @param endMs from this time on, the message is of no use.
    * @returns the whole message after its last part, and undefined before that.
    */
-  add(message: DirectMessage, [index, totalBytes, encoding]: Part, endMs: number) {
+  add(message: DirectMessage, part: Part, endMs: number) {
     const { id, from, body, data } = message;
+    const [index, totalBytes, encoding] = part;
     const count = countOf(totalBytes);
     const isValid =
       totalBytes <= (encoding === 'utf16le' ? 2 : 1) * requestBytesMax &&
       index < count &&
       data?.length === Math.min(partBytes, totalBytes - index * partBytes);
     if (!isValid) return 'malformed';
-    const whole =
-      count === 1
-        ? detachedBytes(data)
-        : this.join(`${from} ${id}`, data, index, totalBytes, endMs);
+    const whole = count === 1 ? detachedBytes(data) : this.join(`${from} ${id}`, data, part, endMs);
     if (whole === undefined || typeof whole === 'string') return whole;
     const text = encoding === 'bytes' ? '' : whole.toString(encoding);
     return { ...message, body: { ...body, text }, data: encoding === 'bytes' ? whole : undefined };
   }
 
-  private join(key: string, data: Buffer, index: number, totalBytes: number, endMs: number) {
-    const assembly = this.open.get(key) ?? { totalBytes, parts: new Map(), endMs, heldBytes: 0 };
-    const { parts } = assembly;
+  private join(key: string, data: Buffer, [index, totalBytes]: Part, endMs: number) {
+    const { share, open } = this;
+    const assembly = open.get(key) ?? newAssembly(totalBytes, share);
     if (assembly.totalBytes !== totalBytes) return 'malformed';
-    if (parts.has(index)) return undefined;
-    if (!this.share.fits(0, totalBytes - parts.size * partBytes)) {
-      this.remove(key, assembly);
-      return 'no room';
-    }
-    this.open.set(key, assembly);
-    parts.set(index, data);
-    const bytes = overheadBytes + data.buffer.byteLength;
-    assembly.heldBytes += bytes;
-    this.share.add(0, bytes);
+    open.set(key, assembly);
+    assembly.indexes.add(index);
+    assembly.endMs = Math.min(endMs, this.peer.runtime.monotonicMs() + silenceMs);
     if (!this.timer.isSet) this.timer.after(sweepMs);
-    if (parts.size < countOf(totalBytes)) return undefined;
+    if (assembly.whole === undefined) {
+      const isTail = data.length < partBytes;
+      const bytes = isTail ? data.length : totalBytes;
+      if (!share.fits(overheadBytes, bytes)) {
+        this.remove(key, assembly);
+        return 'no room';
+      }
+      assembly.charge.set(overheadBytes, bytes);
+      if (isTail) {
+        assembly.tail = ownBytes(data);
+        return undefined;
+      }
+      assembly.whole = Buffer.allocUnsafeSlow(totalBytes);
+      assembly.tail?.copy(assembly.whole, totalBytes - assembly.tail.length);
+    }
+    data.copy(assembly.whole, index * partBytes);
+    if (assembly.indexes.size < countOf(totalBytes)) return undefined;
     this.remove(key, assembly);
-    const whole = Buffer.allocUnsafeSlow(totalBytes);
-    for (const [at, part] of parts) part.copy(whole, at * partBytes);
-    return whole;
+    return assembly.whole;
   }
 
-  private remove(key: string, { heldBytes }: Assembly): void {
+  private remove(key: string, { charge }: Assembly): void {
     this.open.delete(key);
-    this.share.add(0, -heldBytes);
+    charge.set(0);
   }
 
   private sweep(nowMs: number): void {
@@ -115,4 +125,9 @@ export class Assemblies {
       if (assembly.endMs <= nowMs) this.remove(key, assembly);
     if (this.open.size > 0) this.timer.after(sweepMs);
   }
+}
+
+function newAssembly(totalBytes: number, share: Share): Assembly {
+  const charge = new Charge(share);
+  return { totalBytes, indexes: new Set(), whole: undefined, tail: undefined, endMs: 0, charge };
 }

@@ -81,14 +81,25 @@ test(
   },
 );
 
-function sendPart(part: unknown[], bytes: number) {
+/** Sends parts of one request. The bytes of each part are its index. */
+function sendParts(...parts: [part: unknown[], bytes: number][]) {
   const cluster = new LanCluster().form(2, { logEvents: 'all' });
   const { asked } = echoing(cluster, 2);
   const runs = [1, cluster.memberListAt(2).own.run];
-  const items = [['request', '0'.repeat(16), bytes, 1, 3_000, { part }]];
-  const frame = frameOf({ type: 'direct', runs, items } as never, Buffer.alloc(bytes));
-  for (const link of cluster.serviceAt(1).links.open.values()) link.forward(frame);
-  return { cluster: cluster.wait(50), asked };
+  const received: Uint8Array[] = [];
+  cluster
+    .agent(2)
+    .listen((one) => one.event === 'query' && received.push(one.query.data as Buffer));
+  for (const [part, bytes] of parts) {
+    const items = [['request', '0'.repeat(16), bytes, 1, 3_000, { part }]];
+    const frame = frameOf(
+      { type: 'direct', runs, items } as never,
+      Buffer.alloc(bytes, Number(part[0])),
+    );
+    for (const link of cluster.serviceAt(1).links.open.values()) link.forward(frame);
+    cluster.wait(50);
+  }
+  return { cluster, asked, received };
 }
 
 test.each<[unknown[], number]>([
@@ -97,12 +108,23 @@ test.each<[unknown[], number]>([
   [[0, SERVICE_LIMITS.requestBytesMax + 1, 'bytes'], requestPartBytes],
   [[0, 5, 'hex'], 5],
 ])('the malformed part %j is dropped', (part, bytes) => {
-  const { cluster, asked } = sendPart(part, bytes);
+  const { cluster, asked } = sendParts([part, bytes]);
   expect([recordsOf(cluster.peerAt(2), 'dropped').length, asked]).toEqual([1, []]);
 });
 
 test('the parts of a request that stays incomplete are freed after its timeout', () => {
-  const { cluster } = sendPart([0, 2 * requestPartBytes, 'bytes'], requestPartBytes);
+  const { cluster } = sendParts([[0, 2 * requestPartBytes, 'bytes'], requestPartBytes]);
   expect(cluster.sharesAt(2).responding.bytes).toBeGreaterThan(requestPartBytes);
   expect(cluster.wait(4_100).sharesAt(2).responding.bytes).toBe(0);
+});
+
+test('parts that come twice and out of order make one request', () => {
+  const sizes = [requestPartBytes, requestPartBytes, 5];
+  const partAt = (index: number): [unknown[], number] => [
+    [index, 2 * requestPartBytes + 5, 'bytes'],
+    sizes[index] as number,
+  ];
+  const { received } = sendParts(...[2, 2, 1, 1, 0, 0, 1, 2].map(partAt));
+  const whole = Buffer.concat(sizes.map((size, index) => Buffer.alloc(size, index)));
+  expect(received.map((one) => whole.equals(one))).toEqual([true]);
 });

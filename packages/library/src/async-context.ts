@@ -2,7 +2,8 @@
  * Timers and promises inherit the `AsyncLocalStorage` context of the code that creates them. A peer
  * does the work of many callers in one batch, so its callbacks must not inherit any caller's.
  */
-import { AsyncResource } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import { attempt } from '@hearsay/common/result';
 
 /** The leak checks of Jest and Vitest report each resource that does not deny being active. */
 export class Scope extends AsyncResource {
@@ -13,6 +14,19 @@ export class Scope extends AsyncResource {
 
 let neutral = new Scope('hearsay');
 let isNeutral = false;
+
+/**
+ * Whether a scope forgets the context that a call enters in it, so that it can serve many calls.
+ * That is much faster than a new scope for each. Node without its context frames keeps the context.
+ */
+export const areScopesReusable =
+  attempt(() => {
+    const [scope, storage] = [new Scope('hearsay'), new AsyncLocalStorage<true>()];
+    scope.runInAsyncScope(() => storage.enterWith(true));
+    const isForgotten = scope.runInAsyncScope(() => storage.getStore()) === undefined;
+    storage.disable();
+    return isForgotten;
+  }) === true;
 
 /**
  * Even the library may be loaded during a request, and no runtime has a public way to leave all
@@ -64,5 +78,5 @@ export function withoutContext<T>(schedule: (given: T) => unknown, given?: T): v
 
 /** Calls code of the program, so that a context which it enters does not outlast the call. */
 export function inOwnContext<T>(call: () => T): T {
-  return new Scope('hearsay').runInAsyncScope(call);
+  return (areScopesReusable ? neutral : new Scope('hearsay')).runInAsyncScope(call);
 }

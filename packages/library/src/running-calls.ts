@@ -5,7 +5,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Fifo } from '@hearsay/common/fifo';
-import { Scope, withoutContext } from './async-context.js';
+import { areScopesReusable, Scope, withoutContext } from './async-context.js';
 
 /** The asynchronous context of one call at a time. */
 interface Context {
@@ -80,7 +80,7 @@ export class RunningCalls {
     if (context.awaitsClose) this.awaitingClose -= 1;
     context.calls = undefined;
     context.awaitsClose = false;
-    if (spare.length < spareCount.max) spare.push(context);
+    if (areScopesReusable && spare.length < spareCount.max) spare.push(context);
   }
 
   /** The result of the owner's `close` for its present caller, who may be one of its calls. */

@@ -138,6 +138,31 @@ describe('a request to a role', () => {
     expect(started.sort()).toEqual(numbers(1_000).sort());
   });
 
+  test('does not fail while workers restart in a network with seeds', async () => {
+    const network = createNetwork({ delay: ['1ms', '3ms'] });
+    const options = { profile: 'lan', seeds: [(await network.createSeed()).address] } as const;
+    const start = async () => {
+      const worker = await network.createPeer({ ...options, ...role });
+      worker.respond(({ text }) => new Promise((done) => network.after(20, () => done(text))));
+      return worker;
+    };
+    const client = await network.createPeer(options);
+    const workers = [await start(), await start(), await start(), await start()];
+    await client.ready({ members: 5 });
+    const sleep = (ms: number) => new Promise<void>((done) => network.after(ms, done));
+    const calls = numbers(1_000).map((text, n) =>
+      sleep(2 * n).then(() => client.request(role, text)),
+    );
+    const restart = async () => {
+      for (const worker of workers)
+        await sleep(200)
+          .then(() => worker.close())
+          .then(start);
+    };
+    const [answers] = await Promise.all([Promise.all(calls), restart(), network.run('5s')]);
+    expect(answers.map(({ text }) => text)).toEqual(numbers(1_000));
+  });
+
   test('fails after a kill only if it was open at that worker', async () => {
     const { network, workers, started, stream } = await setUp(4, {}, 20);
     network.after(300, () => network.crash(workers[0] as Peer));

@@ -247,7 +247,7 @@ export class Handlers {
   }
 
   private drop(queue: Queue, job: Job, reason: string): void {
-    job.asker?.reply({ text: '', error: reason });
+    job.asker?.reply({ text: '', error: reason, declined: true });
     if (this.dropRecords.take(this.peer.runtime.monotonicMs())) this.recordDrop(queue, job, reason);
     else queue.unlogged += 1;
   }

@@ -8,7 +8,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import { SERVICE_LIMITS } from '../limits.js';
 import { Charge, type Share } from '../memory/budget.js';
-import { detachedBytes, ownBytes } from '../text-memory.js';
+import { detachedBytes, discard, ownBytes } from '../text-memory.js';
 import type { DirectMessage, Part } from '../wire/agent-message.js';
 
 const { answerBytesMax, requestBytesMax, requestPartBytes: partBytes } = SERVICE_LIMITS;
@@ -19,6 +19,7 @@ const silenceMs = 30_000;
 const overheadBytes = 512;
 
 export function isLongerThan(content: string | Uint8Array, bytesMax: number): boolean {
+  if (content.length > bytesMax) return true;
   // A character takes up to three bytes.
   return 3 * content.length > bytesMax && Buffer.byteLength(content) > bytesMax;
 }
@@ -82,8 +83,10 @@ export class Assemblies {
     if (!isValid) return 'malformed';
     const whole = count === 1 ? detachedBytes(data) : this.join(`${from} ${id}`, data, part, endMs);
     if (whole === undefined || typeof whole === 'string') return whole;
-    const text = encoding === 'bytes' ? '' : whole.toString(encoding);
-    return { ...message, body: { ...body, text }, data: encoding === 'bytes' ? whole : undefined };
+    if (encoding === 'bytes') return { ...message, body: { ...body, text: '' }, data: whole };
+    const text = whole.toString(encoding);
+    discard(whole);
+    return { ...message, body: { ...body, text }, data: undefined };
   }
 
   private join(key: string, data: Buffer, [index, totalBytes]: Part, endMs: number) {

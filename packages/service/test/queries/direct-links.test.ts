@@ -224,3 +224,30 @@ test.each<[unknown, string?]>([
   const dropped = recordsOf(cluster.wait(50).peerAt(2), 'dropped');
   expect([dropped.map(({ reason }) => reason), asked]).toEqual([['malformed direct frame'], []]);
 });
+
+test('a request to a role stays with its member if an earlier copy may have arrived', () => {
+  const cluster = new LanCluster().form(3);
+  const tags = { role: 'worker' };
+  const ids: string[] = [];
+  for (const port of [2, 3]) {
+    cluster.agent(port).setTags(tags);
+    cluster.agent(port).respond(({ id }) => ids.push(id) > 0);
+  }
+  cluster
+    .wait(100)
+    .agent(1)
+    .request({ tags }, 'q', {}, () => {});
+  const { resending } = cluster.wait(50).serviceAt(1).answers.routes.links;
+  // The connection breaks, and so does the next one before it has sent the second copy.
+  const copy = {
+    kind: 'direct',
+    type: 'Request',
+    id: `${ids[0]}`,
+    from: idAt(1),
+    body: { text: 'q' },
+  } as const;
+  expect(resending.takes(copy)).toBe(true);
+  resending.neverSent(copy);
+  cluster.wait(1_000);
+  expect(ids).toHaveLength(1);
+});

@@ -19,7 +19,11 @@ import { Routes } from './routes.js';
 const errorCharactersMax = 100;
 
 type Received = Pick<DirectMessage, 'id' | 'from' | 'body' | 'data'>;
-type Asker = Pick<Envelope, 'id' | 'author'>;
+
+/** The author of a request, a query or a message, and what its version can read. */
+export interface Asker extends Pick<Envelope, 'id' | 'author'> {
+  readonly takesParts?: boolean;
+}
 
 /** A request that was sent to one member. */
 export interface Attempt {
@@ -223,17 +227,13 @@ export class Answers {
 
   // Sending
 
-  takesParts(member: NodeId): boolean {
-    return this.members.entries.get(member)?.claim.profile.takesParts === true;
-  }
-
   /** Sends a responder's reply. @param bytesMax the longest answer that the asker takes. */
   answer(asker: Asker, reply: Reply, bytesMax: number): void {
     const { answerBytesMax } = this.context.peer.limits;
     const { text, data } = reply;
     if (data === undefined && !(bytesMax > answerBytesMax && needsParts(text)))
       return this.send(asker, reply);
-    const error = this.problemOf(asker.author, data ?? text, bytesMax);
+    const error = this.problemOf(asker, data ?? text, bytesMax);
     if (error !== undefined) return this.send(asker, { text: '', error });
     const head = this.messageOf(messageIdOf(asker.id), { text: '', ...errorIn(reply) });
     // The responder may change its bytes after its reply.
@@ -241,8 +241,8 @@ export class Answers {
       this.dispatch(asker.author, part);
   }
 
-  private problemOf(asker: NodeId, content: string | Uint8Array, bytesMax: number) {
-    if (!this.takesParts(asker))
+  private problemOf(asker: Asker, content: string | Uint8Array, bytesMax: number) {
+    if (!asker.takesParts)
       return 'the answer is bytes, which the version of the asking peer cannot read: upgrade it';
     const bytes = Buffer.byteLength(content);
     if (bytes > bytesMax) return `the answer has ${bytes} bytes, but the limit is ${bytesMax}`;
@@ -251,10 +251,10 @@ export class Answers {
   }
 
   /** @param count makes this the receipt of that many consecutive messages of a stream. */
-  send({ id: hash, author }: Asker, reply: Reply, count = 1): void {
+  send({ id: hash, author, takesParts }: Asker, reply: Reply, count = 1): void {
     const { receiptMessagesMax } = this.context.peer.limits;
     const { text, error } = this.bounded(reply);
-    const declined = reply.declined && this.takesParts(author) ? true : undefined;
+    const declined = reply.declined && takesParts ? true : undefined;
     for (let done = 0; done < count; done += receiptMessagesMax) {
       const id = done === 0 ? messageIdOf(hash) : idAfter(messageIdOf(hash), done);
       const some = count > 1 ? Math.min(count - done, receiptMessagesMax) : undefined;

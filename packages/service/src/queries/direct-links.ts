@@ -81,11 +81,10 @@ export class DirectLinks {
     return true;
   }
 
-  /** Whether answers wait for the window of a neighbor that has been heard since then. */
+  /** Whether leaving would cut off answers to a neighbor that has been heard since then. */
   hasAnswersFor(sinceMs: number): boolean {
-    const { responding } = this.context.memory.shares;
     return [...this.byLink].some(
-      ([link, direct]) => link.connection.lastActiveMs > sinceMs && direct.bytesIn(responding) > 0,
+      ([link, direct]) => link.connection.lastActiveMs > sinceMs && direct.isSending(),
     );
   }
 
@@ -157,6 +156,14 @@ class DirectLink implements Producer {
 
   get hasFrames(): boolean {
     return this.writer !== undefined || this.waiting.length > 0;
+  }
+
+  /** The system's buffer delivers a short rest even after this process has ended. */
+  isSending(): boolean {
+    const { memory, peer } = this.all.context;
+    this.releaseConfirmed();
+    if (this.bytesInFlight > peer.limits.framePartBytesMax) return true;
+    return this.bytesIn(memory.shares.responding) > 0;
   }
 
   bytesIn(share: Share): number {

@@ -24,7 +24,7 @@ import { memoryOfText, withLazyText } from '../text-memory.js';
 import type { Done, QueryOptions, Reply, Responder } from '../types.js';
 import type { Broadcast, DirectMessage, QueryBody, RequestKey } from '../wire/agent-message.js';
 import { type Direct, decodeDirectFrame } from '../wire/direct-frame.js';
-import type { Answers } from './answers.js';
+import type { Answers, Asker } from './answers.js';
 import { Assemblies } from './parts.js';
 import { SeenRequests } from './seen-requests.js';
 import { Unanswered } from './unanswered.js';
@@ -172,29 +172,26 @@ export class Queries {
     if (state !== 'new') return state === 'seen' ? undefined : 'request too late';
     if (this.requestRates?.take(source, runtime.monotonicMs()) === false)
       return 'too many requests';
-    const takesParts = this.answers.takesParts(author);
+    const takesParts = body.takesParts === true;
+    const asker = { id, author, takesParts };
     // A request of this peer itself belongs to its work in hand.
     if (!this.context.life.takesWork && source !== selfId) {
       // An older version would take this for the responder's answer. It gets only the goodbye.
-      if (takesParts) this.answers.send({ id, author }, isClosing);
-    } else if (request === 'no room') this.answers.send({ id, author }, isFull);
+      if (takesParts) this.answers.send(asker, isClosing);
+    } else if (request === 'no room') this.answers.send(asker, isFull);
     else {
       const { data } = request;
       const query = { id, text: data ? '' : request.body.text, author, tags: {}, timeoutMs: ms };
-      this.respond(
-        query,
-        signer,
-        takesParts ? limits.requestBytesMax : limits.answerBytesMax,
-        data,
-      );
+      const bytesMax = takesParts ? limits.requestBytesMax : limits.answerBytesMax;
+      this.respond(query, signer, asker, bytesMax, data);
     }
     return undefined;
   }
 
   /** The last request of a member that this peer has accepted, if that is certain. */
   lastRequestOf(member: NodeId): RequestKey | undefined {
-    const run = this.members.list.entries.get(member)?.claim.profile.run;
-    if (run === undefined || !this.answers.takesParts(member)) return undefined;
+    const { run, takesParts } = this.members.list.entries.get(member)?.claim.profile ?? {};
+    if (run === undefined || !takesParts) return undefined;
     const number = this.seen.highestOf(member, run);
     return number === undefined ? undefined : [run, number, this.members.list.own.run];
   }
@@ -204,11 +201,18 @@ export class Queries {
     if (!life.takesWork && author !== peer.selfId) return;
     if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
     const query = { id: messageIdOf(id), text, author, tags, timeoutMs };
-    this.respond(query, signer, peer.limits.answerBytesMax);
+    const takesParts = this.members.list.entries.get(author)?.claim.profile.takesParts === true;
+    this.respond(query, signer, { id: query.id, author, takesParts }, peer.limits.answerBytesMax);
   }
 
   /** @param bytesMax the longest answer that the asking peer takes. */
-  private respond(query: Draft, signer: string | undefined, bytesMax: number, data?: Buffer): void {
+  private respond(
+    query: Draft,
+    signer: string | undefined,
+    asker: Asker,
+    bytesMax: number,
+    data?: Buffer,
+  ): void {
     const { runtime, log, limits } = this.context.peer;
     const { id, text, author, timeoutMs } = query;
     if (signer !== undefined) query.signer = signer;
@@ -222,13 +226,12 @@ export class Queries {
     const nowMs = runtime.monotonicMs();
     const bytes = overheadBytes + memoryOfText(text) + (data?.length ?? 0);
     let cohort = this.unanswered.add(bytes, nowMs + timeoutMs);
-    if (cohort === undefined) return this.answers.send(query, isFull);
+    if (cohort === undefined) return this.answers.send(asker, isFull);
     const reply = (answer: Reply) => {
       if (cohort === undefined || this.context.isStopped) return;
       this.unanswered.remove(cohort, bytes);
       cohort = undefined;
-      if (runtime.monotonicMs() <= nowMs + timeoutMs)
-        this.answers.answer({ id, author }, answer, bytesMax);
+      if (runtime.monotonicMs() <= nowMs + timeoutMs) this.answers.answer(asker, answer, bytesMax);
     };
     for (const responder of this.responders) if (responder(query, reply, bytesMax)) return;
     reply(noHandler);

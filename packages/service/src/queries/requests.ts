@@ -96,7 +96,7 @@ export class Requests {
     this.receivers.countOpen(to, 1);
     this.answers.expect(id, attempt, ms, call.cancellation);
     const isText = typeof content === 'string';
-    const body = { text: isText ? content : '', ms, once };
+    const body = { text: isText ? content : '', ms, once, takesParts: true } as const;
     const data = isText ? undefined : content;
     const request = { kind: 'direct', type: 'Request', id, from, body, data } as const;
     if (to === from) this.queries.receiveRequest(request, from, this.context.signer?.fingerprint);

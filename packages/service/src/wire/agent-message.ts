@@ -62,7 +62,7 @@ export const isRequestKey = is.where(
 const encodings = ['bytes', 'utf8', 'utf16le'] as const;
 export type Part = readonly [index: number, totalBytes: number, (typeof encodings)[number]];
 
-/** Only members whose record has `takesParts` get these fields. */
+/** Only members that have said `takesParts` get these fields. */
 export const newerDirectFields = {
   /** The bytes of this message are one part of a long content, or the bytes of an answer. */
   part: is.optional(
@@ -86,6 +86,8 @@ const isDirectBody = is.objectOf({
   ms: is.optional(is.positiveUpTo(SERVICE_LIMITS.queryMsMax)),
   base64: is.mark,
   once: is.optional(isRequestKey),
+  /** A request repeats this mark of its author's record, which a new member may not have yet. */
+  takesParts: is.mark,
   ...newerDirectFields,
 });
 

@@ -38,6 +38,8 @@ type Item =
 export const directFields = {
   /** The runs of the sender and of the receiver, which all requests of the frame share. */
   runs: is.optional(is.tupleOf(is.integer, is.integer)),
+  /** This field of the requests is shared too. */
+  takesParts: is.mark,
   /** `decodeDirectFrame` checks each item while it reads it. */
   items: Array.isArray as is.Check<readonly unknown[]>,
 };
@@ -54,6 +56,7 @@ export class DirectWriter {
   readonly head = {
     type: 'direct' as const,
     runs: undefined as Direct['runs'],
+    takesParts: undefined as Direct['takesParts'],
     items: [] as Item[],
   };
   private readonly parts: (string | Buffer)[] = [];
@@ -79,6 +82,7 @@ export class DirectWriter {
     this.bytesMax += (extra ? 128 : 64) + 6 * (error?.length ?? 0) + (bytes || 6 * text.length);
     if (once !== undefined) {
       head.runs ??= [once[0], once[2]];
+      head.takesParts = body.takesParts;
       const item = ['request', id, content, once[1], ms] as const;
       head.items.push(extra ? [...item, extra] : item);
     } else if (extra) head.items.push(['answer', id, content, 1, error ?? null, extra]);
@@ -104,7 +108,7 @@ export class DirectWriter {
 }
 
 /** @returns undefined if the frame is malformed. Only parts refer to the bytes of the frame. */
-export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: NodeId) {
+export function decodeDirectFrame({ runs, takesParts, items }: Direct, part: Buffer, from: NodeId) {
   const messages: DirectMessage[] = [];
   let end = 0;
   for (const item of items) {
@@ -126,7 +130,7 @@ export function decodeDirectFrame({ runs, items }: Direct, part: Buffer, from: N
     } else {
       if (runs === undefined) return undefined;
       const once = [runs[0], item[3], runs[1]] as const;
-      const body = { text, ms: item[4], once, part: extra?.part };
+      const body = { text, ms: item[4], once, takesParts, part: extra?.part };
       messages.push({ kind: 'direct', type: 'Request', id, from, body, data });
     }
   }

@@ -128,3 +128,13 @@ test('parts that come twice and out of order make one request', () => {
   const whole = Buffer.concat(sizes.map((size, index) => Buffer.alloc(size, index)));
   expect(received.map((one) => whole.equals(one))).toEqual([true]);
 });
+
+test("a member that lacks the asker's record still declines, and answers at length", slow, () => {
+  const cluster = new LanCluster().form(3);
+  const tags = { role: 'worker' };
+  const { echo } = echoing(cluster, 3);
+  for (const port of [2, 3]) cluster.agent(port).setTags(tags);
+  cluster.wait(100);
+  for (const port of [2, 3]) cluster.memberListAt(port).entries.delete(idAt(1));
+  expect([echo({ tags }), echo({ tags })]).toEqual([true, true]);
+});

@@ -28,6 +28,7 @@ const watchedCommands = [
   { command: /^hearsay peer\b.* --transport udp/, works: / peer-started .*transport=udp/, ...node },
   { command: /^hearsay peer\b.* --share /, works: / peer-started .*share=/, ...node },
   { command: /^hearsay (mesh|.* --overlay mesh)/, works: / peer-started .*overlay=mesh/, ...node },
+  { command: /^hearsay peer --profile lan /, works: / peer-started .*profile=lan/, ...node },
   { command: /^hearsay peer\b/, works: / majority-reached /, ...node, seeds: true },
 ];
 

@@ -88,8 +88,14 @@ function steadyTable(): Table {
   );
 }
 
+/** The saved run is older than these workloads. The next measurement must empty this list. */
+const unmeasured: readonly string[] = ['role', 'bulk'];
+
 function natsTable(): Table {
-  return namesIn(shapes).map((shape) => [shapes[shape].title, ...againstNats({ shape })]);
+  expect(pubsub.filter(({ shape }) => unmeasured.includes(`${shape}`))).toEqual([]);
+  return namesIn(shapes)
+    .filter((shape) => !unmeasured.includes(shape))
+    .map((shape) => [shapes[shape].title, ...againstNats({ shape })]);
 }
 
 function gossipsubTable(): Table {

@@ -35,7 +35,21 @@ export async function startClient({ node, others, certificate }, onMessage) {
     return client.flush();
   };
   await subscribe([`node-${node}`], (message) => message.respond(message.string()));
+  let worker;
   return {
+    joinRole: (isText) => {
+      worker?.unsubscribe();
+      const callback = (error, message) => {
+        if (error) throw error;
+        message.respond(isText ? message.string() : message.data);
+      };
+      worker = client.subscribe('work', { queue: 'workers', callback });
+      return client.flush();
+    },
+    requestAny: (content) =>
+      client
+        .request('work', content, { timeout: 5_000 })
+        .then((answer) => (typeof content === 'string' ? answer.string() : answer.data)),
     subscribe: (topics, isText) =>
       subscribe(topics, (message) => onMessage(isText ? message.string() : message.data)),
     publish: (content, topic) => client.publish(topic, content),

@@ -21,13 +21,17 @@ export interface Shape {
   readonly topics: number;
   /** Whether each topic has one subscriber. Otherwise all members but its author read it. */
   readonly isSelective: boolean;
+  /** Whether a request goes to any one of the other members: to a role, or to a queue group. */
+  readonly isForRole: boolean;
 }
 
 function shape(title: string, goal: number, members: number, rest: Partial<Shape>): Shape {
   const message = { bytes: 100, isText: true };
-  const readers = { isMutual: false, topics: 1, isSelective: false };
+  const readers = { isMutual: false, topics: 1, isSelective: false, isForRole: false };
   return { title, goal, members, pace: 'awaited', atOnce: 100, ...message, ...readers, ...rest };
 }
+
+const toRole = { pace: 'requests', isForRole: true } as const;
 
 export const shapes = {
   text: shape('200 texts at a time', 2, 5, { atOnce: 200 }),
@@ -39,6 +43,13 @@ export const shapes = {
   large: shape('16 kB messages', 1.2, 5, { bytes: 16_000, isText: false }),
   huge: shape('128 kB messages', 1.2, 5, { bytes: 128_000, isText: false }),
   channels: shape('20,000 topics', 1.2, 5, { topics: 20_000, isSelective: true }),
+  role: shape('64 requests to a role', 1.5, 5, { ...toRole, atOnce: 64 }),
+  bulk: shape('8 requests of 1 MB to a role', 1, 5, {
+    ...toRole,
+    atOnce: 8,
+    bytes: 1_000_000,
+    isText: false,
+  }),
   mutual: shape('six members all publish', 1.5, 6, { isMutual: true }),
   asking: shape('six members all ask', 1.5, 6, { pace: 'requests', atOnce: 10, isMutual: true }),
   request: shape('one request at a time', 1.5, 2, { pace: 'requests', atOnce: 1 }),

@@ -33,6 +33,9 @@ export interface Client {
   publish(content: Content, topic: string): Promise<unknown> | undefined;
   /** Resolves with the answer of another node, which echoes the text. */
   request?(node: number, text: string): Promise<string>;
+  /** Makes this node one of those that `requestAny` asks. */
+  joinRole?(isText: boolean): unknown;
+  requestAny?(content: Content): Promise<Content>;
   /** Waits for the broker, if `publish` returns nothing to wait for. */
   flush?(): Promise<unknown>;
   /** Resolves with the number of answers. */
@@ -47,6 +50,7 @@ export type StartClient = (
 ) => Promise<Client>;
 
 export const defaultTopic = 'bench';
+const role = { tags: { role: 'worker' } };
 
 export const hearsay: StartClient = async (options, onMessage, onGap) => {
   const { others, neighborsMin, isSubscriber } = options;
@@ -61,7 +65,7 @@ export const hearsay: StartClient = async (options, onMessage, onGap) => {
   };
   if (isSubscriber) subscribe([defaultTopic], options.isText);
   peer.on('gap', ({ missed }) => onGap(missed));
-  peer.respond(({ text }) => text);
+  peer.respond((query) => query.data ?? query.text);
   const knowsNames = () => !options.peer.name || peer.members().length > neighborsMin;
   return {
     address: peer.address,
@@ -71,6 +75,8 @@ export const hearsay: StartClient = async (options, onMessage, onGap) => {
     subscribe,
     publish: (content, topic) => peer.publish(content, { topic }),
     request: (node, text) => peer.request(`node-${node}`, text).then((one) => one.text),
+    joinRole: () => peer.setTags(role.tags),
+    requestAny: (content) => peer.request(role, content).then((one) => one.data ?? one.text),
     map: () => peer.map(defaultTopic),
     ask: async (timeout) => {
       const { answers } = await peer.ask('ready?', { timeout });

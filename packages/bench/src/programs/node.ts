@@ -70,6 +70,11 @@ function publishNext(): Promise<unknown> | undefined {
   return result;
 }
 
+function isSame(answer: Content | undefined, content: Content): boolean {
+  if (typeof content === 'string' || typeof answer !== 'object') return answer === content;
+  return Buffer.compare(answer, content) === 0;
+}
+
 function countRefusal(): void {
   refused += 1;
 }
@@ -114,6 +119,7 @@ const calls = {
     reused = Array.from({ length: isLarge ? shape.atOnce : 0 }, () => Buffer.from(filler));
     topics = Array.from({ length: shape.topics }, (_, n) => `${name}.${n}`);
     client.route?.(shape, topics);
+    if (shape.isForRole && node > 0) await client.joinRole?.(isText);
     const own = topics.filter((_, n) => reads(shape, node, n));
     if (shape.pace !== 'requests' && own.length > 0) await client.subscribe?.(own, isText);
   },
@@ -135,21 +141,23 @@ const calls = {
     await result;
     return { beganMs, published, refused };
   },
-  /** Keeps `atOnce` requests in flight, to the other members in turn, and checks each answer. */
-  async request({ atOnce, members }: Shape, forMs: number, isTimed = false) {
+  /** Keeps `atOnce` requests in flight, to the other members, and checks each answer. */
+  async request({ atOnce, members, isForRole }: Shape, forMs: number, isTimed = false) {
     const counts = { answered: 0, lost: 0, disordered: 0, slowestMs: 0 };
     const endMs = performance.now() + forMs;
-    const requestInSeries = async () => {
+    const requestInSeries = async (_: unknown, lane: number) => {
       do {
         published += 1;
-        const text = numberedMessage(node, published, filler) as string;
+        const content = numberedMessage(node, published, reused[lane] ?? filler);
         const sentMs = isTimed ? performance.now() : undefined;
         try {
-          const answer = await client.request?.(
-            (node + 1 + (published % (members - 1))) % members,
-            text,
-          );
-          counts[answer === text ? 'answered' : 'disordered'] += 1;
+          const answer = await (isForRole
+            ? client.requestAny?.(content)
+            : client.request?.(
+                (node + 1 + (published % (members - 1))) % members,
+                content as string,
+              ));
+          counts[isSame(answer, content) ? 'answered' : 'disordered'] += 1;
         } catch {
           counts.lost += 1;
         }

@@ -8,7 +8,8 @@
  *   those of all deliveries. The processor time is that of all processes, with a broker's server.
  * - `shapes`: each workload lasts 1.6 s after a warm-up of 1 s, and its time ends when the last
  *   subscriber has all messages. The delay is the median of 300 single messages, each at its
- *   slowest subscriber. Requests go to the other members in turn, which echo them.
+ *   slowest subscriber. Requests go to the other members in turn, which echo them. A request to a
+ *   role goes to any one of them, which NATS does with a queue group.
  * - `container`: the workloads that need the most memory run again with `containerFlags`.
  * - `network`: Hearsay's 50 peers find each other through seeds, and gossipsub gets a random graph.
  *   Four authors take turns sending 200 messages, for 4 s after a warm-up of at least 40 s. Copies
@@ -249,7 +250,8 @@ function shapesAt({ setup, members, system }: Point, size: Size) {
     return Object.entries(shapes).filter(([name]) => containerShapes.includes(name));
   return Object.entries(shapes)
     .filter(([, shape]) => size === 'quick' || shape.members === members)
-    .filter(([, shape]) => system !== 'redis' || shape.members === redisMembers);
+    .filter(([, shape]) => system !== 'redis' || shape.members === redisMembers)
+    .filter(([, shape]) => !shape.isForRole || !['redis', 'sockets'].includes(system));
 }
 
 function startMesh({ setup, members, system }: Point) {

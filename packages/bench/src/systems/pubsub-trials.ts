@@ -104,6 +104,8 @@ export async function inShapes(
     const shape = { ...given, atOnce, members: programs.length };
     const group = new Group(programs, shape);
     await group.each(({ call }) => call('useShape', name, shape));
+    // The first member learns of the others' role from their records.
+    if (shape.isForRole) await readBytesWhenQuiet(programs.map(({ pid }) => pid));
     const figures = await measureShape(group, shape, plan);
     const peakMb = Math.max(
       ...(await group.each(({ call }) => call('usage'))).map((one) => one.peakMb),

@@ -21,7 +21,9 @@ async function setUp(security: object) {
   };
   const workers = ['a', 'b', 'c', 'd'].map(start);
   await client.ready({ members: 5 });
-  await until(async () => (await client.request(role, 'first')).error === undefined);
+  // The requests begin when at least one worker has its responder.
+  const first = () => client.request(role, 'first', { timeout: '30s' });
+  await expect.poll(first, { timeout: 60_000 }).toMatchObject({ text: 'first' });
 
   const calls: Promise<unknown>[] = [];
   const failures: (HearsayError | string)[] = [];

@@ -1,5 +1,5 @@
 /** Runs the one responder of a program. Whatever that does, the asking peer gets an answer. */
-import { isUint8Array } from 'node:util/types';
+import { isBytes } from '@hearsay/common/bytes';
 import { noHandler } from '@hearsay/service/queries/queries';
 import type { Reply, Responder } from '@hearsay/service/types';
 import type { Environment } from './environment.js';
@@ -57,7 +57,7 @@ export class ProgramResponder {
     };
     const finish = (value: unknown) => {
       if (typeof value === 'string') return reply({ text: value });
-      if (isUint8Array(value)) return reply({ text: '', data: value });
+      if (isBytes(value)) return reply({ text: '', data: value });
       // The responder has run, so no other member may get the request.
       if (value === undefined) return reply({ text: '', error: 'no handler' });
       const cause = `the answer is ${shown(value)}, not a string or bytes`;

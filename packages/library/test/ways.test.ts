@@ -47,7 +47,7 @@ describe.each([...modes, ['a mesh with TLS alone', { profile: 'lan', transport: 
     async function joinThroughWay(isTunnel = false) {
       const network = networkWith(shared);
       network.simulator.forwards.set(way, () => at(7001));
-      if (isTunnel) network.simulator.forwards.set(at(7001), () => 'nobody');
+      if (isTunnel) network.simulator.forwards.set(at(7001), () => 'unused');
       const first = await network.start(7001);
       const second = await network.start(7002, { connect: [way] });
       await second.ready({ members: 2, timeout: '1s' });

@@ -112,7 +112,7 @@ describe('a peer warns that it cannot be reached', () => {
     Object.assign(cluster, { seedAddresses: seeds }).startSeeds();
     const peer = cluster.startPeer({}, '172.17.0.2:6001');
     const reachable = cluster.startPeer({}, '10.0.0.2:6002');
-    cluster.simulator.forwards.set(peer.id, (from) => (from === peer.id ? peer.id : 'nobody'));
+    cluster.simulator.forwards.set(peer.id, (from) => (from === peer.id ? peer.id : 'unused'));
     cluster.simulator.run({ forMs: 120_000 });
     const remedy = expect.stringContaining('--advertise');
     expect(recordsOf(peer, 'unreachable')).toMatchObject([{ remedy }]);

@@ -33,8 +33,9 @@ import type { Lane } from './link/windows.js';
 import type { Maps } from './maps/maps.js';
 import { Owners } from './members/owners.js';
 import type { MemoryBudget } from './memory/budget.js';
+import { needsParts } from './queries/parts.js';
 import type { MessagingService } from './service.js';
-import { detached, detachedBytes, memoryOfText } from './text-memory.js';
+import { detached, detachedBytes, discard, memoryOfText } from './text-memory.js';
 import { weightOf } from './topics/patterns.js';
 import type { RateOptions } from './topics/publish-rate.js';
 import type { Follower, Sink, Subscription } from './topics/sink.js';
@@ -324,7 +325,12 @@ export class Agent {
     // The caller may change its bytes and tags after this call.
     const target = typeof to === 'string' ? to : { tags: { ...to.tags } };
     const content = typeof given === 'string' ? detached(given) : detachedBytes(given);
-    this.broadcast(content, options, done, (finish) =>
+    const end: typeof done = (result) => {
+      // The routes have only borrowed a long content.
+      if (typeof content !== 'string' && needsParts(content)) discard(content);
+      done(result);
+    };
+    this.broadcast(content, options, end, (finish) =>
       this.service.requests.send({ target, content, timeoutMs, cancellation, done: finish }),
     );
   }

@@ -7,13 +7,13 @@ import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
-import { detachedBytes, withLazyText } from '../text-memory.js';
+import { withLazyText } from '../text-memory.js';
 import type { Cancellation, Reply } from '../types.js';
 import type { DirectMessage, RequestKey } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
 import type { Detours } from './detours.js';
 import { IdTable } from './id-table.js';
-import { Assemblies, isLongerThan, needsParts, partsOf } from './parts.js';
+import { Assemblies, isLongerThan, needsParts, sendInParts } from './parts.js';
 import { Routes } from './routes.js';
 
 const errorCharactersMax = 100;
@@ -236,9 +236,7 @@ export class Answers {
     const error = this.problemOf(asker, data ?? text, bytesMax);
     if (error !== undefined) return this.send(asker, { text: '', error });
     const head = this.messageOf(messageIdOf(asker.id), { text: '', ...errorIn(reply) });
-    // The responder may change its bytes after its reply.
-    for (const part of partsOf(head, data ? detachedBytes(data) : text))
-      this.dispatch(asker.author, part);
+    sendInParts(head, data ?? text, (part) => this.dispatch(asker.author, part));
   }
 
   private problemOf(asker: Asker, content: string | Uint8Array, bytesMax: number) {

@@ -18,8 +18,10 @@ import { type Producer, ranks } from '../link/producer.js';
 import type { Share } from '../memory/budget.js';
 import type { DirectMessage } from '../wire/agent-message.js';
 import { type Direct, DirectWriter, decodeDirectFrame } from '../wire/direct-frame.js';
-import { decodeStreamMessage, type Frame, joinedOf } from '../wire/stream-message.js';
+import { decodeStreamMessage, type Frame } from '../wire/stream-message.js';
 import type { Detours } from './detours.js';
+import { kept } from './parts.js';
+import { SpareFrames } from './spare-frames.js';
 
 /** Frames that share one confirmation, which has come when the neighbor has read `pieces`. */
 type Flight = { readonly frames: Frame[]; bytes: number; pieces: number; askedMs: number };
@@ -38,12 +40,12 @@ export interface Resending {
 /** A link that confirms a long frame this quickly gets a wider window, until it is slower again. */
 const fastLink = { confirmedMs: 25, windowFactor: 4 };
 
-const sizeOf = ({ bytes, body }: Frame) => bytes.length + (body?.[0]?.length ?? 0);
 const newFlight = (): Flight => ({ frames: [], bytes: 0, pieces: 0, askedMs: 0 });
 
 export class DirectLinks {
   /** This peer ends, so only the connections' buffers can deliver what waits. */
   isReleased = false;
+  readonly spareFrames: SpareFrames;
   private readonly byLink = new Map<Link, DirectLink>();
   /** The frames of closed links may still wait for another way. */
   private closed: DirectLink[] = [];
@@ -55,6 +57,7 @@ export class DirectLinks {
     readonly resending: Resending,
     readonly resend: (to: NodeId, message: DirectMessage) => void,
   ) {
+    this.spareFrames = new SpareFrames(context.peer.timers);
     detours.links.listeners.push({
       closed: (link) => {
         const direct = this.byLink.get(link);
@@ -137,11 +140,13 @@ class DirectLink implements Producer {
       this.hasAnswers = false;
       this.askSoon();
     }
-    this.writer.add(message);
+    // The bytes of a part are only lent, so long ones go into a frame at once.
+    const isLong = (message.data?.length ?? 0) > limits.answerBytesMax;
+    this.writer.add(isLong ? message : kept(message));
     this.link.wake(this);
     this.hasAnswers ||= message.type === 'Answer';
     this.lifeMs = Math.max(this.lifeMs, message.body.ms ?? limits.queryMsMax);
-    if (this.writer.bytesMax >= limits.framePartBytesMax) this.seal();
+    if (isLong || this.writer.bytesMax >= limits.framePartBytesMax) this.seal();
   }
 
   next(): Frame | undefined {
@@ -167,7 +172,7 @@ class DirectLink implements Producer {
   }
 
   bytesIn(share: Share): number {
-    return sumOf(this.waiting, (one) => (one.share === share ? sizeOf(one.frame) : 0));
+    return sumOf(this.waiting, (one) => (one.share === share ? one.frame.bytes.length : 0));
   }
 
   closed(): void {
@@ -197,7 +202,8 @@ class DirectLink implements Producer {
     const { all, writer, link } = this;
     if (writer === undefined) return;
     this.writer = undefined;
-    const frame = writer.finish();
+    this.releaseConfirmed();
+    const frame = writer.finish((length) => all.spareFrames.allocate(link, length));
     const nowMs = all.context.peer.runtime.monotonicMs();
     if (writer.head.runs !== undefined)
       [this.requestedMs, this.heardBytes] = [nowMs, link.heardBytes];
@@ -209,12 +215,12 @@ class DirectLink implements Producer {
     const { responding, requests } = all.context.memory.shares;
     const share = this.hasAnswers ? responding : requests;
     this.waiting.push({ frame, endMs: nowMs + this.lifeMs, share });
-    share.add(0, sizeOf(frame));
+    share.add(0, frame.bytes.length);
   }
 
   private shift(): Frame | undefined {
     const oldest = this.waiting.shift();
-    oldest?.share.add(0, -sizeOf(oldest.frame));
+    oldest?.share.add(0, -oldest.frame.bytes.length);
     return oldest?.frame;
   }
 
@@ -227,7 +233,7 @@ class DirectLink implements Producer {
     this.askSoon();
     const isFull = this.bytesInFlight >= this.windowBytes;
     const frame = isFull && !all.isReleased ? undefined : this.shift();
-    const bytes = frame ? sizeOf(frame) : 0;
+    const bytes = frame?.bytes.length ?? 0;
     this.unasked.bytes += bytes;
     this.bytesInFlight += bytes;
     return frame;
@@ -275,7 +281,8 @@ class DirectLink implements Producer {
     const { readPieces } = this.pacer;
     const { directWindowBytes, framePartBytesMax } = this.all.context.peer.limits;
     while ((this.flights.at(0)?.pieces ?? Infinity) <= readPieces) {
-      const { bytes, askedMs } = this.flights.shift() as Flight;
+      const { frames, bytes, askedMs } = this.flights.shift() as Flight;
+      for (const frame of frames) this.all.spareFrames.release(this.link, frame.bytes);
       const isQuick = this.link.readMs - askedMs < fastLink.confirmedMs;
       this.bytesInFlight -= bytes;
       if (!isQuick) this.windowBytes = directWindowBytes;
@@ -335,8 +342,8 @@ class DirectLink implements Producer {
   }
 
   /** The link keeps frames instead of messages, which would keep the garbage collector busy. */
-  private messagesIn({ bytes, body = [] }: Frame): DirectMessage[] {
-    const frame = decodeStreamMessage(joinedOf([bytes.subarray(binaryHeadBytes), ...body]));
+  private messagesIn({ bytes }: Frame): DirectMessage[] {
+    const frame = decodeStreamMessage(bytes.subarray(binaryHeadBytes));
     const { selfId } = this.all.context.peer;
     return (frame && decodeDirectFrame(frame.message as Direct, frame.part, selfId)) ?? [];
   }

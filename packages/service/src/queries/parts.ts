@@ -28,16 +28,32 @@ export function needsParts(content: string | Uint8Array): boolean {
   return isLongerThan(content, answerBytesMax);
 }
 
-/** The parts are views of the content, which must therefore never change. */
-export function partsOf(head: DirectMessage, content: string | Buffer): DirectMessage[] {
+/**
+ * The bytes of each part are only lent until `send` returns, since a copy of each long message
+ * would keep the garbage collector busy. Whoever needs a part for longer calls `kept`.
+ */
+export function sendInParts(
+  head: DirectMessage,
+  content: string | Uint8Array,
+  send: (part: DirectMessage) => void,
+): void {
   const isText = typeof content === 'string';
   const encoding = isText && !content.isWellFormed() ? 'utf16le' : 'utf8';
-  const whole = isText ? Buffer.from(content, encoding) : content;
-  return Array.from({ length: countOf(whole.length) }, (_, index) => {
+  const whole = isText
+    ? Buffer.from(content, encoding)
+    : Buffer.from(content.buffer, content.byteOffset, content.length);
+  for (let index = 0; index < countOf(whole.length); index += 1) {
     const part = [index, whole.length, isText ? encoding : 'bytes'] as const;
     const data = whole.subarray(index * partBytes, (index + 1) * partBytes);
-    return { ...head, body: { ...head.body, text: '', part }, data };
-  });
+    send({ ...head, body: { ...head.body, text: '', part }, data });
+  }
+  if (isText) discard(whole);
+}
+
+/** A message that stays valid after the present call, even if it is a part. */
+export function kept(message: DirectMessage): DirectMessage {
+  const { body, data } = message;
+  return body.part && data ? { ...message, data: detachedBytes(data) } : message;
 }
 
 function countOf(totalBytes: number): number {

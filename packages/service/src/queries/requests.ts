@@ -4,6 +4,7 @@
  */
 
 import { hash } from 'node:crypto';
+import type { NodeId } from '@hearsay/common/address';
 import type { Answer } from '@hearsay/common/api';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
@@ -14,8 +15,9 @@ import type { ServiceContext } from '../context.js';
 import { type MemberEntry, nameOf } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Cancellation, Done, Target } from '../types.js';
+import type { DirectMessage } from '../wire/agent-message.js';
 import type { Answers, Attempt } from './answers.js';
-import { isLongerThan, needsParts, partsOf } from './parts.js';
+import { isLongerThan, needsParts, sendInParts } from './parts.js';
 import { isClosing, type Queries } from './queries.js';
 import { type Found, type Receivers, unavailable } from './receivers.js';
 
@@ -99,9 +101,13 @@ export class Requests {
     const body = { text: isText ? content : '', ms, once, takesParts: true } as const;
     const data = isText ? undefined : content;
     const request = { kind: 'direct', type: 'Request', id, from, body, data } as const;
-    if (to === from) this.queries.receiveRequest(request, from, this.context.signer?.fingerprint);
-    else if (!needsParts(content)) this.answers.routes.send(to, request);
-    else for (const part of partsOf(request, content)) this.answers.routes.send(to, part);
+    if (needsParts(content)) sendInParts(request, content, (part) => this.dispatch(to, part));
+    else this.dispatch(to, request);
+  }
+
+  private dispatch(to: NodeId, request: DirectMessage): void {
+    if (to !== request.from) this.answers.routes.send(to, request);
+    else this.queries.receiveRequest(request, to, this.context.signer?.fingerprint);
   }
 
   private nextId(): string {

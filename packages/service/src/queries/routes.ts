@@ -20,6 +20,7 @@ import { Charge, type Share } from '../memory/budget.js';
 import { type DirectMessage, encodeAgentMessage, withBase64 } from '../wire/agent-message.js';
 import type { Detours } from './detours.js';
 import { DirectLinks, type Resending } from './direct-links.js';
+import { kept } from './parts.js';
 
 /** A dial that times out is repeated, since it may only have lost a packet. */
 const attemptsMax = 3;
@@ -120,12 +121,12 @@ export class Routes {
       // In a mesh, the link to a member that is not connected has failed already.
       const [isLate, charge] = [settings.overlay === 'mesh', new Charge(this.share)];
       const sinceMs = runtime.monotonicMs();
-      this.dial(peer, { text, messages: [message], isLate, charge, sinceMs }, 1);
+      this.dial(peer, { text, messages: [kept(message)], isLate, charge, sinceMs }, 1);
     } else {
       const isFull = parcel.text.length >= limits.linkQueueBytesMax && !message.body.part;
       if (isFull || this.share.isOverfull()) return false;
       parcel.text += `\n${text}`;
-      parcel.messages.push(message);
+      parcel.messages.push(kept(message));
       parcel.charge.set(parcelFactor * parcel.text.length);
     }
     return true;

@@ -90,20 +90,17 @@ export class DirectWriter {
     else head.items.push(count ? ['answer', id, content, count] : ['answer', id, content]);
   }
 
-  /** Copies each part only once, and long bytes at the end not at all. These must not change. */
-  finish(): { name: 'direct'; bytes: Buffer; body?: Buffer[] | undefined } {
+  /** Copies each part only once. */
+  finish(allocate: (length: number) => Buffer): { name: 'direct'; bytes: Buffer } {
     const { parts, partBytes } = this;
     const start = encodeBinaryFrame(`${JSON.stringify(this.head)}\n`);
     if (parts.length === 0) return { name: 'direct', bytes: start };
-    const last = parts.at(-1) as string | Buffer;
-    const tail =
-      typeof last !== 'string' && last.length > SERVICE_LIMITS.answerBytesMax ? last : undefined;
-    const bytes = Buffer.allocUnsafe(start.length + partBytes - (tail?.length ?? 0));
+    const bytes = allocate(start.length + partBytes);
     let end = start.copy(bytes);
-    for (const part of tail ? parts.slice(0, -1) : parts)
+    for (const part of parts)
       end += typeof part === 'string' ? bytes.write(part, end) : part.copy(bytes, end);
     bytes.writeUInt32BE(start.length + partBytes - binaryHeadBytes, 1);
-    return { name: 'direct', bytes, body: tail && [tail] };
+    return { name: 'direct', bytes };
   }
 }
 

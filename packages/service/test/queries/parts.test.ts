@@ -41,6 +41,35 @@ test.each(['tcp', 'tls', 'udp'] as const)(
   },
 );
 
+test.each([
+  ['a neighbor', 2],
+  ['a member that is no neighbor', 3],
+  ['the peer itself', 1],
+])('both sides may overwrite their bytes at once when asking %s', slow, (_, port) => {
+  const cluster = new AgentCluster().line({ name: 'a' }, {}, {});
+  const sizes = [10, 16_384, 16_385, requestPartBytes + 1, 300_000, SERVICE_LIMITS.requestBytesMax];
+  cluster.agent(port).respond(({ data = Buffer.of() }, reply) => {
+    reply({ text: '', data });
+    data.fill(0);
+    return true;
+  });
+  // The second round gets the memory of the frames of the first one.
+  for (const round of [1, 2]) {
+    const intact: boolean[] = [];
+    for (const [n, size] of sizes.entries()) {
+      const expected = Buffer.alloc(size, `round ${round}, request ${n}`);
+      const given = Buffer.from(expected);
+      cluster.agent(1).request(idAt(port), given, { timeoutMs: 20_000 }, (outcome) => {
+        intact[n] = outcome.ok && outcome.value.data?.equals(expected) === true;
+      });
+      given.fill(0);
+    }
+    cluster.finish((done) => cluster.agent(1).request(idAt(port), 'last', {}, done));
+    cluster.wait(800);
+    expect(intact).toEqual(sizes.map(() => true));
+  }
+});
+
 test.each([0, 12_000])(
   'they get around a link that was cut %i ms ago, and run once',
   slow,

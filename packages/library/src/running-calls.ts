@@ -4,35 +4,40 @@
  * asynchronous context tells which call that is.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { Fifo } from '@hearsay/common/fifo';
-import { areScopesReusable, Scope, withoutContext } from './async-context.js';
+import { areScopesReusable, inOwnContext, Scope, withoutContext } from './async-context.js';
 
-/** The asynchronous context of one call at a time. */
+/** The asynchronous context of a call. Its timers keep it after the call has ended. */
 interface Context {
-  scope: Scope;
   calls: RunningCalls | undefined;
   awaitsClose: boolean;
 }
 
-/**
- * Creating a context takes longer than a whole delivery, so contexts are used again. A timer of a
- * finished call still has its context, so each rests until many others have had their turn.
- */
-const spareCount = { min: 256, max: 4_096 };
-const spare = new Fifo<Context>();
 const storage = new AsyncLocalStorage<Context>();
 
-function newContext(): Context {
-  const context = { calls: undefined, awaitsClose: false } as Context;
-  withoutContext(() => {
-    context.scope = storage.run(context, () => new Scope('hearsay'));
+/** A context of its own slows a call down, so functions that never return a promise share one. */
+let shared: { readonly context: Context; readonly scope: Scope } | undefined;
+
+function newShared() {
+  const context: Context = { calls: undefined, awaitsClose: false };
+  let scope!: Scope;
+  withoutContext(() => (scope = storage.run(context, () => new Scope('hearsay'))));
+  return { context, scope };
+}
+
+function callIn<T>(context: Context, call: (given: T) => unknown, given: T): unknown {
+  return inOwnContext(() => {
+    // This is twice as fast as `run`, but only a reusable scope is sure to forget the context.
+    if (!areScopesReusable) return storage.run(context, call, given);
+    storage.enterWith(context);
+    return call(given);
   });
-  return context;
 }
 
 export class RunningCalls {
   count = 0;
   private awaitingClose = 0;
+  /** Whether each call so far has ended at once. It is undefined before the first one. */
+  private isSynchronous: boolean | undefined;
 
   /** @param owner the peer whose `close` waits for these calls. */
   constructor(private readonly owner: object) {}
@@ -53,20 +58,28 @@ export class RunningCalls {
     failed: (error: unknown) => void,
     onSettled?: () => void,
   ): void {
-    const context = spare.length < spareCount.min ? newContext() : (spare.shift() as Context);
+    const common = this.isSynchronous && areScopesReusable ? (shared ?? newShared()) : undefined;
+    // The call takes the shared context with it if it does return a promise.
+    if (common) shared = undefined;
+    const context = common?.context ?? { calls: undefined, awaitsClose: false };
     context.calls = this;
     this.count += 1;
     let result: unknown;
     try {
-      result = context.scope.runInAsyncScope(call, undefined, given);
+      result = common
+        ? common.scope.runInAsyncScope(call, undefined, given)
+        : callIn(context, call, given);
     } catch (error) {
       this.end(context);
       return failed(error);
     }
     if (typeof (result as Partial<Promise<unknown>> | undefined)?.then !== 'function') {
       this.end(context);
+      this.isSynchronous ??= true;
+      if (common) shared = common;
       return finished?.(result);
     }
+    this.isSynchronous = false;
     const settle = (report: typeof finished) => (outcome: unknown) => {
       this.end(context);
       report?.(outcome);
@@ -80,7 +93,6 @@ export class RunningCalls {
     if (context.awaitsClose) this.awaitingClose -= 1;
     context.calls = undefined;
     context.awaitsClose = false;
-    if (areScopesReusable && spare.length < spareCount.max) spare.push(context);
   }
 
   /** The result of the owner's `close` for its present caller, who may be one of its calls. */

@@ -148,6 +148,22 @@ test('the other calls finish while one of them awaits close', async () => {
   expect([hasClosed, results, warnings]).toEqual([true, ['1', '2', '3', '4'], []]);
 });
 
+test('a timer of a finished call that awaits close excuses no other call', async () => {
+  const { network, service, sleep, send, results, warnings } = await setUp();
+  let count = 0;
+  service.subscribe('jobs', async ({ text }) => {
+    count += 1;
+    if (count === 1) return void sleep(2_000).then(async () => await service.close());
+    // The earliest calls take longest, so that closing must wait for each of them.
+    await sleep(9_000 - 10 * count);
+    await service.publish(text, { topic: 'results' });
+  });
+  await send(1);
+  await send(600);
+  await network.run('10s');
+  expect([results.length, warnings]).toEqual([600, []]);
+});
+
 test('a call may take longer than a few seconds, and its failure is a warning', async () => {
   const { service, sleep, send, close, warnings } = await setUp();
   service.subscribe('jobs', () => sleep(12_000).then(() => Promise.reject(new Error('disk full'))));

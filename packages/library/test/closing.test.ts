@@ -150,18 +150,17 @@ test('the other calls finish while one of them awaits close', async () => {
 
 test('a timer of a finished call that awaits close excuses no other call', async () => {
   const { network, service, sleep, send, results, warnings } = await setUp();
-  let count = 0;
+  let isQuick = true;
   service.subscribe('jobs', async ({ text }) => {
-    count += 1;
-    if (count === 1) return void sleep(2_000).then(async () => await service.close());
-    // The earliest calls take longest, so that closing must wait for each of them.
-    await sleep(9_000 - 10 * count);
+    if (isQuick) return void sleep(3_000).then(async () => await service.close());
+    await sleep(5_000);
     await service.publish(text, { topic: 'results' });
   });
-  await send(1);
-  await send(600);
+  await send(1_000);
+  isQuick = false;
+  await send(100);
   await network.run('10s');
-  expect([results.length, warnings]).toEqual([600, []]);
+  expect([results, warnings]).toEqual([numbers(100), []]);
 });
 
 test('a call may take longer than a few seconds, and its failure is a warning', async () => {

@@ -60,7 +60,7 @@ test.each([
       const expected = Buffer.alloc(size, `round ${round}, request ${n}`);
       const given = Buffer.from(expected);
       cluster.agent(1).request(idAt(port), given, { timeoutMs: 20_000 }, (outcome) => {
-        intact[n] = outcome.ok && outcome.value.data?.equals(expected) === true;
+        intact[n] = outcome.ok && expected.equals(outcome.value.data ?? Buffer.of());
       });
       given.fill(0);
     }
@@ -68,6 +68,17 @@ test.each([
     cluster.wait(800);
     expect(intact).toEqual(sizes.map(() => true));
   }
+});
+
+test('bytes that wait for a connection and then take a detour may be overwritten too', slow, () => {
+  const cluster = new AgentCluster().line({ name: 'a' }, {}, {});
+  cluster.agent(3).respond(({ data = Buffer.of() }, reply) => {
+    reply({ text: '', data });
+    data.fill(0);
+    return true;
+  });
+  cluster.cut([1], [3]);
+  expect(echoing(cluster, 3).echo()).toBe(true);
 });
 
 test.each([0, 12_000])(

@@ -56,6 +56,16 @@ describe('a request to a role', () => {
     expect(names.filter((name) => name === 'w0').length).toBeLessThan(50);
   });
 
+  test('moves on even if other members are the first to say that its worker has left', async () => {
+    const { network, client, workers, started, ask } = await setUp(2);
+    const leaving = workers[0] as Peer;
+    network.partition([client], [leaving]);
+    const outcomes = Promise.all(numbers(4).map(ask));
+    network.after(100, () => network.heal());
+    await leaving.close();
+    expect([await outcomes, started.sort()]).toEqual([Array(4).fill('w1'), numbers(4)]);
+  });
+
   test('avoids a suspect, even if that has fewer open requests', async () => {
     const { network, client, workers, ask } = await setUp(2, {}, 100);
     network.crash(workers[0] as Peer, { silent: true });

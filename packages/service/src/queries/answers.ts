@@ -6,6 +6,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
 import type { Envelope } from '../link/broadcasts.js';
+import type { Link } from '../link/link.js';
 import type { MemberList } from '../members/member-list.js';
 import { withLazyText } from '../text-memory.js';
 import type { Cancellation, Reply } from '../types.js';
@@ -85,10 +86,25 @@ export class Answers {
     context.life.work.add({ isRunning: () => this.routes.isSendingAnswers });
     this.firstTimer = context.peer.timers.create(() => this.setTimers());
     members.listeners.add((change, { address }) => {
-      // A member that is dead or has left will not answer.
       if (change !== 'dead' && change !== 'left') return;
-      for (const wait of this.waits.values()) if (wait.hear(address)) this.end(wait);
+      const neighbor = change === 'left' ? context.neighbors.get(address) : undefined;
+      this.giveUpOn(address, neighbor && detours.links.open.get(neighbor));
     });
+  }
+
+  /**
+   * A member that is dead or has left will not answer. But the news that it has left can come
+   * through others, and overtake its last answers and its list of the requests that it has declined.
+   * @param link is read to its end first.
+   */
+  private giveUpOn(address: NodeId, link: Link | undefined): void {
+    const { turn, peer } = this.context;
+    const waits = [...this.waits.values()];
+    const giveUp = () => {
+      for (const wait of waits) if (wait.hear(address)) this.end(wait);
+    };
+    if (link === undefined || waits.length === 0) return giveUp();
+    turn.until(() => link.isClosed, peer.runtime.monotonicMs() + peer.limits.stallMs, giveUp);
   }
 
   /** Collects the answers to a message of this peer, until all expected ones have arrived. */

@@ -377,7 +377,9 @@ export class Agent {
     if (context.isStopped) return done(failure(ended));
     const bytes =
       callBytes + (typeof content === 'string' ? memoryOfText(content) : content.length);
-    if (!share.fits(bytes)) return done(checks.tooManyCalls);
+    // Long requests leave half of the room to the answers, whose work would otherwise be lost.
+    const neededBytes = needsParts(content) ? bytes + share.bytes : bytes;
+    if (!share.fits(neededBytes)) return done(checks.tooManyCalls);
     share.add(bytes);
     const end: types.Done<T> = (result) => {
       share.add(-bytes);

@@ -23,11 +23,14 @@ import type { Detours } from './detours.js';
 import { kept } from './parts.js';
 import { SpareFrames } from './spare-frames.js';
 
+/** A long frame holds a part of a long request or answer. */
+type DirectFrame = Frame & { readonly isLong: boolean };
+
 /** Frames that share one confirmation, which has come when the neighbor has read `pieces`. */
-type Flight = { readonly frames: Frame[]; bytes: number; pieces: number; askedMs: number };
+type Flight = { readonly frames: DirectFrame[]; bytes: number; pieces: number; askedMs: number };
 
 /** A frame that waits for the window is charged as a part of this peer's answers or requests. */
-type Waiting = { readonly frame: Frame; readonly endMs: number; readonly share: Share };
+type Waiting = { readonly frame: DirectFrame; readonly endMs: number; readonly share: Share };
 
 /** The owner of the calls decides what becomes of a message whose route has failed. */
 export interface Resending {
@@ -146,7 +149,7 @@ class DirectLink implements Producer {
     this.link.wake(this);
     this.hasAnswers ||= message.type === 'Answer';
     this.lifeMs = Math.max(this.lifeMs, message.body.ms ?? limits.queryMsMax);
-    if (isLong || this.writer.bytesMax >= limits.framePartBytesMax) this.seal();
+    if (isLong || this.writer.bytesMax >= limits.framePartBytesMax) this.seal(isLong);
   }
 
   next(): Frame | undefined {
@@ -198,12 +201,12 @@ class DirectLink implements Producer {
     return true;
   }
 
-  private seal(): void {
+  private seal(isLong = false): void {
     const { all, writer, link } = this;
     if (writer === undefined) return;
     this.writer = undefined;
     this.releaseConfirmed();
-    const frame = writer.finish((length) => all.spareFrames.allocate(link, length));
+    const frame = { ...writer.finish((length) => all.spareFrames.allocate(link, length)), isLong };
     const nowMs = all.context.peer.runtime.monotonicMs();
     if (writer.head.runs !== undefined)
       [this.requestedMs, this.heardBytes] = [nowMs, link.heardBytes];
@@ -218,14 +221,14 @@ class DirectLink implements Producer {
     share.add(0, frame.bytes.length);
   }
 
-  private shift(): Frame | undefined {
+  private shift(): DirectFrame | undefined {
     const oldest = this.waiting.shift();
     oldest?.share.add(0, -oldest.frame.bytes.length);
     return oldest?.frame;
   }
 
   /** The next frame, if the window has room. A detour counts too, to spare the relays. */
-  private take(): Frame | undefined {
+  private take(): DirectFrame | undefined {
     const { all, waiting } = this;
     if (waiting.length === 0) return undefined;
     if (this.bytesInFlight >= this.windowBytes) this.releaseConfirmed();
@@ -248,12 +251,13 @@ class DirectLink implements Producer {
 
   /** The link asks for no frames while its connection is full or closed, so they go another way. */
   private goOn(): void {
-    const { link, all } = this;
+    const { link } = this;
     if (link.hasRoom) return void (this.hasFrames && link.wake(this));
     this.seal();
     this.dropExpired();
     if (this.waiting.length > 0) this.askSoon();
-    if (!link.isClosed && !all.detours.canReach(link.neighbor.id)) return;
+    const waitingFrames = Array.from(this.waiting, ({ frame }) => frame);
+    if (!link.isClosed && !this.mayDivert(waitingFrames)) return;
     for (let frame = this.take(); frame !== undefined; frame = this.take()) {
       if (link.isClosed) this.resend(frame);
       else this.divert([frame]);
@@ -300,7 +304,9 @@ class DirectLink implements Producer {
       if (first.pieces > pacer.sentPieces) pacer.sendPiece();
       // Copies would only add to the load of a link that is slow.
       const patienceMs = link.readMs > first.askedMs ? stallMs / 2 : 0;
-      const lateMs = Math.max(first.askedMs + detourMs + roundTripsMs, link.readMs + patienceMs);
+      const isFirstLong = first.frames.some(({ isLong }) => isLong) && !all.detours.hasFailed(link);
+      const usualMs = (isFirstLong ? stallMs / 2 : detourMs) + roundTripsMs;
+      const lateMs = Math.max(first.askedMs + usualMs, link.readMs + patienceMs);
       const isLate = nowMs >= lateMs;
       if (isLate) all.detours.markFailed(link.neighbor.id);
       // Without another way, the window stays closed until the neighbor reads again.
@@ -313,13 +319,23 @@ class DirectLink implements Producer {
     this.goOn();
   }
 
-  /** @returns false if there is no other way. */
-  private divert(frames: readonly Frame[]): boolean {
-    const { detours } = this.all;
-    const { id } = this.link.neighbor;
-    if (!detours.canReach(id)) return false;
-    for (const frame of frames) detours.send(id, this.wantedIn(frame));
+  /** @returns false if the frames have no other way. */
+  private divert(frames: readonly DirectFrame[]): boolean {
+    if (!this.mayDivert(frames)) return false;
+    for (const frame of frames) this.all.detours.send(this.link.neighbor.id, this.wantedIn(frame));
     return true;
+  }
+
+  /**
+   * Long frames stay on a link that is merely slow. Their copies would multiply the load of the
+   * network, and a relay drops what it cannot pass on.
+   */
+  private mayDivert(frames: readonly DirectFrame[]): boolean {
+    const { context, detours } = this.all;
+    const { neighbor, connection } = this.link;
+    const silentMs = context.peer.runtime.monotonicMs() - connection.lastActiveMs;
+    const isAlive = !connection.isClosed && silentMs < context.peer.limits.stallMs / 2;
+    return !(isAlive && frames.some(({ isLong }) => isLong)) && detours.canReach(neighbor.id);
   }
 
   /** @returns false while the flight has to wait for its own connection, or for the next one. */

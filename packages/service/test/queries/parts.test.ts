@@ -95,6 +95,41 @@ test.each([0, 12_000])(
   },
 );
 
+test('they stay on slow links, and take only the time that these need', slow, () => {
+  const cluster = new LanCluster().form(4, { transport: 'tls', secretFile: 'secret' });
+  const [ports, bytesPerSecond] = [[2, 3, 4], 500_000];
+  cluster.simulator.narrow(cluster.peerAt(1), bytesPerSecond);
+  const timeoutMs = (2.1 * 1_000 * ports.length * content.length) / bytesPerSecond;
+  const outcomes: boolean[] = [];
+  const lines = cluster.tapLines();
+  for (const port of ports) {
+    echoing(cluster, port);
+    cluster.agent(1).request(idAt(port), content, { timeoutMs }, ({ ok }) => outcomes.push(ok));
+  }
+  cluster.wait(timeoutMs);
+  expect(outcomes).toEqual([true, true, true]);
+  expect(lines.some((line) => line.includes('"type":"detour"'))).toBe(false);
+});
+
+test('long requests that fill the memory leave room for their answers', slow, () => {
+  const cluster = new LanCluster().form(2);
+  const replies: (() => void)[] = [];
+  cluster
+    .agent(2)
+    .respond((_, reply) => replies.push(() => reply({ text: '', data: content })) > 0);
+  cluster.sharesAt(1).requests.bytesMax = 5_000_000;
+  const outcomes = new Set<string>();
+  for (let n = 0; n < 30; n += 1) {
+    cluster.agent(1).request(idAt(2), content.subarray(0, 200_000), {}, (outcome) => {
+      outcomes.add(outcome.ok ? (outcome.value.error ?? 'answered') : outcome.error.code);
+    });
+    cluster.wait(50);
+  }
+  replies[0]?.();
+  cluster.wait(500);
+  expect([...outcomes]).toEqual(['TOO_MANY_MESSAGES', 'answered']);
+});
+
 test(
   'a member without memory for a request declines it, so another of its role gets it',
   slow,

@@ -94,7 +94,7 @@ export class Answers {
 
   /**
    * A member that is dead or has left will not answer. But the news that it has left can come
-   * through others, and overtake its last answers and its list of the requests that it has declined.
+   * through others, and overtake its last answers and its list of declined requests.
    * @param link is read to its end first.
    */
   private giveUpOn(address: NodeId, link: Link | undefined): void {

@@ -182,6 +182,20 @@ export const wireParsers: readonly Parser[] = [
         },
         bytesOf('abc'),
       ),
+      encodeStreamMessage(
+        {
+          type: 'direct',
+          runs: [1, 2],
+          takesParts: true,
+          items: [
+            ['request', '0123456789abcdef', 2, 7, 3_000, { part: [1, 122_882, 'utf8'] }],
+            ['answer', '0123456789abcdef', 1, 1, null, { part: [0, 1, 'bytes'] }],
+            ['answer', '0123456789abcdef', '', 1, 'closing', { declined: true }],
+          ],
+        },
+        bytesOf('abc'),
+      ),
+      encodeStreamMessage({ type: 'closing', others: ['[::1]:1'], lastRequest: [1, 7, 2] }),
       ...batches.map((batch) =>
         encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5 }, bytesOf(batch)),
       ),

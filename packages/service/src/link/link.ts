@@ -21,7 +21,6 @@ import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import {
   type Ack,
-  buffersOf,
   decodeStreamMessage,
   type Frame,
   frameOf,
@@ -178,12 +177,9 @@ export class Link implements FrameHandler {
   }
 
   /** Sends a frame behind this peer's own lines. @returns false if it is dropped. */
-  forward(frame: Frame): boolean {
+  forward({ name, bytes }: Frame): boolean {
     const { connections } = this.peer;
-    return (
-      this.sendable.has(frame.name) &&
-      connections.sendBytes(this.connection, buffersOf(frame), true)
-    );
+    return this.sendable.has(name) && connections.sendBytes(this.connection, bytes, true);
   }
 
   /** Whether the connection takes a frame that is no data. */
@@ -217,7 +213,7 @@ export class Link implements FrameHandler {
       this.woken |= rank;
       if (!this.sendable.has(frame.name)) this.recordUnknown(frame);
       else if (rank >= ranks.messages) this.writeData(frame, rank);
-      else this.peer.connections.sendBytes(connection, buffersOf(frame), false);
+      else this.peer.connections.sendBytes(connection, frame.bytes, false);
     }
     this.isRunning = false;
   }
@@ -227,10 +223,9 @@ export class Link implements FrameHandler {
     return (this.hasRoom ? controlRanks : 0) | (hasDataRoom ? dataRanks : 0);
   }
 
-  private writeData(frame: Frame, rank: number): void {
-    const { onAcknowledged } = frame;
-    const bytes = buffersOf(frame);
-    const length = lengthOf(bytes);
+  private writeData({ bytes: head, body, onAcknowledged }: Frame, rank: number): void {
+    const bytes = body === undefined ? head : [head, ...body];
+    const length = body === undefined ? head.length : lengthOf(bytes);
     this.lastDataRank = rank;
     this.sent.count(rank === ranks.maps ? 'maps' : 'messages', length - binaryHeadBytes);
     if (onAcknowledged !== undefined) this.whenAcknowledged(onAcknowledged);

@@ -295,10 +295,6 @@ export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
   return { name, bytes: encodeStreamMessage(message, part) };
 }
 
-export function buffersOf({ bytes, body }: Frame): Buffer | Buffer[] {
-  return body === undefined ? bytes : [bytes, ...body];
-}
-
 export function joinedOf(parts: readonly Buffer[]): Buffer {
   return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
 }

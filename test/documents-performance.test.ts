@@ -88,14 +88,8 @@ function steadyTable(): Table {
   );
 }
 
-/** The saved run is older than these workloads. The next measurement must empty this list. */
-const unmeasured: readonly string[] = ['role', 'bulk'];
-
 function natsTable(): Table {
-  expect(pubsub.filter(({ shape }) => unmeasured.includes(`${shape}`))).toEqual([]);
-  return namesIn(shapes)
-    .filter((shape) => !unmeasured.includes(shape))
-    .map((shape) => [shapes[shape].title, ...againstNats({ shape })]);
+  return namesIn(shapes).map((shape) => [shapes[shape].title, ...againstNats({ shape })]);
 }
 
 function gossipsubTable(): Table {

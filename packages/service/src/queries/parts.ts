@@ -30,7 +30,7 @@ export function needsParts(content: string | Uint8Array): boolean {
 
 /**
  * The bytes of each part are only lent until `send` returns, since a copy of each long message
- * would keep the garbage collector busy. Whoever needs a part for longer calls `kept`.
+ * would keep the garbage collector busy. A route that stores a part must copy it with `kept`.
  */
 export function sendInParts(
   head: DirectMessage,

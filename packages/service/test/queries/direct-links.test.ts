@@ -124,6 +124,21 @@ test('an answer arrives although its sender leaves in the same turn', () => {
   expect(finish(outcomes, 1)).toEqual(['last words']);
 });
 
+test.each([
+  ['at once if its connection ends', false, 0],
+  ['after stallMs if its connection was cut', true, SERVICE_LIMITS.stallMs],
+])('a request to a member that leaves without an answer fails %s', (_, isCut, waitMs) => {
+  const { cluster, send, finish } = mesh(3, {}, []);
+  const outcomes = send(['q'], 20_000);
+  cluster.wait(50);
+  if (isCut) cluster.cut([1], [2]);
+  const startMs = cluster.simulator.nowMs;
+  cluster.agent(2).leave();
+  expect(finish(outcomes, 1)).toEqual(['MEMBER_UNAVAILABLE']);
+  expect(cluster.simulator.nowMs - startMs).toBeGreaterThanOrEqual(waitMs);
+  expect(cluster.simulator.nowMs - startMs).toBeLessThan(waitMs + 200);
+});
+
 describe('a burst of long requests', () => {
   const texts = numbered(1, 200, 16_000);
 

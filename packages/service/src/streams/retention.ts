@@ -9,6 +9,9 @@
  *   a keeper or has lost the author.
  * - `fetched` has older messages that this peer has fetched for others. They count from their
  *   publication, so that they push out no newer messages.
+ *
+ * The oldest batch of any shelf gives way first. Own messages that a neighbor has yet to read give
+ * way last, as far as they fit into half of the retention, because no other peer may have them.
  */
 
 import { sumOf } from '@hearsay/common/averages';
@@ -173,6 +176,8 @@ export class Retention {
     let bytes = shelves.reduce((sum, one) => sum + one.bytes, 0);
     let count = shelves.reduce((sum, one) => sum + one.batches.length, 0);
     const roomBytes = bytes > bytesMax ? Math.min(slack.share * bytesMax, slack.bytesMax) : 0;
+    const isContested = bytes > bytesMax && shelves.includes(this.own) && bytes > this.own.bytes;
+    const owedBytes = isContested ? Math.min(this.unsentBytes(), bytesMax / 2) : 0;
     for (;;) {
       let oldest: Shelf | undefined;
       let oldestMs = Infinity;
@@ -181,7 +186,7 @@ export class Retention {
       for (const shelf of shelves) {
         const stored = shelf.batches.at(0);
         if (stored === undefined || isVoid) continue;
-        const sinceMs = shelf === this.fetched ? stored.publishedMs : stored.storedMs;
+        const sinceMs = this.evictionTimeOf(shelf, stored, count, owedBytes);
         isVoid =
           (stored.storedMs <= expiredMs && !this.isAwaited(shelf, stored)) || isDropped(stored);
         firstStoredMs = Math.min(firstStoredMs, stored.storedMs);
@@ -194,6 +199,13 @@ export class Retention {
       bytes -= this.removeOldest(oldest, oldest === this.spare && !isVoid);
       count -= 1;
     }
+  }
+
+  /** Of `count` batches, the one with the earliest time gives way. The newest stays in any case. */
+  private evictionTimeOf(shelf: Shelf, stored: Stored, count: number, owedBytes: number): number {
+    if (shelf === this.fetched) return stored.publishedMs;
+    const mayWait = shelf === this.own && owedBytes > 0 && count > shelf.batches.length + 1;
+    return mayWait && stored.log.bytesFrom(stored.first) <= owedBytes ? Infinity : stored.storedMs;
   }
 
   /** A publisher keeps what it has yet to send to a slow subscriber, however long that takes. */

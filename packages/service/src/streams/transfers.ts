@@ -1,7 +1,8 @@
 /**
  * Joins the frames of large batches. The beginning of a batch outlasts its connection, so that the
  * transfer resumes where it broke. The parts are charged to the share `incoming`. While that is
- * full, the neighbors finish their transfers one at a time.
+ * full, the neighbors finish their transfers one at a time. Those that wait are told that this peer
+ * still reads, since a publisher would otherwise go on without it, and evict what it has not sent.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -49,7 +50,10 @@ export class Transfers {
     this.charge = new Charge(context.memory.shares.incoming);
     const all = () => new Set([...this.running.values(), ...this.furthest.values()]);
     this.charge.share.owners.push(() => sumOf(all(), ({ bytes }) => bytes));
-    this.timer = context.peer.timers.create(onRoom);
+    this.timer = context.peer.timers.create(() => {
+      for (const link of this.running.keys()) if (link !== this.leader?.link) link.reportReading();
+      onRoom();
+    });
   }
 
   /** Whether the neighbor may send more, now that it has used its window. */
@@ -60,7 +64,7 @@ export class Transfers {
     const nowMs = runtime.monotonicMs();
     const endMs = (leader?.heardMs ?? -Infinity) + limits.stallMs;
     if (leader?.link === link || nowMs >= endMs) this.leader = { link, heardMs: nowMs };
-    else if (!this.timer.isSet) this.timer.set(endMs);
+    else if (!this.timer.isSet) this.timer.set(Math.min(endMs, nowMs + limits.stallMs / 4));
     return this.leader?.link === link;
   }
 

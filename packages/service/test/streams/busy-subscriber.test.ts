@@ -1,0 +1,81 @@
+/**
+ * A subscriber that is slow but still reads loses nothing while its publisher can wait for it.
+ * @module-tag slow
+ */
+
+import { describe, expect, test } from 'vitest';
+import { Mesh } from '../helpers/mesh-cluster.js';
+
+const mebibyte = 2 ** 20;
+const smallRetention = { retentionBytes: 24 * mebibyte };
+
+/** The peer reads only five times a second. @returns a function that freezes it for good. */
+function keepBusy(cluster: Mesh, port: number): () => void {
+  const [peer, { simulator }] = [cluster.peerAt(port), cluster];
+  let isFrozen = false;
+  const block = () => {
+    peer.suspend();
+    simulator.at(simulator.nowMs + 200, () => {
+      if (isFrozen) return;
+      peer.resume();
+      simulator.at(simulator.nowMs + 1, block);
+    });
+  };
+  block();
+  return () => {
+    isFrozen = true;
+  };
+}
+
+/** Peer 1 publishes like a loop that awaits each call. @returns the number of its messages. */
+function flood(cluster: Mesh, topic: string, forMs: number): number {
+  const content = Buffer.alloc(500_000);
+  let [count, isWaiting] = [0, false];
+  for (let ms = 0; ms < forMs; ms += 20) {
+    if (!isWaiting) {
+      [count, isWaiting] = [count + 1, true];
+      cluster.agent(1).publish(content, { receipts: false, topic }, () => (isWaiting = false));
+    }
+    cluster.wait(20);
+  }
+  return count;
+}
+
+/** Waits until peer 2 has so many messages, or a gap. @returns the gaps. */
+function gapsBefore(cluster: Mesh, count: number) {
+  cluster.until(() => cluster.gapsAt(2).length > 0 || cluster.messagesAt(2).length === count);
+  return cluster.gapsAt(2);
+}
+
+describe('a publisher that must wait until the large messages of others have arrived', () => {
+  function sendLargeMessages() {
+    const cluster = new Mesh(['a', '', ''], smallRetention);
+    const freeze = keepBusy(cluster, 2);
+    cluster.sharesAt(2).incoming.bytesMax = mebibyte;
+    for (const port of [3, 4]) cluster.burst(port, [Buffer.alloc(8 * mebibyte)], { topic: 'a' });
+    return { cluster: cluster.wait(1_000), freeze };
+  }
+
+  test('slows its program down, and loses nothing', () => {
+    const { cluster } = sendLargeMessages();
+    expect(gapsBefore(cluster, 2 + flood(cluster, 'a', 6_000))).toEqual([]);
+  });
+
+  test('goes on if the subscriber freezes meanwhile', () => {
+    const { cluster, freeze } = sendLargeMessages();
+    const slowedCount = flood(cluster, 'a', 3_000);
+    freeze();
+    expect(flood(cluster, 'a', 4_000)).toBeGreaterThan(2 * slowedCount);
+  });
+});
+
+test('the copies that a publisher holds for another do not evict its own unsent messages', () => {
+  const cluster = new Mesh(['a', '', 'b'], smallRetention);
+  keepBusy(cluster, 2);
+  cluster.peerAt(4).suspend();
+  for (let count = 0; count < 8; count += 1)
+    cluster.burst(3, [Buffer.alloc(mebibyte)], { topic: 'a' });
+  flood(cluster, 'b', 4_000);
+  expect(cluster.sharesAt(3).retained.bytes).toBeGreaterThan(16 * mebibyte);
+  expect(gapsBefore(cluster, 8)).toEqual([]);
+});

@@ -94,7 +94,7 @@ export class Source {
   /** The bytes of new batches that have arrived. Invariant: this only grows. */
   private bytes = 0;
   /** What this peer had when it last set the timer, and for how long it has set it. */
-  private watched = { last: 0, bytes: 0, heardBytes: 0, ms: 0 };
+  private watched = { last: 0, bytes: 0, heardBytes: 0, isHeldBack: false, ms: 0 };
   /** This is set while the peer is behind. Invariant: it ends when no neighbor is ahead. */
   private wait: Wait = {};
   /** When this peer first asked for the stream. Invariant: once set, it never changes. */
@@ -449,8 +449,8 @@ export class Source {
       return this.patience.reset();
     }
     const ms = isBackfilling ? this.peer.limits.stallMs : this.patience.pauseMs;
-    const heardBytes = this.current?.link.heardBytes ?? 0;
-    this.watched = { last, bytes: this.arrivedBytes, heardBytes, ms };
+    const { heardBytes = 0, isHeldBack = false } = this.current?.link ?? {};
+    this.watched = { last, bytes: this.arrivedBytes, heardBytes, isHeldBack, ms };
     this.timer.after(ms);
   }
 
@@ -458,7 +458,8 @@ export class Source {
     const { current, watched } = this;
     const bytesMin = (this.peer.limits.contentBytesPerSecondMin * watched.ms) / 1_000;
     const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
-    const isHeldBack = current?.link.isHeldBack === true;
+    // A source that this peer has just let go on has had no time to send more.
+    const isHeldBack = current !== undefined && (watched.isHeldBack || current.link.isHeldBack);
     if (this.state.kind === 'backfilling') {
       const { from } = this.state;
       if (!isWorking && !isHeldBack && !this.grantTimeToSlow(from)) {

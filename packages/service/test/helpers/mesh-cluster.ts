@@ -1,6 +1,6 @@
 /** A mesh in which the first letter of a text is its topic. */
 import type { AllLimits } from '@hearsay/simulator/all-limits';
-import { idAt } from '@hearsay/simulator/testing/test-cluster';
+import { idAt, type TestClusterOptions } from '@hearsay/simulator/testing/test-cluster';
 import type { Description } from './agent-cluster.js';
 import { numbered, StreamCluster } from './stream-cluster.js';
 
@@ -12,8 +12,9 @@ export class Mesh extends StreamCluster {
     topics: readonly string[],
     private readonly settings: Settings = {},
     limits: Partial<AllLimits> = {},
+    network: Pick<TestClusterOptions, 'latencyMs'> = {},
   ) {
-    super({ transport: settings.transport ?? 'tcp', limits });
+    super({ transport: settings.transport ?? 'tcp', limits, ...network });
     for (const [at, letters] of ['', ...topics].entries()) this.add(at + 1, letters);
     this.wait(3_000);
   }

@@ -79,3 +79,16 @@ test('the copies that a publisher holds for another do not evict its own unsent 
   expect(cluster.sharesAt(3).retained.bytes).toBeGreaterThan(16 * mebibyte);
   expect(gapsBefore(cluster, 8)).toEqual([]);
 });
+
+test.each([80, 100, 120])(
+  'a subscriber stays with the authors that it has held back, at a latency of %i ms',
+  (latencyMs) => {
+    const cluster = new Mesh(['a', '', '', ''], {}, {}, { latencyMs });
+    cluster.sharesAt(2).incoming.bytesMax = mebibyte;
+    const authors = [1, 3, 4, 5];
+    for (const port of authors) cluster.burst(port, [Buffer.alloc(8 * mebibyte)], { topic: 'a' });
+    expect(gapsBefore(cluster, authors.length)).toEqual([]);
+    const relayed = cluster.messagesAt(2).filter((one) => one.receivedFrom !== one.author);
+    expect(relayed.map(({ author }) => author)).toEqual([]);
+  },
+);

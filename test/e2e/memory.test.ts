@@ -66,10 +66,11 @@ test('a member whose shares are all full keeps running, and gives the memory bac
   timeout: 300_000,
 }, async () => {
   const member = await startMember({ name: 'full', redis: 0, retentionTime: '5s' });
+  // If either process pauses for seconds, the feeders rightly go on without the member. They retain
+  // enough for it to catch up, so that any loss is the member's own.
+  const feeding = { ...lan, connect: [member.address], retentionSize: '1GB' as const };
   const feeders = await Promise.all(
-    [0, 1, 2, 3, 4].map((n) =>
-      real.createPeer({ ...lan, name: `feeder-${n}`, connect: [member.address] }),
-    ),
+    [0, 1, 2, 3, 4].map((n) => real.createPeer({ ...feeding, name: `feeder-${n}` })),
   );
   const [feeder] = feeders as [(typeof feeders)[0]];
   await Promise.all(feeders.map((one) => one.ready({ members: 6 })));

@@ -61,6 +61,17 @@ describe('a publisher that must wait until the large messages of others have arr
     expect(gapsBefore(cluster, 2 + flood(cluster, 'a', 6_000))).toEqual([]);
   });
 
+  test('hears from the subscriber well before it would take that for stopped', () => {
+    const { cluster } = sendLargeMessages();
+    flood(cluster, 'a', 1_000);
+    const link = cluster.serviceAt(1).streams.senders.to(cluster.idOf(2))?.link;
+    for (let second = 0; second < 3; second += 1) {
+      const beforeMs = link?.acknowledgedMs ?? Infinity;
+      cluster.wait(1_000);
+      expect(link?.acknowledgedMs).toBeGreaterThan(beforeMs);
+    }
+  });
+
   test('goes on if the subscriber freezes meanwhile', () => {
     const { cluster, freeze } = sendLargeMessages();
     const slowedCount = flood(cluster, 'a', 3_000);
@@ -78,6 +89,36 @@ test('the copies that a publisher holds for another do not evict its own unsent 
   flood(cluster, 'b', 4_000);
   expect(cluster.sharesAt(3).retained.bytes).toBeGreaterThan(16 * mebibyte);
   expect(gapsBefore(cluster, 8)).toEqual([]);
+});
+
+describe('a publisher whose retention fills with copies', () => {
+  /** Peer 3 publishes, and holds copies of the topic `b` for the frozen peer 4. */
+  function publishBeforeCopies(mebibytes: number, isUnsent: boolean) {
+    const cluster = new Mesh(['a', '', 'b'], smallRetention);
+    if (isUnsent) keepBusy(cluster, 2);
+    cluster.peerAt(4).suspend();
+    cluster.burst(3, [Buffer.alloc(mebibytes * mebibyte)], { topic: 'a' });
+    return { cluster, retention: cluster.serviceAt(3).streams.retention };
+  }
+
+  test.each([
+    ['keeps an unsent message within half of it', 10, true, 1],
+    ['evicts an unsent message beyond half of it', 12, true, 0],
+    ['evicts a message that all have read', 10, false, 0],
+  ])('%s', (_, mebibytes, isUnsent, count) => {
+    const { cluster, retention } = publishBeforeCopies(mebibytes, isUnsent);
+    flood(cluster, 'b', 3_000);
+    expect(cluster.messagesAt(2)).toHaveLength(isUnsent ? 0 : 1);
+    expect(retention.own.batches.length).toBe(count);
+  });
+
+  test('keeps the newest copy, even at the cost of an unsent message', () => {
+    const { cluster, retention } = publishBeforeCopies(10, true);
+    cluster.burst(1, ['b'], { topic: 'b' }).wait(2_000);
+    cluster.burst(1, [Buffer.alloc(14 * mebibyte)], { topic: 'b' }).wait(1_000);
+    expect(cluster.messagesAt(2)).toEqual([]);
+    expect(retention.kept.bytes).toBeGreaterThan(14 * mebibyte);
+  });
 });
 
 test.each([80, 100, 120])(

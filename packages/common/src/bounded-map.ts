@@ -23,10 +23,15 @@ export class BoundedMap<K, V> extends Map<K, V> {
     this.set(key, value);
   }
 
-  getOrCreate(key: K, create: () => V): V {
+  /** The inherited `getOrInsert` methods never call `set`, so they would ignore the bound. */
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: K, create: (key: K) => V): V {
     const existing = this.get(key);
-    if (existing !== undefined) return existing;
-    const created = create();
+    if (existing !== undefined || this.has(key)) return existing as V;
+    const created = create(key);
     this.set(key, created);
     return created;
   }

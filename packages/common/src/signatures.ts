@@ -77,5 +77,5 @@ const recentKeys = new BoundedMap<string, Key>(256);
 
 function addKey(text: string): Key {
   const bytes = Buffer.concat([derHeader, Buffer.from(text, 'base64url')]);
-  return recentKeys.getOrCreate(text, () => ({ fingerprint: fingerprintOf(bytes) }));
+  return recentKeys.getOrInsertComputed(text, () => ({ fingerprint: fingerprintOf(bytes) }));
 }

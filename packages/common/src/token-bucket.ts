@@ -65,6 +65,6 @@ export class RateLimiter<K = string> {
 
   /** A key can get a burst and a rate of its own, which apply when its bucket is created. */
   bucketOf(key: K, burst = this.burst, perSecond = this.perSecond): TokenBucket {
-    return this.buckets.getOrCreate(key, () => new TokenBucket(burst, perSecond));
+    return this.buckets.getOrInsertComputed(key, () => new TokenBucket(burst, perSecond));
   }
 }

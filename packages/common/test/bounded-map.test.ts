@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { BoundedMap } from '../src/bounded-map.js';
 
 function fullMap(): { map: BoundedMap<string, number>; evicted: string[] } {
@@ -32,9 +32,24 @@ describe('a full bounded map', () => {
     expect([...map.values()]).toEqual([9, 3]);
   });
 
-  test('creates only a value that is missing', () => {
-    const { map } = fullMap();
-    expect([map.getOrCreate('a', () => 9), map.getOrCreate('c', () => 3)]).toEqual([1, 3]);
+  test('keeps its bound in getOrInsert, which inserts only a missing key', () => {
+    const { map, evicted } = fullMap();
+    expect([map.getOrInsert('a', 9), map.getOrInsert('c', 3)]).toEqual([1, 3]);
     expect([...map.keys()]).toEqual(['b', 'c']);
+    expect(evicted).toEqual(['a=1 leaves b']);
   });
+
+  test('keeps its bound in getOrInsertComputed, which computes only a missing value', () => {
+    const { map, evicted } = fullMap();
+    const lengthOf = vi.fn((key: string) => key.length);
+    expect(['a', 'new'].map((key) => map.getOrInsertComputed(key, lengthOf))).toEqual([1, 3]);
+    expect(lengthOf.mock.calls).toEqual([['new']]);
+    expect([...map.keys()]).toEqual(['b', 'new']);
+    expect(evicted).toEqual(['a=1 leaves b']);
+  });
+});
+
+test('a bounded map takes a stored undefined for a value, as every map does', () => {
+  const map = new BoundedMap<string, number | undefined>(2).set('a', undefined);
+  expect(map.getOrInsert('a', 1)).toBeUndefined();
 });

@@ -43,7 +43,7 @@ export class GossipRateLimits {
       if (!this.authorRates.take(key, nowMs)) return false;
     }
     if (sender === undefined || sender.isUnlisted) return this.unlistedRate.take(nowMs);
-    const { own, any } = this.neighborRates.getOrCreate(sender.id, () => ({
+    const { own, any } = this.neighborRates.getOrInsertComputed(sender.id, () => ({
       own: new TokenBucket(limits.ownMessagesMax, limits.ownMessagesPerSecondMax),
       any: this.limitsAuthors
         ? new TokenBucket(limits.typedMessagesMax, limits.typedMessagesPerSecondMax)

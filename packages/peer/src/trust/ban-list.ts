@@ -49,7 +49,7 @@ export class BanList {
   recordOffence(banKey: string, isSevere = false): number | undefined {
     const { offencesMax, offencesPerSecondMax, shutOutMs, shutOutMsMax } = this.limits;
     const nowMs = this.runtime.monotonicMs();
-    const known = this.records.getOrCreate(banKey, () => ({
+    const known = this.records.getOrInsertComputed(banKey, () => ({
       offences: new TokenBucket(offencesMax, offencesPerSecondMax),
       bannedUntilMs: Number.NEGATIVE_INFINITY,
       banCount: 0,

@@ -150,7 +150,7 @@ export class KnownKeys {
     if (found !== undefined) return found === fingerprint;
     // A neighbor that cannot be dialed is known only by its connection.
     if (this.options.neighborWithKey(fingerprint) === id) return true;
-    const isFirst = this.firstSigners.getOrCreate(id, () => fingerprint) === fingerprint;
+    const isFirst = this.firstSigners.getOrInsertComputed(id, () => fingerprint) === fingerprint;
     if (!isFirst) this.options.addressDisputed(id);
     return isFirst;
   }

@@ -33,7 +33,10 @@ export class RepeatFilter {
   /** Also remembers the failure. */
   private hasOccurred(record: LogRecord, [subject, ...details]: Failure, wallMs: number): boolean {
     if (subject === undefined) return false;
-    const times = this.failures.getOrCreate(subject, () => new BoundedMap(failuresPerSubjectMax));
+    const times = this.failures.getOrInsertComputed(
+      subject,
+      () => new BoundedMap(failuresPerSubjectMax),
+    );
     const failure = [record.event, ...details].join(' ');
     const lastMs = times.get(failure);
     times.set(failure, wallMs);

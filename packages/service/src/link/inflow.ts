@@ -106,7 +106,7 @@ export class Inflow {
 
   private ratesOf(payer: string): Debts['rates'] {
     const unused = () => ({ paidUntilMs: -Infinity });
-    return this.rates.getOrCreate(payer, () => ({ messages: unused(), maps: unused() }));
+    return this.rates.getOrInsertComputed(payer, () => ({ messages: unused(), maps: unused() }));
   }
 
   private nextAck(debts: Debts): Frame | undefined {

@@ -85,7 +85,7 @@ export class DataFrames {
 
   /** A short outline of some messages of this peer. */
   outlineOf(own: StreamLog, from: number, next: number): Outline {
-    return this.outlines.getOrCreate(`${from} ${next}`, () =>
+    return this.outlines.getOrInsertComputed(`${from} ${next}`, () =>
       outlineOf(own.topicsIn(from, next), this.peer.limits.passedTopicsMax),
     );
   }

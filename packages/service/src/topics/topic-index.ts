@@ -65,7 +65,7 @@ export class TopicIndex {
   /** The members that subscribe to a topic by its name or by a pattern, including dead ones. */
   audienceOf(key: string, name = key): readonly NodeId[] {
     if (this.patterns.size === 0) return this.subscribers.get(key) ?? noSubscribers;
-    return this.audiences.getOrCreate(key, () => {
+    return this.audiences.getOrInsertComputed(key, () => {
       const keys = [key, ...this.patterns.matching(name)];
       return [...new Set(keys.flatMap((one) => this.subscribersOf(one)))];
     });

@@ -171,7 +171,7 @@ export class NodeFactory {
   }
 
   private readonly readSigned: typeof readSigned = (whole) =>
-    this.signedTexts.getOrCreate(whole, () => {
+    this.signedTexts.getOrInsertComputed(whole, () => {
       const signed = readSigned(whole);
       let isGenuine: boolean | undefined;
       return signed && { ...signed, isGenuine: () => (isGenuine ??= signed.isGenuine()) };

@@ -121,7 +121,7 @@ export class DatagramProxy {
   }
 
   private replyPortFor(node: NodeName, source: Address): Promise<DatagramSocket | undefined> {
-    return this.replyPorts.getOrCreate(formatAddress(source), async () => {
+    return this.replyPorts.getOrInsertComputed(formatAddress(source), async () => {
       const ip = this.proxy.options.ports.ipOf(node);
       const port = await DatagramSocket.open({ ip, port: 0 }).catch(() => undefined);
       port?.onDatagram((responder, bytes) => {

@@ -24,7 +24,7 @@ export class Routes {
   /** The entries of different peers may come in any order. */
   add({ address, record, wallMs }: LogEntry): void {
     if (record.event !== 'gossip-made' && record.event !== 'gossip-received') return;
-    const spread = this.messages.getOrCreate(record.hash, () => ({ senders: new Map() }));
+    const spread = this.messages.getOrInsertComputed(record.hash, () => ({ senders: new Map() }));
     if (record.event === 'gossip-received') spread.senders.set(address, record.from);
     else spread.made = { author: address, name: nameOf(record.message), wallMs };
   }

@@ -32,7 +32,10 @@ export class DeliveryTracker {
 
   /** Takes a `send` or a `receive`. */
   add({ kind, node, message, atMs }: NetworkEvent): void {
-    const one = this.messages.getOrCreate(message, () => ({ madeMs: atMs, receivers: new Set() }));
+    const one = this.messages.getOrInsertComputed(message, () => ({
+      madeMs: atMs,
+      receivers: new Set(),
+    }));
     if (kind === 'send') Object.assign(one, { author: node, madeMs: atMs });
     else if (one.receivers.has(node)) this.counts.loggedTwice += 1;
     else one.receivers.add(node);

@@ -51,7 +51,7 @@ spec:
         fsGroup: 1000
       containers:
         - name: hearsay
-          image: registry.example.com/hearsay:0.4.0
+          image: registry.example.com/hearsay:0.5.0
           args:
             - peer
             - --profile=lan

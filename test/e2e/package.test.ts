@@ -355,7 +355,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
     test(
       'Jest runs the library without a configuration',
       async () => {
-        const jest = join(await installTool('jest', '30.2.0'), 'bin/jest.js');
+        const jest = join(await installTool('jest', '30.5.2'), 'bin/jest.js');
         const program = `${libraryUser}
       test.each(${JSON.stringify(transports)})('%#', async (options) => {
         const result = await useLibrary(require('hearsay'), require('hearsay/testing'), options);

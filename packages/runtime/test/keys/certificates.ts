@@ -1,4 +1,7 @@
-/** Valid and invalid certificates. */
+/**
+ * Valid and invalid certificates. The library that makes them stays at version 2, because version 3
+ * needs asn1js 4 beside it. src/keys/x509.ts says why Hearsay cannot use that.
+ */
 import 'reflect-metadata';
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import {

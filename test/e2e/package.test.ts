@@ -212,6 +212,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
       '@msgpack/msgpack',
       '@types/node',
       'asn1js',
+      'chardet',
       'fastest-levenshtein',
       'hearsay',
       'pure-rand',

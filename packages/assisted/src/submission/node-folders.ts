@@ -22,7 +22,7 @@ import {
   planCopy,
   withLargeFoldersLinked,
 } from '@hearsay/grader/program/submission/working-copy';
-import { unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
+import { decodeExactly, encodeText } from '@hearsay/runtime/files/text-encoding';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import {
   commandWords,
@@ -264,16 +264,18 @@ async function fillTemplate(folder: string, name: string, seeds: readonly Addres
   const path = join(folder, name);
   if (!(await resolvesInside(folder, path))) throw outsideFolderError(name);
   const bytes = attempt(() => readInside(folder, path)) ?? Buffer.alloc(0);
-  const unicode = bytes.length % 2 === 0 ? unicodeEncodingOf(bytes) : 'utf-8';
-  const encoding = unicode === 'utf-8' ? 'latin1' : 'utf16le';
-  const inOrder = (all: Buffer): Buffer => (unicode === 'utf-16be' ? all.swap16() : all);
-  const text = withSeeds(inOrder(bytes).toString(encoding), seeds);
+  const decoded = decodeExactly(bytes);
+  // The addresses are ASCII, so a file in an unknown encoding is edited byte by byte.
+  const text = withSeeds(decoded.ok ? decoded.value.text : bytes.toString('latin1'), seeds);
   if (text === undefined) {
     const fix = 'in the adapter, name another file or use `config.line`';
     const problem = `${name} lists no seed's address: ${fix}`;
     throw new SetupError(problem, '`config.templates`');
   }
-  writeInside(folder, path, inOrder(Buffer.from(text, encoding)));
+  const filled = decoded.ok
+    ? encodeText(decoded.value.byteOrderMark + text, decoded.value.encoding)
+    : Buffer.from(text, 'latin1');
+  writeInside(folder, path, filled);
 }
 
 /** The lines of the file that lists the seeds. Throws a `SetupError` that names `place`. */

@@ -8,7 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
 import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import { decodeText } from '@hearsay/runtime/files/text-file';
+import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import * as z from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
@@ -165,5 +165,5 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
 }
 
 function textOf(file: string): string {
-  return decodeText(readFileSync(file)).text;
+  return decodeText(readFileSync(file));
 }

@@ -8,7 +8,8 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import { decodeText, legacyFix, readUpTo } from '@hearsay/runtime/files/text-file';
+import { decodeExactly, legacyFix } from '@hearsay/runtime/files/text-encoding';
+import { readUpTo } from '@hearsay/runtime/files/text-file';
 import { type Document, isCollection, isMap, isScalar, type Node } from 'yaml';
 import type { z } from 'zod';
 import { type Checked, type Problem, wholeFileProblem } from './problem.js';
@@ -57,11 +58,9 @@ export function readYamlFile<S extends z.ZodType>(
     const fix = code === 'ENOENT' ? missingFileFix(file) : `cannot be read (${code})`;
     return failure([wholeFileProblem(file, fix)]);
   }
-  const { text, legacyLine } = decodeText(bytes);
-  if (legacyLine !== undefined) {
-    return failure([{ file, line: legacyLine, column: 1, fix: legacyFix }]);
-  }
-  const parsed = parseYaml(file, text, schema, charactersMax, comments);
+  const decoded = decodeExactly(bytes);
+  if (!decoded.ok) return failure([{ file, line: decoded.error, column: 1, fix: legacyFix }]);
+  const parsed = parseYaml(file, decoded.value.text, schema, charactersMax, comments);
   if (parsed.ok || !/\.(md|log|html)$/i.test(file)) return parsed;
   return failure([wholeFileProblem(file, 'is not a YAML file: name one that ends with .yaml')]);
 }

@@ -87,6 +87,11 @@ test('names are read as they were written on Windows and macOS', async () => {
   expect(files.map(String).toSorted()).toEqual(['Übung', 'Übung/alt', 'Übung/seed.py']);
 });
 
+test('a name in the code page of Windows Explorer is read', async () => {
+  const path = Buffer.from('M\x81ller Wei\xe1', 'latin1');
+  expect((await zipped({ path, text: 'x', isUnmarked: true })).files).toEqual(['Müller Weiß']);
+});
+
 test('links and system files are skipped', async () => {
   const { result, files } = await zipped(
     { path: 'etc', text: '/etc', mode: link },
@@ -137,7 +142,7 @@ test.each([
   [
     'that lies about it',
     zipOf([{ path: 'bomb', text: Buffer.alloc(20_000_000), claimedBytes: 10 }]),
-    /too many bytes/,
+    /Invalid uncompressed size/,
   ],
   ['of very many files', zipOf(names), /more than 20000 files/],
   ['in a tar', tarOf('bomb', gibibyte), /more than 256 MiB/],

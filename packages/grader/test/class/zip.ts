@@ -6,7 +6,8 @@ import { deflateRawSync } from 'node:zlib';
 
 /** A file or, with a slash at its end, a folder. */
 export interface ZipEntry {
-  readonly path: string;
+  /** A buffer has the name in another encoding than UTF-8. */
+  readonly path: string | Buffer;
   readonly text?: string | Buffer;
   /** The size that the archive declares (default: the true one). */
   readonly claimedBytes?: number;

@@ -22,7 +22,8 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { isSameFile, removePath, renamePath } from '../system/files.js';
 import { hasFileOpen } from '../system/processes.js';
 import { makeFolder } from './make-folder.js';
-import { readUpTo, toUtf8 } from './text-file.js';
+import { toUtf8 } from './text-encoding.js';
+import { readUpTo } from './text-file.js';
 
 const writerLine = `# Process ${process.pid} writes here.\n`;
 const writerPattern = /^# Process (\d+) writes here\./m;

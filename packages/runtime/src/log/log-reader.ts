@@ -6,7 +6,7 @@
  */
 import { closeSync, constants, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { attempt } from '@hearsay/common/result';
-import { unicodeEncodingOf } from '../files/text-file.js';
+import { decodeText, type Encoding, encodeText, encodingOf } from '../files/text-encoding.js';
 
 /** Without O_NONBLOCK, opening a named pipe would block the process. */
 const openFlags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
@@ -99,6 +99,7 @@ const buffer = Buffer.allocUnsafe(blockBytesMax);
  */
 export class LogBlocks extends LogReader {
   private head: Buffer | undefined;
+  private encoding: Encoding = 'UTF-8';
   private lineEnd: '\n' | '\r' = '\n';
   private isInLongLine = false;
 
@@ -113,14 +114,14 @@ export class LogBlocks extends LogReader {
       const offset = this.position;
       const bytes = this.read(offset, blockBytesMax);
       if (bytes === undefined || bytes.length === 0) return undefined;
-      const lineEnd = Buffer.from(this.lineEnd, this.encoding);
+      const lineEnd = encodeText(this.lineEnd, this.encoding);
       if (this.isInLongLine) {
-        const end = bytes.indexOf(this.lineEnd, 0, this.encoding);
+        const end = bytes.indexOf(lineEnd, 0, this.searchUnit);
         this.isInLongLine = end < 0;
         this.position += end < 0 ? bytes.length : end + lineEnd.length;
         continue;
       }
-      const end = bytes.lastIndexOf(this.lineEnd, -1, this.encoding);
+      const end = bytes.lastIndexOf(lineEnd, -1, this.searchUnit);
       const isCut = end < 0 && bytes.length === blockBytesMax;
       if (end < 0 && !isCut && !isFinal) return undefined;
       const block = { offset, bytes: end < 0 ? bytes.length : end + lineEnd.length, isCut };
@@ -147,8 +148,9 @@ export class LogBlocks extends LogReader {
     return this.position === 0 || this.read(this.position - 1, 1)?.length === 1;
   }
 
-  private get encoding(): 'utf8' | 'utf16le' {
-    return this.head === undefined || unicodeEncodingOf(this.head) === 'utf-8' ? 'utf8' : 'utf16le';
+  /** In UTF-16, a search must not match the halves of two neighboring characters. */
+  private get searchUnit(): BufferEncoding {
+    return this.encoding === 'UTF-8' ? 'utf8' : 'utf16le';
   }
 
   /**
@@ -162,9 +164,10 @@ export class LogBlocks extends LogReader {
       if (this.position === 0) this.head = Buffer.from(head);
       else if (!this.head?.equals(head.subarray(0, this.head.length))) return undefined;
       const bytes = this.readInto(buffer.subarray(0, length), offset) as Buffer;
-      const isBigEndian = unicodeEncodingOf(this.head as Buffer) === 'utf-16be';
-      if (isBigEndian) bytes.subarray(0, bytes.length - (bytes.length % 2)).swap16();
-      if (this.position === 0) this.lineEnd = lineEndOf(bytes.toString(this.encoding));
+      if (this.position === 0) {
+        this.encoding = encodingOf(this.head as Buffer);
+        this.lineEnd = lineEndOf(decodeText(bytes, this.encoding));
+      }
       return bytes;
     } finally {
       this.close();
@@ -172,7 +175,7 @@ export class LogBlocks extends LogReader {
   }
 
   private linesIn(bytes: Buffer): string[] {
-    const text = bytes.toString(this.encoding).replace(/^\ufeff/, '');
+    const text = decodeText(bytes, this.encoding);
     const lines = text.split(this.lineEnd === '\n' && text.includes('\r') ? /\r?\n/ : this.lineEnd);
     if (lines.length > 1) lines.pop();
     return lines;

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { decodeText, unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
+import { decodeExactly, decodeText, encodeText } from '@hearsay/runtime/files/text-encoding';
 import { removePath, renamePath } from '@hearsay/runtime/system/files';
 import {
   type CorrectableSubmissions,
@@ -44,7 +44,7 @@ export class CorrectionsFile {
   /** The decisions; none if the file does not exist yet. The error has a line for each problem. */
   read(path = this.path): Result<Corrections, string> {
     if (!existsSync(path)) return success(new Map());
-    const submissions = this.submissionsIn(decodeText(bytesOf(path)).text);
+    const submissions = this.submissionsIn(decodeText(bytesOf(path)));
     const correctable = { submissions, areAll: false, firstMarks: this.firstMarks };
     const loaded = loadCorrections(path, this.rubric, correctable);
     if (!loaded.ok) return failure(loaded.error.map(formatProblem).join('\n'));
@@ -64,13 +64,16 @@ export class CorrectionsFile {
       if (after === undefined) own?.delete(item.item);
       else own?.set(item.item, after);
     }
-    const { text } = decodeText(bytes);
+    const original = decodeExactly(bytes);
+    // The file was valid when `read` read it, so these bytes are from before an edit.
+    if (!original.ok) return edited;
+    const { text, encoding, byteOrderMark } = original.value;
     const changed = editCorrections(text, changes, this.submissionsIn(text));
     // A link stays a link.
     const target = existsSync(this.path) ? realpathSync(this.path) : this.path;
     const copy = `${target}.${process.pid}.new`;
     try {
-      writeFileSync(copy, encodedLike(bytes, changed), { flush: true });
+      writeFileSync(copy, encodeText(byteOrderMark + changed, encoding), { flush: true });
       if (existsSync(target)) chmodSync(copy, statSync(target).mode);
       const written = this.read(copy);
       if (!written.ok || !isDeepStrictEqual(this.byStudent(written.value), wanted))
@@ -104,15 +107,4 @@ export class CorrectionsFile {
 
 function bytesOf(path: string): Buffer {
   return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
-}
-
-/** The text in the encoding of the original, with a byte order mark if that has one. */
-function encodedLike(original: Buffer, text: string): Buffer {
-  const encoding = unicodeEncodingOf(original);
-  const hasMark = new TextDecoder(encoding, { ignoreBOM: true }).decode(original)[0] === '\ufeff';
-  const bytes = Buffer.from(
-    hasMark ? `\ufeff${text}` : text,
-    encoding === 'utf-8' ? 'utf8' : 'utf16le',
-  );
-  return encoding === 'utf-16be' ? bytes.swap16() : bytes;
 }

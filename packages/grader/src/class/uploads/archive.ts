@@ -3,15 +3,14 @@
  * folder, no links are created, and the number and size of files are limited. An archive that
  * violates this is refused as a whole, since that does not happen by accident.
  */
-import { isUtf8 } from 'node:buffer';
-import { createWriteStream } from 'node:fs';
+import { createWriteStream, openAsBlob } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { Writable } from 'node:stream';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { readUpTo } from '@hearsay/runtime/files/text-file';
+import { BlobReader, type Entry, ZipReader } from '@zip.js/zip.js/lib/zip-core-custom.js';
 import { extract } from 'tar';
-import { type Entry, getFileNameLowLevel, openPromise } from 'yauzl';
 import { SizeLimit } from '../../program/submission/size-limit.js';
 import { isInside, isSystemName } from '../../program/submission/submission-files.js';
 
@@ -40,8 +39,6 @@ const metaBytesMax = 65_536;
 /** The file type bits of a mode, and the type of a symbolic link (POSIX). */
 const typeBits = 0o170000;
 const linkType = 0o120000;
-/** The flag of an entry whose name is in UTF-8. */
-const utf8Flag = 0x800;
 /** Files get one of two modes, whatever the archive says. */
 const fileMode = 0o644;
 const programMode = 0o755;
@@ -93,36 +90,32 @@ class ExtractionGuard {
 }
 
 async function extractZip(archive: string, guard: ExtractionGuard): Promise<void> {
-  // An entry that is larger than it declares ends with an error.
-  const zip = await openPromise(archive, { validateEntrySizes: true, autoClose: false });
-  try {
-    const targets: [target: string, entry: Entry][] = [];
-    // The central directory lists all entries, so check them before writing anything.
-    for await (const entry of zip.eachEntry()) {
-      if (entry.isEncrypted()) throw new Error('it has a password');
-      const isLink = ((entry.externalFileAttributes >>> 16) & typeBits) === linkType;
-      const target = guard.targetOf(pathOf(entry), entry.uncompressedSize, isLink);
-      if (target !== undefined) targets.push([target, entry]);
-    }
-    for (const [target, entry] of targets) {
-      await mkdir(isFolder(entry) ? target : dirname(target), { recursive: true });
-      if (isFolder(entry)) continue;
-      const mode = safeMode(entry.externalFileAttributes >>> 16);
-      await pipeline(await zip.openReadStreamPromise(entry), createWriteStream(target, { mode }));
-    }
-  } finally {
-    zip.close();
+  const zip = new ZipReader(new BlobReader(await openAsBlob(archive)), {
+    // The guard checks the names. Windows writes backslashes.
+    filenameValidation: 'tolerant',
+    normalizeFilename: (name) => name.replaceAll('\\', '/'),
+    strictness: 'tolerant',
+    useWebWorkers: false,
+  });
+  const targets: [target: string, entry: Entry][] = [];
+  // The central directory lists all entries, so check them before writing anything.
+  for await (const entry of zip.getEntriesGenerator()) {
+    if (entry.encrypted) throw new Error('it has a password');
+    const isLink = (modeOf(entry) & typeBits) === linkType;
+    const target = guard.targetOf(entry.filename, entry.uncompressedSize, isLink);
+    if (target !== undefined) targets.push([target, entry]);
+  }
+  for (const [target, entry] of targets) {
+    await mkdir(entry.directory ? target : dirname(target), { recursive: true });
+    if (entry.directory) continue;
+    const file = createWriteStream(target, { mode: safeMode(modeOf(entry)) });
+    // An entry that is larger than it declares ends with an error.
+    await entry.getData(Writable.toWeb(file));
   }
 }
 
-/** Some programs write names in UTF-8 without saying so. Windows writes backslashes. */
-function pathOf({ fileNameRaw, generalPurposeBitFlag, extraFields }: Entry): string {
-  const flags = generalPurposeBitFlag | (isUtf8(fileNameRaw) ? utf8Flag : 0);
-  return getFileNameLowLevel(flags, fileNameRaw, extraFields, false);
-}
-
-function isFolder({ fileName }: Entry): boolean {
-  return fileName.endsWith('/');
+function modeOf({ externalFileAttributes }: Entry): number {
+  return externalFileAttributes >>> 16;
 }
 
 function safeMode(mode: number): number {

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { decodeText } from '@hearsay/runtime/files/text-file';
+import { decodeExactly } from '@hearsay/runtime/files/text-encoding';
 import { parse } from 'csv-parse/sync';
 import { stringify } from 'csv-stringify/sync';
 
@@ -38,10 +38,9 @@ export function readTable(bytes: Buffer, downloadFix: string): Result<CsvTable, 
     return failure(`is a workbook or an archive: save it as "CSV UTF-8", or ${downloadFix}`);
   }
   // A wrong guess of the encoding would damage names and feedback, which are read again.
-  const { text, legacyLine } = decodeText(bytes);
-  if (legacyLine !== undefined) {
-    return failure(`is not in UTF-8: save it as "CSV UTF-8", or ${downloadFix}`);
-  }
+  const decoded = decodeExactly(bytes);
+  if (!decoded.ok) return failure(`is not in UTF-8: save it as "CSV UTF-8", or ${downloadFix}`);
+  const { text, byteOrderMark } = decoded.value;
   const delimiter = delimiterOf(text);
   const table = rowsOf(text, delimiter);
   if (!table.ok) return failure(`${table.error}: ${downloadFix}`);
@@ -50,7 +49,7 @@ export function readTable(bytes: Buffer, downloadFix: string): Result<CsvTable, 
     return failure(`has no header with columns for the student and the grade: ${downloadFix}`);
   }
   return success({
-    byteOrderMark: /^(efbbbf|fffe|feff)/.test(bytes.toString('hex', 0, 3)) ? '\ufeff' : '',
+    byteOrderMark,
     delimiter,
     lineEnd: text.includes('\r\n') ? '\r\n' : '\n',
     endsWithLineEnd: /[\r\n]$/.test(text),

@@ -13,11 +13,11 @@ RUN npm install --global --legacy-peer-deps --ignore-scripts /tmp/hearsay-*.tgz
 # This is the user "node". Kubernetes needs the number to verify that the user is not root.
 # The file system can be read-only, if /tmp is writable.
 USER 1000:1000
-EXPOSE 7000 9100
+EXPOSE 7000 7100
 
 # In this form no shell or npm stands between the container engine and the peer, so the peer gets
 # SIGTERM and leaves the cluster. Use "docker run --init" if a container may be stopped right after
 # its start: as process 1, Node misses a signal that arrives before it runs any JavaScript.
 ENTRYPOINT ["hearsay"]
 # [::] stands for all IPs of the container, both IPv4 and IPv6.
-CMD ["peer", "--profile", "lan", "--secret-file", "/run/secrets/hearsay", "--connect", "web:7000", "--port", "7000", "--http", "[::]:9100"]
+CMD ["peer", "--profile", "lan", "--secret-file", "/run/secrets/hearsay", "--connect", "web:7000", "--port", "7000", "--http", "[::]:7100"]

@@ -33,7 +33,7 @@ services:
         - CMD
         - node
         - --eval
-        - fetch('http://127.0.0.1:9100/readyz').then(({ ok }) => process.exit(Number(!ok)))
+        - fetch('http://127.0.0.1:7100/readyz').then(({ ok }) => process.exit(Number(!ok)))
       interval: 10s
 
 secrets:

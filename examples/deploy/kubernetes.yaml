@@ -59,7 +59,7 @@ spec:
             - --connect=web:7000
             - --port=7000
             # Probes and Prometheus connect from outside the pod. [::] accepts IPv4 and IPv6.
-            - --http=[::]:9100
+            - --http=[::]:7100
             - --name=$(POD_NAME)
           env:
             - name: POD_NAME
@@ -70,7 +70,7 @@ spec:
             - name: hearsay
               containerPort: 7000
             - name: http
-              containerPort: 9100
+              containerPort: 7100
           readinessProbe:
             httpGet:
               path: /readyz

@@ -107,7 +107,7 @@ async function expectQuietEnd(peer: Program): Promise<void> {
 
 test("the Dockerfile passes a linter, and its command is the guide's with an open HTTP port", () => {
   expect(validate(dockerfile)).toEqual([]);
-  expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ').replace('[::]:9100', '7100')]);
+  expect(guide.blocks[0]?.lines).toEqual([imageCommand.join(' ').replace('[::]:7100', '7100')]);
 });
 
 test('Docker Compose accepts the compose file', (context) => {
@@ -151,7 +151,7 @@ test('the replicas of the compose file become healthy, and leave on SIGTERM', as
   await expectListed(list, 'alive', addresses);
   const checkHealth = () => last.container.run(healthcheck.test.slice(1));
   await expect.poll(checkHealth).toBe('');
-  await expect.poll(() => statusesOf(lan, [`http://${ipAt(11)}:9100/readyz`])).toBe('200\n');
+  await expect.poll(() => statusesOf(lan, [`http://${ipAt(11)}:7100/readyz`])).toBe('200\n');
   await expectQuietEnd(last.peer);
   await expectListed(list, 'left', addresses.slice(-1));
   await expect(checkHealth()).rejects.toThrow('has exited with 1');

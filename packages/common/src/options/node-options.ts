@@ -71,7 +71,7 @@ export const format = choice('--format WHICH', 'ports', ['ports', 'literal'], {
 });
 
 /** Parses where a server listens. @param example a port for the error. */
-export function parseServerEndpoint(text: string, example = 9_100): Result<Endpoint, string> {
+export function parseServerEndpoint(text: string, example = 7_100): Result<Endpoint, string> {
   const parsed = parseEndpoints(text);
   const [endpoint, ...others] = parsed.ok ? parsed.value : [];
   return endpoint !== undefined && others.length === 0
@@ -102,7 +102,7 @@ export const statusIntervalMs = time('--status-interval TIME', '10s', ['100ms', 
   help: 'interval between status records in the log file',
 });
 
-/** The `--decide` of the lab's commands, which they pass on to the seeds that they start. */
+/** The `--decide` of `hearsay lab`, whose commands pass it on to the seeds that they start. */
 export const decideOption = choice('--decide HOW', unset('alone'), ['alone', 'majority'], {
   help: 'alone, or majority: the seeds vote on each change of their lists',
 });

@@ -57,7 +57,8 @@ test('every flag that a document names is one of a program', () => {
     'max-semi-space-size',
     'optimize-for-size',
   ];
-  for (const name of ['help', 'version', 'no-install', ...ofNode]) known.add(`--${name}`);
+  const ofNpm = ['no-install', 'allow-git'];
+  for (const name of ['help', 'version', ...ofNpm, ...ofNode]) known.add(`--${name}`);
   const named = texts.flatMap(flagsIn);
   expect(named.length).toBeGreaterThan(30);
   expect([...new Set(named)].filter((flag) => !known.has(flag))).toEqual([]);
@@ -136,4 +137,12 @@ test.each([
   expect(help).toMatch(/^(.{0,80}\n){1,23}$/);
   expect(flagsOf(help)).toEqual(expect.arrayContaining(flags.split(' ')));
   expect(help).toContain(`${name} --help`);
+});
+
+test.each([
+  ['peer', ['Network', 'Neighbors', 'Gossip', 'Liveness', 'Logging']],
+  ['seed', ['Network', 'Peer list', 'Logging']],
+])('%s --help lists the flags of the assignment before those for services', async (name, first) => {
+  const headings = (await helpText([name])).match(/^\S.*(?=:$)/gm);
+  expect(headings?.slice(0, first.length)).toEqual(first);
 });

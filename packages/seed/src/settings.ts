@@ -30,7 +30,6 @@ export const seedOptions = {
   transport: choice('--transport HOW', 'tcp', ['tcp', 'tls'], {
     help: 'tcp, or tls: encrypted; all nodes must use the same',
   }),
-  ...shared.keyOptions,
   decide: choice('--decide HOW', 'alone', ['alone', 'majority'], {
     heading: 'Peer list:',
     help: 'alone, or majority: list or remove a peer only if most seeds agree',
@@ -48,6 +47,7 @@ export const seedOptions = {
   quiet: shared.quiet,
   statusIntervalMs: shared.statusIntervalMs,
   http: shared.http,
+  ...shared.keyOptions,
 };
 
 export type SeedSettings = Values<typeof seedOptions> & shared.SecretValue;

@@ -182,7 +182,8 @@ export function list<U extends Usage, T>(
 export function repeatable<U extends Usage, T>(
   usage: U,
   parse: parsers.ValueParser<readonly T[]>,
-  { help }: Pick<OptionDetails, 'help'>,
+  details: Pick<OptionDetails, 'help' | 'heading'>,
 ) {
-  return list(usage, 'none', parse, { help: `${help}; repeatable`, isNeverGuessed: true });
+  const help = `${details.help}; repeatable`;
+  return list(usage, 'none', parse, { ...details, help, isNeverGuessed: true });
 }

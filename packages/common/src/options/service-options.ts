@@ -22,7 +22,7 @@ function parseRedisEndpoint(text: string) {
 
 export const serviceOptions = {
   name: option('--name TEXT', unset('the address'), parseName, {
-    heading: 'Members, topics and handlers:',
+    heading: 'Members and topics:',
     help: 'name in the member list',
     isNeverGuessed: true,
   }),
@@ -33,7 +33,34 @@ export const serviceOptions = {
   patterns: repeatable('--pattern PATTERN', asList(parsePattern), {
     help: "subscription to all topics that match, like 'user:*'",
   }),
+  messageRate: count('--message-rate N', '1000', [1, 100_000_000], {
+    help:
+      'messages per second to accept from a neighbor, and to publish; a closed network has no ' +
+      'limit',
+    isNeverGuessed: true,
+  }),
+  control: choice('--control on|off', 'on', ['on', 'off'], {
+    help: 'control socket for commands such as hearsay members and hearsay publish',
+    isNeverGuessed: true,
+  }),
+  retentionBytes: option('--retention-size SIZE', '128MB', parseRetention, {
+    heading: 'Retention and shutdown:',
+    help: 'memory for published messages, from which other peers catch up',
+    isNeverGuessed: true,
+  }),
+  retentionMs: time('--retention-time TIME', '5m', ['1s', '24h'], {
+    help: 'time for which published messages are kept',
+    isNeverGuessed: true,
+  }),
+  dataDir: file('--data-dir DIR', unset('none'), {
+    help: 'folder that keeps the shared maps across restarts',
+  }),
+  closeTimeoutMs: time('--close-timeout TIME', '20s', ['0s', '24h'], {
+    help: 'longest wait at the end to finish requests, and to hand over messages and maps',
+    isNeverGuessed: true,
+  }),
   on: repeatable('--on EVENT=COMMAND', parseHandler, {
+    heading: 'Handlers:',
     help:
       'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
       'dead, left, gap, change or change:MAP; it gets the event as JSON on standard input and ' +
@@ -44,33 +71,11 @@ export const serviceOptions = {
     isNeverGuessed: true,
   }),
   handlersMax: count('--handlers-max N', '4', [1, 64], {
-    help: 'handlers that run at once; as many again for queries',
-    isNeverGuessed: true,
-  }),
-  dataDir: file('--data-dir DIR', unset('none'), {
-    help: 'folder that keeps the shared maps across restarts',
-  }),
-  retentionBytes: option('--retention-size SIZE', '128MB', parseRetention, {
-    help: 'memory for published messages, from which other peers catch up',
-    isNeverGuessed: true,
-  }),
-  retentionMs: time('--retention-time TIME', '5m', ['1s', '24h'], {
-    help: 'time for which published messages are kept',
-    isNeverGuessed: true,
-  }),
-  closeTimeoutMs: time('--close-timeout TIME', '20s', ['0s', '24h'], {
-    help: 'longest wait at the end to finish requests, and to hand over messages and maps',
-    isNeverGuessed: true,
-  }),
-  messageRate: count('--message-rate N', '1000', [1, 100_000_000], {
-    help: 'messages per second to accept from a neighbor, and to publish; no limit if closed',
-    isNeverGuessed: true,
-  }),
-  control: choice('--control on|off', 'on', ['on', 'off'], {
-    help: 'socket file for hearsay members, publish, ask and the like',
+    help: 'maximum number of handlers that run at once; queries are counted separately',
     isNeverGuessed: true,
   }),
   redis: option('--redis [HOST:]PORT', unset('off'), parseRedisEndpoint, {
+    heading: 'Redis clients:',
     help: 'let Redis clients publish and subscribe; on 127.0.0.1 unless a host is given',
     isNeverGuessed: true,
   }),

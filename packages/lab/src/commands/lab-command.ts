@@ -19,5 +19,5 @@ export function loaded<T>(result: Result<T, readonly Problem[]>): T {
 }
 
 export const rngOption = count('--rng N', '1', [0, randomSeedMax, 7], {
-  help: 'random seed of the grader',
+  help: 'random seed',
 });

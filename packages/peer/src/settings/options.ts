@@ -30,98 +30,31 @@ const usualNeighborsMax = { ranked: 64, mesh: LIMITS.peerLinksMax / 2 };
 
 const gossipInterval = orOff(duration({ min: 1, max: 3_600_000, example: 5_000 }));
 
-/** If a user types a value without its flag, the first row that accepts it is suggested. */
+/**
+ * The help lists the assignment's flags first, and then those for services. If a user types a value
+ * without its flag, the first row that accepts it is suggested.
+ */
 export const peerOptions = {
   port: port('--port N', described('any free port', 0), {
     heading: 'Network:',
     help: 'port to listen on',
   }),
+  host: option('--host IP', '127.0.0.1', ip, {
+    help: 'IP to listen on and to connect from; --profile lan chooses one itself',
+  }),
+  config: shared.config,
   preset: choice('--profile NAME', 'course', ['course', 'lan'], {
     help: 'set of defaults: course for the assignment, or lan for services (see below)',
     isNeverGuessed: true,
   }),
-  host: option('--host IP', '127.0.0.1', ip, { help: 'IP to listen on and to connect from' }),
   advertise: option('--advertise IP:PORT', unset('the listening address'), address, {
     help: 'address that other nodes connect to',
     isNeverGuessed: true,
   }),
-  config: shared.config,
   network: shared.network,
   format: shared.format,
   transport: choice('--transport HOW', 'tcp', ['tcp', 'tls', 'udp'], {
     help: 'tcp; tls: encrypted, with signed messages; udp: datagrams, without seeds',
-  }),
-  ...shared.keyOptions,
-  knownPeers: file('--known-peers FILE', unset('none'), {
-    heading: 'Encryption (--transport tls):',
-    help: 'file that keeps the known peers and their keys for the next run',
-  }),
-  overlay: choice('--overlay WHICH', 'ranked', ['ranked', 'mesh'], {
-    heading: 'Neighbors:',
-    help: 'ranked: a few neighbors, older peers first; mesh: all peers, without seeds',
-  }),
-  neighbors: list('--neighbors LIST', 'chosen automatically', parseEndpoints, {
-    help: 'fixed neighbors instead of seeds: local ports or HOST:PORT, like 5010,5020',
-    isNeverGuessed: true,
-  }),
-  connect: list('--connect LIST', 'none', parseEndpoints, {
-    help: 'peers to join through instead of seeds; a host name stands for all its addresses',
-  }),
-  noSeeds: flag('--no-seeds', { help: 'start without seeds: alone, or through --connect' }),
-  ...serviceOptions,
-  share: file('--share DIR', unset('none'), {
-    heading: 'Files:',
-    help: 'folder of files that other nodes can fetch',
-  }),
-  sharePort: port('--share-port N', unset('same as --port'), {
-    help: 'UDP port for requests for files',
-  }),
-  diffusionMs: count('--diffusion MS', unset('no delay'), [1, 60_000, 500], {
-    heading: 'Gossip:',
-    help: 'average random delay in ms before each message is sent: hides the sender',
-  }),
-  ...shared.logFileOptions,
-  logLiveness: choice('--log-liveness on|off', 'on', ['on', 'off'], {
-    help: 'write each liveness request and reply to the log file',
-    isNeverGuessed: true,
-  }),
-  logEvents: choice('--log-events WHICH', 'all', ['all', 'operator'], {
-    help: 'all; operator: only changes of members, results of handlers, and problems',
-    isNeverGuessed: true,
-  }),
-  quiet: shared.quiet,
-  stdin: flag('--stdin', {
-    heading: 'Gossip:',
-    help: 'read messages and commands from standard input, even if it is not a terminal',
-  }),
-  gossipIntervalMs: option('--gossip-interval TIME', '5s', gossipInterval, {
-    help: 'time between automatic messages: 500ms, 5s, 2m (a bare number is seconds); off = none',
-  }),
-  gossipCount: count('--gossip-count N', unset(`${usualGossipCount}`), [0, 1_000_000_000, 10], {
-    help: 'number of automatic messages; 0 = unlimited; default in udp and mesh: none',
-  }),
-  wantsHistory: flag('--history', {
-    help: 'fetch the messages of the last minutes from the neighbors when joining',
-  }),
-  periodMs: time('--period TIME', unset('off'), ['50ms', '1h', '5s'], {
-    heading: 'Liveness:',
-    help:
-      'the same as --liveness-interval, and shows each answer as a ping; without a config.txt, ' +
-      'the peer then starts without seeds',
-  }),
-  livenessIntervalMs: time('--liveness-interval TIME', '13s', ['50ms', '1h'], {
-    help: 'time between liveness requests to each neighbor',
-  }),
-  strikesMax: count('--strikes N', '3', [1, 100], {
-    help: 'unanswered requests in a row before a neighbor counts as dead',
-  }),
-  detect: choice('--detect HOW', 'interval', ['interval', 'fast'], {
-    help: 'interval: only regular requests; fast: also probe a neighbor whose connection closes',
-  }),
-  indirectProbes: choice('--indirect-probes WHEN', 'auto', ['auto', 'on', 'off'], {
-    help:
-      'ask other neighbors before one counts as dead: on; off; auto: with udp, or if the ' +
-      'seeds decide by majority',
   }),
   neighborsMin: count('--neighbors-min N', '4', [1, 64], {
     heading: 'Neighbors:',
@@ -136,12 +69,82 @@ export const peerOptions = {
   alpha: decimal('--alpha X', '0.5', [0, 10], {
     help: 'preference for older peers as neighbors; 0 = none',
   }),
+  overlay: choice('--overlay WHICH', 'ranked', ['ranked', 'mesh'], {
+    help: 'ranked: a few neighbors, older peers first; mesh: all peers, without seeds',
+  }),
+  connect: list('--connect LIST', 'none', parseEndpoints, {
+    help: 'peers to join through instead of seeds; a host name stands for all its addresses',
+  }),
+  neighbors: list('--neighbors LIST', 'chosen automatically', parseEndpoints, {
+    help: 'fixed neighbors instead of seeds: local ports or HOST:PORT, like 5010,5020',
+    isNeverGuessed: true,
+  }),
+  noSeeds: flag('--no-seeds', { help: 'start without seeds: alone, or through --connect' }),
+  gossipIntervalMs: option('--gossip-interval TIME', '5s', gossipInterval, {
+    heading: 'Gossip:',
+    help: 'time between automatic messages: 500ms, 5s, 2m (a bare number is seconds); off = none',
+  }),
+  gossipCount: count('--gossip-count N', unset(`${usualGossipCount}`), [0, 1_000_000_000, 10], {
+    help: 'number of automatic messages; 0 = unlimited; udp and mesh send none by default',
+  }),
+  stdin: flag('--stdin', {
+    help: 'read messages and commands from standard input, even if it is not a terminal',
+  }),
+  wantsHistory: flag('--history', {
+    help: 'fetch the messages of the last minutes from the neighbors when joining',
+  }),
+  diffusionMs: count('--diffusion MS', unset('no delay'), [1, 60_000, 500], {
+    help: 'average random delay in ms before each message is sent: hides the sender',
+  }),
+  livenessIntervalMs: time('--liveness-interval TIME', '13s', ['50ms', '1h'], {
+    heading: 'Liveness:',
+    help: 'time between liveness requests to each neighbor',
+  }),
+  strikesMax: count('--strikes N', '3', [1, 100], {
+    help: 'unanswered requests in a row before a neighbor counts as dead',
+  }),
+  detect: choice('--detect HOW', 'interval', ['interval', 'fast'], {
+    help: 'interval: only regular requests; fast: also probe a neighbor whose connection closes',
+  }),
+  indirectProbes: choice('--indirect-probes WHEN', 'auto', ['auto', 'on', 'off'], {
+    help:
+      'ask other neighbors before one counts as dead: on; off; auto: with udp, or if the ' +
+      'seeds decide by majority',
+  }),
+  periodMs: time('--period TIME', unset('off'), ['50ms', '1h', '5s'], {
+    help:
+      'the same as --liveness-interval, and shows each answer as a ping; without a config.txt, ' +
+      'the peer then starts without seeds',
+  }),
+  ...shared.logFileOptions,
+  logLiveness: choice('--log-liveness on|off', 'on', ['on', 'off'], {
+    help: 'write each liveness request and reply to the log file',
+    isNeverGuessed: true,
+  }),
+  logEvents: choice('--log-events WHICH', 'all', ['all', 'operator'], {
+    help: 'all; operator: only changes of members, results of handlers, and problems',
+    isNeverGuessed: true,
+  }),
+  quiet: shared.quiet,
+  statusIntervalMs: shared.statusIntervalMs,
+  http: shared.http,
+  ...shared.keyOptions,
+  knownPeers: file('--known-peers FILE', unset('none'), {
+    heading: 'Encryption (--transport tls):',
+    help: 'file that keeps the known peers and their keys for the next run',
+  }),
+  ...serviceOptions,
+  share: file('--share DIR', unset('none'), {
+    heading: 'File sharing:',
+    help: 'folder of files that other nodes can fetch',
+  }),
+  sharePort: port('--share-port N', unset('same as --port'), {
+    help: 'UDP port for requests for files',
+  }),
   rng: count('--rng N', unset('random'), [0, shared.randomSeedMax, 7], {
     heading: 'Testing:',
     help: 'random seed',
   }),
-  statusIntervalMs: shared.statusIntervalMs,
-  http: shared.http,
 };
 
 /** The value of each option, as the user gave it or by default. */

@@ -18,20 +18,6 @@ const pathOf = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const tsconfig = pathOf('scripts/config/tsconfig.api.json');
 const frontPage = pathOf('docs/reference/api.md');
 
-const markdownOptions = {
-  plugin: ['typedoc-plugin-markdown'],
-  router: 'module',
-  hidePageHeader: true,
-  hideBreadcrumbs: true,
-  useCodeBlocks: true,
-  groupOrder: ['Functions', 'Interfaces', '*'],
-  parametersFormat: 'table',
-  interfacePropertiesFormat: 'table',
-  classPropertiesFormat: 'table',
-  typeDeclarationFormat: 'table',
-  tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
-};
-
 /** Reads the declarations, and lets `write` make pages of them. */
 async function document(options, write) {
   const { Application } = await import('typedoc');
@@ -42,11 +28,13 @@ async function document(options, write) {
 }
 
 async function writeMarkdown(out) {
+  const { arrangeInPages, ManualTheme, markdownOptions } = await import('./api-pages.js');
   await document({ ...markdownOptions, out }, (typedoc, project) => {
-    project.getChildByName('index').name = 'hearsay';
+    typedoc.renderer.defineTheme(markdownOptions.theme, ManualTheme);
+    arrangeInPages(project);
     return typedoc.generateOutputs(project);
   });
-  // This page would only name the two modules.
+  // This page would only list the others, as the front page does.
   rmSync(join(out, 'README.md'));
 }
 

@@ -3,7 +3,7 @@
  * the commands, and e2e/documents-flags.test.ts compares the options.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
@@ -24,7 +24,9 @@ function isBroken(document: Markdown, link: string): boolean {
 }
 
 test('every link in the manual leads somewhere', () => {
-  const broken = all.flatMap((page) =>
+  const api = 'docs/reference/api';
+  const generated = readdirSync(join(root, api)).map((name) => new Markdown(`${api}/${name}`));
+  const broken = [...all, ...generated].flatMap((page) =>
     page.links.filter((link) => isBroken(page, link)).map((link) => `${page.path}: ${link}`),
   );
   expect(broken).toEqual([]);

@@ -13,3 +13,10 @@ test('the API reference in git is that of the declarations; `npm run api-docs` u
   await runWell([process.execPath, join(root, 'scripts/api-docs.js'), '--markdown', fresh]);
   expect(pagesIn(join(root, 'docs/reference/api'))).toEqual(pagesIn(fresh));
 });
+
+test.each(['publish', 'ask', 'request'])('the API reference describes %s once', (method) => {
+  const lines = pagesIn(join(root, 'docs/reference/api')).flatMap(([, text = '']) =>
+    text.split('\n'),
+  );
+  expect(lines.filter((line) => line.endsWith(`# ${method}()`))).toHaveLength(1);
+});

@@ -10,9 +10,9 @@ export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h'}`;
 export type Tags = Readonly<Record<string, string>>;
 
 /**
- * A topic's name, which is any text of up to 4,096 bytes, or a pattern of up to 1,024 bytes. In a
- * pattern, `*` matches any text, `?` one byte, and `[a-c]` or `[^a-c]` one byte of a class. A
- * backslash takes the next character literally.
+ * A topic's name, which is any text, or a pattern. In a pattern, `*` matches any text, `?` one
+ * byte, and `[a-c]` or `[^a-c]` one byte of a class. A backslash takes the next character
+ * literally. For their lengths, see docs/reference/limits.md#sizes.
  */
 export type TopicSelector = string | { readonly pattern: string };
 
@@ -45,7 +45,9 @@ export interface Message {
   readonly data?: Uint8Array;
 }
 
+/** A message that was published on a topic. */
 export interface TopicMessage extends Message {
+  /** The topic's name. */
   readonly topic: string;
 }
 
@@ -70,11 +72,7 @@ export interface Gap {
   readonly unknown?: true;
   /** The number for each topic, where `''` stands for no topic. It is empty unless `exact`. */
   readonly topics: Readonly<Record<string, number>>;
-  /**
-   * - `expired`: no neighbor has them any more.
-   * - `refused`: a topic's limit or a validator on the way has stopped them.
-   * - `unread`: the program did not read them in time.
-   */
+  /** Why the messages are lost. See docs/reference/limits.md#gaps. */
   readonly reason: 'expired' | 'refused' | 'unread';
 }
 
@@ -94,22 +92,27 @@ export type Verdict = 'accept' | 'ignore' | 'reject';
 
 export type Validator = (message: TopicMessage) => Verdict | PromiseLike<Verdict>;
 
+/** A node of the network. */
 export interface Member {
   /** `IP:port` */
   readonly address: string;
 }
 
+/** A member with its name. */
 export interface NamedMember extends Member {
   /** The address, unless the peer was given a name. */
   readonly name: string;
 }
 
+/** A row of the member list. */
 export interface MemberInfo extends NamedMember {
+  /** The labels that the member has given itself. */
   readonly tags: Tags;
+  /** A member is a `suspect` after missed liveness requests, and has `left` after a clean exit. */
   readonly status: 'alive' | 'suspect' | 'dead' | 'left';
   /** The last measured round-trip time. */
   readonly rttMs?: number | undefined;
-  /** Of Hearsay. Undefined for a peer that has not described itself. */
+  /** The member's version of Hearsay. Undefined for a peer that has not described itself. */
   readonly version?: string | undefined;
   /** Only in the `member-update` event of a member that has restarted at another address. */
   readonly previousAddress?: string;
@@ -118,15 +121,19 @@ export interface MemberInfo extends NamedMember {
 /** `null` removes a tag. */
 export type TagChanges = Readonly<Record<string, string | null>>;
 
+/** A peer to which this one is connected. */
 export interface Neighbor extends Member {
   /** Fingerprint of its key, with TLS. */
   readonly fingerprint: string | undefined;
 }
 
+/** A neighbor that is gone, or a peer that a seed has removed. */
 export interface LostMember extends Member {
+  /** Why it is gone. */
   readonly reason: string;
 }
 
+/** The result of `forget`. */
 export interface ForgetResult extends Member {
   /** False if the peer knew no key at that address. */
   readonly wasKnown: boolean;
@@ -158,15 +165,19 @@ export interface PublishOptions {
 }
 
 export interface PublishProgress {
+  /** The size of the message. */
   readonly bytes: number;
   /** Sent by this peer, to all neighbors together. */
   readonly sentBytes: number;
+  /** The other peers that have the message so far. */
   readonly deliveredTo: number;
+  /** The other live peers that should get it. */
   readonly recipients: number;
 }
 
 /** Stands for any one live member with all these tags, which may be the asking peer itself. */
 export interface Role {
+  /** The tags of the role, like `{ role: 'web' }`. */
   readonly tags: Tags;
 }
 
@@ -177,35 +188,44 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options of `ask`. */
 export interface AskOptions extends RequestOptions {
   /** Only members with all these tags are asked. Default: all, this peer too. */
   readonly tags?: Tags | undefined;
   /** The longest wait for answers. Default: 3 s. */
   readonly timeout?: Duration | undefined;
+  /** Called with each answer as it arrives. */
   readonly onAnswer?: ((answer: Answer) => void) | undefined;
 }
 
+/** The answer of one member to a request or a query. */
 export interface Answer extends NamedMember {
+  /** What the responder has returned. */
   readonly text: string;
   /** Only if the responder has returned bytes. `text` is then their UTF-8. */
   readonly data?: Uint8Array;
   /** Why there is no answer, or no whole one: `no handler`, `exit code 1`, … */
   readonly error?: string;
-  /** Since the query was sent. */
+  /** Milliseconds since the query was sent. */
   readonly ms: number;
 }
 
 export interface AskResult {
+  /** One answer for each member that has answered, including errors. */
   readonly answers: readonly Answer[];
   /** Live members with the tags that did not answer in time. */
   readonly silent: readonly NamedMember[];
   /** Members with the tags that count as dead, so the query did not wait for them. */
   readonly dead: readonly NamedMember[];
+  /** Milliseconds that the query took. */
   readonly ms: number;
 }
 
+/** A request or a query, as the responder gets it. */
 export interface Query {
+  /** Identifies this request or query. */
   readonly id: string;
+  /** The content as text. */
   readonly text: string;
   /** Only for a request with bytes. `text` is then their UTF-8. */
   readonly data?: Uint8Array | undefined;
@@ -220,11 +240,9 @@ export interface Query {
 }
 
 /**
- * Returns a text or bytes: up to 4 MiB for a request, and 16 KiB for a query. If it returns
- * undefined, the asking peer gets the error `no handler`. If it throws, the asking peer gets the
- * exception's message as the error.
- *
- * A peer of version 0.3.0 or older takes only 16 KiB of text. It gets an error for anything else.
+ * Answers requests and queries with a text or bytes, within the limits in
+ * docs/reference/limits.md#sizes. If it returns undefined, the asking peer gets the error `no
+ * handler`. If it throws, the asking peer gets the exception's message as the error.
  */
 export type Responder = (
   query: Query,
@@ -232,21 +250,28 @@ export type Responder = (
 
 /** About other peers in the whole network. The first listener starts the exchange of members. */
 export interface MemberEvents {
+  /** A member is new, or has returned after it had died or left. */
   'member-join': [member: MemberInfo];
   /** Other tags, a suspect that is alive, or a member that has restarted under its name. */
   'member-update': [member: MemberInfo];
+  /** A member has missed liveness requests, and may be dead. */
   'member-suspect': [member: MemberInfo];
+  /** A member has stopped answering. */
   'member-dead': [member: MemberInfo];
+  /** A member has closed and said goodbye. */
   'member-left': [member: MemberInfo];
 }
 
 export interface MapChange<T = unknown> {
+  /** The name of the map. */
   readonly map: string;
+  /** The key that has changed. */
   readonly key: string;
   /** It is undefined if the key is gone. */
   readonly value: T | undefined;
   /** The address of the member that wrote or deleted the entry, or held it until now. */
   readonly author: string;
+  /** Whether the entry ends when its author leaves or dies. */
   readonly ephemeral: boolean;
 }
 
@@ -297,13 +322,17 @@ export type MemoryShare =
   | 'members'
   | 'maps';
 
+/** The figures of a peer, beside those of every node. */
 export interface PeerStats extends NodeStats {
   /** Includes this peer, and the members that have died or left in the last hour, up to a bound. */
   readonly members: Readonly<Record<MemberInfo['status'], number>>;
+  /** Peers that this one is connected to. */
   readonly neighbors: number;
+  /** Seeds with which this peer is registered. */
   readonly seedsRegistered: number;
   /** A majority of the seeds. It is 0 without seeds, and until they have answered or failed. */
   readonly seedsNeeded: number;
+  /** Counts the messages that this peer published. */
   readonly messagesPublished: number;
   /** Does not count duplicates, or messages on topics that this peer does not subscribe to. */
   readonly messagesReceived: number;
@@ -329,7 +358,9 @@ export interface PeerStats extends NodeStats {
   readonly redisLoginFailures?: number;
 }
 
+/** The figures of a seed, beside those of every node. */
 export interface SeedStats extends NodeStats {
+  /** Peers that the seed lists. */
   readonly peersListed: number;
   /** Peers that have registered, but that the seed does not list yet. */
   readonly peersUnlisted: number;
@@ -339,32 +370,31 @@ export interface SeedStats extends NodeStats {
   readonly votesFailed: number;
 }
 
-/** What both `createPeer` and `connectPeer` offer. */
+/** The calls that both a `Peer` and a `ConnectedPeer` offer. */
 export interface PeerCalls {
   /**
-   * Sends up to 16 MiB to all other peers, or to the subscribers of a topic. It resolves when the
+   * Sends a message to all other peers, or to the subscribers of a topic. It resolves when the
    * message is accepted, or with `receipts` when it is confirmed. Rejects with a `PublishError`.
+   * For sizes and rates, see docs/reference/limits.md.
    *
    * - Without a topic, the content must not be empty. A text with a line break or another control
    *   character is then a large message, like one beyond about 1 kB.
    * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
-   *   seconds for a neighbor. Messages can wait while the memory budget has room. A
-   *   `retentionSize` below the default limits them too, but at least 64 MiB can wait.
+   *   seconds for a neighbor. Messages can wait while the memory budget has room.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the
    *   address and a counter into the text.
    * - A peer with `diffusion` cannot use topics, large messages or queries, since they name it.
    */
   publish(content: string | Uint8Array, options?: PublishOptions): Promise<PublishResult>;
   /**
-   * Resolves when all members with the tags have answered, or the timeout is over. A query and its
-   * tags must fit into 1,024 bytes with the header. A peer may ask 100 queries at once, and then 10
-   * per second.
+   * Sends a query to all members with the tags. Resolves when they have all answered, or the
+   * timeout is over. For the size and the rate of queries, see docs/reference/limits.md.
    */
   ask(text: string, options?: AskOptions): Promise<AskResult>;
   /**
-   * Sends up to 4 MiB to one member, given by name or address, and resolves to its answer. Rejects
-   * with the code `UNKNOWN_MEMBER`, `MEMBER_UNAVAILABLE` (closing, dead or too old) or `TIMEOUT`.
-   * A member of version 0.3.0 or older takes only 16 KiB.
+   * Sends a request to one member, given by name or address, and resolves to its answer. Rejects
+   * with the code `UNKNOWN_MEMBER`, `MEMBER_UNAVAILABLE` (closing or dead) or `TIMEOUT`. For the
+   * size of a request and its longest timeout, see docs/reference/limits.md#sizes.
    *
    * With `{ tags }`, it asks the member with these tags that has the fewest open requests of this
    * peer, and a suspect only if there is no other. A request that has certainly not started goes to

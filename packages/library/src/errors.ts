@@ -5,6 +5,7 @@ const ownFramesMax = 15;
 /** The base class of all errors of Hearsay. */
 export class HearsayError<Code extends string = string> extends Error {
   override readonly name: string = 'HearsayError';
+  /** The cause, for programs to compare. The message may change, but the code does not. */
   readonly code: Code;
   /**
    * True if the call was sent but not confirmed: the peer may have carried it out, or may still do
@@ -49,7 +50,7 @@ export class ListenError extends HearsayError<'ADDRESS_IN_USE' | 'CANNOT_LISTEN'
 /**
  * A message or query was not sent, or the peer has closed during the call.
  *
- * - `TEXT_TOO_LONG`, `INVALID_TEXT`: the content breaks a rule that `publish` or `ask` states.
+ * - `TEXT_TOO_LONG`, `INVALID_TEXT`: the content is too long, or is no valid text.
  * - `TOO_MANY_MESSAGES`: too many calls wait, or the rate of a topic or of queries is exceeded.
  *   With `udp`, it also refuses a text that keeps being repeated more than once a second.
  * - `CLOSED`: the peer was closed before the call had its result.

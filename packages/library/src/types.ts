@@ -18,12 +18,16 @@ export type * from './warning-types.js';
  * and `publish` rejects a message that exceeds them.
  */
 export interface TopicOptions {
-  /** Messages per second and author. Default: 1,000. */
+  /**
+   * Messages per second and author, up to 1,000. Default: the option `messageRate`, which the
+   * profile `lan` raises. A network with a `secret` or `ca` has no limit by default.
+   */
   readonly rate?: number | undefined;
-  /** Bytes of a message, or a text such as `'64kB'`; 1 kB is 1,024 bytes. Default: 16 MiB. */
+  /** Bytes of a message, or a text such as `'64kB'`. Default: the largest size of any message. */
   readonly size?: number | `${number}${'kB' | 'MB'}` | undefined;
 }
 
+/** The options of a subscription with a handler. */
 export interface HandlerOptions extends TopicOptions {
   /**
    * The most calls of the handler that may be pending at once; 1 handles the messages one after
@@ -33,7 +37,7 @@ export interface HandlerOptions extends TopicOptions {
   readonly concurrency?: number | undefined;
 }
 
-/** If it throws or rejects, the peer emits a `warning`. */
+/** Gets each message of a subscription. If it throws or rejects, the peer emits a `warning`. */
 export type TopicHandler = (message: api.TopicMessage) => unknown;
 
 /** A winston logger, `console`, or any object with these methods. */
@@ -58,12 +62,9 @@ type WithFlags<Flags, Own> = Optional<Omit<Flags, keyof Own> & Own>;
 interface NodeSettings {
   /** The seeds of the network as `HOST:port`, instead of a config file. */
   seeds: readonly string[];
-  /** Port to listen on; 0 = any free port. */
+  /** Port to listen on; 0 = any free port, which is the default of a peer. */
   port: number;
-  /**
-   * IP to listen on. Default: 127.0.0.1. If all nodes that a peer is given are on other machines,
-   * the default is this machine's IP on the route to the first of them.
-   */
+  /** IP to listen on. Default: the IP in the list of seeds, or else 127.0.0.1. */
   host: string;
   /**
    * Turns TLS on, and admits only nodes that share a secret with this one. `hearsay secret` prints
@@ -91,12 +92,19 @@ interface PeerSettings extends NodeSettings {
   /**
    * A set of defaults, which any other option overrides. Default: `course`, for the assignment.
    *
-   * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, and listen on
-   * the IP that leads to the other members. A killed member is usually declared dead in about a
-   * second, and a frozen one in about eight. Busy machines take longer. `logger` and `logDir` get
-   * only what an operator needs.
+   * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, listen where
+   * other machines reach them, and detect a dead member within seconds. `logger` and `logDir` get
+   * only what an operator needs. See docs/guides/production.md#what-the-profile-lan-does.
    */
   profile: 'course' | 'lan';
+  /**
+   * IP to listen on. Default: 127.0.0.1, or this machine's IP on the route to the peer's seeds or
+   * contacts if they are all on other machines.
+   *
+   * With `profile: 'lan'`, one contact on another machine is enough for that, and a peer without
+   * contacts listens on the IP of the default route. Give `'127.0.0.1'` to keep other machines out.
+   */
+  host: string;
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
   neighbors: readonly (string | number)[];
   /**
@@ -133,40 +141,33 @@ interface PeerSettings extends NodeSettings {
   logLiveness: 'on' | 'off';
   /**
    * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Beyond this
-   * number, the oldest is dropped, with a `gap` event. A full queue drops nothing while the program
-   * reads at least 2,000 messages per second.
-   *
-   * By default, only memory limits a queue, and a slow reader slows its publishers before that runs
-   * out. While no loop runs, the loops' queue keeps 1,024 messages.
-   *
-   * All queues together hold 64 MiB, or with a `queueSize` above 1,024 as much as the memory budget
-   * allows. Beyond that, the senders wait for a reader that takes 32 messages or 512 KiB per
-   * second, and a slower reader loses its oldest messages. While no loop runs, the loops' queue
-   * keeps at most 256 MiB of large messages and bytes.
+   * number, the oldest is dropped, with a `gap` event. By default, only memory limits a queue, and
+   * a slow reader slows its publishers before that runs out. See docs/reference/limits.md#queues.
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
   retentionSize: number | `${number}${'kB' | 'MB' | 'GB'}`;
   /**
-   * Messages per second after a burst of at least 400 (160 with `udp`), shared with the control
-   * socket. Default: what peers accept. That is 20 with `udp`, no limit with a `secret` or `ca`,
-   * `messageRate` in a mesh or if it was raised, and otherwise 50.
+   * Messages per second that this peer publishes, including those of its control socket. Default:
+   * the rate that other peers accept. See docs/reference/limits.md#rates.
    */
   publishRate: number;
 }
 
+/** The flags of `hearsay seed` in camel case, except for `--quiet`. */
 export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {}
 
 /**
  * The flags of `hearsay peer` in camel case, except for `--quiet`, `--stdin` and those of handlers.
- * The comments give the defaults of the profile `course`.
+ * The defaults are those of the profile `course`. For the profile `lan`, see the end of
+ * docs/reference/commands.md#hearsay-peer.
  */
 export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {}
 
 export interface ReadyOptions {
   /**
-   * The live members to wait for, including this peer. Other programs for the assignment do not
-   * count. Default: 1.
+   * The live members to wait for, including this peer. Classic programs, which are other programs
+   * for the assignment, do not count. Default: 1.
    */
   readonly members?: number | undefined;
   /** The longest wait. Default: no limit. */
@@ -176,7 +177,7 @@ export interface ReadyOptions {
 }
 
 export interface HandoverOptions {
-  /** The longest wait for another member. Default: the option `closeTimeout`, which is 20 s. */
+  /** The longest wait for another member. Default: the option `closeTimeout`. */
   readonly timeout?: Duration | undefined;
 }
 
@@ -185,12 +186,14 @@ export interface ConnectOptions {
   readonly peer?: number | string | undefined;
 }
 
+/** The events of a `ConnectedPeer`, which also emits all `MemberEvents`. */
 export interface ConnectedPeerEvents extends api.MemberEvents {
   /**
    * Includes the messages that were published through this peer. Events begin once the peer has
    * heard of the first listener; await any call to be sure of that.
    */
   message: [message: api.Message];
+  /** Messages are lost. */
   gap: [gap: api.Gap];
   /** It reports a gap if no listener does, and what `leave` could not hand over. */
   warning: [text: string, details: WarningDetails];
@@ -198,6 +201,7 @@ export interface ConnectedPeerEvents extends api.MemberEvents {
   close: [reason: string];
 }
 
+/** The events that both a peer and a seed emit. */
 export interface NodeEvents {
   /** A problem that does not stop the node, with its fix. The text may change, the code not. */
   warning: [text: string, details: WarningDetails];
@@ -205,11 +209,12 @@ export interface NodeEvents {
   close: [];
 }
 
+/** The events of a `Peer`, which also emits all `MemberEvents`. */
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
   /**
    * Another peer or a Redis client has published a message, or with `echo` this peer has. Each
-   * arrives at most once and in order, or is covered by a `gap`. The guide docs/guides/library.md
-   * has the limits.
+   * arrives at most once and in order, or is covered by a `gap`. See
+   * docs/guides/library.md#delivery-guarantees.
    */
   message: [message: api.Message];
   /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
@@ -219,14 +224,17 @@ export interface PeerEvents extends NodeEvents, api.MemberEvents {
   /** A neighbor is gone. The reason is `dead`, `left`, or another text for people. */
   'neighbor-lost': [neighbor: api.LostMember];
   /**
-   * A neighbor has stopped answering. By default this is reported within 52 seconds, and `profile:
-   * 'lan'` is faster. To hear of every death in the network, use `member-dead`.
+   * A neighbor has stopped answering: it has missed `strikes` liveness requests in a row. To hear
+   * of every death in the network, use `member-dead`.
    */
   'peer-dead': [peer: api.Member];
 }
 
+/** The events of a `Seed`. */
 export interface SeedEvents extends NodeEvents {
+  /** The seed has added a peer to its list. */
   'peer-listed': [peer: api.Member];
+  /** The seed has removed a peer from its list. */
   'peer-removed': [peer: api.LostMember];
 }
 
@@ -240,7 +248,9 @@ export interface MapEvents<T> {
  * the keys. The last writer of a key wins. See docs/guides/shared-state.md.
  */
 export interface SharedMap<T = unknown> extends EventEmitter<MapEvents<T>>, Iterable<[string, T]> {
+  /** The name that was given to `peer.map`. */
   readonly name: string;
+  /** The number of keys. */
   readonly size: number;
   /**
    * Resolves when this peer has caught up with the other members, or is the first member. Rejects
@@ -253,9 +263,9 @@ export interface SharedMap<T = unknown> extends EventEmitter<MapEvents<T>>, Iter
   get(key: string): T | undefined;
   has(key: string): boolean;
   /**
-   * Sets a key of up to 512 bytes to JSON or bytes of up to 64 KiB, which `get` sees at once. It
-   * resolves when the change is saved in `dataDir` and sent to a neighbor, if the peer has these.
-   * Rejects with a `MapError`.
+   * Sets a key to JSON or bytes, which `get` sees at once. It resolves when the change is saved in
+   * `dataDir` and sent to a neighbor, if the peer has these. Rejects with a `MapError`, for example
+   * beyond the limits in docs/reference/limits.md#sizes.
    */
   set(key: string, value: T, options?: api.MapSetOptions): Promise<void>;
   /** Removes the lasting value and the ephemeral entry of this peer, but not those of others. */
@@ -291,6 +301,7 @@ export interface ConnectedPeer
     AsyncDisposable {
   /** `IP:port` of the peer. */
   readonly address: string;
+  /** True once the connection has ended. */
   readonly closed: boolean;
   /** Makes the peer leave the network and end. */
   leave(): Promise<void>;
@@ -314,8 +325,8 @@ export interface Peer
     AsyncIterable<api.Message> {
   /**
    * Bytes of the longest text that travels as one plain message: about 970, or 830 with TLS. A
-   * longer text, or one with control characters, is a large message, which other programs for the
-   * assignment do not receive.
+   * longer text, or one with control characters, is a large message, which classic programs do not
+   * receive.
    */
   readonly textBytesMax: number;
   /** Messages that were dropped because a loop or a handler did not read them in time. */
@@ -327,14 +338,8 @@ export interface Peer
    * replaces the limits, which a pattern cannot have. Throws a `ConfigError`.
    *
    * In a mesh, a message is sent only to subscribers and to members that keep a copy. With seeds,
-   * every peer forwards it. A subscription that replaces another without a pause gets the messages
-   * that were on their way.
-   *
-   * On the topics that it takes over, a pattern can therefore begin earlier than on its others.
-   * Messages from more than a second before the call can also arrive if they were stuck on their
-   * way, and no neighbor can tell their true age within a second. That happens behind a relay,
-   * after the `retentionTime`, and beside older versions.
-   * If a topic with a long name loses messages, every pattern gets a gap with `exact: false`.
+   * every peer forwards it. For the first and last messages that a subscription gets, see
+   * docs/reference/limits.md#the-start-and-end-of-a-subscription.
    */
   subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;
   /**
@@ -394,9 +399,8 @@ export interface Peer
    * Resolves when a member that stays has acknowledged this peer's messages and all changes of the
    * maps so far. Rejects with a `TimeoutError` that counts the rest, or with `CLOSED`.
    *
-   * For the maps of the only member, its `dataDir` is enough. The call does not wait for programs
-   * that give no acknowledgements, such as versions before 0.1.2, or for short texts without a
-   * topic over UDP.
+   * For the maps of the only member, its `dataDir` is enough. The call does not wait for classic
+   * programs, which acknowledge nothing, or for short texts without a topic over UDP.
    */
   flush(options?: HandoverOptions): Promise<void>;
   /**
@@ -415,11 +419,13 @@ export interface Peer
    * if it must rely on members that it cannot reach.
    */
   close(options: HandoverOptions): Promise<api.Loss | undefined>;
+  /** Closes in the same way within `closeTimeout`, and reports a loss only as a `warning`. */
   close(): Promise<void>;
   /** The figures that `/metrics` serves. It sends nothing. */
   stats(): api.PeerStats;
 }
 
+/** A seed in this process. */
 export interface Seed extends Node, EventEmitter<SeedEvents> {
   /** The listed peers. */
   members(): api.Member[];

@@ -1,6 +1,8 @@
 /** The public types of the `warning` event. */
 
+/** The second argument of a `warning` event. */
 export interface WarningDetails {
+  /** The cause, for programs to compare. */
   readonly code: WarningCode;
   /** What a handler, the responder or a validator has thrown, with its stack. */
   readonly error?: unknown;

@@ -14,41 +14,45 @@ export interface Conditions {
 export interface NetworkOptions extends Conditions {
   /** Random seed. The same seed, test and version of Hearsay give the same run. Default: 1. */
   readonly rng?: number | undefined;
+  /** Partitions that begin at fixed times. Default: none. */
   readonly partitions?: readonly PlannedPartition[] | undefined;
+  /** Crashes at fixed times. Default: none. */
   readonly crashes?: readonly PlannedCrash[] | undefined;
 }
 
 export interface PlannedPartition {
   /** Time since the network was created. */
   readonly at: Duration;
-  /** Default: until `heal`. */
+  /** The duration of the partition. Default: until `heal`. */
   readonly for?: Duration | undefined;
+  /** The nodes that are cut off. */
   readonly nodes: readonly NodeName[];
-  /** Default: all other nodes. */
+  /** The nodes that they cannot reach. Default: all other nodes. */
   readonly from?: readonly NodeName[] | undefined;
 }
 
 export interface CrashOptions {
-  /** As a power failure: other nodes see no connection close. Default: as `kill -9`. */
+  /** Crash as in a power failure, so that no connection closes. Default: as with `kill -9`. */
   readonly silent?: boolean | undefined;
 }
 
 export interface PlannedCrash extends CrashOptions {
   /** Time since the network was created. */
   readonly at: Duration;
+  /** The node that crashes. */
   readonly node: NodeName;
 }
 
 /**
- * Time passes only while a promise of the network or of one of its nodes is pending. Listeners take
- * no virtual time. The network also works beside a test runner's fake timers, which real nodes do
- * not.
+ * A network in memory. Time passes only while a promise of the network or of one of its nodes is
+ * pending. Listeners take no virtual time. A test runner's fake timers do not affect the network.
  *
  * It does not simulate the program's own timers and sockets, CPU time, the control socket, or the
  * TLS handshake. Keys, signatures and secrets are checked. Files that options name are real, but
  * `secretFile` and `ca` are read only at the start.
  */
 export interface Network extends AsyncDisposable {
+  /** The random seed of this run. */
   readonly rng: number;
   /** Milliseconds since the network was created. */
   readonly elapsed: number;
@@ -83,6 +87,7 @@ export interface Network extends AsyncDisposable {
    * stand still, and its wall clock is right when it wakes up. The call itself lets no time pass.
    */
   sleep(node: NodeName, time: Duration): void;
+  /** Changes the loss and the delay from now on. */
   setConditions(conditions: Conditions): void;
   /** A hash over all that the nodes have logged: runs with the same hash are the same. */
   traceHash(): string;

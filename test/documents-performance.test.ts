@@ -220,11 +220,12 @@ test('performance.md has the figures and the origin of each benchmark: npm run f
   await expect(page).toMatchFileSnapshot(path);
 });
 
-test('README.md has one figure in which Hearsay leads, and one in which it does not', async () => {
+test('README.md compares a burst and a delay with NATS, both without and with encryption', async () => {
   const readme = join(root, 'README.md');
-  const systems = ['nats with TLS', 'hearsay with secret'] as const;
-  const row = (title: string, point: Row, column?: string) =>
-    [title, ...comparison(pubsub, point, systems, column)].slice(0, -1);
+  const row = (title: string, point: Row, column?: string) => [
+    title,
+    ...againstNats(point, column).filter((cell) => !cell.endsWith('×')),
+  ];
   const page = withRows(readFileSync(readme, 'utf8'), 'measurement', [
     row('deliveries in a burst of 50,000 short messages', { shape: 'burst' }),
     row(

@@ -54,7 +54,7 @@
     ],
     "burstMax": 0,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 39894,
     "requests": true,
     "settings": {

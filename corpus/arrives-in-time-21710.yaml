@@ -56,7 +56,7 @@
     ],
     "burstMax": 100,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 273,
     "requests": true,
     "subscriptions": {

@@ -61,7 +61,7 @@
     ],
     "burstMax": 3,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "requests": true,
     "subscriptions": {

@@ -56,7 +56,7 @@
     "largeBytes": 0,
     "burstMax": 25,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 45231,
     "settings": {}
   },

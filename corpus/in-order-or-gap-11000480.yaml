@@ -1,4 +1,4 @@
-# Behind an old relay, repair brings lines from before the start to a peer whose clock is behind.
+# Behind a classic relay, repair brings lines from before the start to a peer whose clock is behind.
 {
   "rng": 11000480,
   "transport": "tcp",
@@ -51,7 +51,7 @@
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
-    "old": 0.3,
+    "classic": 0.3,
     "busyMs": 0,
     "requests": true,
     "subscriptions": {

@@ -1,4 +1,4 @@
-# in-order-or-gap: behind an old relay, the lines of a restarted author overtook the record with its start
+# in-order-or-gap: behind a classic relay, a peer has to guess where the messages of a restarted author begin
 {
   "rng": 482,
   "transport": "tcp",
@@ -57,7 +57,7 @@
     ],
     "burstMax": 25,
     "validators": 0,
-    "old": 0.3,
+    "classic": 0.3,
     "busyMs": 0,
     "requests": true,
     "subscriptions": {

@@ -55,7 +55,7 @@
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
-    "old": 0.3,
+    "classic": 0.3,
     "busyMs": 0,
     "requests": true,
     "subscriptions": {

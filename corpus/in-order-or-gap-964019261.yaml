@@ -56,7 +56,7 @@
     "largeBytes": 0,
     "burstMax": 2,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "settings": {
       "retentionMs": 2528

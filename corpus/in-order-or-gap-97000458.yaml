@@ -55,7 +55,7 @@
     "largeBytes": 0,
     "burstMax": 10,
     "validators": 0,
-    "old": 0.3,
+    "classic": 0.3,
     "busyMs": 0,
     "subscriptions": {
       "rooms": 1,

@@ -58,7 +58,7 @@
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "subscriptions": {
       "rooms": 2,

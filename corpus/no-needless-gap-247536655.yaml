@@ -69,7 +69,7 @@
     ],
     "burstMax": 0,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "settings": {}
   },

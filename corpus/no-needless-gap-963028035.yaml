@@ -54,7 +54,7 @@
     "largeBytes": 0,
     "burstMax": 10,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "subscriptions": {
       "rooms": 1,

@@ -58,7 +58,7 @@
     ],
     "burstMax": 100,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 5226,
     "lie": "withholds",
     "settings": {}

@@ -57,7 +57,7 @@
     ],
     "burstMax": 100,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "lie": "refuses",
     "settings": {

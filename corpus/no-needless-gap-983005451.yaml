@@ -53,7 +53,7 @@
     "largeBytes": 0,
     "burstMax": 3,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 990,
     "lie": "refuses",
     "settings": {}

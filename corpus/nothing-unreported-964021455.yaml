@@ -54,7 +54,7 @@
     ],
     "burstMax": 100,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 1066,
     "requests": true,
     "lie": "claims",

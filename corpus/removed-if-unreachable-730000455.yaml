@@ -53,7 +53,7 @@
     "largeBytes": 0,
     "burstMax": 0,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 4342,
     "requests": true,
     "subscriptions": {

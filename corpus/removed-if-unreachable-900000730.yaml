@@ -54,7 +54,7 @@
     ],
     "burstMax": 0,
     "validators": 0.3,
-    "old": 0,
+    "classic": 0,
     "busyMs": 4335,
     "requests": true,
     "settings": {

@@ -53,7 +53,7 @@
     ],
     "burstMax": 0,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "requests": true,
     "settings": {}

@@ -54,7 +54,7 @@
     ],
     "burstMax": 0,
     "validators": 0,
-    "old": 0,
+    "classic": 0,
     "busyMs": 0,
     "requests": true,
     "subscriptions": {

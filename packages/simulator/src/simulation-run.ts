@@ -261,9 +261,8 @@ export class SimulationRun {
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
     // In these plans a gap may rightly replace a final message, so the sequences judge those.
-    const { burstMax, lie, old, settings } = plan.agent ?? {};
-    // Behind an old relay, a message may wait for a hole before it until it has expired.
-    const mayExpire = settings?.retentionBytes || (old && settings?.retentionMs);
+    const { burstMax, lie, classic, settings } = plan.agent ?? {};
+    const mayExpire = settings?.retentionBytes;
     const endsHere = agent && (burstMax || lie || mayExpire || plan.limits.streamsMax);
     if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
     else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
@@ -286,10 +285,17 @@ export class SimulationRun {
       this.phase = 'agent';
       // A liar is banned, and so it is rightly missing from the lists.
       if (lie) return;
-      yield { withinMs, unmet: () => components.flatMap((one) => agent.wrongMemberLists(one)) };
+      const parts = () => components.flatMap((one) => cluster.servicePartsOf(one));
+      yield { withinMs, unmet: () => parts().flatMap((one) => agent.wrongMemberLists(one)) };
+      if (classic) {
+        const checks = components.map((one) => agent.sendFinalTexts(cluster.servicePartsOf(one)));
+        // A text waits for the messages before it, which a classic relay has not forwarded.
+        const textMs = cluster.limits.holeMs + finalMessageMs;
+        yield { withinMs: textMs, unmet: () => checks.flatMap((check) => check()) };
+      }
       if (endsHere) return;
       yield { withinMs: plan.agent?.busyMs ?? 0, unmet: () => agent.longPauses() };
-      const checks = components.map((one) => agent.sendFinalCalls(one));
+      const checks = parts().map((one) => agent.sendFinalCalls(one));
       // The publisher of a large message waits this long for peers that it cannot reach.
       const callMs = cluster.limits.deliveryMs + finalMessageMs;
       yield { withinMs: callMs, unmet: () => checks.flatMap((check) => check()) };

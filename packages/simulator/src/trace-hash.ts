@@ -4,16 +4,6 @@
  */
 import { createHash } from 'node:crypto';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
-import type { EventName } from '@hearsay/common/log/records';
-
-/** These fields only explain their event. Without them, a run keeps its hash of 0.2.0. */
-const unhashedFields: Partial<Record<EventName, Readonly<Record<string, undefined>>>> = {
-  strike: { reason: undefined, request: undefined },
-  'dead-reported': { sender: undefined, forwarded: undefined },
-  'ml-entry': { alsoFrom: undefined, crossedWith: undefined, skipped: undefined },
-  'liveness-sent': { connection: undefined },
-  'liveness-received': { connection: undefined },
-};
 
 /**
  * Bytes that are hashed at once. One call per line would cost more than the hash, and with a longer
@@ -30,9 +20,7 @@ export class TraceHash {
   private bufferedBytes = 0;
 
   addEntry(entry: LogEntry): void {
-    const unhashed = unhashedFields[entry.record.event];
-    const hashed = unhashed && { ...entry, record: { ...entry.record, ...unhashed } };
-    this.add(formatLogLine(hashed ?? entry));
+    this.add(formatLogLine(entry));
   }
 
   add(line: string): void {

@@ -1,5 +1,4 @@
 /** A plan reaches the limits of every owner by their names. */
-import { readFileSync } from 'node:fs';
 import { LIMITS } from '@hearsay/common/limits';
 import { PEER_LIMITS } from '@hearsay/peer/limits';
 import { FILE_LIMITS } from '@hearsay/peer/variants/files/limits';
@@ -10,7 +9,7 @@ import { SEED_LIMITS } from '@hearsay/seed/limits';
 import { SERVICE_LIMITS } from '@hearsay/service/limits';
 import { expect, test } from 'vitest';
 import { ALL_LIMITS, type AllLimits } from '../src/all-limits.js';
-import { limitsOf, type PlanInput, parsePlan } from '../src/plans/plan.js';
+import { type PlanInput, parsePlan } from '../src/plans/plan.js';
 import { SimulationRun } from '../src/simulation-run.js';
 
 interface Owner {
@@ -70,13 +69,6 @@ test('every limit is a positive integer', () => {
 
 test("a peer accepts the longest list of a seed, also a classic peer's", () => {
   expect(SEED_LIMITS.classicListBytesMax).toBeLessThanOrEqual(PEER_LIMITS.listBytesMax);
-});
-
-test('a plan can set every limit that a release had', () => {
-  const text = readFileSync(new URL('released-limit-names.txt', import.meta.url), 'utf8');
-  const names = text.trim().split(/\s+/);
-  const limits = Object.fromEntries(names.map((name) => [name, 12_345]));
-  expect(limitsOf(parsePlan({ limits }))).toEqual({ ...ALL_LIMITS, ...limits });
 });
 
 test.each(owners)('a limit of $owner in a plan changes the run', ({ table, plan, changed }) => {

@@ -33,8 +33,13 @@ test('the fuzzer counts the runs in which an excuse has applied', async () => {
   expect(json).toMatchObject({ excuses: { 'streams-forgotten': 3 } });
 });
 
-test('the counts of parts are added up, even if an earlier version has written no counts', () => {
+test('the counts of parts are added up, even if a stored part has no counts', () => {
   const sum = sumOfCounts([{ 'streams-forgotten': 2 }, undefined, { 'streams-forgotten': 3 }]);
   expect(sum['streams-forgotten']).toBe(5);
   expect(Object.keys(sum)).toEqual(Object.keys(excuses));
+});
+
+test('a stored part keeps its count of an excuse that no longer exists', () => {
+  const stored = JSON.parse('{ "former-excuse": 4 }');
+  expect(sumOfCounts([stored, {}])).toMatchObject({ 'former-excuse': 4 });
 });

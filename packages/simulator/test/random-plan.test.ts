@@ -106,7 +106,7 @@ test('shrinking a plan that fails because of two faults leaves these two and a s
 
 test('shrinking a plan that fails because of its liar removes the other troubles of its users', async () => {
   const settings = { retentionMs: 1_000 };
-  const troubles = { burstMax: 100, validators: 0.3, old: 0.3, busyMs: 500, settings };
+  const troubles = { burstMax: 100, validators: 0.3, busyMs: 500, settings };
   const agent = { ...troubles, lie: 'claims' } as const;
   const plan = parsePlan({ graph: 'ring', transport: 'tls', isClosed: true, agent });
   const least = await shrinkPlan(plan, 300, async (one) => one.agent?.lie !== undefined);

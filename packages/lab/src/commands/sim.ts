@@ -23,6 +23,7 @@ import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { errorCodeOf } from '@hearsay/runtime/files/system-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import type { Distribution } from '@hearsay/simulator/distribution';
+import { storedPlanSchema } from '@hearsay/simulator/migrations/stored-plan';
 import { withExplicitFaults } from '@hearsay/simulator/plans/fault-schedule';
 import {
   type Plan,
@@ -167,7 +168,7 @@ export const simCommand = labCommand(program, async (values, cli) => {
   const { traceDir, save } = values;
   const [path] = cli.args;
   const given =
-    path === undefined ? {} : loaded(readYamlFile(path, planSchema, planCharactersMax)).value;
+    path === undefined ? {} : loaded(readYamlFile(path, storedPlanSchema, planCharactersMax)).value;
   const plan = withFlags(given, values);
   if (save !== undefined) {
     const text = `${JSON.stringify(withExplicitFaults(plan), undefined, 2)}\n`;

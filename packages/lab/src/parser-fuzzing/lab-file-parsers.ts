@@ -18,7 +18,8 @@ import { cmakeConfiguration } from '@hearsay/grader/program/submission/cmake-ste
 import { readSource } from '@hearsay/grader/program/submission/source';
 import { parsedCharactersMax } from '@hearsay/grader/yaml/syntax-correction';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
-import { planCharactersMax, planSchema } from '@hearsay/simulator/plans/plan';
+import { storedPlanSchema } from '@hearsay/simulator/migrations/stored-plan';
+import { planCharactersMax } from '@hearsay/simulator/plans/plan';
 import { parseLink } from '@hearsay/web/page/view';
 import { readEventsFile } from '@hearsay/web/read/events-file';
 import { readShards } from '../read-shards.js';
@@ -116,7 +117,7 @@ export const labFileParsers: readonly Parser[] = [
   {
     name: 'plan',
     isCostly: true,
-    accepts: (text) => parseYaml('plan.yaml', text, planSchema, planCharactersMax).ok,
+    accepts: (text) => parseYaml('plan.yaml', text, storedPlanSchema, planCharactersMax).ok,
     allowedCharacters: yamlCharacters,
     samples: [
       'peers: 4\nnetwork: { latencyMs: [1, 20] }\nchurn: { sessionMs: 9 }\n',

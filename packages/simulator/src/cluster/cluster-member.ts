@@ -3,8 +3,9 @@
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Signer } from '@hearsay/common/signatures';
+import type { Peer } from '@hearsay/peer/peer';
 import type { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
-import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
+import { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
 import type { Plan } from '../plans/plan.js';
@@ -23,7 +24,7 @@ export const faultGraceMs = 10_000;
  * One place in the cluster. It is a class so that all members have the same object shape, since
  * members are read for every record.
  */
-export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> {
+export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   /** For example `peer 3`. */
   readonly name: string;
   /** Changes with `address`, if the member of a `lan` cluster moves. */
@@ -55,8 +56,8 @@ export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> 
   /** Replaced by a new object when a seed loses its data, and so may forget what it knew. */
   memory: object = {};
   hasLied = false;
-  /** Whether the current process acts like a version without streams. */
-  isOld = false;
+  /** Whether the current process is a classic relay: the assignment's peer without the service. */
+  isClassic = false;
   /** The simulator's time in ms at which a process last started or was told to end. */
   changedAtMs = Number.NEGATIVE_INFINITY;
   /** The simulator's time in ms at which the current process got its first neighbor. */
@@ -65,7 +66,7 @@ export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> 
    * The peers that the process was started with: its neighbors on a static graph, or a member of
    * its mesh.
    */
-  knownPeers: readonly ClusterMember<'peer', ServicePeer>[] = [];
+  knownPeers: readonly ClusterMember<'peer', Peer>[] = [];
   /** This is defined only in a mesh. */
   metPeers: MetPeers | undefined;
   /**
@@ -98,9 +99,15 @@ export class ClusterMember<Role extends NodeRole, N extends ServicePeer | Seed> 
   }
 }
 
-export type PeerMember = ClusterMember<'peer', ServicePeer>;
+export type PeerMember = ClusterMember<'peer', Peer>;
 export type SeedMember = ClusterMember<'seed', Seed>;
 export type Member = PeerMember | SeedMember;
+
+/** Throws unless the process has the service. Only `agent.classic` starts peers without it. */
+export function servicePeerOf(process: PeerMember['instance']): ServicePeer {
+  if (process?.node instanceof ServicePeer) return process.node;
+  throw new Error(`no peer with the service has run at ${process?.id}`);
+}
 
 export function isRunning({ instance }: Member): boolean {
   return instance !== undefined && !instance.isDead;

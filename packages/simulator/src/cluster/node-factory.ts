@@ -6,6 +6,8 @@ import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { readSigned, type SignedText, type Signer } from '@hearsay/common/signatures';
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
+import { Peer } from '@hearsay/peer/peer';
+import { preparePeer } from '@hearsay/peer/prepare-peer';
 import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
 import { withPreset } from '@hearsay/peer/settings/presets';
 import { type ServicePeer, startPeer } from '@hearsay/peer/with-service/service-peer';
@@ -14,7 +16,6 @@ import type { AllLimits } from '../all-limits.js';
 import { type Plan, wantsHistory } from '../plans/plan.js';
 import type { Member, PeerMember, SeedMember } from './cluster-member.js';
 import { lanName } from './simulated-lan.js';
-import { withoutStreams } from './without-streams.js';
 
 /** A member of a `lan` cluster, or a stranger. It has a secret if it has a key. */
 interface LanPeer {
@@ -24,7 +25,6 @@ interface LanPeer {
   readonly memberName: string;
   readonly index: number;
   readonly signer: Signer | undefined;
-  readonly isOld?: boolean;
 }
 
 /** Logged in place of the program's version and its files. */
@@ -84,6 +84,19 @@ export class NodeFactory {
 
   /** @param lastMessageNumber of an earlier process at this place; 0 if it is unknown. */
   peer(runtime: Runtime, member: PeerMember, lastMessageNumber: number): ServicePeer {
+    return startPeer(...this.startOf(runtime, member, lastMessageNumber));
+  }
+
+  /** The assignment's peer without the service stands in for a classic program. */
+  classicRelay(runtime: Runtime, member: PeerMember, lastMessageNumber: number): Peer {
+    return new Peer(preparePeer(...this.startOf(runtime, member, lastMessageNumber)));
+  }
+
+  private startOf(
+    runtime: Runtime,
+    member: PeerMember,
+    lastMessageNumber: number,
+  ): Parameters<typeof startPeer> {
     const { plan, limits } = this;
     const { address, id, index, processNumber, folder } = member;
     const { gossipIntervalMs, gossipCount, alpha, indirectProbes } = plan.peer;
@@ -91,7 +104,7 @@ export class NodeFactory {
     const [isUdp, isMesh] = [plan.transport === 'udp', plan.overlay === 'mesh'];
     const isFixed = isUdp || plan.graph !== undefined;
     const rng = this.random.below(2 ** 31);
-    return startPeer(
+    return [
       { ...this.values, wantsHistory: wantsHistory(plan, member.name) },
       {
         runtime,
@@ -126,7 +139,6 @@ export class NodeFactory {
           logsLiveness: false,
           logsNewRows: false,
         },
-        carriers: member.isOld ? withoutStreams : undefined,
         // The trace hash covers the first record, so a simulation keeps these fields.
         started: {
           ...startFactsOf(member),
@@ -135,7 +147,7 @@ export class NodeFactory {
           ...(indirectProbes && { indirectProbes }),
         },
       },
-    );
+    ];
   }
 
   /** @param ips what the host name stands for at the start. */
@@ -164,7 +176,6 @@ export class NodeFactory {
         signer,
         readSigned,
         hashCache,
-        carriers: peer.isOld ? withoutStreams : undefined,
         started: startFactsOf(peer),
       },
     );

@@ -3,12 +3,13 @@
  * start again.
  */
 
-import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
+import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
+import type { Peer } from '@hearsay/peer/peer';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Seed } from '@hearsay/seed/seed';
@@ -64,9 +65,11 @@ export class SimulatedCluster {
   processCount = 0;
   /** Called for each signature of a seed; `isOwnFinding` is false if a liar has made it. */
   onSigned?: (seed: SeedMember, text: string, signature: string, isOwnFinding: boolean) => void;
-  /** Called for each new process of a peer, before it has handled any event. */
+  /** Called for each new process with the service, before it has handled any event. */
   readonly onPeerStarted: ((peer: PeerMember, node: ServicePeer) => void)[] = [];
-  /** Called when a peer is asked to exit. */
+  /** The same for each new classic relay. */
+  readonly onClassicRelayStarted: ((peer: PeerMember) => void)[] = [];
+  /** Called when a peer with the service is asked to exit. */
   readonly onClosing: ((peer: PeerMember) => void)[] = [];
   /** Each makes the calls of a job, and returns a function that tells whether they have ended. */
   readonly onJob: ((peer: PeerMember) => () => boolean)[] = [];
@@ -168,6 +171,21 @@ export class SimulatedCluster {
   }
 
   /**
+   * For the service, a classic relay is a partition. This groups the other peers of a component, so
+   * that each part is connected without classic relays.
+   */
+  servicePartsOf(component: readonly PeerMember[]): (readonly PeerMember[])[] {
+    const members = component.filter(({ isClassic }) => !isClassic);
+    if (members.length === component.length) return [members];
+    const graph = members.map(({ instance }) =>
+      members.flatMap(({ id }, n) => (instance?.node.neighbors.get(id) ? n : [])),
+    );
+    return connectedComponents(graph, [...members.keys()]).map((places) =>
+      places.map((n) => members[n] as PeerMember),
+    );
+  }
+
+  /**
    * In a mesh: for each peer all peers that it can connect to, because one of the two knows the
    * other.
    */
@@ -189,8 +207,6 @@ export class SimulatedCluster {
     member.processNumber = this.processCount;
     member.joinedMs = undefined;
     member.changedAtMs = this.simulator.nowMs;
-    const oldShare = this.plan.agent?.old ?? 0;
-    member.isOld = oldShare > 0 && this.random.fraction() < oldShare;
     this.processCount += 1;
     if (member.role === 'seed') this.startSeed(member, keepsState);
     else if (this.lan !== undefined) this.startLanPeer(member, this.lan);
@@ -216,7 +232,7 @@ export class SimulatedCluster {
     member.changedAtMs = this.simulator.nowMs;
     if (member.role === 'seed') return;
     instance.isClosing = true;
-    for (const listener of this.onClosing) listener(member);
+    if (!member.isClassic) for (const listener of this.onClosing) listener(member);
   }
 
   /** Gives another address to the next process of a member that is down. */
@@ -253,12 +269,11 @@ export class SimulatedCluster {
     const { rng, lan: options } = this.plan;
     peer.receiverIndex = peer.processNumber;
     peer.signer = deterministicSigner(rng, `${peer.processNumber}`);
-    peer.instance = this.spawn(peer, (runtime) =>
+    const instance = this.spawn(peer, (runtime) =>
       this.factory.lanPeer(runtime, peer, lan.ips(), options?.network),
     );
     lan.updateRecord(peer, 1);
-    watchInvariants(peer.instance);
-    for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
+    this.serviceStarted(peer, instance);
   }
 
   private startSeed(seed: SeedMember, keepsState: boolean): void {
@@ -279,9 +294,7 @@ export class SimulatedCluster {
     if (this.plan.maps?.dataDir && !(keepsState && peer.disk))
       peer.disk = new SimulatedDisk(mapFileHeader);
     const previousStore = keepsState ? peer.peerStore : undefined;
-    // A store does not recognize a message in the line that is written later for old peers.
-    if (previousStore === undefined || this.plan.agent?.old)
-      peer.receiverIndex = peer.processNumber;
+    if (previousStore === undefined) peer.receiverIndex = peer.processNumber;
     if (peer.signer !== undefined) {
       peer.peerStore =
         previousStore?.forNextRun(this.simulator.wallMs) ?? new InMemoryPeerStore(this.limits);
@@ -294,22 +307,38 @@ export class SimulatedCluster {
       peer.metPeers = new MetPeers(new Set([...known, ...peer.knownPeers].map(({ id }) => id)));
     }
     const lastNumber = keepsState ? (peer.instance?.node.gossip.lastNumber ?? 0) : 0;
-    peer.instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));
-    watchInvariants(peer.instance);
-    for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
+    const classicShare = this.plan.agent?.classic ?? 0;
+    peer.isClassic = classicShare > 0 && this.random.fraction() < classicShare;
+    if (peer.isClassic) return this.startClassicRelay(peer, lastNumber);
+    const instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));
+    this.serviceStarted(peer, instance);
   }
 
-  private spawn<N extends ServicePeer | Seed>(
-    member: ClusterMember<NodeRole, N>,
+  private startClassicRelay(peer: PeerMember, lastNumber: number): void {
+    peer.monitor = undefined;
+    peer.instance = this.spawn(peer, (runtime) =>
+      this.factory.classicRelay(runtime, peer, lastNumber),
+    );
+    for (const listener of this.onClassicRelayStarted) listener(peer);
+  }
+
+  private serviceStarted(peer: PeerMember, instance: SimulatedProcess<ServicePeer>): void {
+    peer.instance = instance;
+    watchInvariants(instance);
+    for (const listener of this.onPeerStarted) listener(peer, instance.node);
+  }
+
+  private spawn<N extends Peer | Seed>(
+    member: Member,
     make: (runtime: Runtime) => N,
   ): SimulatedProcess<N> {
     const { address, role, signer } = member;
     const recorder = (entry: LogEntry) => {
       member.monitor?.record(entry.record);
-      this.recorder(member as Member, entry);
+      this.recorder(member, entry);
     };
     const shared = this.plan.isClosed ? ['secret'] : undefined;
-    const secrets = this.lan?.secretsOf(member as Member) ?? shared;
+    const secrets = this.lan?.secretsOf(member) ?? shared;
     const start = (process: SimulatedProcess) => {
       process.clock.jump(member.clockErrorMs);
       return make(process);

@@ -27,7 +27,7 @@ export const lieDescriptions: Readonly<Record<Lie, string>> = {
 
 /** No peer runs at these addresses. */
 const phantoms = Array.from({ length: 20 }, (_, n) => `127.9.9.9:${9_001 + n}`);
-/** No seed has these keys. Their names must stay, since the logs of old plans depend on them. */
+/** No seed has these keys. Their names must stay, since the logs of stored plans depend on them. */
 const outsiders = [1, 2, 3].map((n) => deterministicSigner(0, `stranger ${n}`));
 const messagesPerTurn = 4;
 const heardMax = 1_000;

@@ -46,7 +46,7 @@ export class Operator {
     for (let run = 1; run <= fault.runs; run += 1) {
       yield () => isReady(peer);
       this.announce(`${peer.name} does its job`);
-      yield* this.cluster.onJob.map((work) => work(peer));
+      if (!peer.isClassic) yield* this.cluster.onJob.map((work) => work(peer));
       yield* this.replace(fault.node, fault, run < fault.runs ? 0 : null);
     }
   }

@@ -3,10 +3,14 @@ import { type Excuse, excuses } from '../properties/excuses.js';
 
 export type ExcuseCounts = Readonly<Partial<Record<Excuse, number>>>;
 
-/** The sum names every excuse, so that it also shows those that have never applied. */
+/**
+ * The sum names every excuse, so that it also shows those that have never applied. A stored part
+ * keeps its counts of excuses that no longer exist.
+ */
 export function sumOfCounts(parts: readonly (ExcuseCounts | undefined)[]): ExcuseCounts {
   const sumOf = (name: Excuse) => parts.reduce((sum, part) => sum + (part?.[name] ?? 0), 0);
-  return Object.fromEntries((Object.keys(excuses) as Excuse[]).map((name) => [name, sumOf(name)]));
+  const names = Object.keys(Object.assign({}, excuses, ...parts)) as Excuse[];
+  return Object.fromEntries(names.map((name) => [name, sumOf(name)]));
 }
 
 /** A table with the most frequent excuse first. It is empty if no excuse has applied. */

@@ -59,7 +59,7 @@ export interface FuzzResult {
   readonly failures: readonly FailedRun[];
   /** The number of further runs that failed as the corpus expects. */
   readonly knownFailures?: number;
-  /** The runs that have needed each excuse. The parts of earlier versions lack this. */
+  /** The runs that have needed each excuse. A stored part may lack this. */
   readonly excuses?: ExcuseCounts;
 }
 

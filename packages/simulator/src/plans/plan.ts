@@ -184,7 +184,9 @@ const agent = z.strictObject({
   largeBytes: sizeUpTo(1_000_000).describe('size of a large message: a number or a range'),
   burstMax: z.int().min(0).default(0).describe('messages that a user may publish at once'),
   validators: share.default(0).describe('share of the processes whose validators ignore spam'),
-  old: share.default(0).describe('share of the processes that act like a version without streams'),
+  classic: share
+    .default(0)
+    .describe('share of the processes that are classic relays, which forward only gossip'),
   busyMs: time.default(0).describe('time for which a user sometimes reads no messages'),
   requests: z.boolean().optional().describe('whether users also send requests to single members'),
   subscriptions: subscriptions
@@ -395,15 +397,7 @@ type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
 
 export const faultKinds = Object.keys(faultSchemas) as Fault['kind'][];
 
-/** Stored plans may name limits that no longer exist. */
-const formerLimitNames = [
-  'idleStreamMs',
-  'topicListsBytesMax',
-  'directQueueBytesMax',
-  'openRequestsMax',
-  'unansweredBytesMax',
-];
-const limitNames = [...Object.keys(ALL_LIMITS), ...formerLimitNames] as (keyof AllLimits)[];
+const limitNames = Object.keys(ALL_LIMITS) as (keyof AllLimits)[];
 
 /** Maximum length of a plan: a thousand peers that come and go for an hour, with every fault. */
 export const planCharactersMax = 16_777_216;
@@ -515,6 +509,10 @@ export const planSchema = z
     if (plan.agent !== null && peerSettings.diffusionMs !== undefined) {
       refuse(['agent'], 'topics and queries name their author, which `diffusionMs` hides');
     }
+    if (plan.agent?.classic && !allowsClassicRelays(plan)) {
+      const message = 'classic relays need `tcp` without a mesh, and take no `maps` or `steady`';
+      refuse(['agent', 'classic'], message);
+    }
     if (transport === 'udp' && overlay === 'mesh') {
       refuse(['overlay'], 'with `udp` the neighbors are fixed, so there is no mesh');
     }
@@ -575,6 +573,16 @@ export function nodesIn(fault: Fault): readonly string[] {
 export function hasNode(size: { seeds: number; peers: number }, name: string): boolean {
   const [role, number] = name.split(' ');
   return Number(number) <= (role === 'seed' ? size.seeds : size.peers);
+}
+
+/**
+ * A classic program joins only an open network over TCP that is no mesh. The users of `maps` and
+ * `steady` need the service on every peer.
+ */
+export function allowsClassicRelays(plan: Readonly<Record<string, unknown>>): boolean {
+  const { transport = 'tcp', overlay, graph, lan, maps, steady } = plan;
+  const isMesh = overlay === 'mesh' && graph === undefined;
+  return transport === 'tcp' && !isMesh && !lan && !maps && !steady;
 }
 
 /** Whether the processes of this peer have `--history`. */

@@ -9,6 +9,7 @@ import type { AllLimits } from '../all-limits.js';
 import type { KillMode } from '../network/simulated-process.js';
 import { busyProcessPlan } from './busy-process.js';
 import { withChangingSubscriptions } from './changing-subscriptions.js';
+import { withClassicRelays } from './classic-relays.js';
 import { drawsFrom } from './draws.js';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
 import {
@@ -29,7 +30,7 @@ export const randomLanPlan = (rng: number) =>
 export function randomStreamsPlan(rng: number): Plan {
   if (rng % 16 === 9) return busyProcessPlan(rng);
   if (rng % 16 === 5 || rng % 16 === 12) return turnoverPlan(rng);
-  return withChangingSubscriptions(withServiceFaults(streamsPlan(rng)));
+  return withClassicRelays(withChangingSubscriptions(withServiceFaults(streamsPlan(rng))));
 }
 export const randomMapsPlan = (rng: number) => withServiceFaults(mapsPlan(rng));
 
@@ -90,10 +91,7 @@ function randomFiles(rng: number): NonNullable<PlanInput['files']> | null {
   };
 }
 
-/**
- * The plan of a random seed. Two plans in five use the agent. That part is drawn separately, so the
- * other plans are the same as in earlier versions.
- */
+/** The plan of a random seed. Two plans in five use the agent. */
 export function randomPlan(rng: number): Plan {
   const plan = randomNetworkPlan(rng);
   if (rng % 5 > 1 || plan.peer.diffusionMs !== undefined) return plan;
@@ -334,7 +332,7 @@ function streamsPlan(rng: number): Plan {
       largeBytes: [0, oneOf(2_000, 2_000, 200_000)],
       burstMax: oneOf(3, 10, 10, 100),
       validators: oneOf(0, 0, 0.3),
-      ...oneOf<object>({}, { old: 0.3 }, mayLie ? { lie } : {}),
+      ...oneOf<object>({}, {}, mayLie ? { lie } : {}),
       busyMs: oneOf(0, between(100, forMs)),
       settings: {
         ...oneOf({}, {}, { retentionBytes: 65_536 }, { retentionMs: between(1_000, 5_000) }),

@@ -177,7 +177,7 @@ export function withServiceFaults(usual: Plan): Plan {
   const episode = (episodes[name] as () => Episode)();
   const forMs = atMs + (episode.forMs ?? 4_000);
   const others = isAlone ? [] : plan.faults.filter((fault) => fault.atMs <= forMs);
-  const calm = isAlone && { old: 0, lie: undefined, busyMs: 0, validators: 0 };
+  const calm = isAlone && { lie: undefined, busyMs: 0, validators: 0 };
   const callIntervalMs: [number, number] = [10, Math.round(forMs / 5)];
   return parsePlan({
     ...plan,

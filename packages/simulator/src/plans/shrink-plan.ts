@@ -23,7 +23,7 @@ function simplerPlans(plan: Plan): Plan[] {
   if (files !== null) add({ files: { ...files, count: 1, versions: 1 } });
   add({ agent: null });
   if (agent !== null) {
-    const none = { largeBytes: 0, validators: 0, old: 0, busyMs: 0, settings: {} };
+    const none = { largeBytes: 0, validators: 0, classic: 0, busyMs: 0, settings: {} };
     const simplest = { topics: 1, ...none, lie: undefined, burstMax: agent.burstMax >> 2 };
     for (const [key, value] of Object.entries(simplest)) add({ agent: { ...agent, [key]: value } });
   }

@@ -71,7 +71,7 @@ export class Claims {
     const { troubles } = this.checker;
     const { user } = sink;
     const { author, index, calledMs } = message;
-    if (index < (user.guesses.get(author) ?? 0)) return 'start-behind-old-relay';
+    if (index < (user.guesses.get(author) ?? 0)) return 'only-classic-path';
     const interval = intervalFor(sink, message) as Interval;
     if (hasBegun(interval, message)) return undefined;
     const pausedMs = troubles.pauseAtStartMs(user);
@@ -113,9 +113,7 @@ export class Claims {
     const mayHaveHad = (one: Station) =>
       one !== user.station && one.peer === user.peer && one.neighborsSince(calledMs).length > 0;
     if (user.remembers && routes.all.some(mayHaveHad)) return 'history-before-restart';
-    if (!this.cluster.plan.agent?.old) return undefined;
-    const route = routes.between(author.station, user.station, calledMs);
-    return route.some(({ isOld }) => isOld) ? 'start-behind-old-relay' : undefined;
+    return routes.mayHaveOnlyLines(author.station, user.station, calledMs);
   }
 
   /** Whether the message is too old for the sink, if no excuse applies. */
@@ -158,8 +156,10 @@ export class Claims {
     if (user.undated.has(author) && this.mayCountAsNew(user, message, queues)) return 'age-unknown';
     if (this.mayBeMisdatedByRelay(user, message, route)) return 'age-unknown';
     if (this.hasWaitedForRelay(user, message, route)) return 'age-unknown';
-    if (route.some(({ isOld }) => isOld)) return 'age-behind-old-relay';
-    return route.some(({ isLiar }) => isLiar) ? 'delayed-by-liar' : undefined;
+    if (route.some(({ isLiar }) => isLiar)) return 'delayed-by-liar';
+    // A flooded line has no age.
+    if (topic !== '') return undefined;
+    return routes.mayHaveOnlyLines(author.station, user.station, message.calledMs);
   }
 
   /**

@@ -60,12 +60,6 @@ export const excuses = {
     'Outside of a full mesh, it waits at most a minute, or half of `retentionTime`',
   ),
   'relay-closes': limits('If the peer through which it waits closes, it gets the gap at once.'),
-  'lost-by-old-relay': limits(
-    'A relay of such a version cannot be asked for a message that it has not forwarded.',
-  ),
-  'overtaken-by-old-relay': limits(
-    'If the relay lets 4,096 later messages overtake one, that message becomes a gap.',
-  ),
   'delivered-before-restart': limits(
     'A peer also skips messages in this way if it cannot rule out that it has already delivered them.',
   ),
@@ -87,7 +81,6 @@ export const excuses = {
   'only-lines-left': limits(
     'A gap is also inexact if only a short text without a topic is left of an author that has died.',
   ),
-  'counts-behind-old-relay': limits('Other counts are then upper bounds'),
   'liar-miscounts': security(
     'A neighbor that is the only path can also withhold them, and understate the loss.',
   ),
@@ -103,7 +96,6 @@ export const excuses = {
 
   // A loss goes unreported.
 
-  'gap-behind-old-relay': limits("a gap for an author's first messages can follow its later ones."),
   'history-before-restart': limits(
     'With `--known-peers`, a restarted peer skips the history that had reached it before.',
   ),
@@ -117,14 +109,14 @@ export const excuses = {
   'clock-drifts': limits(
     'A clock that runs too fast or too slowly dates the message before the subscription.',
   ),
-  'start-behind-old-relay': limits(
-    "The only path leads through such a version, and the message is its author's first or last.",
-  ),
-  'handover-with-old-peers': limits(
-    'These versions confirm no handover, so a peer that has only such neighbors closes without a warning.',
-  ),
   'entries-in-data-file': limits(
     'A peer that closes without a neighbor leaves its map entries only in its file.',
+  ),
+
+  // Only flooded lines connect an author and a subscriber.
+
+  'only-classic-path': limits(
+    'While the only path from an author leads through a classic program, a peer gets only short texts without a topic, and cannot ask for other messages, their counts or their ages.',
   ),
 
   // A subscription begins too early.
@@ -135,21 +127,14 @@ export const excuses = {
   'age-by-wrong-clock': limits(
     'If clocks disagree, or a machine has slept, a message that had to wait for a connection counts as new.',
   ),
-  'age-behind-old-relay': limits('Older messages can arrive if a forwarding peer has delayed them'),
 
-  // A message, a receipt or a liveness reply is late.
+  // A message or a liveness reply is late.
 
   'behind-slow-subscribers': limits(
     '`publish` waits while the subscribers of its topic read too slowly, and your later calls wait behind it.',
   ),
-  'receipt-behind-old-relay': limits(
-    "The author's next messages wait 35 seconds for that one, so their receipts can come too late.",
-  ),
   'delayed-by-liar': security(
     "With TLS, a neighbor cannot change, repeat or reorder another author's messages, but can delay them by seconds.",
-  ),
-  'starved-by-old-peer': limits(
-    'On a narrow link, their messages can delay liveness replies until a live member counts as dead.',
   ),
   'starved-by-lines': limits(
     'If they alone overload the link, they can delay liveness replies until a live member counts as dead.',

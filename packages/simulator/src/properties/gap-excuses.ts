@@ -89,7 +89,7 @@ export class GapExcuses {
     const searchMs = meetingMs + this.cluster.limits.sourcePatienceMsMax;
     if (!graph && route.some(({ startMs }) => nowMs < startMs + searchMs)) return true;
     const hasLarge = [agent?.largeBytes ?? 0].flat().some((bytes) => bytes > shortBytesMax);
-    const isOpenRing = route.some(({ isOld, stays }) => isOld || !stays);
+    const isOpenRing = route.some(({ isClassic, stays }) => isClassic || !stays);
     return graph === 'ring' && (peers > shortRingPeersMax || hasLarge || isOpenRing);
   }
 
@@ -172,10 +172,12 @@ export class GapExcuses {
     if (this.mayLackTime(sink, uncovered, route)) return 'subscribed-before-gap';
     if (this.mayLackCounts(sink, first, route)) return 'many-topics';
     if (this.mayKnowOnlyLines(user, uncovered)) return 'only-lines-left';
-    if (route.some(({ isOld }) => isOld) || this.mayBeOvertaken(user, first, route))
-      return 'counts-behind-old-relay';
     if (route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
-    return this.mayDoubtOlder(user, uncovered) ?? this.mayForget;
+    return (
+      this.mayDoubtOlder(user, uncovered) ??
+      this.mayForget ??
+      this.checker.routes.mayHaveOnlyLines(first.author.station, user.station, first.calledMs)
+    );
   }
 
   /**
@@ -296,26 +298,18 @@ export class GapExcuses {
     const { author, calledMs } = message;
     const { routes } = this.checker;
     const route = this.routeOf(user, message);
-    // An old relay cannot be asked for a message that it has not forwarded.
     const hasOwnPath =
       routes.relayCount(author.station, user.station, calledMs) !== undefined &&
       !routes.isHindered(route, calledMs);
-    const hasOld = route.some(({ isOld }) => isOld);
-    if (hasOld && !hasOwnPath) return 'lost-by-old-relay';
-    if (this.mayBeOvertaken(user, message, route)) return 'overtaken-by-old-relay';
     const sinceMs = this.cluster.simulator.nowMs - meetingMs;
     const hasHonestPath = routes.relayCount(author.station, user.station, sinceMs) !== undefined;
     if (!hasHonestPath && route.some(({ isLiar }) => isLiar)) return 'liar-miscounts';
     // A peer that has lost its position must not risk duplicates.
-    return (hasOwnPath ? undefined : this.mayEndWait(user, message, route)) ?? this.mayForget;
-  }
-
-  /** The lines of an old neighbor can also overtake the frames of a direct link. */
-  private mayBeOvertaken(user: User, message: Publication, route: readonly Station[]): boolean {
-    const { author, index, calledMs } = message;
-    const laterCount = author.published.length - index - 1;
-    if (laterCount < this.cluster.limits.earlyMessagesMax) return false;
-    return [...route, ...user.station.neighborsSince(calledMs)].some(({ isOld }) => isOld);
+    return (
+      (hasOwnPath ? undefined : this.mayEndWait(user, message, route)) ??
+      this.mayForget ??
+      routes.mayHaveOnlyLines(author.station, user.station, calledMs)
+    );
   }
 
   /** A relay that lacks a message waits for its author, but must not lose the later messages. */

@@ -7,7 +7,12 @@ import type { Loss } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { contactsOf } from '@hearsay/peer/with-service/expected-peers';
 import type { MessagingService } from '@hearsay/service/service';
-import { faultGraceMs, isRunning, type PeerMember } from '../cluster/cluster-member.js';
+import {
+  faultGraceMs,
+  isRunning,
+  type PeerMember,
+  servicePeerOf,
+} from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { Excuse } from './excuses.js';
 import type { Judging } from './judging.js';
@@ -25,7 +30,7 @@ interface Close {
   told?: Loss;
   /** The processes that may have confirmed the handover. They are known at the exit. */
   heirs?: readonly Process[];
-  /** Whether an honest neighbor with streams has stayed, and nothing has hindered the two. */
+  /** Whether an honest neighbor with the service has stayed, and nothing has hindered the two. */
   hasSoundHeir?: boolean;
 }
 
@@ -92,15 +97,11 @@ export class HandoverMonitor {
     for (const one of chain) {
       if (group.includes(one)) continue;
       const station = routes.stationOf(one);
-      if (station.isOld) return 'handover-with-old-peers';
       if (station.isLiar) return 'liar-miscounts';
       const { heirs, told } = this.closes.get(one) ?? {};
       if (told?.[what]) return 'close-warned';
       if (heirs === undefined) return one === process ? 'author-crashed' : 'holders-gone';
-      // An old peer confirms nothing, so it counts only if no other neighbor has stayed.
-      const isOld = (heir: Process) => routes.stationOf(heir).isOld;
-      const hasCurrent = this.closes.get(one)?.hasSoundHeir;
-      for (const heir of heirs) if (!hasCurrent || !isOld(heir)) chain.add(heir);
+      for (const heir of heirs) chain.add(heir);
     }
     return group.some((one) => chain.has(one)) ? undefined : 'holders-gone';
   }
@@ -122,7 +123,7 @@ export class HandoverMonitor {
    */
   private canFind(process: Process, other: Process): boolean {
     if (!process || areNeighbors(process, other)) return true;
-    return contactsOf(process.node).includes(other?.id ?? '');
+    return contactsOf(servicePeerOf(process)).includes(other?.id ?? '');
   }
 
   /** Members that close together cannot wait for a process that none of them could have found. */
@@ -139,7 +140,7 @@ export class HandoverMonitor {
     const station = routes.stationOf(heir);
     const closing = routes.stationOf(process);
     // A liar's own frames can keep its neighbors from confirming.
-    if (!station.stays || station.isOld || station.isLiar || closing.isLiar) return false;
+    if (!station.stays || station.isLiar || closing.isLiar) return false;
     // A process that has neighbors of its own need not find those of the former one at its address.
     if (closing.links.size > 0 && !closing.links.has(station)) return false;
     return !routes.isHindered([station, closing], sinceMs - faultGraceMs);
@@ -200,7 +201,7 @@ function areNeighbors(one: Process, other: Process): boolean {
 
 /** `useMaps` would start the exchange that is being checked, so this goes around the agent. */
 export function serviceOf(process: Process): MessagingService | undefined {
-  return process?.node.service;
+  return process && servicePeerOf(process).service;
 }
 
 export function valuesOf(process: Process): unknown[] {

@@ -10,6 +10,7 @@ import {
   isRunning,
   type Member,
   type PeerMember,
+  servicePeerOf,
 } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
@@ -68,7 +69,8 @@ export class LanMonitor {
     const living = this.cluster.running(this.cluster.peers);
     const expected = living.map(({ memberName, id }) => `${memberName} ${id} alive`).sort();
     return living.flatMap((peer): UnmetProperty[] => {
-      const listed = (peer.instance?.node.agent.members() ?? [])
+      const listed = servicePeerOf(peer.instance)
+        .agent.members()
         .filter(({ status, address }) => isLive(status) && !spared.includes(address))
         .map(({ name, address, status }) => `${name} ${address} ${status}`);
       const lacking = expected.filter((one) => !listed.includes(one));
@@ -125,7 +127,9 @@ export class LanMonitor {
     const heardMs = this.eventMs.get(peer)?.get(other.id) ?? -Infinity;
     if (!isRunning(other) || heardMs < this.checker.routes.stationOf(other.instance).startMs)
       return false;
-    const entry = peer.instance?.node.agent.members().find(({ address }) => address === other.id);
+    const entry = servicePeerOf(peer.instance)
+      .agent.members()
+      .find(({ address }) => address === other.id);
     return entry?.name === other.memberName && entry.status === 'alive';
   }
 
@@ -152,15 +156,11 @@ export class LanMonitor {
     if (event === 'dead' && !isCurrent && this.listsAsAlive(peer, other))
       return this.checker.report('last-event-true', [peer, other], `${found}, which has moved`);
     // Silence looks like death, unless a third member still hears both.
-    const { troubles, routes, excuses } = this.checker;
+    const { troubles, excuses } = this.checker;
     const mayMiss = this.reachability.mayMissEachOther(peer, other);
     if (!isCurrent || (mayMiss && !troubles.isMeshWhole(simulator.nowMs))) return;
     const fail = (property: Property, ownExcuse?: Excuse | false) => {
-      // Any member may have raised the accusation.
-      const excuse =
-        (this.isShutOut(peer, other) && 'alone-before-firewall') ||
-        ownExcuse ||
-        peers.map((one) => routes.mayStarve(one, other)).find(Boolean);
+      const excuse = this.isShutOut(peer, other) ? 'alone-before-firewall' : ownExcuse;
       if (!excuses.accept(excuse)) this.checker.report(property, [peer, other], found);
     };
     if (event === 'dead') return fail('dead-if-unreachable');

@@ -3,7 +3,7 @@
  * another ready owner. The monitor asks each newcomer in the way that `peer.ready()` does.
  */
 import type { LogRecord } from '@hearsay/common/log/records';
-import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
+import { isRunning, type PeerMember, servicePeerOf } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { serviceOf, stays, valuesOf } from './handover-monitor.js';
 import type { UnmetProperty } from './properties.js';
@@ -55,7 +55,8 @@ export class ReadinessMonitor {
     const startMs = simulator.nowMs;
     const check = () => {
       if (!stays(newcomer)) return;
-      if (simulator.nowMs === startMs) newcomer.run(() => newcomer.node.agent.watchReadiness());
+      if (simulator.nowMs === startMs)
+        newcomer.run(() => servicePeerOf(newcomer).agent.watchReadiness());
       const pauseMs = Math.ceil((simulator.nowMs - startMs + 1) / 100);
       if (!isReady(peer)) return simulator.at(simulator.nowMs + pauseMs, check);
       const held = valuesOf(newcomer);
@@ -76,7 +77,7 @@ export class ReadinessMonitor {
     const isCutOff = ({ instance, joinedMs }: PeerMember) => {
       if (instance === undefined || !stays(instance)) return false;
       // A peer can have the maps of its side of a cut while it still tries to join the other side.
-      if (cuts.length > 0 && !instance.node.agent.whyNotCaughtUp()) return true;
+      if (cuts.length > 0 && !servicePeerOf(instance).agent.whyNotCaughtUp()) return true;
       if (joinedMs === undefined) return false;
       return instance.node.neighbors.size === 0 || cuts.some(({ atMs }) => atMs > joinedMs);
     };
@@ -122,6 +123,6 @@ function isReady({ instance, monitor }: PeerMember): boolean {
 function ownersOf(key: string, peers: readonly PeerMember[], quorum: number): PeerMember[] {
   return peers.filter((peer) => {
     if (!isReady(peer) || !serviceOf(peer.instance)?.members.list.isActive) return false;
-    return processOf(peer).node.agent.useOwners().of(key, { quorum })?.address === peer.id;
+    return servicePeerOf(peer.instance).agent.useOwners().of(key, { quorum })?.address === peer.id;
   });
 }

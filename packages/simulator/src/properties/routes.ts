@@ -3,7 +3,7 @@
  * hindered them. It knows the faults from the plan, and the links from the logs of the peers.
  */
 import type { LogRecord } from '@hearsay/common/log/records';
-import { faultGraceMs, type Member, type PeerMember } from '../cluster/cluster-member.js';
+import { faultGraceMs, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { Fault } from '../plans/plan.js';
 import type { Excuse } from './excuses.js';
@@ -21,8 +21,8 @@ export class Station {
   readonly instance: PeerMember['instance'];
   readonly address: string;
   readonly startMs: number;
-  /** Whether it acts like a version without streams. */
-  readonly isOld: boolean;
+  /** A classic relay forwards only gossip, so it is no part of a path for the service. */
+  readonly isClassic: boolean;
   /** The periods for which it has had each other process as a neighbor. */
   readonly links = new Map<Station, Period[]>();
   /** The periods in which its program has read no messages. */
@@ -32,7 +32,7 @@ export class Station {
     this.instance = peer.instance;
     this.address = peer.id;
     this.startMs = peer.changedAtMs;
-    this.isOld = peer.isOld;
+    this.isClassic = peer.isClassic;
   }
 
   get isLiar(): boolean {
@@ -78,7 +78,9 @@ export class Routes {
     private readonly reachability: Reachability,
   ) {
     if (!cluster.plan.agent && !cluster.plan.maps && !cluster.lan) return;
-    cluster.onPeerStarted.push((peer) => this.stations.set(peer.instance, new Station(peer)));
+    const add = (peer: PeerMember) => this.stations.set(peer.instance, new Station(peer));
+    cluster.onPeerStarted.push(add);
+    cluster.onClassicRelayStarted.push(add);
   }
 
   /** All processes that have ever run. This is empty unless the plan has a service. */
@@ -133,18 +135,29 @@ export class Routes {
   }
 
   /**
-   * The relays on the shortest path of honest processes with streams that has connected the two for
+   * The relays on the shortest path of honest processes with the service that has connected the two for
    * that whole time. This is undefined if there is no such path.
    */
   relayCount(author: Station, reader: Station, sinceMs: number): number | undefined {
     const counts = new Map([[author, -1]]);
     for (const [one, count] of counts) {
       for (const other of one.links.keys()) {
-        if (counts.has(other) || !other.stays || other.isOld || other.isLiar) continue;
+        if (counts.has(other) || !other.stays || other.isClassic || other.isLiar) continue;
         if (one.wasLinkedTo(other, sinceMs, this.nowMs)) counts.set(other, count + 1);
       }
     }
     return counts.get(reader);
+  }
+
+  /** The excuse for two processes that classic relays alone may have connected since that time. */
+  mayHaveOnlyLines(author: Station, reader: Station, sinceMs: number): Excuse | undefined {
+    if (!this.cluster.plan.agent?.classic) return undefined;
+    const route = this.between(author, reader, sinceMs);
+    const others = route.filter(({ isClassic }) => !isClassic);
+    if (others.length === route.length) return undefined;
+    const hasOwnPath =
+      this.relayCount(author, reader, sinceMs) !== undefined && !this.isHindered(others, sinceMs);
+    return hasOwnPath ? undefined : 'only-classic-path';
   }
 
   /** The faults that have acted on these processes, or between them, within that time. */
@@ -171,20 +184,6 @@ export class Routes {
     const lengthOf = ({ sinceMs, untilMs }: Period) =>
       Math.max(0, Math.min(untilMs, this.nowMs + 1) - Math.max(sinceMs, fromMs));
     return route.flatMap(({ pauses }) => pauses).reduce((sum, one) => sum + lengthOf(one), 0);
-  }
-
-  /** A version without streams paces nothing, so its data fills a narrow link for all others. */
-  mayStarve(one: Member, other: Member): Excuse | undefined {
-    const sinceMs = this.nowMs - faultGraceMs;
-    const hasOldTraffic = (peer: PeerMember) => {
-      const neighbors = this.stations.get(peer.instance)?.neighborsSince(sinceMs) ?? [];
-      return peer.isOld || neighbors.some(({ isOld }) => isOld);
-    };
-    const isNarrow = (peer: PeerMember) =>
-      this.troubles.among([peer], sinceMs).some(({ kind }) => kind === 'narrow');
-    const isStarved = (peer: Member) =>
-      peer.role === 'peer' && isNarrow(peer) && hasOldTraffic(peer);
-    return [one, other].some(isStarved) ? 'starved-by-old-peer' : undefined;
   }
 
   private get nowMs(): number {

@@ -10,7 +10,7 @@ import { isRunning, type Member, type PeerMember } from '../cluster/cluster-memb
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
 import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
-import { type Excuse, UsedExcuses } from './excuses.js';
+import { UsedExcuses } from './excuses.js';
 import { FileMonitor } from './file-monitor.js';
 import { HandoverMonitor } from './handover-monitor.js';
 import { LanMonitor } from './lan-monitor.js';
@@ -25,7 +25,7 @@ import { VoteMonitor } from './vote-monitor.js';
 /** Maximum number of breaches that are kept, since the first ones explain most. */
 const breachesMax = 20;
 
-/** The lines for old peers may be written later, so `SequenceChecker` checks what users publish. */
+/** What users publish is checked where they receive it, whether it travels as gossip or not. */
 const isPublished = ({ message }: { message: string }) => message.includes(':message ');
 
 export class SafetyChecker {
@@ -122,12 +122,8 @@ export class SafetyChecker {
     const { livenessIntervalMs, strikesMax } = this.cluster.plan.peer;
     const { nowMs } = this.cluster.simulator;
     if (nowMs - (other.joinedMs ?? nowMs) < (strikesMax + 1) * livenessIntervalMs) return;
-    if (this.excuses.accept(this.mayStarve(member, other))) return;
+    if (this.excuses.accept(this.lineLoad.mayStarve(member, other))) return;
     this.report('removed-if-unreachable', [member, other], 'it takes a running neighbor for dead');
-  }
-
-  private mayStarve(one: Member, other: Member): Excuse | undefined {
-    return this.routes.mayStarve(one, other) ?? this.lineLoad.mayStarve(one, other);
   }
 
   private checkRemoval(seed: Member, { peer, reason, reporter }: RecordOf<'removed'>): void {
@@ -141,7 +137,7 @@ export class SafetyChecker {
       ? this.cluster.memberAt(reporter ?? '')
       : undefined;
     if (trusted !== undefined && this.reachability.mayMissEachOther(trusted, member)) return;
-    if (this.excuses.accept(this.mayStarve(seed, member))) return;
+    if (this.excuses.accept(this.lineLoad.mayStarve(seed, member))) return;
     const by = reporter === undefined ? '' : ` by ${reporter}`;
     this.report('removed-if-unreachable', [seed, member], `removed as ${reason}${by}`);
   }

@@ -19,7 +19,7 @@ import type { Excuse } from './excuses.js';
 import { GapExcuses } from './gap-excuses.js';
 import type { Property, ReportBreach, UnmetProperty } from './properties.js';
 import type { SafetyChecker } from './safety-checker.js';
-import { isClockFault, meetingMs } from './troubles.js';
+import { meetingMs } from './troubles.js';
 import type { Publication, Sink, User } from './user.js';
 
 /**
@@ -36,7 +36,7 @@ const isHistory = ({ user }: Sink, { calledMs }: Publication) => calledMs < user
 const noticeMs = 3_000;
 
 export class SequenceChecker {
-  /** All honest processes with streams that have ever run. */
+  /** All honest processes with the service that have ever run. */
   readonly users: User[] = [];
   /** The messages of all processes, in the order of their calls. */
   readonly publications: Publication[] = [];
@@ -100,25 +100,16 @@ export class SequenceChecker {
     this.keep(sink, author.address, next);
   }
 
-  /**
-   * Behind an old relay, a peer cannot tell what an older author has published for it. Only their
-   * two clocks show that an author is younger, and a fault can delay the record with its start.
-   */
+  /** A classic relay cannot tell a peer where an author's messages begin for it. */
   private mayGuess({ station, startMs }: User, author: User): boolean {
-    const { routes } = this.checker;
-    if (!this.cluster.plan.agent?.old) return false;
-    const areClocksRight = !routes.faultsOn([station, author.station], startMs).some(isClockFault);
-    const route = routes.between(author.station, station, startMs);
-    const knowsStart = areClocksRight && !routes.isHindered(route, author.startMs);
-    return (startMs > author.startMs || !knowsStart) && route.some(({ isOld }) => isOld);
+    const sinceMs = Math.max(startMs, author.published[0]?.calledMs ?? 0);
+    return this.checker.routes.mayHaveOnlyLines(author.station, station, sinceMs) !== undefined;
   }
 
   /** The process has guessed a beginning, and was owed the message before that. */
   private mayHaveGuessedLate({ user }: Sink, author: User): Excuse | undefined {
     const skipped = author.published[(user.guesses.get(author) ?? 0) - 1];
-    return skipped && !this.claims.isBeforeStart(user, skipped)
-      ? 'gap-behind-old-relay'
-      : undefined;
+    return skipped && !this.claims.isBeforeStart(user, skipped) ? 'only-classic-path' : undefined;
   }
 
   get mayForget(): Excuse | undefined {
@@ -162,7 +153,7 @@ export class SequenceChecker {
     // A guessed beginning can turn out to be too late when later messages are already delivered.
     const isLate = !gap.exact && runs.some((one) => gap.missed <= (user.guesses.get(one) ?? 0));
     const readings = fitting.map(({ next }) => next);
-    if (isLate && gap.missed > 0 && this.accept('gap-behind-old-relay'))
+    if (isLate && gap.missed > 0 && this.accept('only-classic-path'))
       return this.keep(sink, gap.author, [...this.readingsOf(sink, gap.author), ...readings]);
     const total = Object.values(gap.topics).reduce((sum, count) => sum + count, 0);
     if (fitting.length === 0 || gap.missed < 1 || total !== (gap.exact ? gap.missed : 0))

@@ -33,9 +33,9 @@ export class Troubles {
   private readonly faults: readonly Fault[];
 
   constructor(private readonly cluster: SimulatedCluster) {
-    const { old, lie, busyMs } = cluster.plan.agent ?? {};
+    const { lie, busyMs } = cluster.plan.agent ?? {};
     this.isNetworkBad = mayCauseTimeouts(cluster.simulator.options);
-    this.areConstant = Boolean(old || lie || busyMs) || this.isNetworkBad;
+    this.areConstant = Boolean(lie || busyMs) || this.isNetworkBad;
     this.faults = faultScheduleOf(cluster.plan).filter(({ kind }) => !routine.includes(kind));
   }
 

@@ -13,6 +13,7 @@ import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
+import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { ServicePeer, type ServicePeerOptions } from '@hearsay/peer/with-service/service-peer';
 import { Seed } from '@hearsay/seed/seed';
@@ -141,6 +142,23 @@ export class TestCluster {
       udp: { secret: `secret of ${port}`, name: idAt(port), utcOffsetMsAt: () => 3_600_000 },
       settings: { transport, neighborsMin, limitsAuthors: true, refusesClassic: true },
     });
+  }
+
+  /**
+   * Starts the assignment's peer without the service, with these neighbors over TCP. Like a classic
+   * program, it forwards only gossip. It has no agent, so it is not among the `peers`.
+   */
+  startClassicRelay(port: number, neighbors: readonly number[] = []): SimulatedProcess<Peer> {
+    const self = this.addressOf(port);
+    const neighborsMin = Math.max(1, neighbors.length);
+    const options = {
+      self,
+      random: this.randomOf(self),
+      limits: this.limits,
+      neighbors: neighbors.map((one) => this.addressOf(one)),
+      settings: { ...fastPeer, quiet: true, ...seedlessPeer, neighborsMin, ...this.options.peer },
+    };
+    return this.simulator.spawn(self, (runtime) => new Peer({ ...options, runtime }), 'peer');
   }
 
   /** Starts all nodes of a graph except `without`, and lets them connect. */

@@ -102,8 +102,8 @@ export class AgentWorkload {
       ...Array(this.options.requests ? 2 : 0).fill((user: User) => this.request(user)),
       ...Array(this.options.burstMax > 0 ? 5 : 0).fill((user: User) => this.publishBurst(user)),
     ]);
-    // The pick is undefined while no peer runs. A liar only forwards.
-    if (peer !== undefined && !peer.instance?.tamper) this.inProcess(peer, call);
+    // The pick is undefined while no peer runs. Liars and classic relays only forward.
+    if (peer !== undefined && !peer.instance?.tamper && !peer.isClassic) this.inProcess(peer, call);
   }
 
   /**
@@ -118,8 +118,9 @@ export class AgentWorkload {
       const wrong = this.cluster.peers.find((other) => {
         const { status, tags, version } = list.get(other.id) ?? {};
         if (!isRunning(other)) return status === 'alive' || status === 'suspect';
+        if (!component.includes(other)) return false;
         const hasTags = JSON.stringify(tags) === JSON.stringify(this.userOf(other).tags);
-        return component.includes(other) && !(status === 'alive' && hasTags && version);
+        return !(status === 'alive' && hasTags && version);
       });
       if (wrong === undefined) return [];
       const state = isRunning(wrong)
@@ -146,18 +147,17 @@ export class AgentWorkload {
   }
 
   /**
-   * Sends a message on a topic, a large message and a query to the honest peers of a component.
+   * Sends a message on a topic, a large message and a query to the honest users of a component.
    * @returns a function that tells what is still missing.
    */
   sendFinalCalls(peers: readonly PeerMember[]): () => UnmetProperty[] {
-    const component = peers.filter(({ instance }) => !instance?.tamper);
+    const component = peers.filter(({ instance, isClassic }) => !instance?.tamper && !isClassic);
     if (component.length === 0) return () => [];
     for (const peer of component) this.toggle(this.userOf(peer), finalTopic);
     const anyUser = () => this.userOf(this.random.pick(component));
     const [receipts, answers] = [new Set<NodeId>(), new Set<NodeId>()];
-    const text = this.publishText(anyUser(), finalTopic);
-    const [author, { nowMs }] = [anyUser(), this.cluster.simulator];
-    const large = this.publishLarge(author, undefined, (missing) => {
+    const text = this.publishText(anyUser(), finalTopic).name;
+    const large = this.publishLarge(anyUser(), undefined, (missing) => {
       for (const { id } of component) if (!missing.includes(id)) receipts.add(id);
     });
     this.ask(anyUser(), {}, (address) => answers.add(address));
@@ -165,8 +165,7 @@ export class AgentWorkload {
     const goals: Record<string, (peer: PeerMember) => boolean> = {
       'lack the message on a topic': (peer) => oracle.hasReached(text, peer),
       'lack the large message': (peer) => oracle.hasReached(large, peer),
-      'have not confirmed the large message': (peer) =>
-        receipts.has(peer.id) || this.hasWaitedBehindOldRelay(this.userOf(peer), author, nowMs),
+      'have not confirmed the large message': ({ id }) => receipts.has(id),
       'have not answered the query': ({ id }) => answers.has(id),
     };
     return () =>
@@ -177,12 +176,24 @@ export class AgentWorkload {
       });
   }
 
-  /** Whether the message of that time has had to wait for an earlier one, which became a gap. */
-  private hasWaitedBehindOldRelay(user: User, author: User, calledMs: number): boolean {
-    const { routes, excuses } = this.checker;
-    const hasWaited = (user.gapMs.get(author.address) ?? -1) > calledMs;
-    const hasOld = routes.between(author.station, user.station, calledMs).some((one) => one.isOld);
-    return excuses.accept(hasWaited && hasOld && 'receipt-behind-old-relay');
+  /**
+   * Each part of a component publishes a text without a topic, which classic relays forward too.
+   * @param parts the peers of one component, as `servicePartsOf` groups them.
+   * @returns a function that tells what is still missing.
+   */
+  sendFinalTexts(parts: readonly (readonly PeerMember[])[]): () => UnmetProperty[] {
+    const isHonest = (user: User) => this.sequences.users.includes(user);
+    const groups = parts.map((part) => part.map((peer) => this.userOf(peer)).filter(isHonest));
+    const texts = groups
+      .filter((users) => users.length > 0)
+      .map((users) => this.publishText(this.random.pick(users)));
+    return () =>
+      texts.flatMap((text): UnmetProperty | [] => {
+        const lacking = groups.flat().filter(({ program }) => this.sequences.lacks(program, text));
+        const members = lacking.map(({ peer }) => peer);
+        const found = `${members.length} peers have neither ${text.name} nor a gap for it`;
+        return members.length === 0 ? [] : { property: 'reaches-all', members, found };
+      });
   }
 
   /** Some users start without a topic or a tag: their peers must join in when a neighbor does. */
@@ -200,7 +211,7 @@ export class AgentWorkload {
     this.users.set(peer, user);
     if (lie && peer.instance && peer === this.cluster.peers[0])
       peer.instance.tamper = lyingPeer(lie, new Random(peer.processNumber), peer.signer);
-    else if (!peer.isOld) this.sequences.users.push(user);
+    else this.sequences.users.push(user);
     if (burstMax > 0) agent.limitRate(node.context.settings);
     this.inProcess(peer, () => {
       agent.listen((event) => {
@@ -237,9 +248,9 @@ export class AgentWorkload {
     if (user.agent.setTags(tags).ok) user.tags = tags;
   }
 
-  private publishText(user: User, topic: string): string {
+  private publishText(user: User, topic?: string): Publication {
     this.counts.messages += 1;
-    return this.publish(user, `message ${this.counts.messages}`, { topic }).name;
+    return this.publish(user, `message ${this.counts.messages}`, { topic });
   }
 
   private stopReading({ agent, instance, station }: User): void {

@@ -148,14 +148,8 @@ test.each<[Excuse, PlanInput]>([
     },
   ],
   [
-    'starved-by-old-peer',
-    {
-      forMs: 18_000,
-      agent: { old: 0.5, callIntervalMs: 400, largeBytes: 300_000 },
-      faults: [
-        { kind: 'narrow', atMs: 4_000, forMs: 14_000, node: 'peer 3', bytesPerSecond: 8_000 },
-      ],
-    },
+    'only-classic-path',
+    { overlay: 'ranked', graph: 'line', peers: 5, agent: { ...agent, classic: 0.3 } },
   ],
   [
     'maps-given-up',

@@ -53,5 +53,5 @@ test('faults: a cut, a crash and a suspended process', () => {
     { kind: 'crash', atMs: 3_000, forMs: 1_000, node: 'peer 4', death: 'silent' },
     { kind: 'stop', atMs: 3_000, forMs: 2_000, node: 'seed 1' },
   ];
-  expect(hashOf({ faults })).toMatchInlineSnapshot(`"016d25a326530f76"`);
+  expect(hashOf({ faults })).toMatchInlineSnapshot(`"fa01caeea448c152"`);
 });

@@ -1,4 +1,4 @@
-# This plan failed with 0.3.0. It passes since the pacer's timing has changed, so its cause may remain.
+# This plan passes only through a change in the timing of the pacer, so its cause may remain.
 # A gap is about messages that are still retained. The cause is unknown.
 {
   "rng": 734000685,

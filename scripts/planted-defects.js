@@ -2,7 +2,7 @@
 // defect in a temporary copy of the compiled service, and runs the plans of the profile `streams`
 // until one fails. The exit code is 1 if a defect survives, or if it no longer fits the code.
 import './prepare.js';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -95,18 +95,14 @@ async function hunt(defect, folder) {
   return { isCaught: false, text: `All ${planCount} plans pass.` };
 }
 
-const scratch = mkdtempSync(join(tmpdir(), 'hearsay-defects-'));
-try {
-  // The copies find the other dependencies here.
-  symlinkSync(join(root, 'node_modules'), join(scratch, 'node_modules'), 'junction');
-  for (const [index, defect] of defects.entries()) {
-    const { isCaught, text } = await hunt(defect, join(scratch, `${index}`)).catch((error) => ({
-      isCaught: false,
-      text: `The defect does not fit the code, so update this script: ${error.message}`,
-    }));
-    console.log(`${isCaught ? 'caught' : 'FAILED'}  ${defect.name} ${text}`);
-    if (!isCaught) process.exitCode = 1;
-  }
-} finally {
-  rmSync(scratch, { recursive: true });
+using scratch = mkdtempDisposableSync(join(tmpdir(), 'hearsay-defects-'));
+// The copies find the other dependencies here.
+symlinkSync(join(root, 'node_modules'), join(scratch.path, 'node_modules'), 'junction');
+for (const [index, defect] of defects.entries()) {
+  const { isCaught, text } = await hunt(defect, join(scratch.path, `${index}`)).catch((error) => ({
+    isCaught: false,
+    text: `The defect does not fit the code, so update this script: ${error.message}`,
+  }));
+  console.log(`${isCaught ? 'caught' : 'FAILED'}  ${defect.name} ${text}`);
+  if (!isCaught) process.exitCode = 1;
 }

@@ -49,8 +49,7 @@ export class InMemoryFileStore implements FileStore, DownloadTarget {
 
   open({ name, size, sha256 }: RemoteFile): Result<PartialFile, string> {
     if (size > capacityBytes) return failure(`there is no room for ${name}`);
-    const pieces = this.partialFiles.get(sha256) ?? [];
-    this.partialFiles.set(sha256, pieces);
+    const pieces = this.partialFiles.getOrInsert(sha256, []);
     return success({
       resumeOffset: pieces.reduce((sum, { length }) => sum + length, 0),
       append: (bytes) => {

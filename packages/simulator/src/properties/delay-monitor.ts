@@ -45,9 +45,8 @@ export class DelayMonitor {
   }
 
   private addLate(sink: Sink, message: Publication): void {
-    const byAuthor = this.late.get(sink) ?? new Map<User, Fifo<Publication>>();
-    const queue = byAuthor.get(message.author) ?? new Fifo();
-    this.late.set(sink, byAuthor.set(message.author, queue));
+    const byAuthor = this.late.getOrInsertComputed(sink, () => new Map());
+    const queue = byAuthor.getOrInsertComputed(message.author, () => new Fifo());
     queue.push(message);
     if (queue.length === 1) this.watch(sink, queue);
   }
@@ -97,7 +96,7 @@ export class DelayMonitor {
       const wants = (one: User) =>
         one !== author &&
         one.station.stays &&
-        [...one.sinks].some(({ intervals }) => intervals.has(topic));
+        one.sinks.values().some(({ intervals }) => intervals.has(topic));
       const subscribers = this.sequences.users.filter(wants);
       return subscribers.length > 0 && subscribers.every(isSlow);
     });

@@ -213,9 +213,7 @@ export class GapExcuses {
       routes.faultsOn(route, sinceMs).some(({ kind }) => kind !== 'crash') ||
       routes.pausedMs(route, sinceMs) > 0;
     if (wasHindered || troubles.isNetworkBad || !isMesh) return true;
-    return [...sink.intervals.keys()].some((topic) =>
-      author.mayOutline(topic, limits.passedTopicsMax),
-    );
+    return sink.intervals.keys().some((topic) => author.mayOutline(topic, limits.passedTopicsMax));
   }
 
   /** No bounded log knows the time of each evicted message, so a call among them is uncertain. */

@@ -58,7 +58,7 @@ function* incompleteMeshes(
     for (const member of component) {
       const neighbors = new Set(member.instance?.node.status().neighbors);
       const missing = component.filter((other) => other !== member && !neighbors.has(other.id));
-      const gone = [...neighbors].filter((id) => !all.has(id)).length;
+      const gone = neighbors.difference(all).size;
       if (missing.length + gone === 0) continue;
       const found = `${gone} neighbors are dead, and ${missing.length} running peers are missing`;
       yield { property: 'connected', members: [member, ...missing], found };

@@ -35,9 +35,9 @@ export class ResendMonitor {
     for (const text of Buffer.from(bytes).toString('latin1').match(roomTexts) ?? []) {
       const message = this.messages.get(text);
       if (message?.author.instance !== socket.owner) continue;
-      const sent = this.sentBy.get(socket) ?? new Set();
+      const sent = this.sentBy.getOrInsertComputed(socket, () => new Set());
       if (sent.has(message)) this.checkRepeat(socket, message);
-      this.sentBy.set(socket, sent.add(message));
+      sent.add(message);
     }
   }
 
@@ -47,7 +47,9 @@ export class ResendMonitor {
     const reader = this.users.find(({ instance }) => instance === counterpart?.owner);
     if (!reader || troubles.since(0).length > 0 || !troubles.isMeshWhole(calledMs)) return;
     const { passedTopicsMax } = this.cluster.limits;
-    const recent = [...reader.subscribedMs].filter(([, atMs]) => atMs > calledMs - resendMsMax);
+    const recent = reader.subscribedMs
+      .entries()
+      .filter(([, atMs]) => atMs > calledMs - resendMsMax);
     if (!recent.some(([topic]) => author.mayOutline(topic, passedTopicsMax)))
       report('no-needless-resend', [author.peer, reader.peer], `${name} was sent again`);
   }

@@ -105,7 +105,7 @@ export class Routes {
     const other = this.stations.get(neighbor?.instance);
     if (record.event === 'neighbor-lost' || other === undefined) return;
     const period = { sinceMs: this.nowMs, untilMs: Infinity };
-    station.links.set(other, [...(station.links.get(other) ?? []), period]);
+    station.links.getOrInsert(other, []).push(period);
   }
 
   /**

@@ -69,8 +69,7 @@ export class SequenceChecker {
     if (!receivers.includes(user)) receivers.push(user);
     const run = this.runsAt(author.address).indexOf(author);
     if (run < 0 || !this.users.includes(user)) return;
-    if (!user.guesses.has(author))
-      user.guesses.set(author, this.mayGuess(user, author) ? index : 0);
+    user.guesses.getOrInsertComputed(author, () => (this.mayGuess(user, author) ? index : 0));
     // Repair may bring the plain gossip of an earlier process at the same address.
     if (topic === '' && author.address === user.address) return;
     if (message.isRefused || user.ignores(message) || author.address === user.address)
@@ -81,7 +80,7 @@ export class SequenceChecker {
       const earlyMs = Math.round(interval.calledMs - message.endedMs);
       fail('begins-at-call', `although it was published ${earlyMs} ms before the subscription`);
     }
-    if (!interval.firsts.has(author)) interval.firsts.set(author, index);
+    interval.firsts.getOrInsert(author, index);
     const readings = this.readingsOf(sink, author.address);
     const skippedIn = (one: Reading) => this.firstOwed(sink, author, one[run] as Place, index);
     const fitting = readings.filter((one) => (one[run] as Place)[0] <= index && !skippedIn(one));
@@ -338,7 +337,6 @@ export class SequenceChecker {
 
   private keep(sink: Sink, address: NodeId, readings: readonly Reading[]): void {
     const distinct = new Map(readings.map((one) => [one.join(), one]));
-    const byAddress = this.readings.get(sink) ?? new Map<NodeId, Reading[]>();
-    this.readings.set(sink, byAddress.set(address, [...distinct.values()]));
+    this.readings.getOrInsertComputed(sink, () => new Map()).set(address, [...distinct.values()]);
   }
 }

@@ -81,7 +81,7 @@ export class User {
   mayOutline(topic: string, entriesMax: number): boolean {
     const topics = new Set(this.published.map((one) => one.topic));
     if (topics.size <= entriesMax) return topics.has(topic);
-    const initials = new Set([...topics].map((one) => one.charAt(0)));
+    const initials = new Set(topics.values().map((one) => one.charAt(0)));
     return initials.size > entriesMax || initials.has(topic.charAt(0));
   }
 

@@ -76,9 +76,7 @@ export class VoteMonitor {
   }
 
   private stepsOf({ memory }: SeedMember): Map<NodeId, number> {
-    const steps = this.steps.get(memory) ?? new Map();
-    this.steps.set(memory, steps);
-    return steps;
+    return this.steps.getOrInsertComputed(memory, () => new Map());
   }
 
   private checkVote(seed: SeedMember, text: string): void {

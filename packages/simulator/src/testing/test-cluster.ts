@@ -172,8 +172,7 @@ export class TestCluster {
 
   /** Starts a peer that shares files and knows only these peers. Returns its folder. */
   startSharing(port: number, known: readonly number[] = []): InMemoryFileStore {
-    const store = this.stores.get(port) ?? new InMemoryFileStore();
-    this.stores.set(port, store);
+    const store = this.stores.getOrInsertComputed(port, () => new InMemoryFileStore());
     const namedPeers = known.map((one) => this.addressOf(one));
     this.filePeerCount += 1;
     const secret = `secret ${this.filePeerCount}`;

@@ -6,11 +6,11 @@
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import type { Message, Query, Tags } from '@hearsay/common/api';
-import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import { binaryHeadBytes, binaryMark } from '@hearsay/common/protocol/framing';
 import { Random } from '@hearsay/common/random';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { PublishOptions } from '@hearsay/service/types';
-import { decodeStreamMessage } from '@hearsay/service/wire/stream-message';
+import { decodeStreamMessage, type StreamMessage } from '@hearsay/service/wire/stream-message';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import { generateContent } from '../cluster/generated-content.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
@@ -82,7 +82,7 @@ export class AgentWorkload {
   /** Shows the oracle what a connection carries. @param bytes one frame or line. */
   sent(socket: SimulatedSocket, bytes: Uint8Array): void {
     if (!this.cluster.isMesh) return;
-    const frame = decodeStreamMessage(Buffer.from(bytes.subarray(binaryHeadBytes)))?.message;
+    const frame = streamMessageIn(bytes);
     this.subscriptions?.resends.sent(socket, bytes, frame?.type);
     if (frame !== undefined) this.dating.sent(socket, frame);
   }
@@ -404,6 +404,12 @@ export class AgentWorkload {
   private userOf(peer: PeerMember): User {
     return this.users.get(peer) as User;
   }
+}
+
+/** Most of the traffic is lines, and failing to decode those as frames would be slow. */
+function streamMessageIn(bytes: Uint8Array): StreamMessage | undefined {
+  if (bytes[0] !== binaryMark) return undefined;
+  return decodeStreamMessage(Buffer.from(bytes.subarray(binaryHeadBytes)))?.message;
 }
 
 /** A message with another content, author or topic has another name, which no user has sent. */

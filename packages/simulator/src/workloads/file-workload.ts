@@ -66,7 +66,7 @@ export class FileWorkload {
     const choice = this.random.pick(candidates);
     if (choice === undefined) return;
     const { peer, name } = choice;
-    this.wantedFiles.set(peer, (this.wantedFiles.get(peer) ?? new Set()).add(name));
+    this.wantedFiles.getOrInsert(peer, new Set()).add(name);
     this.requestFile(peer, name);
   }
 
@@ -116,9 +116,7 @@ export class FileWorkload {
   }
 
   private fetchesOf({ processNumber }: PeerMember): Set<string> {
-    const names = this.pendingFetches.get(processNumber) ?? new Set();
-    this.pendingFetches.set(processNumber, names);
-    return names;
+    return this.pendingFetches.getOrInsertComputed(processNumber, () => new Set());
   }
 
   private requestFile(peer: PeerMember, name: string): void {

@@ -1,5 +1,5 @@
 # Hearsay with seeds that decide by majority. They sign the addresses of peers, so each peer announces
-# one address to all nodes, and the lab changes no message.
+# one address to all nodes, and the grader changes no message.
 name: Hearsay by majority
 copy: false
 seed:

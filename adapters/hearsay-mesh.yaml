@@ -1,4 +1,4 @@
-# Hearsay as a full mesh. Connections are encrypted, so the lab judges by the logs alone.
+# Hearsay as a full mesh. Connections are encrypted, so the grader judges by the logs alone.
 name: Hearsay as a mesh
 copy: false
 prepare: node {submission}/packages/peer/bin/peer.js keygen

@@ -1,5 +1,5 @@
 # For programs that run all seeds in one process, and all nodes in one folder with one log file. Connection
-# requests and peer lists are Python pickles. The lab writes them in pickle's oldest protocol, which is text.
+# requests and peer lists are Python pickles. The grader writes them in pickle's oldest protocol, which is text.
 name: One process for all seeds
 folder: shared
 one-process-for-all-seeds: true

@@ -2,7 +2,7 @@
 - id: seed-listens
   title: The seed listens
   points: 2
-  about: The tester connects to your seed's port. The starter passes this stage.
+  about: The grader connects to your seed's port. The starter passes this stage.
 - id: seed-lists
   title: The seed keeps a Peer List
   points: 8
@@ -62,7 +62,7 @@
 - id: logs
   title: Both programs write their logs
   points: 5
-  about: The tester causes each event of the table "Logs", and reads the file and the screen (A13, A14).
+  about: The grader causes each event of the table "Logs", and reads the file and the screen (A13, A14).
 - id: seeds-vote
   title: The seeds vote
   points: 12

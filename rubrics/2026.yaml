@@ -1,4 +1,4 @@
-# In the 2026 edition, no single node may add or remove a peer. The lab judges whether the seeds
+# In the 2026 edition, no single node may add or remove a peer. The grader judges whether the seeds
 # agree by the Peer Lists that they send. Staff judge how peers confirm a suspicion, and the written
 # analysis. A seed that never removes any peer should earn no points for keeping a live one, so
 # those items also require `some-seed-removes`. The total is 120, because the older items keep their

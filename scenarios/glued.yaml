@@ -1,7 +1,7 @@
 title: A peer processes both messages when two arrive in one TCP read
 about: |
   TCP carries a stream of bytes, so on a busy network one read can return two messages. If a program
-  opens a new connection for each message, the lab sends the two messages over two connections at
+  opens a new connection for each message, the grader sends the two messages over two connections at
   the same time.
 network: { peers: 4 }
 steps:

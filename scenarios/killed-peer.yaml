@@ -1,8 +1,8 @@
 title: A killed peer is reported to the seeds, and the seeds remove it
 about: |
-  The lab kills peer 1, so its connections break. Its neighbors must not report it at once, because
-  a neighbor counts as dead only after three missed liveness replies in a row. The lab picks peer 1
-  because every later peer can choose it as a neighbor.
+  The grader kills peer 1, so its connections break. Its neighbors must not report it at once,
+  because a neighbor counts as dead only after three missed liveness replies in a row. The grader
+  picks peer 1 because every later peer can choose it as a neighbor.
 steps:
   - start: everything
   - wait-for: overlay-connected

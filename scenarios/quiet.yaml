@@ -1,6 +1,6 @@
 title: No live peer is reported as dead
 about: |
-  The lab leaves the network undisturbed for longer than it takes to detect a dead peer.
+  The grader leaves the network undisturbed for longer than it takes to detect a dead peer.
 steps:
   - start: everything
   - expect: keeps-running

@@ -1,8 +1,8 @@
 title: The network keeps working while a seed is down, and after the seed restarts
 about: |
-  The lab kills one of three seeds. The other two are still a majority, so a new peer can join. The
-  killed seed then restarts with an empty Peer List, and a peer that joins later can register with
-  it.
+  The grader kills one of three seeds. The other two are still a majority, so a new peer can join.
+  The killed seed then restarts with an empty Peer List, and a peer that joins later can register
+  with it.
 steps:
   - start: seeds, peers 1-3
   - wait-for: overlay-connected

@@ -1,6 +1,6 @@
 title: A neighbor that gossips but never replies to liveness requests is reported as dead
 about: |
-  The lab plays a peer, called a guest. The guest gossips and keeps its connections open, but it
+  The grader plays a peer, called a guest. The guest gossips and keeps its connections open, but it
   never replies to a liveness request.
 network: { peers: 4 }
 steps:

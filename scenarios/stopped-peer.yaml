@@ -1,6 +1,6 @@
 title: A frozen peer is reported as dead
 about: |
-  The lab freezes peer 1 with SIGSTOP. The connections of a frozen process stay open, and the
+  The grader freezes peer 1 with SIGSTOP. The connections of a frozen process stay open, and the
   operating system still accepts new ones, so only the missed liveness replies show the failure. The
   time limit is long, because some programs wait seconds for each reply or ask other peers before
   they report.
@@ -9,7 +9,7 @@ steps:
   - wait-for: overlay-connected
     within: 5s + 2 gossip
   - stop: peer 1
-  # The lab sees every request to a frozen peer, so it can count the misses exactly.
+  # The grader sees every request to a frozen peer, so it can count the misses exactly.
   - expect: three-misses-first
     about: peer 1
     rule: A11

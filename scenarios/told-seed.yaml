@@ -1,7 +1,7 @@
 title: A seed removes a dead peer from its Peer List after a dead-node message
 about: |
-  The lab kills a peer and at once sends the dead-node message itself. This tests the seeds even if
-  the peers report too late or never.
+  The grader kills a peer and at once sends the dead-node message itself. This tests the seeds even
+  if the peers report too late or never.
 network: { peers: 3 }
 steps:
   - start: everything

@@ -1,7 +1,7 @@
 title: A peer takes the union of the peer lists that its seeds send
 about: |
-  The lab plays the five seeds, and five more peers called guests. Each seed lists one guest that no
-  other seed lists. A peer that contacts several of these guests must therefore have merged the
+  The grader plays the five seeds, and five more peers called guests. Each seed lists one guest that
+  no other seed lists. A peer that contacts several of these guests must therefore have merged the
   lists.
 network: { seeds: 5, peers: 4, guest-seeds: true }
 steps:

@@ -1,8 +1,8 @@
 title: The seeds keep a live peer that several peers falsely report as dead
 about: |
-  The lab plays three peers, called guests. They tell all seeds that the live peer 1 is dead, so a
-  seed that only counts the reports removes it wrongly. Then the lab kills peer 2 and the guests
-  report it, so a seed that ignores all reports fails too.
+  The grader plays three peers, called guests. They tell all seeds that the live peer 1 is dead, so
+  a seed that only counts the reports removes it wrongly. Then the grader kills peer 2 and the
+  guests report it, so a seed that ignores all reports fails too.
 limit: 60s + 12 liveness + 12 gossip
 steps:
   - start: everything

@@ -1,8 +1,8 @@
 title: One seed that is wrong about a peer cannot change the Peer Lists of the other seeds
 about: |
-  The lab misleads seed 1, so that this seed makes false claims in the program's own protocol. It
+  The grader misleads seed 1, so that this seed makes false claims in the program's own protocol. It
   cuts seed 1 off from four live peers, and tells only seed 1 that they are dead. It also registers
-  a guest (a peer that the lab plays) that only seed 1 can reach. The other seeds must check each
+  a guest (a peer that the grader plays) that only seed 1 can reach. The other seeds must check each
   claim themselves before they agree.
 limit: 60s + 12 liveness + 12 gossip
 steps:

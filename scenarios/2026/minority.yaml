@@ -1,9 +1,9 @@
 title: A minority of the seeds can neither add nor remove a peer
 about: |
-  The lab kills two of four seeds, so the remaining two are not a majority. A new peer and a guest
-  (a peer that the lab plays) register with them, and another peer is killed and reported. The Peer
-  Lists of the two seeds must not change. After the other seeds restart, the new peer should be
-  listed.
+  The grader kills two of four seeds, so the remaining two are not a majority. A new peer and a
+  guest (a peer that the grader plays) register with them, and another peer is killed and reported.
+  The Peer Lists of the two seeds must not change. After the other seeds restart, the new peer
+  should be listed.
 network: { seeds: 4, peers: 5 }
 limit: 60s + 12 liveness + 12 gossip
 steps:

@@ -1,6 +1,6 @@
 title: A node answers ping, search and getpeerlist requests
 about: |
-  The lab plays a simple client, called a guest. The guest requests the peer list twice. By the
+  The grader plays a simple client, called a guest. The guest requests the peer list twice. By the
   second request the node may know the guest as a peer, and must still leave it out of the reply.
 network:
   peers: 3

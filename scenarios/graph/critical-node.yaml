@@ -1,7 +1,7 @@
 title: The nodes that remain connected still get messages when a critical node is down
 about: |
-  The lab kills peer 2, which is the only neighbor of peers 4 and 5. These two peers are cut off, so
-  only the other peers must get the message.
+  The grader kills peer 2, which is the only neighbor of peers 4 and 5. These two peers are cut off,
+  so only the other peers must get the message.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 steps:
   - start: everything

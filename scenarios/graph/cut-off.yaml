@@ -1,6 +1,6 @@
 title: A node logs that it has lost its last neighbor
 about: |
-  The lab kills peer 2, which is the only neighbor of peers 4 and 5. Both peers send a message
+  The grader kills peer 2, which is the only neighbor of peers 4 and 5. Both peers send a message
   first, because with UDP only traffic shows that two nodes are neighbors. The classic program does
   not detect the loss.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }

@@ -1,7 +1,7 @@
 title: All members detect a killed member, and reconnect after it restarts
 about: |
-  The lab gives the restarted member no addresses. The members must reconnect to the addresses that
-  they remember.
+  The grader gives the restarted member no addresses. The members must reconnect to the addresses
+  that they remember.
 network: { seeds: 0, peers: 4 }
 steps:
   - start: peer 1

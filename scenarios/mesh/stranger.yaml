@@ -1,6 +1,6 @@
 title: A node with the wrong key at a known address is refused
 about: |
-  The lab kills peer 3 and starts a node with a different key at the same address. The new node
+  The grader kills peer 3 and starts a node with a different key at the same address. The new node
   tries to join through a member.
 network: { seeds: 0, peers: 4 }
 steps:

@@ -1,4 +1,4 @@
-# How the tester builds and starts your programs. It adds the flags, such as --port.
+# How the grader builds and starts your programs. It adds the flags, such as --port.
 seed:
   run: python3 seed.py
 peer:

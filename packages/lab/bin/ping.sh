@@ -15,7 +15,7 @@ while [ $# -gt 0 ]; do
       i) interval=$OPTARG ;;
       q) quiet=yes ;;
       w | W) wait=$OPTARG ;;
-      V) echo 'ping from iputils (lent by the lab)' && exit 0 ;;
+      V) echo 'ping from iputils (lent by the grader)' && exit 0 ;;
       '?') exit 2 ;;
     esac
   done

@@ -79,7 +79,7 @@ mutants:
   - name: ends-without-file
     defect: It exits when a file is requested that it does not have.
     loses: [keeps-running]
-    # It exits at the first forbidden file, so the lab cannot ask for the others.
+    # It exits at the first forbidden file, so the grader cannot ask for the others.
     hides: [only-shared-files]
     replace:
       - in: node.py

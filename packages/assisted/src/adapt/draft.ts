@@ -29,7 +29,7 @@ const usualConfig = adapterSchema.shape.config.parse(undefined);
 
 const unseenMessages: Misfit = {
   part: 'start',
-  line: 'The peers share a file, so the lab cannot see their messages. Add log templates.',
+  line: 'The peers share a file, so the grader cannot see their messages. Add log templates.',
 };
 
 const blindPings = (['liveness-request', 'dead-node'] as const).map((part) => ({

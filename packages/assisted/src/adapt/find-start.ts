@@ -54,7 +54,7 @@ export async function findStart(search: StartSearch): Promise<Result<StartKeys, 
   const cause = missingIn(tried.join('\n')) ?? oldRuntimeWarning(files);
   const first = `${submission} could not be started${cause === undefined ? '' : `: ${cause}`}`;
   if (!system.hasProc) {
-    const limit = `On ${system.name}, the lab finds only programs that are told their port`;
+    const limit = `On ${system.name}, the grader finds only programs that are told their port`;
     tried.push(`${limit}: for other programs, ${system.linuxAdvice}.`);
   }
   return failure([first, ...tried].join('\n'));
@@ -152,8 +152,8 @@ function problemOf({ flaw, ports, said, hasEnded }: Trial): string {
   const cause = said.split('\n').findLast((line) => missingIn(line)) ?? lastLineOf(said);
   if (hasEnded) return `ended: ${cause || 'without a word'}`;
   if (flaw === 'is-down') return `does not listen: ${cause || 'it says nothing'}`;
-  if (flaw === 'runs-many') return 'runs several peers in one process, but the lab needs one';
+  if (flaw === 'runs-many') return 'runs several peers in one process, but the grader needs one';
   if (flaw === 'is-alone')
-    return `connects to none of the lab's seeds: ${cause || 'it says nothing'}`;
+    return `connects to none of the grader's seeds: ${cause || 'it says nothing'}`;
   return `listens on port ${ports.join(', ')} instead of the port that it was given`;
 }

@@ -85,7 +85,7 @@ const absences: Partial<Record<MessageKind, string>> = {
   register: 'No peer registered with a seed. Check how the peers are started.',
   list: 'No seed sent a list of peers. Check how the seeds are started.',
   gossip: 'No peer sent a gossip message. Check whether the program needs input to begin.',
-  'liveness-request': 'No peer sent a liveness request that the lab recognized.',
+  'liveness-request': 'No peer sent a liveness request that the grader recognized.',
   'dead-node': 'No peer reported the dead peer. Check whether the program ever does.',
 };
 
@@ -95,6 +95,6 @@ const absences: Partial<Record<MessageKind, string>> = {
  */
 export function absenceOf(part: MessageKind, pings: boolean, unread?: string): Misfit[] {
   const line = pings && part === 'liveness-request' ? undefined : absences[part];
-  const hint = unread === undefined ? '' : ` The lab did not understand \`${unread}\`.`;
+  const hint = unread === undefined ? '' : ` The grader did not understand \`${unread}\`.`;
   return line === undefined ? [] : [{ part, line: line + hint }];
 }

@@ -122,7 +122,7 @@ export function learnLog(
   // The lab follows `*` only in the last part of a path.
   const unread = own.find((one) => one.isUnfinished || /\*.*\//.test(sourceOf(one, observation)));
   const line =
-    `The lab cannot read all of \`${unread?.file}\` while a ${role} runs. ` +
+    `The grader cannot read all of \`${unread?.file}\` while a ${role} runs. ` +
     'The program may never flush that file.';
   return {
     keys: {

@@ -35,7 +35,7 @@ const guestSteps = [
 
 export const rehearsals: readonly NamedScenario[] = [
   { id: 'reading', title: 'The checks reach a verdict', peers: 5, steps: readingSteps },
-  { id: 'guest', title: "The peers hear the lab's guest", peers: 2, steps: guestSteps },
+  { id: 'guest', title: "The peers hear the grader's guest", peers: 2, steps: guestSteps },
 ].map(({ id, title, peers, steps }) => ({
   id,
   scenario: scenarioSchema.parse({ title, network: { seeds: 2, peers }, steps }),
@@ -56,7 +56,7 @@ function faultIn({ notes, wasCutShort }: ScenarioReport): string | undefined {
 
 function guestMisfit({ outcomes: [outcome], notes }: ScenarioReport): Misfit[] {
   const why = outcome?.verdict === 'fail' ? outcome.saw : (notes.at(-1) ?? outcome?.saw);
-  const line = `The lab's guest could not join the network: ${why?.trimEnd()}`;
+  const line = `The grader's guest could not join the network: ${why?.trimEnd()}`;
   return outcome?.verdict === 'pass' ? [] : [{ part: 'guest', line }];
 }
 

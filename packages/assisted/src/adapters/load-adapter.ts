@@ -91,6 +91,6 @@ function* otherTextsWithPlaceholders(adapter: Adapter): Generator<TextAtPath> {
 export function classicProgram(): { readonly adapter: Adapter; readonly submission: string } {
   const submission = join(projectFolder, 'packages/lab/reference-graph');
   const adapter = loadAdapter(join(submission, 'classic.yaml'));
-  if (!adapter.ok) throw new Error('classic.yaml, which comes with the lab, cannot be read');
+  if (!adapter.ok) throw new Error('classic.yaml, which comes with the grader, cannot be read');
   return { adapter: adapter.value, submission };
 }

@@ -56,12 +56,12 @@ export class MessageWriter {
   /** Why {@link write} returns undefined, with the remedy if there is one. */
   obstacleTo(kind: MessageKind): string {
     const example = this.examples[kind];
-    const problem = `the lab does not know how this program says \`${kind}\``;
+    const problem = `the grader does not know how this program says \`${kind}\``;
     if (kind === 'list' || !this.codec.has(kind))
       return `${problem}: give the adapter a complete template for it`;
     if (example === undefined) return `${problem}: add a real one to the adapter's \`examples\``;
     return kind === 'gossip' && digestPattern.test(example)
-      ? "the lab cannot compute the digest in this program's gossip messages"
+      ? "the grader cannot compute the digest in this program's gossip messages"
       : `${problem}: the example in the adapter does not match its template`;
   }
 

@@ -34,7 +34,7 @@ export function assistedMethod(
 ): GradingMethod<AdaptedProgram> {
   const { scenarios } = rubric;
   return {
-    judgeName: 'the lab',
+    judgeName: 'the grader',
     reportCount: scenarios.length,
     confirmsFailures: true,
     async prepare(upload) {

@@ -67,7 +67,7 @@ export function homeGuideFor(
   timing: Timing,
 ): Result<HomeGuide, string> {
   if (network['guest-seeds']) return failure('it plays the seeds itself');
-  if (network.classic !== undefined) return failure('one node is a program of the lab');
+  if (network.classic !== undefined) return failure('one node is a program of the grader');
   // Messages can be glued together without a guest.
   const isGlued = played.some(({ step }) => step.send === 'glued');
   const typed = isGlued ? played.filter(({ step }) => step.invite === undefined) : played;

@@ -46,7 +46,7 @@ export class ScenarioReplay implements Replay {
     if (!guide.ok && !isInProject) return undefined;
     const byHand = guide.ok
       ? [guideBlock(guide.value, found.adapter), evidenceBlock(guide.value, outcomes)]
-      : html`<p>Only the lab can repeat this, since ${studentText(guide.error)}.</p>`;
+      : html`<p>Only the grader can repeat this, since ${studentText(guide.error)}.</p>`;
     return fold('Reproduce this on your computer', [byHand, isInProject && labBlock(id)]);
   }
 
@@ -92,7 +92,7 @@ function linesBlock(lines: readonly string[]): Markup {
   return html`<pre>${linesOf(lines)}</pre>`;
 }
 
-const wireNote = html`<p>The lab saw this in the messages, which your logs may not show. Let your
+const wireNote = html`<p>The grader saw this in the messages, which your logs may not show. Let your
 program print each message that it sends, with its receiver, or watch all messages with this
 command:</p><pre>sudo tcpdump -i lo -A -q -l portrange 5001-5299</pre>`;
 
@@ -115,9 +115,9 @@ function evidenceBlock({ logs }: HomeGuide, outcomes: readonly Outcome[]): Marku
 
 /** What the lab is, and the command with which a student lets it play the scenario. */
 function labBlock(id: string): Markup {
-  return html`<p>The lab can repeat the whole scenario for you. The lab is the test program
+  return html`<p>The grader can repeat the whole scenario for you. The grader is the test program
 that graded yours. It needs the file <code>adapter.yaml</code>, which says how to start your
-program. If you lack the lab or that file, ask the teaching staff. Put your program and the file
+program. If you lack the grader or that file, ask the teaching staff. Put your program and the file
 into <code>../mine</code>, and run this command in Hearsay's folder:</p>
 ${linesBlock([`npx --no-install hearsay lab run scenarios/${id}.yaml --submission ../mine`])}
 <p>The logs of your program are then in <code>runs/latest</code>, in a folder for each node.</p>`;

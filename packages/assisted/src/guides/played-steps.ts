@@ -110,7 +110,7 @@ function settingOf(network: Scenario['network']): string[] {
   return [
     ...(network['guest-seeds'] ? [`each of ${pluralize(seeds, 'seed')} listed another guest`] : []),
     ...(links.length > 0 ? [`the peers were linked as ${pairs}`] : []),
-    ...(classic === undefined ? [] : [`${namesOf(classic)} ran a program of the lab`]),
+    ...(classic === undefined ? [] : [`${namesOf(classic)} ran a program of the grader`]),
     ...files.map(({ name, at }) => `${namesOf(at)} had the file ${name}`),
   ];
 }
@@ -139,11 +139,11 @@ function textOf({ step, nodes }: PlayedStep, network: NodeCounts, timing: Timing
   if (step.heal) return `the connections${between} were restored`;
   if (step.slow) return `all traffic${between} was delayed by ${durationMs(step.slow, timing)} ms`;
   if (step.lossy) return `${Math.round(step.lossy * 100)} % of the traffic${between} was lost`;
-  if (step.invite) return `the lab's ${names} joined${mannerTexts[step.manner ?? 'good']}`;
+  if (step.invite) return `the grader's ${names} joined${mannerTexts[step.manner ?? 'good']}`;
   const times = step.count === undefined || step.count === 1 ? '' : `, ${step.count} times`;
   const about = formatNames(nodeNamesOf(step.about ?? [], {}));
   const sent = sentTexts[step.send ?? 'gossip'](step.file ?? about);
-  return `the lab's ${names} ${sent}${times}`;
+  return `the grader's ${names} ${sent}${times}`;
 }
 
 const mannerTexts: Readonly<Record<NonNullable<Step['manner']>, string>> = {

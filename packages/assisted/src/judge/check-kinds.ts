@@ -73,7 +73,7 @@ export const liveSeedCheck = eachCheck(
 export const deathCheck = eachCheck(
   'the dead nodes (default: all)',
   ({ about }) =>
-    about === undefined ? 'no node is dead' : `the lab has not killed ${formatNames(about)}`,
+    about === undefined ? 'no node is dead' : `the grader has not killed ${formatNames(about)}`,
   deadNodesOf,
 );
 

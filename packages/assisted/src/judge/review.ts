@@ -112,5 +112,5 @@ function misreadList(run: Run, { evidence }: CheckResult): Objection {
       one.peers.some((peer) => peer.includes(':')) &&
       lacksPeer(one),
   );
-  return list && [`the lab does not know every address in a list of ${list.seed}`, list.event];
+  return list && [`the grader does not know every address in a list of ${list.seed}`, list.event];
 }

@@ -22,7 +22,7 @@ export function mostlyUnread(run: Run, to: NodeRole): CheckResult | undefined {
   const all = run.unread.countBetween(run.peers, to === 'seed' ? run.allSeeds : run.allPeers);
   if (unread.length * 2 <= all) return undefined;
   const what = `${unread.length} of ${all} messages from peers to ${to}s`;
-  return unsure(`the lab could not read ${what}`, ...unread.slice(0, evidenceMax));
+  return unsure(`the grader could not read ${what}`, ...unread.slice(0, evidenceMax));
 }
 
 /** Fails since something was not seen, unless it may be in a message that cannot be read. */
@@ -32,7 +32,7 @@ export function unlessUnread(
   ...evidence: readonly RunEvent[]
 ): CheckResult {
   if (unread.length === 0) return failed(saw, ...evidence);
-  const cause = `the lab could not read ${pluralize(unread.length, 'message')}`;
+  const cause = `the grader could not read ${pluralize(unread.length, 'message')}`;
   return unsure(`${cause}, so this is not certain: ${saw}`, ...unread.slice(0, evidenceMax));
 }
 
@@ -100,5 +100,5 @@ export function noLineFound(
     return unsure(`a log line is unclear: ${saw}, unless that line counts`, possible, ...evidence);
   const isKept = evidence.some(({ atMs }) => atMs + lateLineMs < run.lines.keptUntilMs);
   if (run.logs.complete?.has(role) && isKept) return failed(saw, ...evidence);
-  return unsure(`the lab may not have read all logs: ${saw} in those that it read`, ...evidence);
+  return unsure(`the grader may not have read all logs: ${saw} in those that it read`, ...evidence);
 }

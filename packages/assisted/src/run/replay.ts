@@ -77,7 +77,8 @@ function changeSince(recording: Recording, now: ReplayOptions): string | undefin
   if (differs(({ scenario }) => ({ ...scenario, title: '', about: '' })))
     return 'the scenario has changed';
   if (differs(({ adapter }) => startKeysOf(adapter))) return 'the program starts differently';
-  if (differs(({ adapter }) => usedInRun(adapter, recording))) return 'the lab speaks differently';
+  if (differs(({ adapter }) => usedInRun(adapter, recording)))
+    return 'the grader speaks differently';
   const unseen = recording.report.outcomes.find(({ isUnseen }) => isUnseen);
   // The machine may have lacked a module or a compiler that it has now.
   if (unseen?.verdict === 'fail') return 'the program did not start';

@@ -30,7 +30,8 @@ export class ScenarioLinks {
     // Such seeds know each other by their own addresses.
     const areDirect = adapter.folder === 'shared' || adapter['one-process-for-all-seeds'];
     if (areDirect && [one, other].some(isSomeSeeds)) {
-      const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
+      const reason =
+        'the seeds share a folder or a process, so the grader cannot cut off one of them';
       throw new StepError('lab', reason);
     }
     const pairs = one.flatMap((a) => other.map((b) => [a, b] as const));
@@ -53,7 +54,7 @@ export class ScenarioLinks {
     if (this.run.adapter.relayed) return this.network;
     throw new StepError(
       'lab',
-      'the programs connect directly, so the lab cannot change their links',
+      'the programs connect directly, so the grader cannot change their links',
     );
   }
 }

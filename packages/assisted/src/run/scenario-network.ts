@@ -304,7 +304,7 @@ export class ScenarioNetwork {
     this.addNode(this.context, [labName]);
     const started = await this.nodes.get(labName)?.start();
     if (started?.ok) await elapsed(probeMs, undefined, { ref: false });
-    else throw new StepError('lab', `no seed answered the lab, and ${started?.error}`);
+    else throw new StepError('lab', `no seed answered the grader, and ${started?.error}`);
   }
 
   async close(): Promise<void> {

@@ -229,7 +229,8 @@ export function combineRuns(
 
 /** Says what each run saw. */
 function unconfirmedText(all: readonly Outcome[]): string {
-  if (all.length === 1) return `${all[0]?.saw}; the lab was stopped before it could confirm this`;
+  if (all.length === 1)
+    return `${all[0]?.saw}; the grader was stopped before it could confirm this`;
   const names = ['the first run', "a repetition at the program's own intervals", 'a third run'];
   const textOf = ({ verdict, saw }: Outcome): string =>
     ({ pass: 'passed', fail: `saw "${saw}"`, unknown: `could not decide: "${saw}"` })[verdict];

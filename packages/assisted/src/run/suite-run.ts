@@ -184,7 +184,7 @@ async function createJobs(
         } catch (error) {
           // For example a full disk, which is not the program's fault. Other scenarios may still
           // work.
-          const why = `the lab could not continue: ${error}`;
+          const why = `the grader could not continue: ${error}`;
           return { ...reportWithoutRun(named, 'unknown', why, runFolder), wasCutShort: true };
         }
       },

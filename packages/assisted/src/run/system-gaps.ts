@@ -24,7 +24,7 @@ export async function reasonToSkip(adapter: Adapter, scenario: Scenario, runsPin
     return skippedBecause('cannot freeze a process');
   if (!(await canListSockets())) return skippedBecause('does not list open ports with `netstat`');
   if (!system.hasProc && adapter['chooses-ports'])
-    return skippedBecause('does not tell the lab which port a program has chosen');
+    return skippedBecause('does not tell the grader which port a program has chosen');
   if (!system.hasUnixTools && runsPing && steps.some(({ kill }) => kill))
     return skippedBecause('answers the `ping` command even for a killed node');
   if (needsOwnIps(adapter) && (await missingIpOf(ownIpsFor(['any node']))))
@@ -34,7 +34,7 @@ export async function reasonToSkip(adapter: Adapter, scenario: Scenario, runsPin
 
 /** Marks the expectations that need a measurement of processor time. */
 export function withSkippedChecks(outcomes: readonly Outcome[]): Outcome[] {
-  const saw = skippedBecause("does not tell the lab a program's use of the processor");
+  const saw = skippedBecause("does not tell the grader a program's use of the processor");
   return outcomes.map((one) =>
     one.check === 'stays-calm' && !one.isUnseen && !system.hasProc ? { ...one, saw } : one,
   );
@@ -45,7 +45,7 @@ export function systemWarnings(): string[] {
   if (system.hasProc) return [];
   const limits = system.hasUnixTools ? 'the limits on memory and processes' : 'all resource limits';
   return [
-    `on ${system.name}, the lab has skipped ${limits}, and cannot see whether a busy machine ` +
+    `on ${system.name}, the grader has skipped ${limits}, and cannot see whether a busy machine ` +
       `has delayed a program: for a final grade, ${system.linuxAdvice}`,
   ];
 }

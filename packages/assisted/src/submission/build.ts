@@ -88,7 +88,7 @@ export class ProgramBuilds {
     const source = await readSource(this.submission, this.runFolder).catch(refuse);
     await prepareBuild(source, command, place).catch(refuse);
     await replaceAll(replace, values, folder);
-    if (signal.aborted) throw new SetupError('the build was cancelled: the lab was interrupted');
+    if (signal.aborted) throw new SetupError('the build was cancelled: the grader was interrupted');
     const problem = await runBuild(source, command, place);
     if (problem === undefined) return folder;
     const lines = [withLimitAdvice(problem), ...missedFiles(source, problem.split('\n'))];

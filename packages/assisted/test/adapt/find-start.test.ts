@@ -265,7 +265,7 @@ test('a start with which the peers reach no seed is refused', async () => {
     'config.txt': '10.0.0.1\n10.0.0.2\n',
     'peer.js': `${listen}(0);${dial(`${await freePort()}`)}`,
   });
-  expect(start).toContain("node peer.js\n  connects to none of the lab's seeds");
+  expect(start).toContain("node peer.js\n  connects to none of the grader's seeds");
 });
 
 const listedPorts = [await freePort(), await freePort(), await freePort()];

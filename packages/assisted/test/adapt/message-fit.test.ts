@@ -35,7 +35,7 @@ test('a draft does not blame the program for messages that passed the lab by', (
   const start = { name: 'mine', seed: { run: './seed' }, peer: { run: './peer' }, relayed: false };
   const { fit } = draftAdapter(start, { ...talk, pieces: [] });
   expect(fit.verdict).toBe('not-fit');
-  expect(fit.lines).toEqual([expect.stringContaining('the lab cannot see their messages')]);
+  expect(fit.lines).toEqual([expect.stringContaining('the grader cannot see their messages')]);
 });
 
 test('a doubtful template is left out of the draft, which says so', () => {

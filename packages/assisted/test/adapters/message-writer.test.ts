@@ -102,6 +102,6 @@ test.each([
   [{}, { connect: 'Hello' }, 'the example in the adapter does not match its template'],
   [{ connect: [] }, {}, 'give the adapter a complete template for it'],
 ])('with %j and the examples %j, the remedy is: %s', (dialect, examples, remedy) => {
-  const problem = 'the lab does not know how this program says `connect`';
+  const problem = 'the grader does not know how this program says `connect`';
   expect(writerFor(dialect, examples).obstacleTo('connect')).toBe(`${problem}: ${remedy}`);
 });

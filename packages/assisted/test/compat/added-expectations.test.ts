@@ -17,7 +17,7 @@ test.each([
   ['files', '13f654655ebdf4f1'],
   ['graph', '680f38a0b943dd79'],
 ])(
-  'the lab knows every change of rubrics/%s.yaml and its scenarios since the release',
+  'the grader knows every change of rubrics/%s.yaml and its scenarios since the release',
   { tags: 'slow' },
   (name, hash) => {
     const rubric = loadRubric(`rubrics/${name}.yaml`);

@@ -72,8 +72,8 @@ const bothStarted = [event('started', 'peer 1'), event('started', 'seed 1')];
 
 test.each([
   ['only its seeds listen', bothStarted, ['seed 1'], 1],
-  ["only the lab's own program listens", [event('started', 'peer 1')], ['peer 3'], 1],
-  ["only its peers and the lab's own seeds listen", bothStarted, ['peer 1', 'seed 2'], 1],
+  ["only the grader's own program listens", [event('started', 'peer 1')], ['peer 3'], 1],
+  ["only its peers and the grader's own seeds listen", bothStarted, ['peer 1', 'seed 2'], 1],
   ['one node of each kind listens', bothStarted, ['peer 1', 'seed 1'], 0],
 ])('where %s, it has started or not', (_, started, listening, problems) => {
   const events = [...started, ...listening.map((node) => event('listening', node))];

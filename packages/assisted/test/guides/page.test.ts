@@ -217,8 +217,8 @@ test('how to reproduce a failure names the logs to look into, and explains the l
       '<code>seedlog.txt</code> (seed 1, seed 2 and seed 3), <code>peerlog_5102.txt</code> (peer 2).',
   );
   expect(text).toMatch(/saw this in the messages.*<pre>sudo tcpdump -i lo /);
-  expect(text).toContain('The lab is the test program that graded yours.');
-  expect(text).toContain('If you lack the lab or that file, ask the teaching staff');
+  expect(text).toContain('The grader is the test program that graded yours.');
+  expect(text).toContain('If you lack the grader or that file, ask the teaching staff');
 });
 
 test('a failure that a second run confirmed is repeated at the intervals of that run', () => {

@@ -113,7 +113,7 @@ describe('A11: a killed neighbor', () => {
   });
 
   test.each(['peer 2', undefined])(
-    'counts as reported before the lab has seen its exit (%s)',
+    'counts as reported before the grader has seen its exit (%s)',
     (dead) => {
       const run = new Probing().rounds(2, true).wait(100);
       run.register('peer 1', 'seed 1');

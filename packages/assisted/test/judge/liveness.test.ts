@@ -329,7 +329,7 @@ describe('A program', () => {
   expectVerdict(listens, 'unknown', 'nothing was started', () => undefined);
 
   const runs = 'keeps-running';
-  expectVerdict(runs, 'pass', 'the lab ends the program', (builder) =>
+  expectVerdict(runs, 'pass', 'the grader ends the program', (builder) =>
     builder.start().kill('peer 1'),
   );
   expectVerdict(runs, 'fail', 'the program exits by itself', (builder) =>

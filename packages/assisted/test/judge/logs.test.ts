@@ -280,7 +280,7 @@ describe('A14: a peer that is cut off', () => {
   expectVerdict(
     cutOff,
     'pass',
-    "the peer logs it before the lab notices the neighbor's exit",
+    "the peer logs it before the grader notices the neighbor's exit",
     (builder) => {
       builder.start().connect('peer 1', 'peer 2');
       builder.log('peer 2', 'cut-off').kill('peer 1').wait(1_000);

@@ -52,7 +52,7 @@ test('a text that did not arrive is quoted', () => {
 test('a peer that is expected to be dead, and is not, is named', () => {
   const killOther = (builder: HistoryBuilder): unknown => builder.start().kill('peer 2');
   expect(judge(killOther, 'removed', { about: ['peer 3'] }).saw).toBe(
-    'the lab has not killed peer 3',
+    'the grader has not killed peer 3',
   );
 });
 

@@ -136,7 +136,7 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
   test("a program that kills the lab's process leaves its verdicts open", async () => {
     const [report] = await run(`process.kill(process.ppid, 'SIGKILL'); up()`);
     expect(report).toMatchObject({ wasCutShort: true, outcomes: [{ verdict: 'unknown' }] });
-    expect(report?.notes.join()).toContain("the lab's process in the namespace ended early");
+    expect(report?.notes.join()).toContain("the grader's process in the namespace ended early");
   });
 
   /** A seed that ignores SIGTERM, and writes a file when it has started. */

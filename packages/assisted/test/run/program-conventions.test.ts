@@ -109,7 +109,7 @@ test('a seed that shares its folder cannot be cut off, and is not blamed for tha
   });
   expect(outcomeOf(report, 'listed')).toMatchObject({
     verdict: 'unknown',
-    saw: 'the seeds share a folder or a process, so the lab cannot cut off one of them',
+    saw: 'the seeds share a folder or a process, so the grader cannot cut off one of them',
   });
 });
 
@@ -152,7 +152,7 @@ test('programs that connect directly are judged by their logs', async () => {
   expect(outcomeOf(report, 'registers-with-majority').verdict).toBe('pass');
   expect(outcomeOf(report, 'listed')).toMatchObject({
     verdict: 'unknown',
-    saw: 'the programs connect directly, so the lab cannot change their links',
+    saw: 'the programs connect directly, so the grader cannot change their links',
   });
 });
 

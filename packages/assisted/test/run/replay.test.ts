@@ -141,7 +141,7 @@ test('a corrected message format needs a new run if the proxy could not see or r
   const inputs = [{ ...datagram, text: '?', message: { kind: 'other' } } as const];
   for (const part of [{ history }, { inputs: [...inputs, ...recording.inputs] }]) {
     const replayed = replay({ ...recording, ...part }, corrected);
-    expect(replayed).toMatchObject({ error: 'the lab speaks differently' });
+    expect(replayed).toMatchObject({ error: 'the grader speaks differently' });
   }
 });
 
@@ -152,7 +152,7 @@ test("a corrected registration needs a new run only if the lab's client has aske
   const asked = [...others, { atMs: 1e9, kind: 'piece', ...ends, text: '' } as const];
   expect(replay({ ...recording, inputs: others }, corrected).ok).toBe(true);
   expect(replay({ ...recording, inputs: asked }, corrected)).toMatchObject({
-    error: 'the lab speaks differently',
+    error: 'the grader speaks differently',
   });
 });
 
@@ -160,7 +160,9 @@ test('a corrected message format needs a new run only where a guest has spoken',
   const corrected = withFormat({ refused: ['No, thank you'] });
   expect(replay(recording, corrected).ok).toBe(true);
   expect(replay(guestRecording).ok).toBe(true);
-  expect(replay(guestRecording, corrected)).toMatchObject({ error: 'the lab speaks differently' });
+  expect(replay(guestRecording, corrected)).toMatchObject({
+    error: 'the grader speaks differently',
+  });
 });
 
 test('a suite takes over recordings and logs, and runs only a changed scenario', async () => {

@@ -43,7 +43,7 @@ test.each([
   ['nothing is similar', ['main.py'], {}],
   ['the file is created later', ['x/seed.py', 'x/peer.py'], { prepare: 'make' }],
   [
-    'the lab writes the file',
+    'the grader writes the file',
     ['x/config.txt'],
     { peer: { run: './peer config.txt' }, seed: undefined },
   ],

@@ -189,7 +189,7 @@ async function tryAndSave(
     await mkdir(folder, { recursive: true });
     trouble = await method.checkStart(program, { folder, rng, signal });
   } catch (error) {
-    trouble = { why: `the lab failed: ${(error as Error).message}`, printed: [] };
+    trouble = { why: `the grader failed: ${(error as Error).message}`, printed: [] };
   }
   await removeFolder(folder).catch(() => {}); // The next run deletes it.
   if (signal.aborted) return undefined;

@@ -107,7 +107,7 @@ export async function gradeSubmission(
     return success(saved);
   } catch (error) {
     const { message } = error as Error;
-    return failure(isMachineFault(error) ? message : `the lab failed: ${message}`);
+    return failure(isMachineFault(error) ? message : `the grader failed: ${message}`);
   } finally {
     await removeFolder(folder).catch(() => {}); // The next submission has a folder of its own.
   }

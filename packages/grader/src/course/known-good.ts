@@ -25,7 +25,7 @@ const listens: Stage = {
   id: 'listens',
   number: 1,
   title: 'The seed listens',
-  about: 'The tester connects to the seed.',
+  about: 'The grader connects to the seed.',
   points: 0,
   isHidden: false,
   code: 'export default async (t) => { await t.dial(await t.startSeed()); };',

@@ -116,7 +116,7 @@ async function runStage(
     ({ tester, finding, mayBeDelay } = await playStage(stage, run, programs, repetitionSlackMs));
     if (mayBeDelay && tester.clock.lagMs > tester.shortestMs)
       throw new MachineFault('the machine was too busy: end other programs, and try again', [
-        `the tester was delayed in stage ${number}`,
+        `the grader was delayed in stage ${number}`,
       ]);
   }
   const outcome: Outcome = {

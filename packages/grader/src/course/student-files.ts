@@ -46,7 +46,7 @@ function stagesTable({ stages }: Course): string {
     `\nThe grade also has ${pluralize(hidden.length, 'hidden stage')} for the same contract, ` +
     `with ${hiddenPoints} points.`;
   return [
-    '| stage | title | points | what the tester does |',
+    '| stage | title | points | what the grader does |',
     '| ---: | --- | ---: | --- |',
     ...rows,
     ...(hidden.length > 0 ? [hiddenNote] : []),

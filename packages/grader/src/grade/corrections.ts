@@ -239,7 +239,7 @@ function readingOf(
   const rest = others.map((item) => `\`${stableName(item)}\``).join(' and ');
   const doubt =
     `this item had ${worthOf(whole)} points before ${rest} was split off, and has ` +
-    `${current.points} now. The lab reads the correction as ${points} of ${worthOf(parts)}. ` +
+    `${current.points} now. The grader reads the correction as ${points} of ${worthOf(parts)}. ` +
     `Replace the title by \`${stableName(current)}\`; if you mean ${points} of ` +
     `${worthOf(whole)}, also give ${rest} 0 points`;
   return { parts, doubt };

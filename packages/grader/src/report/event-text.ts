@@ -72,27 +72,27 @@ function subjectOf(event: RunEvent): string | undefined {
 function descriptionOf(event: RunEvent): string {
   switch (event.kind) {
     case 'started':
-      return `the lab started ${event.node}`;
+      return `the grader started ${event.node}`;
     case 'listening':
       return `${event.node} listens`;
     case 'ended':
       if (!event.asked) return `${event.node} ended by itself (${event.how})`;
-      if (event.how === 'SIGKILL') return `the lab killed ${event.node}`;
-      return `the lab ended ${event.node} (${event.how})`;
+      if (event.how === 'SIGKILL') return `the grader killed ${event.node}`;
+      return `the grader ended ${event.node} (${event.how})`;
     case 'errored':
       return `${event.node} had an error${event.place ? ` at ${event.place}` : ''}`;
     case 'stopped':
-      return `the lab suspended ${event.node}`;
+      return `the grader suspended ${event.node}`;
     case 'continued':
-      return `the lab resumed ${event.node}`;
+      return `the grader resumed ${event.node}`;
     case 'exceeded':
-      return `the lab ended ${event.node}, which used ${event.limit}`;
+      return `the grader ended ${event.node}, which used ${event.limit}`;
     case 'load':
       return loadText(event);
     case 'cut':
-      return `the lab cut the connection between ${event.between.join(' and ')}`;
+      return `the grader cut the connection between ${event.between.join(' and ')}`;
     case 'healed':
-      return `the lab restored the connection between ${event.between.join(' and ')}`;
+      return `the grader restored the connection between ${event.between.join(' and ')}`;
     case 'pinged': {
       const result = event.answered ? 'answered' : 'did not answer';
       return `${event.node} pinged ${event.whom}, which ${result}`;
@@ -102,7 +102,7 @@ function descriptionOf(event: RunEvent): string {
     case 'has-file':
       return `${event.node} has ${event.isRight ? '' : 'a different file as '}${event.file}`;
     case 'typed':
-      return `the lab typed at ${event.node}`;
+      return `the grader typed at ${event.node}`;
     case 'offered':
       return `${event.node} sends a message of its own`;
     case 'dialed':

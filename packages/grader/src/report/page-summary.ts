@@ -69,11 +69,11 @@ export function summaryOf(view: GradeView, linkOf: (item: ItemView) => Markup): 
     .sort((a, b) => b.open - a.open);
   const isMuchOpen = sumOf(unconfirmed, ({ open }) => open) > view.lost;
   const failList = listOf(fails.map(failLine), listedMax.fails, 'No item lost points.');
-  const openList = html`<p>The lab could not confirm these items, so they may not work:</p>
+  const openList = html`<p>The grader could not confirm these items, so they may not work:</p>
 ${listOf(unconfirmed.map(linkOf), listedMax.fails, '')}`;
   return html`<div class="first">
 <section class="pass"><h2>What works</h2>
-${listOf(works.map(linkOf), listedMax.works, 'The lab could not confirm any item.')}</section>
+${listOf(works.map(linkOf), listedMax.works, 'The grader could not confirm any item.')}</section>
 <section class="fail"><h2>What does not work</h2>
 ${(fails.length > 0 || !isMuchOpen) && failList}${isMuchOpen && openList}</section>
 ${

@@ -22,16 +22,17 @@ import { summaryOf } from './page-summary.js';
 import { conditionsOf, warningsOf } from './run-notes.js';
 import { pointsOfRun } from './scenario-lines.js';
 
-const readingNotes = html`<p class="soft">The lab, which is the test program, started your seeds and
-peers again for each scenario. It relayed all their connections, so the addresses in the logs differ
-from node to node. A name in brackets says which node an address belongs to. Click a time to see
-the network at that moment; this needs the file network.html in the same folder as this page.</p>`;
+const readingNotes = html`<p class="soft">The grader, which is the test program, started your seeds
+and peers again for each scenario. It relayed all their connections, so the addresses in the logs
+differ from node to node. A name in brackets says which node an address belongs to, and the node
+"lab" is the grader itself. Click a time to see the network at that moment; this needs the file
+network.html in the same folder as this page.</p>`;
 
 /** The sections of a page, in their order. */
 const sections = {
   fail: html`<h2>Not met</h2>`,
   part: html`<h2>Partly met</h2>`,
-  unknown: html`<h2>Open</h2><p class="soft">The lab could not tell whether these are met.</p>`,
+  unknown: html`<h2>Open</h2><p class="soft">The grader could not tell whether these are met.</p>`,
   inapplicable: html`<h2>Not applicable</h2>
 <p class="soft">The situation that these are about never arose, so staff decides.</p>`,
   unmarked: html`<h2>Not marked yet</h2><p class="soft">Staff marks these items by hand.</p>`,

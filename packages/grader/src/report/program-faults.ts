@@ -93,8 +93,8 @@ export function missingLines(reports: readonly ScenarioReport[]): string[] {
   });
   if (missing.length === 0) return [];
   return [
-    `The lab saw ${new Intl.ListFormat('en-GB').format(missing)} from any peer. ` +
-      'Either your program does not send such messages yet, or the lab cannot read them.',
+    `The grader saw ${new Intl.ListFormat('en-GB').format(missing)} from any peer. ` +
+      'Either your program does not send such messages yet, or the grader cannot read them.',
   ];
 }
 

@@ -9,8 +9,8 @@ import { notOwnWork, type Outcome } from '../run/outcome.js';
 const rewordings: readonly (readonly [RegExp, string])[] = [
   [/ with this adapter\b/g, ''],
   [/\bthe adapter says that /g, ''],
-  [/\bthe adapter has no (?:pattern|template) for\b/g, 'the lab cannot read'],
-  [/\bthe adapter is marked `not-fit`/g, 'the lab may have misread the program'],
+  [/\bthe adapter has no (?:pattern|template) for\b/g, 'the grader cannot read'],
+  [/\bthe adapter is marked `not-fit`/g, 'the grader may have misread the program'],
   // A clause ends at a semicolon.
   [/(?:^|[;:,] )(?:(?![;:,] ).){0,200}?(?:\b(?:the|this|its|an) |--)adapter\b[^;]*/gi, ''],
   [/^; /, ''],
@@ -20,7 +20,9 @@ const rewordings: readonly (readonly [RegExp, string])[] = [
 export function studentText(text: string): string {
   if (!/adapter/i.test(text)) return text;
   const rest = rewordings.reduce((one, [pattern, by]) => one.replace(pattern, by), text);
-  return rest === '' ? "the lab could not observe this in the program's messages and logs" : rest;
+  return rest === ''
+    ? "the grader could not observe this in the program's messages and logs"
+    : rest;
 }
 
 /** The same grade as a student reads it. Only staff is told that it may be a copy. */

@@ -33,7 +33,7 @@ test.each<[string, RunEvent]>([
     { ...receipt, from: '127.0.0.1)', text: 'x (from 127.0.0.1)' },
   ],
   [
-    '5.0 s  the lab killed peer 3',
+    '5.0 s  the grader killed peer 3',
     { atMs: 5_000, kind: 'ended', node: 'peer 3', asked: true, how: 'SIGKILL' },
   ],
   [

@@ -11,16 +11,19 @@ import { writeGrade } from '../../src/report/write-report.js';
 import { outcome, report } from './sample-reports.js';
 
 test.each([
-  ['the adapter has no pattern for this log line', 'the lab cannot read this log line'],
+  ['the adapter has no pattern for this log line', 'the grader cannot read this log line'],
   ['the adapter says that the program does not log this', 'the program does not log this'],
   ['it does not start with this adapter: seed 1 ended', 'it does not start: seed 1 ended'],
   ['it used 2 GB: raise `limits` in the adapter; peer 2 too', 'it used 2 GB; peer 2 too'],
   ['the scenario has no seeds: add --adapter a.yaml', 'the scenario has no seeds'],
-  ['the adapter is marked `not-fit`: no gossip', 'the lab may have misread the program: no gossip'],
+  [
+    'the adapter is marked `not-fit`: no gossip',
+    'the grader may have misread the program: no gossip',
+  ],
   ['peer 1 printed "no network adapter"', 'peer 1 printed "no network adapter"'],
   [
     'the adapter does not say where the time is',
-    "the lab could not observe this in the program's messages and logs",
+    "the grader could not observe this in the program's messages and logs",
   ],
 ])('a student reads "%s" as "%s"', (text, expected) => {
   expect(studentText(text)).toBe(expected);

@@ -103,7 +103,7 @@ test('beside a correction of the other part, the title means its own part', () =
 
 test.each([0, 2])('%d points for the split title count, and staff is asked for ids', (points) => {
   const warning = (of: number) =>
-    'this item had 3 points before `reports-once` was split off, and has 2 now. The lab reads ' +
+    'this item had 3 points before `reports-once` was split off, and has 2 now. The grader reads ' +
     `the correction as ${points} of ${of}. Replace the title by \`reports-to-all-seeds\`; if you ` +
     `mean ${points} of 3, also give \`reports-once\` 0 points`;
   expect(decided(rubric, { [split]: points })).toEqual({

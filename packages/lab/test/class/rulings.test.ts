@@ -59,7 +59,7 @@ test('JUnit skips a failure that the grade leaves open', () => {
 });
 
 test(
-  'the ruling that the lab suggests counts without another run, also in a merge and a review',
+  'the ruling that the grader suggests counts without another run, also in a merge and a review',
   async () => {
     const fixture = new ClassFixture();
     fixture.addSubmission('student-a');

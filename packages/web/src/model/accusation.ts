@@ -119,7 +119,7 @@ export function judge(network: Network, accusation: Accusation): Judgement {
   if (node?.life === 'running') {
     const strike = marks.find(({ kind, node }) => kind === 'strike' && node === report.node);
     if (strike?.reason === onPurpose)
-      return result('unknown', `The lab let ${title} ignore requests, and it was reported.`);
+      return result('unknown', `The grader let ${title} ignore requests, and it was reported.`);
     const down = strike && network.stateAt(strike.atMs).get(peer);
     if (down !== undefined && !isUp(down))
       return result('late', `Late report: ${title} had been ${down.life}, but was running again.`);

@@ -106,7 +106,7 @@ export class Screen {
     if (document.activeElement !== frame.filter) frame.filter.value = view.filter;
     Object.assign(frame.slider, { max: endMs - startMs, value: atMs - startMs });
     frame.slider.ariaValueText = network.timeOf(atMs, 3);
-    // A run of the lab counts its time from 0, so it has no date.
+    // A run of the grader counts its time from 0, so it has no date.
     const date = startMs > 0 && new Date(atMs).toISOString().replace('T', ' ').replace('Z', ' UTC');
     update(frame.clock, <b>{network.timeOf(atMs, 3)}</b>, date && ` ${date}`);
   }

@@ -40,7 +40,7 @@ export async function openFolder(
   if (recorded !== undefined) return recorded;
   if (isOfLab(folder)) {
     return failure(
-      `${given} is a run of the lab without ${eventsFileName}: ` +
+      `${given} is a run of the grader without ${eventsFileName}: ` +
         'wait until it has ended, or run it again with this version',
     );
   }

@@ -143,7 +143,7 @@ function judgeArrivals(
   // That a peer generates no message, while others do, costs other points.
   if (own.length === 0 && deliveries.length > 0) return unsure(`${peer} has sent no new message`);
   if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0))
-    return unsure(`the lab could not read all messages: ${saw}`, ...events);
+    return unsure(`the grader could not read all messages: ${saw}`, ...events);
   return unlessUnread(run.unreadTo('peer'), `${saw}, not ${count}`, ...events);
 }
 
@@ -164,7 +164,7 @@ const textReachesEveryone = eventualCheck({
     const unread = run.unread.between(run.peers, run.allPeers);
     const mayHaveIt = unread.filter((one) => one.text.includes(searchText));
     if (found.length === 0 && mayHaveIt.length > 0)
-      return unsure(`"${text}" was only in messages that the lab cannot read`, ...mayHaveIt);
+      return unsure(`"${text}" was only in messages that the grader cannot read`, ...mayHaveIt);
     if (found.length === 0) return failed(`no message has the text "${text}"`);
     const results = found.map((trace) => judgeDelivery(`"${text}"`, deliveryOf(run, trace, peers)));
     return allMustPass(results, 'no peer runs');
@@ -205,7 +205,7 @@ const guestMessagesArrive = eventualCheck({
       // The values of the run may give a message another ID than the template gave it.
       const trace = run.traces.of(idsByText.get(`${node} ${text}`) ?? id) as MessageTrace;
       const { atMs } = trace.first;
-      const what = `the lab's message ${index + 1} (${formatSeconds(atMs)})`;
+      const what = `the grader's message ${index + 1} (${formatSeconds(atMs)})`;
       return run.floods.overlap(atMs, atMs) ? [] : judgeOffer(run, trace, node, what);
     });
     const result = allMustPass(results, 'no guest has sent a message');

@@ -97,7 +97,7 @@ function judgeRemovals(run: Run, node: NodeName, seeds: NodeName[], diedMs: numb
   );
   return all.map(({ seed, result, heardPeer }) =>
     arePeersObeyed && !heardPeer && result.verdict === 'fail'
-      ? unsure(`only the lab's guest has told ${seed}: ${result.saw}`, ...result.evidence)
+      ? unsure(`only the grader's guest has told ${seed}: ${result.saw}`, ...result.evidence)
       : result,
   );
 }

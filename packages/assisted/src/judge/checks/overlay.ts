@@ -120,7 +120,7 @@ const refusalIsNoNeighbor = invariantCheck({
     // What cannot be read may be a refusal.
     const mayRefuse = run.canRefuse || run.unread.between(run.peers, run.peers).length > 0;
     if (refused.length === 0 && !mayRefuse && missing === undefined)
-      return notApplicable('the lab saw no way in which the program refuses a connection');
+      return notApplicable('the grader saw no way in which the program refuses a connection');
     const passMessage =
       refused.length > 0 ? `${formatNames(refused)} accepted the refusal` : undefined;
     return { violations, passMessage, unknownMessage: 'no peer refused a connection', missing };

@@ -276,7 +276,10 @@ const receiptsHaveTime = receiptCheck({
       return passed(`${peer} logs the time of each message`, ...lines);
     const mayHaveTime = withoutTime.some((line) => line.mayHaveTime ?? hasOwnClock(run, line));
     return mayHaveTime
-      ? unsure(`the lab cannot tell whether the lines of ${peer} have a local time`, ...withoutTime)
+      ? unsure(
+          `the grader cannot tell whether the lines of ${peer} have a local time`,
+          ...withoutTime,
+        )
       : failed(`${peer} does not log the time of a message`, ...withoutTime);
   },
 });

@@ -159,13 +159,19 @@ export class GuestNodes {
     const isTakenUp = () =>
       [...this.gossipIds].slice(0, samplesMax).some(([id, sender]) => this.isTakenUp(id, sender));
     if (!(await waitFor(isTakenUp, gossipWaits * timing.gossipMs)))
-      throw new StepError('lab', 'the lab saw no peer log or forward an ordinary gossip message');
+      throw new StepError(
+        'lab',
+        'the grader saw no peer log or forward an ordinary gossip message',
+      );
     const glue = new GossipGlue(proxy, recorder, this.gossipIds);
     const holdMs = holdIntervals * timing.gossipMs;
     proxy.holdMs = (from, to, text) => (glue.takes(from, to, text) ? holdMs : 0);
     await waitFor(() => glue.ids.length > 0, holdMs);
     if (!(await waitFor(() => glue.ids.length > 1, holdMs)))
-      throw new StepError('lab', 'no peer generated two more gossip messages for the lab to glue');
+      throw new StepError(
+        'lab',
+        'no peer generated two more gossip messages for the grader to glue',
+      );
   }
 
   /**
@@ -181,7 +187,7 @@ export class GuestNodes {
     const id = this.recordedIdOf(text);
     await peer.sendToNeighbors([text]);
     if (id !== undefined && !(await waitFor(() => this.isTakenUp(id, name)))) {
-      const fix = `no peer took up an ordinary message of the lab's guest: ${excerptOf(text)}`;
+      const fix = `no peer took up an ordinary message of the grader's guest: ${excerptOf(text)}`;
       throw new StepError('lab', fix);
     }
     this.heardGuests.add(name);

@@ -81,7 +81,8 @@ export class GuestPeer extends GuestClient {
   reportOf(dead: Address): string {
     if (!this.writer.isImitating || this.writer.hasExample('dead-node'))
       return this.textFor('dead-node', { dead });
-    this.problem ??= 'the lab has seen no dead-node message of this program, and had to guess one';
+    this.problem ??=
+      'the grader has seen no dead-node message of this program, and had to guess one';
     const time = formatTimestamp(Date.now());
     const guess = `Dead Node:${formatAddress(dead)}:${time}:${this.address.ip}`;
     const written = this.writer.write('dead-node', { sender: this.address, dead });

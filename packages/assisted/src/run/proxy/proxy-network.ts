@@ -186,8 +186,8 @@ export class ProxyNetwork extends ProxyContext {
       const holder = this.clientsByPort.has(port) ? this.clientsByPort.get(port) : node;
       // Seeds may share a process or a folder.
       if (holder === undefined || [holder, writer].every((one) => roleOf(one) === 'seed')) continue;
-      if (holder !== writer)
-        this.disturbance ??= `${writer} got an address of ${node} that the lab did not translate`;
+      if (holder === writer) continue;
+      this.disturbance ??= `${writer} got an address of ${node} that the grader did not translate`;
     }
   }
 
@@ -286,7 +286,7 @@ export class ProxyNetwork extends ProxyContext {
     ProxyNetwork.openConnections += 1;
     const files = ProxyNetwork.openConnections * filesPerConnection;
     if (files > filesShareMax * filesMax)
-      this.machineFault = `the lab may open only ${filesMax} files`;
+      this.machineFault = `the grader may open only ${filesMax} files`;
     void connection.connect();
   }
 

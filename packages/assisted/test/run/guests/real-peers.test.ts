@@ -144,7 +144,7 @@ test.concurrent('a guest that knows no dead-node message tries that of the assig
   const told = [{ invite: 'guest 1' }, { send: 'dead-report', about: 'peer 2' }, { wait: '1s' }];
   const report = await run('plain', small, [...started, ...told, { ask: 'seeds' }]);
   expect(listsTo(report, 'lab')).toEqual([['seed 1', ['guest 1', 'lab', 'peer 1']]]);
-  expect(report.notes.at(-1)).toMatch(/^no failure counts: the lab has seen no dead-node/);
+  expect(report.notes.at(-1)).toMatch(/^no failure counts: the grader has seen no dead-node/);
 });
 
 test.concurrent('the rehearsal names a guest that no peer accepts', async () => {

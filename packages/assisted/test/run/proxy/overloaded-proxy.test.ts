@@ -41,7 +41,7 @@ test('what follows a hello that needs no answer waits, so that the hello is read
   onTestFinished(() => pause.mockRestore());
   const one = await harness.dial('peer 1', 'peer 2');
   one.send('hi');
-  await until('the lab pauses', () => pause.mock.calls.length > 0);
+  await until('the grader pauses', () => pause.mock.calls.length > 0);
   one.send(texts.join(''));
   const pieces = () => harness.accepted.get('peer 2')?.[0]?.pieces.map(String) ?? [];
   await until('the rest arrives', () => pieces().join('').length > 'hi'.length);

@@ -351,7 +351,7 @@ test('an address that a node was never told counts as a disturbance by the lab',
   expect(harness.proxy.disturbance).toBeUndefined();
   one.send(`I know 127.0.0.1:${await harness.knownPort('seed 1', 'peer 2')}\n`);
   await until('it is heard', () => two.pieces.length === 2);
-  expect(harness.proxy.disturbance).toMatch(/^peer 1 got an address of peer 2 that the lab/);
+  expect(harness.proxy.disturbance).toMatch(/^peer 1 got an address of peer 2 that the grader/);
 });
 
 test('a node that announces a wrong port is still reachable at its own', async () => {

@@ -156,7 +156,7 @@ function findingBlock(finding: Finding, linkTo: (path: string, text: string) => 
   const quoted = new Set(evidence.flatMap((event) => (event.kind === 'logged' ? event.file : [])));
   const links = [...quoted].map((file) => linkTo(`${logs}/${file}`, file));
   const lines = source?.map(({ place, code }) => html`<li><i>${place}:</i> ${code}</li>`) ?? [
-    html`<li>The lab did not find the submission's files.</li>`,
+    html`<li>The grader did not find the submission's files.</li>`,
   ];
   return html`<dl class="outcome">
 <dt>scenario</dt><dd>${scenario}${linkTo(`${logs}/`, 'all logs')}${links}</dd>

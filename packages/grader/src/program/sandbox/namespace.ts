@@ -124,7 +124,7 @@ async function runInChild<Value>(
   });
   const endedEarly = exited.then(async ([code, signalName]) => {
     const how = `${signalName ?? `exit code ${code}`}) ${await printed}`.trim();
-    throw new Error(`the lab's process in the namespace ended early (${how}`);
+    throw new Error(`the grader's process in the namespace ended early (${how}`);
   });
   const abort = (): void => {
     void call('abort');

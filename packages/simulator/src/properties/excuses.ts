@@ -13,9 +13,7 @@ const on = (page: string) => (sentence: string) => ({ page: `docs/${page}.md`, s
 const limits = on('reference/limits');
 const library = on('guides/library');
 const security = on('reference/security');
-const withinGap = limits(
-  'A gap is inexact if the peer or the subscription has started among the lost messages.',
-);
+const withinGap = limits('The peer or the subscription has started among the lost messages.');
 
 export const excuses = {
   // A peer is ready without some map entries.
@@ -51,15 +49,13 @@ export const excuses = {
   ),
   'close-warned': library('`close()` waits in the same way, but then closes anyway and warns.'),
   'holder-unreachable': limits(
-    'A subscriber waits about 20 seconds for unreachable members that may hold the messages.',
+    'A member may be a holder, but is unreachable. | It waits about 20 seconds for that member.',
   ),
-  'holder-is-no-neighbor': limits(
-    'Outside of a full mesh, it waits at most a minute, or half of `retentionTime`, and asks only its neighbors.',
-  ),
+  'holder-is-no-neighbor': limits('The network is no full mesh. | It asks only its neighbors'),
   'relay-has-waited': limits(
-    'Outside of a full mesh, it waits at most a minute, or half of `retentionTime`',
+    'It asks only its neighbors, and waits at most a minute, or half of `retentionTime`.',
   ),
-  'relay-closes': limits('If the peer through which it waits closes, it gets the gap at once.'),
+  'relay-closes': limits('The relay through which it waits closes. | It reports the gap at once.'),
   'delivered-before-restart': limits(
     'A peer also skips messages in this way if it cannot rule out that it has already delivered them.',
   ),
@@ -69,17 +65,19 @@ export const excuses = {
   'subscribed-within-gap': withinGap,
   'started-within-gap': withinGap,
   'subscribed-before-gap': limits(
-    'The same holds for a subscription just before them, if the peer that tells of them has started later or has forgotten their times.',
+    'The subscription has started just before the lost messages, and the peer that reports them has started later or has forgotten their times.',
   ),
   'start-by-wrong-clock': limits(
-    "If clocks disagree, a gap at a subscription's start can be inexact, and can cover older messages.",
+    'Clocks disagree at the start of a subscription. The gap can then also cover older messages.',
   ),
-  'sample-by-wrong-clock': limits('It can have `unknown: true` if their author has ended.'),
+  'sample-by-wrong-clock': limits(
+    'Clocks disagree at the start of a subscription, and the author has ended.',
+  ),
   'many-topics': limits(
-    'If an author uses many topics, an inexact gap can also reach the subscribers of similar names.',
+    'The author uses many topics. The gap can then also reach the subscribers of similar names.',
   ),
   'only-lines-left': limits(
-    'A gap is also inexact if only a short text without a topic is left of an author that has died.',
+    'The author has died, and only a short text without a topic is left of its messages.',
   ),
   'liar-miscounts': security(
     'A neighbor that is the only path can also withhold them, and understate the loss.',
@@ -88,10 +86,10 @@ export const excuses = {
     "The oldest are forgotten, so gaps become less exact, and their authors' messages can be late.",
   ),
   'history-uncounted': limits(
-    'That gap also has `unknown: true` if all members that have counted the messages are gone.',
+    'A peer fetches the `history`, and all members that have counted the lost messages are gone.',
   ),
   'streams-unannounced': limits(
-    'Members remember about a thousand authors that have left, so the messages of earlier ones become a gap with `unknown: true`.',
+    'The members have forgotten the author. They remember about a thousand authors that have left.',
   ),
 
   // A loss goes unreported.
@@ -122,10 +120,10 @@ export const excuses = {
   // A subscription begins too early.
 
   'age-unknown': limits(
-    'Older messages can arrive if a forwarding peer has delayed them, or if their sender is silent for five seconds when asked for their age.',
+    "A relay has delayed the message, or the sender stays silent for five seconds when the subscriber asks for the message's age.",
   ),
   'age-by-wrong-clock': limits(
-    'If clocks disagree, or a machine has slept, a message that had to wait for a connection counts as new.',
+    'The message had to wait for a connection, and clocks disagree or a machine has slept.',
   ),
 
   // A message or a liveness reply is late.

@@ -12,7 +12,7 @@ const pages = {
   },
   options: {
     title: 'Options of a peer',
-    about: 'Most services need only [a few of these options](../../guides/library.md#options).',
+    about: 'Most services need only [the main options](../../guides/library.md#options).',
     exports: 'PeerOptions Duration',
   },
   calls: {
@@ -67,6 +67,19 @@ const pages = {
   },
 };
 
+/** These stand first among the options of a peer. */
+const mainOptions = [
+  'profile',
+  'connect',
+  'port',
+  'host',
+  'name',
+  'tags',
+  'topics',
+  'secret',
+  'dataDir',
+];
+
 /** A type repeats the members of a base this small, which saves the reader a jump. */
 const repeatedMembersMax = 2;
 
@@ -118,7 +131,7 @@ export function arrangeInPages(project) {
       one.parent = page;
       page.addChild(one);
     }
-    page.groups = [Object.assign(new ReflectionGroup('none', page), { children: page.children })];
+    page.groups = [groupOf('none', page, page.children)];
     return page;
   });
   if (unplaced.size > 0)
@@ -126,6 +139,25 @@ export function arrangeInPages(project) {
   project.childrenIncludingDocuments = project.children;
   project.groups = undefined;
   hide(new Set(exported.flatMap(repeatedMembersOf)));
+  for (const type of exported.filter(({ name }) => /^(Peer|Seed)Options$/.test(name)))
+    sortOptions(type);
+}
+
+/** The options come from several types, so their order in the source means nothing to a reader. */
+function sortOptions(type) {
+  const all = type.children.toSorted((one, other) => one.name.localeCompare(other.name, 'en'));
+  const main =
+    type.name === 'PeerOptions' ? mainOptions.map((name) => type.getChildByName(name)) : [];
+  const further = all.filter((one) => !main.includes(one));
+  type.groups =
+    main.length === 0
+      ? [groupOf('Properties', type, all)]
+      : [groupOf('Main options', type, main), groupOf('Further options', type, further)];
+  type.typeHierarchy = undefined;
+}
+
+function groupOf(title, owner, children) {
+  return Object.assign(new ReflectionGroup(title, owner), { children });
 }
 
 function hide(members) {

@@ -9,7 +9,7 @@ const [columns, rows, seconds] = [80, 30, 20];
 /** Pixels: of a character, between two lines, and around all. */
 const [cell, lineHeight, margin, barHeight] = [7.8, 18, 16, 36];
 const grey = '#8b949e';
-/** What picocolors writes, as attributes of SVG; any other number ends the style. */
+/** The styles of `styleText`, as attributes of SVG; any other number ends the style. */
 const styles = {
   1: ' font-weight="bold"',
   2: ` fill="${grey}"`,

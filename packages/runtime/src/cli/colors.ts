@@ -2,10 +2,12 @@
  * Decides whether output is colored: only on a terminal, unless `FORCE_COLOR` is set. `NO_COLOR`
  * (no-color.org) turns colors off.
  */
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 
-/** Functions of picocolors; they return the text unchanged if colors are off. */
-export type Colors = ReturnType<typeof pc.createColors>;
+const styles = ['bold', 'dim', 'red', 'green', 'yellow', 'cyan'] as const;
+
+/** These functions return the text unchanged if colors are off. */
+export type Colors = Readonly<Record<(typeof styles)[number], (text: string) => string>>;
 
 /** The width and the colors with which text is laid out for one output stream. */
 export interface TerminalStyle {
@@ -13,11 +15,13 @@ export interface TerminalStyle {
   readonly colors: Colors;
 }
 
-/** The rule of picocolors would also color pipes on CI machines. */
+/** The rule of `styleText` would let `FORCE_COLOR` override `NO_COLOR`. */
 export function colorsFor(out: { readonly isTTY?: boolean }, env: NodeJS.ProcessEnv): Colors {
   const { NO_COLOR: no = '', FORCE_COLOR: force = '', TERM: term } = env;
   const wanted = force === '' ? out.isTTY === true && term !== 'dumb' : force !== '0';
-  return pc.createColors(wanted && no === '');
+  const paint = (style: keyof Colors) => (text: string) =>
+    wanted && no === '' ? styleText(style, text, { validateStream: false }) : text;
+  return Object.fromEntries(styles.map((style) => [style, paint(style)])) as Colors;
 }
 
 /** The width of a terminal that does not report one. */

@@ -13,6 +13,12 @@ describe('colors', () => {
     ['a terminal and FORCE_COLOR=0', true, { FORCE_COLOR: '0' }, false],
     ['both variables', true, { FORCE_COLOR: '1', NO_COLOR: '1' }, false],
   ])('for %s', (_, isTTY, env, wanted) => {
-    expect(colorsFor({ isTTY }, env).isColorSupported).toBe(wanted);
+    expect(colorsFor({ isTTY }, env).red('dead')).toBe(wanted ? '\x1b[31mdead\x1b[39m' : 'dead');
+  });
+
+  test('a color goes on after another one inside it has ended', () => {
+    const { red, green } = colorsFor({ isTTY: true }, {});
+    const text = red(`a${green('b')}c`);
+    expect(text.slice(text.indexOf('b'))).toContain('\x1b[31mc');
   });
 });

@@ -1,8 +1,8 @@
 import type { NeighborLoss } from '@hearsay/common/reasons';
+import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { clip, widthOf } from '@hearsay/runtime/cli/printable';
 import { formatTable } from '@hearsay/runtime/cli/text-table';
 import * as fc from 'fast-check';
-import pc from 'picocolors';
 import { expect, test } from 'vitest';
 import {
   PlainTextView,
@@ -13,7 +13,7 @@ import { NoticeBoard } from '../../../src/cluster/start/notice-board.js';
 import { formatSummary, summarizeNetwork } from '../../../src/cluster/start/summary.js';
 import { addressAt, LoggedNetwork, startMs } from '../logged-network.js';
 
-const noColors = pc.createColors(false);
+const noColors = colorsFor({ isTTY: false }, {});
 
 function formedNetwork(peerCount = 5): LoggedNetwork {
   const peers = Array.from({ length: peerCount }, (_, index) => 6_001 + index);
@@ -181,7 +181,7 @@ test('columns are aligned after names in any script', () => {
 });
 
 test('colors do not change the width, and can be turned off', () => {
-  const colored = render(formedNetwork(), 80, 24, pc.createColors(true));
+  const colored = render(formedNetwork(), 80, 24, colorsFor({ isTTY: true }, {}));
   expect(colored.join('')).toContain('\x1b[32m');
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colors are control sequences.
   const bare = colored.map((line) => line.replaceAll(/\x1b\[\d+m/g, ''));

@@ -106,7 +106,7 @@ describe('in an installation that it cannot write, a peer keeps compiled code', 
   const user = process.geteuid?.() === 0 ? 65534 : process.geteuid?.();
   const ownFolder = () => join(fs.realpathSync(home), `hearsay-code-${user}`);
 
-  /** Returns the folders that the launcher gives to Node, whose version may lack that cache. */
+  /** Returns the folders that the launcher gives to Node for its own cache. */
   async function cacheFolders(temporaryMode: number): Promise<string[]> {
     const guest = `if (process.getuid() === 0) process.setuid(${user});
       require('node:module').enableCompileCache = (folder) => console.log(folder);`;

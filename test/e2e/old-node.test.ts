@@ -1,4 +1,4 @@
-/** The commands with a version of Node that is no longer supported. */
+/** The commands with a version of Node that is too old. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -11,11 +11,11 @@ function helpWith(version: string, launcher: string) {
 }
 
 test.each(['packages/seed/bin/seed.js', 'packages/lab/bin/hearsay.js'])(
-  '%s warns on stderr about an old Node, and runs as usual',
+  '%s refuses a Node that is too old, and names the one to install',
   (launcher) => {
     const [old, current] = [helpWith('24.1.0', launcher), helpWith('26.0.0', launcher)];
     expect(current).toMatchObject({ status: 0, stderr: '' });
-    expect(old).toMatchObject({ status: 0, stdout: current.stdout });
-    expect(old.stderr).toContain('Node 24.1.0 is too old');
+    expect(old).toMatchObject({ status: 2, stdout: '' });
+    expect(old.stderr).toContain('Node 24.1.0 is too old: install Node 26 or later');
   },
 );

@@ -427,17 +427,14 @@ function testInstalled(name: string, source: string, tsc: string): void {
     }
   });
 
-  test.each([
-    ['--module node16', tsc],
-    // TypeScript 7 no longer has this way to find modules.
-    ['--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0', tsc6],
-  ])('a CommonJS program compiles with %s, and catches errors by class', async (flags, tsc) => {
+  test('a CommonJS program compiles, and catches errors by class', async () => {
     const program = `
       import { ConfigError } from 'hearsay';
       import { createNetwork } from 'hearsay/testing';
       createNetwork().createPeer().catch((error) => console.log(error instanceof ConfigError));`;
     writeFileSync(join(project, 'common.cts'), program);
-    await run(`node "${tsc}" --strict --skipLibCheck --target es2022 ${flags} common.cts`, project);
+    const flags = '--strict --skipLibCheck --target es2022 --module node16';
+    await run(`node "${tsc}" ${flags} common.cts`, project);
     // As in Jest, whose `require` cannot load ES modules.
     const { stdout } = await run('node --no-experimental-require-module common.cjs', project);
     expect(stdout).toBe('true\n');

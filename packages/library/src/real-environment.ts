@@ -40,7 +40,7 @@ async function start<N extends Node>(
   setup: NodeSetup<N>,
   listener: NodeListener,
 ): Promise<RunningNode<N>> {
-  // Older versions fail every handshake, with errors that blame the other node.
+  // Bun before 1.5 fails every handshake, with errors that blame the other node.
   const { bun } = process.versions;
   if (setup.credentials !== undefined && /^1\.[0-4]\./.test(bun ?? '')) {
     throw new StartError(

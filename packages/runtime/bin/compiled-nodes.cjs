@@ -29,7 +29,7 @@ exports.runNode = (command) => {
   const cachedData = attempt(() => readCache(file, source));
   if (cachedData === undefined && !attempt(checkWritable)) {
     // Node can keep compiled code itself, but never checks who owns the folder.
-    const folder = enableCompileCache && attempt(privateFolder);
+    const folder = attempt(privateFolder);
     if (folder) enableCompileCache(folder);
     return require(bundle)[command]();
   }

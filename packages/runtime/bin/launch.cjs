@@ -22,20 +22,19 @@ exports.launch = (command, tool) => {
   if (process.argv.length === 3 && process.argv[2] === '--version') {
     return writeSync(1, `${require('../../../package.json').version}\n`);
   }
-  const bundle = tool === undefined ? 'nodes.cjs' : `tools/${tool}.js`;
-  if (!existsSync(join(__dirname, '../../../dist', bundle))) {
-    writeSync(
-      2,
-      `${command}: not built yet. In the project folder, run: npm ci && npm run build\n`,
-    );
-    process.exit(2);
-  }
-  // Much still works with an older Node, so an upgrade of Hearsay does not stop a running service.
   const problem = nodeProblem(process.versions);
-  if (problem !== undefined) writeSync(2, `${command}: warning: ${problem}\n`);
+  if (problem !== undefined) refuse(command, problem);
+  const bundle = tool === undefined ? 'nodes.cjs' : `tools/${tool}.js`;
+  if (!existsSync(join(__dirname, '../../../dist', bundle)))
+    refuse(command, 'not built yet. In the project folder, run: npm ci && npm run build');
   const { isatty } = require('node:tty');
   // Node forgets that nohup has had SIGHUP ignored. What nohup leaves is a lack of terminals.
   if (![0, 1, 2].some((file) => isatty(file))) process.on('SIGHUP', () => {});
   if (tool !== undefined) return import(`../../../dist/${bundle}`);
   return require('./compiled-nodes.cjs').runNode(command);
 };
+
+function refuse(command, problem) {
+  writeSync(2, `${command}: ${problem}\n`);
+  process.exit(2);
+}

@@ -31,11 +31,7 @@ export function memoryLimits() {
     permissions && permissions.querySync({ name }).state !== 'granted'
       ? undefined
       : attempt(question);
-  const sizes = [
-    process.constrainedMemory?.(),
-    ask('sys', totalmem),
-    ask('read', controlGroupBytes),
-  ];
+  const sizes = [process.constrainedMemory(), ask('sys', totalmem), ask('read', controlGroupBytes)];
   return memoryLimitsFor({
     systemBytes: Math.min(...sizes.map((bytes) => bytes || Infinity)),
     // Bun has no such limit, and reports a multiple of what it uses.

@@ -39,13 +39,16 @@ export class CurrentTrust {
   }
 
   withLabel(label: string | undefined): Trust | undefined {
-    return [...this.contexts.keys()].find((trust) => trust.label === label);
+    return this.contexts.keys().find((trust) => trust.label === label);
   }
 
   /** All that the node trusts. The one with this label is first, if there is one. */
   startingWith(label: string | undefined): Trust[] {
     const first = this.withLabel(label);
-    const others = [...this.contexts.keys()].filter((trust) => trust !== first);
+    const others = this.contexts
+      .keys()
+      .filter((trust) => trust !== first)
+      .toArray();
     return first === undefined ? others : [first, ...others];
   }
 
@@ -58,8 +61,7 @@ export class CurrentTrust {
   }
 
   admit(socket: Socket, fingerprint: Fingerprint, trust: Trust): void {
-    const key = this.keys.get(fingerprint) ?? { sockets: new Set(), trust };
-    this.keys.set(fingerprint, key);
+    const key = this.keys.getOrInsert(fingerprint, { sockets: new Set(), trust });
     key.trust = trust;
     key.sockets.add(socket);
     socket.once('close', () => {
@@ -84,7 +86,11 @@ export class CurrentTrust {
     this.use(trusts);
     this.events.record({ event: 'trust-changed', file, trusted: this.authorities.size });
     realTime.clearTimeout(this.proofTimer);
-    const unproven = () => [...this.keys].filter(([, { trust }]) => !this.isCurrent(trust));
+    const unproven = () =>
+      this.keys
+        .entries()
+        .filter(([, { trust }]) => !this.isCurrent(trust))
+        .toArray();
     awaitProofs({
       unprovenKeys: () => new Set(unproven().map(([fingerprint]) => fingerprint)),
       requestProofs: (keys) => this.events.trustReduced(keys),
@@ -104,15 +110,6 @@ export class CurrentTrust {
   }
 }
 
-/** All schemes of TLS 1.3. Node's builds with OpenSSL 3.0 omit Ed448 unless it is listed. */
-const signatureSchemes = [
-  ...['ecdsa_secp256r1_sha256', 'ecdsa_secp384r1_sha384', 'ecdsa_secp521r1_sha512'],
-  ...['ed25519', 'ed448'],
-  ...['pss_pss', 'pss_rsae', 'pkcs1'].flatMap((padding) =>
-    [256, 384, 512].map((bits) => `rsa_${padding}_sha${bits}`),
-  ),
-].join(':');
-
 /** The list of authorities replaces those of the system, also if it is empty. */
 export function contextOptions(
   { privateKey, chain }: ReturnType<Trust['identityOf']>,
@@ -125,6 +122,5 @@ export function contextOptions(
     ca: authorities.map(asTrustAnchor),
     allowPartialTrustChain: true,
     minVersion: 'TLSv1.3',
-    ...(process.versions.openssl.startsWith('3.0.') && { sigalgs: signatureSchemes }),
   };
 }

@@ -115,9 +115,10 @@ export class TlsTransport implements Transport {
 
   private serverFor(trust: Trust | undefined): Server {
     if (trust === undefined || this.trust === undefined) return this.openServer;
-    const server = this.servers.get(trust) ?? this.makeServer(this.trust.optionsOf(trust), trust);
-    this.servers.set(trust, server);
-    return server;
+    const current = this.trust;
+    return this.servers.getOrInsertComputed(trust, () =>
+      this.makeServer(current.optionsOf(trust), trust),
+    );
   }
 
   /** @param onRedial undefined for the second attempt. */
@@ -146,7 +147,6 @@ export class TlsTransport implements Transport {
     socket.once('connect', () => socket.once('error', fail));
     return socket.once('secureConnect', () => {
       socket.off('error', fail);
-      // On Node 20, the certificate of a dialed node can only be read once.
       const certificate = socket.getPeerX509Certificate();
       const shared = others.find(({ label }) => certificate?.issuer === `CN=${label}`);
       const isOutdated = trust !== undefined && !this.trust?.isCurrent(trust);
@@ -160,7 +160,7 @@ export class TlsTransport implements Transport {
   }
 
   accept(socket: Socket, onResult: ConnectCallback): void {
-    // An older node hangs up without a word if it refuses this node's certificate.
+    // A dialer with queued bytes hangs up without a word if it refuses this node's certificate.
     const report: ConnectCallback = (result) => {
       const cause = !result.ok && result.error === 'hung-up' && this.expiry.failure;
       onResult(cause ? failure(cause) : result);

@@ -47,10 +47,10 @@ export function hasFileOpen(pid: number, path: string): boolean {
 }
 
 /**
- * Ends this process by a signal with its default action. With a closed terminal, `process.exit`
- * aborts on Node 20 and can wait forever for files that are being opened. Windows cannot send these
- * signals, so there the exit code is the one that a Unix shell would report. The same goes for the
- * first process of a container, because Linux drops a signal for which it has no handler.
+ * Ends this process by a signal with its default action. `process.exit` could wait forever for
+ * files that are being opened. Windows cannot send these signals, so there the exit code is the one
+ * that a Unix shell would report. The same goes for the first process of a container, because Linux
+ * drops a signal for which it has no handler.
  */
 export function endBySignal(signal: 'SIGHUP' | 'SIGINT'): void {
   if (isWindows || process.pid === 1) process.exit(128 + constants.signals[signal]);

@@ -144,7 +144,7 @@ export class ProxyStream {
 const closeTimeoutMs = 100;
 
 /**
- * Resets a connection as soon as possible. Node 20 rejects a reset (`EINVAL`) while the socket is
+ * Resets a connection as soon as possible. Node rejects a reset (`EINVAL`) while the socket is
  * still closing normally, and then never frees it; a lab that grades a class would run out of file
  * descriptors.
  */

@@ -4,6 +4,7 @@ import type { Lines, ParsedJournal } from '@hearsay/common/node/journal';
 import type { LineProblem, Result } from '@hearsay/common/result';
 import { numberedLines, savedCountIn, verify } from './files/checksums.js';
 import { describeProblem, readJournal } from './files/journal-file.js';
+import { endsUncountedHeading } from './migrations/data-file.js';
 import { StartError, valueOrThrow } from './start-error.js';
 
 export const otherFolder = 'name another folder with --data-dir';
@@ -64,7 +65,6 @@ export function loadContent<Data>(path: string, format: DataFormat<Data>) {
     data,
     isDamaged: damage !== undefined,
     warning: damage ?? (tornLine === undefined ? undefined : torn),
-    hasOlderWriter: found.hasWriter,
     /** The part of the file to which changes can be appended, if there is one. */
     intact: damage === undefined && isUtf8WithLineFeeds ? linesBefore(text, tornLine) : undefined,
   };
@@ -78,6 +78,5 @@ function linesBefore(text: Buffer, end: number | undefined): Buffer {
 
 /** Whether a file ends within its heading. */
 function isBlank(text: Buffer): boolean {
-  for (const { line } of numberedLines(text)) if (/^[^#]|writes here\.$/.test(line)) return false;
-  return true;
+  return !numberedLines(text).some(({ line }) => /^[^#]/.test(line) || endsUncountedHeading(line));
 }

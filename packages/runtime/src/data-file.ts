@@ -1,18 +1,15 @@
 /** Opens the file that a seed or a peer keeps in its `--data-dir`. */
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { LIMITS } from '@hearsay/common/limits';
 import { attempt } from '@hearsay/common/result';
 import { type DataFormat, loadContent, otherFolder } from './data-content.js';
 import { FileLock } from './files/file-lock.js';
-import { isWrittenByOther } from './files/journal-file.js';
 import { LockedJournal } from './files/locked-journal.js';
 import { makeFolder } from './files/make-folder.js';
 import { describeError } from './files/system-error.js';
+import { removeLeftoverDraft } from './migrations/data-file.js';
 import { StartError } from './start-error.js';
-import { changesWithin } from './system/claim.js';
 import { removePath } from './system/files.js';
-import { realTime } from './system/real-time.js';
 
 export interface DataFile<Data> {
   readonly path: string;
@@ -36,13 +33,9 @@ export async function openDataFile<Data>(
   const inUse = `${path}: another node is writing this file: stop it, or ${otherFolder}`;
   try {
     makeFolder(dirname(path));
+    removeLeftoverDraft(lock.path);
     if (!(await lock.acquire())) throw new StartError('INVALID_FILE', inUse);
     const own = loadContent(path, format);
-    // An older version in another container shows itself only by writing.
-    const recentMs = LIMITS.lockSilenceMs / 3;
-    const mayRun = own.hasOlderWriter && realTime.wallMs() - Number(own.stats?.mtimeMs) < recentMs;
-    if (mayRun && (await changesWithin(path, recentMs)))
-      throw new StartError('INVALID_FILE', inUse);
     if (own.warning !== undefined) warn(own.warning);
     for (const name of namesBeside(lock.path)) {
       if (name.startsWith(`${basename(lock.path)}.damaged-`))
@@ -119,11 +112,13 @@ function deleteIfUnchanged(path: string, changedMs: number): void {
 async function filesBeside<Data>(ownPath: string, format: DataFormat<Data>) {
   // A node that is just starting has only a lock.
   const all = new Set(namesBeside(ownPath).map((name) => name.replace(/\.new$/, '')));
-  const names = [...all].filter((one) => format.namePattern.test(one) && one !== basename(ownPath));
+  const names = all
+    .values()
+    .filter((one) => format.namePattern.test(one) && one !== basename(ownPath))
+    .toArray();
   const loadIfUnused = async (name: string) => {
     const path = join(dirname(ownPath), name);
     if (format.isOfOtherNode?.(name) || (await lockOf(path).isUsedByOther())) return [];
-    if (attempt(() => isWrittenByOther(path))) return [];
     const { data, isDamaged, stats } = attempt(() => loadContent(path, format)) ?? {};
     return [{ name, path, data, isDamaged, changedMs: stats?.mtimeMs ?? 0 }];
   };

@@ -1,7 +1,7 @@
 /**
  * Detects damage in a data file. Each change ends with a checksum of all lines so far, and the
  * heading counts the changes that were synced, which tells a shortened file from a crash. Both are
- * comments, so older versions read the file. Comments, line ends and blank lines are not summed.
+ * comments, so the file's parser skips them. Comments, line ends and blank lines are not summed.
  */
 import { createHash } from 'node:crypto';
 
@@ -43,7 +43,7 @@ export class Checksums {
   }
 }
 
-/** The count and its position. Older versions wrote none. */
+/** The count and its position, if the heading has one. */
 export function savedCountIn(text: Buffer): { value: number; at: number } | undefined {
   const match = countPattern.exec(text.toString('latin1', 0, 1_024));
   return match ? { value: Number(match[0]), at: match.index } : undefined;

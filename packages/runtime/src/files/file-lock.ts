@@ -2,11 +2,8 @@
  * Lets only one node write a data file. A node puts its claim into the folder `FILE.new`, and has
  * the lock if it then finds no other claim there. Names are never reused, so any node can remove
  * the claims of dead nodes without a race.
- *
- * Older versions know no lock, but they replace a data file through a file `FILE.new`. So this
- * folder also keeps them from starting, and from overwriting the file.
  */
-import { existsSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
+import { existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { type Claim, claimPattern, isClaimAlive, makeClaim } from '../system/claim.js';
@@ -55,8 +52,6 @@ export class FileLock {
   /** Makes a new claim if the disk allows that. @returns false if another node has a claim. */
   renew(): boolean {
     this.release();
-    // A crash of an older version may have left a file with the folder's name.
-    attempt(() => unlinkSync(this.folder));
     try {
       makeFolder(this.folder);
       this.claim = makeClaim(this.folder);

@@ -2,9 +2,9 @@
  * Files in which a node keeps data for its next run. They grow by appended lines, and are replaced
  * as a whole by renaming, so a crash can only cut off the last line.
  *
- * Such a file names the process that writes it, and other processes refuse to use it. This is no
- * lock: processes that start at the same time or in different containers do not notice each other.
- * The files in a data folder therefore have a `FileLock`, unless an older version wrote them.
+ * A file of known peers names the process that writes it, and other processes refuse to use it.
+ * This is no lock: processes that start at the same time or in different containers do not notice
+ * each other. The files in a data folder therefore have a `FileLock` instead.
  */
 import {
   appendFileSync,
@@ -23,7 +23,6 @@ import { isSameFile, removePath, renamePath } from '../system/files.js';
 import { hasFileOpen } from '../system/processes.js';
 import { makeFolder } from './make-folder.js';
 import { toUtf8 } from './text-encoding.js';
-import { readUpTo } from './text-file.js';
 
 const writerLine = `# Process ${process.pid} writes here.\n`;
 const writerPattern = /^# Process (\d+) writes here\./m;
@@ -35,17 +34,14 @@ export interface FoundJournal {
   readonly path: string;
   /** As UTF-8; undefined if there is no file yet. */
   readonly text: Buffer | undefined;
-  /** Whether it names a process, which has ended or runs in another container. */
-  readonly hasWriter?: boolean;
 }
 
-function writerOf(text: Buffer): number {
-  return Number(writerPattern.exec(text.toString('latin1', 0, headingBytesMax))?.[1]);
-}
-
-/** Throws system errors. */
-export function isWrittenByOther(path: string): boolean {
-  return statSync(path).isFile() && hasFileOpen(writerOf(readUpTo(path, headingBytesMax)), path);
+/** The ID of the running process that writes the file, if there is one. */
+export function runningWriterOf({ path, text }: FoundJournal): number | undefined {
+  const writer = Number(
+    writerPattern.exec(text?.toString('latin1', 0, headingBytesMax) ?? '')?.[1],
+  );
+  return text !== undefined && hasFileOpen(writer, path) ? writer : undefined;
 }
 
 /**
@@ -66,10 +62,7 @@ export function readJournal(
   if (stats.size > bytesMax)
     return failure(`${path}: larger than ${bytesMax} bytes: ${alternative}`);
   const text = toUtf8(readFileSync(path));
-  const writer = writerOf(text);
-  if (hasFileOpen(writer, path))
-    return failure(`${path}: process ${writer} is writing this file: stop it, or ${alternative}`);
-  return success({ path, text, hasWriter: writer > 0 });
+  return success({ path, text });
 }
 
 /**

@@ -169,9 +169,7 @@ export class LockedJournal implements Journal {
   }
 
   private handle(mode: 'a' | 'r+'): number {
-    const handle = this.handles.get(mode) ?? fs.openSync(this.path, mode, 0o600);
-    this.handles.set(mode, handle);
-    return handle;
+    return this.handles.getOrInsertComputed(mode, () => fs.openSync(this.path, mode, 0o600));
   }
 
   private closeHandles(): void {

@@ -18,7 +18,13 @@ import {
 import { failure, type Result, success } from '@hearsay/common/result';
 import { isHeld } from '../system/files.js';
 import { realTime } from '../system/real-time.js';
-import { checkSameFile, describeProblem, readJournal, replaceJournal } from './journal-file.js';
+import {
+  checkSameFile,
+  describeProblem,
+  readJournal,
+  replaceJournal,
+  runningWriterOf,
+} from './journal-file.js';
 import { describeError } from './system-error.js';
 
 /**
@@ -35,6 +41,9 @@ export function openPeerStoreFile(
     const found = readJournal(path, limits.memoryFileBytesMax, alternative);
     if (!found.ok) return found;
     const { path: file, text = Buffer.alloc(0) } = found.value;
+    const writer = runningWriterOf(found.value);
+    if (writer !== undefined)
+      return failure(`${file}: process ${writer} is writing this file: stop it, or ${alternative}`);
     const store = new InMemoryPeerStore(limits);
     const parsed = parsePeerStore(text, store);
     if (!parsed.ok) return failure(describeProblem(file, parsed.error));

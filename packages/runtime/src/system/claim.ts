@@ -117,7 +117,7 @@ export async function isClaimAlive(folder: string, name: string): Promise<boolea
 }
 
 /** Watches a file. Its age would prove nothing, because the clocks of machines differ. */
-export async function changesWithin(path: string, withinMs: number): Promise<boolean> {
+async function changesWithin(path: string, withinMs: number): Promise<boolean> {
   const changedAt = () => {
     // Opening a file makes a network file system drop its cached times.
     attempt(() => closeSync(openSync(path, 'r')));

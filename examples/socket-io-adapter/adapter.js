@@ -21,13 +21,8 @@ const depthMax = 500;
 
 /** Clients can choose the names and the number of namespaces, so all namespaces share a topic. */
 const sharedTopic = 'socket.io';
-/** The name is a server's ID, for the responses to its requests, or a namespace of `OldServers`. */
-const topicOf = (name) => `socket.io:${name}`;
-const fitsTopic = (name) => /^[\w.:/-]{1,118}$/.test(name);
-/** An old server needs two of its peer's 2,000 topics for each namespace. */
-const oldNamespacesMax = 1_000;
-/** The peer's default `retentionTime`. */
-const catchUpMs = 300_000;
+/** Each server gets the responses to its requests on a topic of its own. */
+const topicOf = (uid) => `socket.io:${uid}`;
 
 export function createAdapter(peer) {
   const routers = new WeakMap();
@@ -49,7 +44,6 @@ class Router {
 
   constructor(peer) {
     this.peer = peer;
-    this.oldServers = new OldServers(peer);
     for (const topic of [sharedTopic, topicOf(this.uid)])
       peer.subscribe(topic, ({ data, author }) => this.#receive(parse(data), author));
     for (const event of ['member-update', 'member-dead', 'member-left', 'close'])
@@ -58,9 +52,8 @@ class Router {
       for (const adapter of this.#all()) adapter.init();
     });
     peer.on('gap', (gap) => {
+      if (gap.exact && !(sharedTopic in gap.topics)) return;
       for (const adapter of this.#all()) {
-        const topics = [sharedTopic, topicOf(adapter.nsp.name)];
-        if (gap.exact && !topics.some((topic) => topic in gap.topics)) continue;
         adapter.init(); // An introduction may be among the lost messages.
         adapter.emit('gap', gap);
       }
@@ -125,7 +118,6 @@ class HearsayAdapter extends ClusterAdapterWithHeartbeat {
     clearInterval(this.cleanupTimer);
     this.uid = router.uid;
     this.#router = router;
-    router.oldServers.add(this);
     router.add(this);
     for (const earlier of router.named(nsp.name)) if (earlier !== this) earlier.close();
     // A first request must wait for all servers. Those without this namespace say so after `init`.
@@ -145,7 +137,6 @@ class HearsayAdapter extends ClusterAdapterWithHeartbeat {
   close() {
     if (!this.isOpen) return;
     this.isOpen = false;
-    this.#router.oldServers.remove(this);
     this.#sayGoodbye();
     setTimeout(() => this.#router.remove(this), lastRequestsMs).unref();
   }
@@ -220,10 +211,7 @@ class HearsayAdapter extends ClusterAdapterWithHeartbeat {
   }
 
   async #publish(message, topic = sharedTopic) {
-    const { peer, oldServers } = this.#router;
-    const sent = [peer.publish(serialize(message), { topic })];
-    if (topic === sharedTopic) sent.push(oldServers.copy(this, message));
-    await Promise.all(sent);
+    await this.#router.peer.publish(serialize(message), { topic });
   }
 
   /** Each message makes the others wait for this server's responses, until it says goodbye. */
@@ -284,7 +272,7 @@ class HearsayAdapter extends ClusterAdapterWithHeartbeat {
     if (replyTypes.has(type)) return this.onResponse(message);
     if (!this.isOpen) return;
     try {
-      this.onMessage(this.decoded(message));
+      this.onMessage(this.#decoded(message));
     } catch (error) {
       if (!this.#servers.has(uid)) this.#remove(uid);
       throw error;
@@ -301,7 +289,7 @@ class HearsayAdapter extends ClusterAdapterWithHeartbeat {
   }
 
   /** Turns the frames of a broadcast into a packet again. The clients apply their own limits. */
-  decoded(message) {
+  #decoded(message) {
     const { frames, ...data } = message.data ?? {};
     if (frames === undefined) return message;
     const any = Number.POSITIVE_INFINITY;
@@ -340,60 +328,6 @@ class HearsayAdapter extends ClusterAdapterWithHeartbeat {
     const clientCount = unfinished.get(uid)?.acks;
     if (unfinished.delete(uid))
       super.onResponse({ type: BROADCAST_CLIENT_COUNT, uid, data: { requestId, clientCount } });
-  }
-}
-
-/**
- * For a rolling update: an earlier version of this file has a topic for each namespace. Such a
- * server sends a heartbeat every five seconds, and gets copies for as long as it could catch up.
- */
-class OldServers {
-  #peer;
-  /** Each subscription is told to all members, so there are few until an old server appears. */
-  #topicsMax = 20;
-  #unsubscribers = new Map();
-  #withoutTopic = new Set();
-  /** A server that has just started does not know yet whether there are old servers. */
-  #copyUntilMs = performance.now() + 10_000;
-
-  constructor(peer) {
-    this.#peer = peer;
-  }
-
-  /** Returns whether the adapter now listens to old servers. */
-  add(adapter) {
-    const { name } = adapter.nsp;
-    if (!fitsTopic(name)) return false;
-    this.#withoutTopic.add(adapter);
-    if (this.#unsubscribers.size >= this.#topicsMax) return false;
-    const receive = ({ data, author }) => this.#receive(adapter, parse(data), author);
-    try {
-      this.#unsubscribers.set(adapter, this.#peer.subscribe(topicOf(name), receive));
-      return this.#withoutTopic.delete(adapter);
-    } catch {
-      return false; // The peer is closed, which each publish reports, or has no topic left.
-    }
-  }
-
-  remove(adapter) {
-    this.#unsubscribers.get(adapter)?.();
-    this.#unsubscribers.delete(adapter);
-    this.#withoutTopic.delete(adapter);
-  }
-
-  async copy(adapter, message) {
-    if (performance.now() > this.#copyUntilMs || !fitsTopic(message.nsp)) return;
-    const copy = { ...adapter.decoded(message), isCopy: true };
-    await this.#peer.publish(serialize(copy), { topic: topicOf(message.nsp) });
-  }
-
-  #receive(adapter, message, author) {
-    if (message.isCopy || message.nsp !== adapter.nsp.name) return;
-    this.#copyUntilMs = performance.now() + catchUpMs;
-    adapter.receive(message, author);
-    if (this.#topicsMax === oldNamespacesMax) return;
-    this.#topicsMax = oldNamespacesMax;
-    for (const other of [...this.#withoutTopic]) if (this.add(other)) other.init();
   }
 }
 

@@ -9,7 +9,6 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Peer, PeerOptions } from '../../packages/library/src/index.js';
 import { real, warningsOf } from '../../packages/library/test/nodes.js';
 import { root, scratchFolder } from '../kit/folders.js';
-import { releasedLibrary } from '../released/libraries.js';
 
 /** Each test has a loopback IP of its own, on which all ports are free. */
 function createHost(more: PeerOptions = {}) {
@@ -111,19 +110,6 @@ describe.runIf(process.platform === 'linux')('workers of one host', () => {
     await first.end('SIGTERM');
     const guest = await real.createPeer({ ...common, neighborsMin: 2, name: 'guest' });
     await expect.poll(() => namesAt(guest)).toEqual(['guest', 'web-7001', 'web-7002']);
-  });
-
-  describe('and a peer of an earlier release', () => {
-    const released = releasedLibrary('29134f90');
-
-    test('meet through the given port when the first worker is gone', async () => {
-      const { common, forkThree } = createHost();
-      const [first] = await forkThree();
-      await first.end('SIGTERM');
-      const guest = await released.createPeer(common);
-      onTestFinished(() => guest.close());
-      await expect.poll(() => guest.neighbors()).toHaveLength(2);
-    });
   });
 
   test('keep a new worker at the given port from taking itself for the first member', async () => {

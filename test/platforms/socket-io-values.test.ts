@@ -2,7 +2,6 @@
  * What passes through examples/socket-io-adapter/adapter.js, and what clients cannot break. The
  * servers and their clients run in this process. Vitest fails after an unhandled rejection.
  */
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -16,7 +15,6 @@ import { Server, type ServerOptions } from 'socket.io';
 import { Manager } from 'socket.io-client';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../kit/folders.js';
-import { skipFor } from '../kit/missing-tools.js';
 
 const require = createRequire(import.meta.url);
 const { createPeer }: typeof import('hearsay') = require('hearsay');
@@ -28,7 +26,7 @@ function load(source: string): (peer: Peer) => ServerOptions['adapter'] {
   return module.exports.createAdapter;
 }
 
-const today = load(readFileSync(join(root, path), 'utf8'));
+const createAdapter = load(readFileSync(join(root, path), 'utf8'));
 
 async function startPeer(others: readonly { peer: Peer }[]) {
   const connect = others.map(({ peer }) => peer.address);
@@ -37,7 +35,7 @@ async function startPeer(others: readonly { peer: Peer }[]) {
   return peer;
 }
 
-async function startServer(others: readonly { peer: Peer }[] = [], createAdapter = today) {
+async function startServer(others: readonly { peer: Peer }[] = []) {
   const peer = await startPeer(others);
   const http = createServer();
   const io = new Server(http, { adapter: createAdapter(peer), cleanupEmptyChildNamespaces: true });
@@ -53,9 +51,9 @@ async function startServer(others: readonly { peer: Peer }[] = [], createAdapter
   return { peer, io, dynamic, errors, warnings, url };
 }
 
-async function startPair(createAdapter = today) {
+async function startPair() {
   const a = await startServer();
-  const b = await startServer([a], createAdapter);
+  const b = await startServer([a]);
   await expect.poll(() => a.io.sockets.adapter.serverCount()).toBe(2);
   return [a, b] as const;
 }
@@ -223,23 +221,4 @@ test('a server survives malformed messages and a closed peer', async () => {
   await expect.poll(() => client.got).toEqual([['local']]);
   expect(b.errors).toMatchObject([{ code: 'CLOSED' }]);
   expect(await b.io.fetchSockets()).toHaveLength(1);
-});
-
-test('servers with the first version of the adapter work together with new ones', async (context) => {
-  const first = spawnSync('git', ['show', `76e6c960:${path}`], { cwd: root, encoding: 'utf8' });
-  skipFor(context, first.status === 0 ? undefined : 'the history of Git is missing');
-  const a = await startServer();
-  for (let index = 0; index < 30; index += 1) a.io.of(`/earlier-${index}`);
-  a.io.of('/chat');
-  const old = await startServer([a], load(first.stdout));
-  const servers = [a, old, await startServer([a, old])];
-  const clients = await Promise.all(servers.map((server) => startClient(server, '/chat')));
-  const bytes = Buffer.from('abc');
-  for (const { io } of servers) {
-    await expect.poll(() => io.of('/chat').fetchSockets()).toHaveLength(3);
-    const answers = await io.of('/chat').timeout(60_000).emitWithAck('value', bytes);
-    expect(answers).toEqual([bytes, bytes, bytes]);
-  }
-  for (const { got } of clients) expect(got).toEqual([[bytes], [bytes], [bytes]]);
-  expect(servers.flatMap(({ warnings }) => warnings)).toEqual([]);
 });

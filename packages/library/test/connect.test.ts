@@ -135,12 +135,6 @@ test.runIf(!system.usesPipes)(
   },
 );
 
-test('an older peer that listens on all IPs is found by its advertised address', async () => {
-  await hangingUp('0.0.0.0', 1, '127.0.0.2:1');
-  await (await connectPeer({ peer: '127.0.0.2:1' })).close();
-  await expect(connectPeer({ peer: '127.0.0.3:1' })).rejects.toMatchObject({ code: 'NO_PEER' });
-});
-
 test.each<[string, boolean, (client: ConnectedPeer) => Promise<unknown>]>([
   ['publish', true, (client) => client.publish('hello')],
   ['ask', true, (client) => client.ask('load')],

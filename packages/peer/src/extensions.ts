@@ -195,9 +195,8 @@ export class Extensions {
   }
 
   openedAtEntrance(connection: Connection): void {
-    connection.handler = new Entrance(this.context, {
-      connectRequested: (from) => this.parts.neighbors.dialer.invite(from),
-      listRequested: (one, from) => this.neighborLists.answer(one, from),
-    });
+    connection.handler = new Entrance(this.context, (one, from) =>
+      this.neighborLists.answer(one, from),
+    );
   }
 }

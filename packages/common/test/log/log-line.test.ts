@@ -106,7 +106,7 @@ describe('a log line', () => {
     expect(formatJsonLine(dropped(text))).toContain(`"text":"${text}"`);
   });
 
-  test('of an older version, which escaped joiners and wide spaces, can still be parsed', () => {
+  test('that has escaped joiners and wide spaces, as stored logs do, is parsed', () => {
     const line = formatLogLine(dropped('TEXT')).replace('TEXT', '"a\\u{200c}b\\u{a0}\\u{1f}"');
     expect(parseLogLine(line)).toEqual({ ok: true, value: dropped('a\u200cb\u00a0\u001f') });
   });
@@ -141,7 +141,7 @@ describe('a log line', () => {
 
   test('of a starting node distinguishes its address from the version of Node', () => {
     const settings = { config: 'config.txt', seeds: [], trustReports: 'no', probeIntervalMs: 1 };
-    const start = { version: '0.1.0', node: 'v20.20.0', process: 1 };
+    const start = { version: '0.5.0', node: 'v26.1.0', process: 1 };
     const entry = toEntry({ event: 'seed-started', ...start, ...settings });
     for (const [, format] of formats) {
       expect(parseLogLine(format(entry))).toMatchObject({

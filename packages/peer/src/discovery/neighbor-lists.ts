@@ -44,7 +44,5 @@ export class NeighborLists {
     while (textOf(count).length >= limits.messageBytesMax) count = Math.floor(0.9 * count);
     // A trailing comma marks a list of one address.
     connections.send(connection, count > 0 ? textOf(count) : `${textOf(0)},`);
-    // Older peers ignore the extension, but the closed connection ends their registration.
-    if (isNoSeed) connections.close(connection);
   }
 }

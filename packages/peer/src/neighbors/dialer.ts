@@ -100,8 +100,8 @@ export class Dialer {
       this.dial(neighbor.id);
   }
 
-  /** Dials a peer that has met an entrance, or that is behind a way. */
-  invite(id: NodeId): void {
+  /** Dials a certain peer, such as the one behind an entrance or a way, if there is room. */
+  private invite(id: NodeId): void {
     const { selfId, ways } = this.context;
     if (this.table.hasLeft || id === selfId || ways.has(id)) return;
     if (this.table.isNeighborOrPending(id) || this.isBanned(id)) return;

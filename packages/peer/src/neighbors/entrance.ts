@@ -1,8 +1,7 @@
 /**
  * The workers of one host all have the same port in their options, but only one can listen there.
  * When that worker is gone, another opens the port as an entrance. An entrance is no peer. It
- * refuses a connect request with the address of its worker, which the requester then dials. The
- * worker also dials the requester, because an older version does not understand the refusal.
+ * refuses a connect request with the address of its worker, which the requester then dials.
  */
 import { formatAddress, type NodeId, parseAddress } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
@@ -17,16 +16,11 @@ export function peerBehind(reason: string): NodeId | undefined {
   return address?.ok ? formatAddress(address.value) : undefined;
 }
 
-interface EntranceEvents {
-  connectRequested(from: NodeId): void;
-  listRequested(connection: Connection, from: NodeId): void;
-}
-
 /** Handles the connections that arrive at this peer's entrance. */
 export class Entrance implements ConnectionHandler {
   constructor(
     private readonly context: PeerContext,
-    private readonly events: EntranceEvents,
+    private readonly answerWithList: (connection: Connection, from: NodeId) => void,
   ) {}
 
   messageReceived(connection: Connection, text: string): void {
@@ -34,14 +28,13 @@ export class Entrance implements ConnectionHandler {
     const decoded = decode(text);
     const message = decoded.ok && connection.kind === 'hearsay' ? decoded.value : undefined;
     if (message?.kind === 'register')
-      return this.events.listRequested(connection, formatAddress(message.peer));
+      return this.answerWithList(connection, formatAddress(message.peer));
     // A liveness request is meant for the worker that is gone, so it gets no reply.
     if (message?.kind !== 'connect-request') return connections.close(connection);
     connections.close(
       connection,
       encode({ kind: 'connect-refused', reason: `${prefix}${selfId}` }),
     );
-    this.events.connectRequested(formatAddress(connection.addressOfSender(message.from)));
   }
 
   closed(): void {}

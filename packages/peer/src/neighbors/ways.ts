@@ -5,8 +5,8 @@
  *
  * A load balancer may also lead to members that no neighbor knows. So the peer keeps asking who is
  * behind each way, with growing pauses. It asks with a liveness request, whose reply names the
- * responder in every version. If the reply names this peer's address, the request has either come
- * back to this process, or has reached another process that lacks `--advertise`.
+ * responder. If the reply names this peer's address, the request has either come back to this
+ * process, or has reached another process that lacks `--advertise`.
  */
 import { addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
 import { backoffMs } from '@hearsay/common/backoff';

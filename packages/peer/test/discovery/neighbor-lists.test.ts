@@ -37,7 +37,7 @@ test.each<[string, Partial<PeerOptions>]>([
   expect(recordsOf(first, 'dropped')).toEqual([]);
 });
 
-test('a newcomer joins through an older peer, which sends no list', () => {
+test('a newcomer joins through a peer that sends no list', () => {
   const cluster = new TestCluster();
   new ScriptedListener(cluster.simulator, idAt(8080), acceptingPeer(idAt(8080)));
   const peer = startPeer(cluster, 8081, { connect: [addressAt(8080)] });

@@ -44,8 +44,7 @@ export async function connectControl({
   const wanted = portOrAddress(peer ?? '');
   const { files, problems } = findSockets(wanted);
   const sockets = files.filter(({ alias }) => alias === undefined);
-  const isWanted = ({ address, name }: Greeting) =>
-    peer === undefined || name === peer || address === wanted;
+  const isWanted = ({ name }: Greeting) => peer === undefined || name === peer;
   const greetWanted = (among: readonly SocketFile[]) =>
     greet(
       among.filter((one) => wanted !== undefined && isSocketOf(one, wanted)),
@@ -55,10 +54,9 @@ export async function connectControl({
   let running = await greetWanted(sockets);
   if (running.length === 0) running = await greetWanted(files);
   let matching = running;
-  if (running.length === 0) {
+  if (wanted === undefined) {
     // Only a peer knows its name. For a port or an address, no other peer is asked.
-    const asked = sockets.filter((one) => wanted === undefined || listensEverywhere(one, wanted));
-    running = await greet(asked, silenceMs, peer === undefined ? undefined : isWanted);
+    running = await greet(sockets, silenceMs, peer === undefined ? undefined : isWanted);
     matching = running.filter(({ outcome }) =>
       outcome instanceof ControlError ? peer === undefined : isWanted(outcome),
     );
@@ -92,11 +90,6 @@ export async function connectControl({
       `or ${fix} and run this command as the peer's ` +
       "user. A peer of the library needs the option control: 'on'",
   );
-}
-
-/** An older peer has no socket for its advertised address, but may listen there on all IPs. */
-function listensEverywhere({ listen }: SocketFile, address: string): boolean {
-  return ['0.0.0.0', '::'].includes(listen.ip) && address.endsWith(`:${listen.port}`);
 }
 
 function findSockets(wanted: string | undefined): { files: SocketFile[]; problems: string[] } {

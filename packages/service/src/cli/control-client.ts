@@ -162,9 +162,7 @@ export class ControlClient {
     listener: (event: AgentEvent) => void,
   ): Promise<{ topics: readonly string[]; patterns?: readonly string[] }> {
     this.onEvent = listener;
-    // An older peer refuses this request, and has no gaps to report.
-    this.request('monitor', { gaps: true }).catch(() => {});
-    return this.request('monitor', {});
+    return this.request('monitor', { gaps: true });
   }
 
   /** Resolves when the listener has got the present entries. */

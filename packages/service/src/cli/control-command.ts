@@ -114,9 +114,6 @@ export function controlCommand<O extends Options>(
       if (!(error instanceof ControlError)) throw error;
       const { code, message, unconfirmed } = error;
       tell(program.acts && !unconfirmed ? `not sent: ${message}` : message);
-      // The released versions have no code of their own for an unknown method or parameter.
-      if (/^("method" must|request has no parameter)/.test(message))
-        tell('the peer runs an older version: upgrade it');
       if (unconfirmed) return exitCodes.unconfirmed;
       return refusals.includes(code) ? exitCodes.refused : exitCodes.noPeer;
     } finally {

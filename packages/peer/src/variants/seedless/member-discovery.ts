@@ -157,7 +157,7 @@ export class MemberDiscovery implements Discovery {
       if (!this.wasUnanswered) log.write({ event: 'connect-failed', neighbor: from, reason });
       this.wasUnanswered = true;
       this.context.connectFailures.setNewest(from, reason);
-      // Older peers that use seeds or form a mesh send no list, but accept neighbors.
+      // A classic peer sends no list, but accepts neighbors.
       const isSilent = reason === 'unanswered' || reason === 'handshake-timed-out';
       if (isSilent && this.known.size === 0) this.addPeers([from]);
       return;
@@ -180,7 +180,10 @@ export class MemberDiscovery implements Discovery {
   /** Forgets the peers that were named first, because these are the most likely to be gone. */
   private forgetOldest(count: number): void {
     const neighbors = new Set(this.events.neighborIds());
-    const others = [...this.known].filter((id) => !this.isNamedByUser(id) && !neighbors.has(id));
+    const others = this.known
+      .values()
+      .filter((id) => !this.isNamedByUser(id) && !neighbors.has(id))
+      .toArray();
     for (const id of others.slice(0, Math.max(0, count))) this.known.delete(id);
   }
 

@@ -87,9 +87,11 @@ export class TopicHandlers {
 
   /** Names the messages that the handlers have not finished. */
   get unfinished(): string[] {
-    const counts = [...this.loads]
+    const counts = this.loads
+      .values()
       .map((one) => [one.calls.awaitedCount + (one.queue?.length ?? 0), one.topicOf()] as const)
-      .filter(([count]) => count > 0);
+      .filter(([count]) => count > 0)
+      .toArray();
     const texts = counts
       .slice(0, namedTopicsMax)
       .map(([count, topic]) => `${pluralize(count, 'message')} of ${quote(topic)}`);

@@ -78,7 +78,10 @@ export const sockets: StartClient = async ({ node, others, neighborsMin }, onMes
       shape = given;
       outboxes = new Map([...links].map(([to, link]) => [to, { links: [link], contents: [] }]));
       for (const [n, topic] of topics.entries()) {
-        const readers = [...links.keys()].filter((to) => reads(shape, to, n));
+        const readers = links
+          .keys()
+          .filter((to) => reads(shape, to, n))
+          .toArray();
         const shared = { links: readers.map((to) => links.get(to) as Link), contents: [] };
         const own = shape.isSelective && outboxes.get(readers[0] as number);
         outboxes.set(topic, own || shared);

@@ -68,7 +68,7 @@ export function serf({ flags = [] as readonly string[], hasHandler = false }): S
         }
       },
       failed(agent: number, other: number): void {
-        accusers.set(other, (accusers.get(other) ?? new Set()).add(agent));
+        accusers.getOrInsert(other, new Set()).add(agent);
       },
     };
     // The ports stay claimed until this process exits.

@@ -363,9 +363,10 @@ export class Connections {
 
   /** The addresses of the connected nodes that have one of these keys. */
   nodesWithKeys(keys: ReadonlySet<Fingerprint>): NodeId[] {
-    const connections = [...this.all.values()].filter(
-      ({ fingerprint }) => fingerprint !== undefined && keys.has(fingerprint),
-    );
+    const connections = this.all
+      .values()
+      .filter(({ fingerprint }) => fingerprint !== undefined && keys.has(fingerprint))
+      .toArray();
     const ids = connections.flatMap(
       ({ direction, from, handler }) => handler.nodeId ?? (direction === 'out' ? from : []),
     );

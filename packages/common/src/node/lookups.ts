@@ -11,9 +11,9 @@ export class Lookups {
 
   /** Calls back once, and never before it has returned. */
   start(host: string, done: Done): void {
-    const others = this.waiting.get(host);
-    this.waiting.set(host, [...(others ?? []), done]);
-    if (others === undefined) this.runtime.lookUp(host);
+    const waiting = this.waiting.getOrInsert(host, []);
+    waiting.push(done);
+    if (waiting.length === 1) this.runtime.lookUp(host);
   }
 
   finish(host: string, ips: Result<readonly string[], string>): void {

@@ -33,7 +33,7 @@ export class Scheduler {
   }
 
   passTimeUntil(condition: () => boolean): void {
-    const isAwaited = [...this.waiters].some((waiter) => waiter.condition === condition);
+    const isAwaited = this.waiters.values().some((waiter) => waiter.condition === condition);
     if (!isAwaited) void this.waitUntil(condition, Number.POSITIVE_INFINITY);
   }
 
@@ -97,7 +97,10 @@ export class Scheduler {
 
   /** If no pending call takes the error, it is uncaught, as with a real peer's listener. */
   private fail(error: unknown): void {
-    const takers = [...this.waiters].filter(({ reject }) => reject !== undefined);
+    const takers = this.waiters
+      .values()
+      .filter(({ reject }) => reject !== undefined)
+      .toArray();
     if (takers.length === 0) throw error;
     for (const waiter of takers) {
       this.waiters.delete(waiter);

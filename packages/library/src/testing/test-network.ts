@@ -199,7 +199,12 @@ export class TestNetwork implements Network {
   /** Replaces the partition's cut by one between the present nodes. */
   #cut(partition: Partition): void {
     const { nodes, from, cut: before } = partition;
-    const others = from ?? [...this.#environment.nodes.keys()].filter((id) => !nodes.includes(id));
+    const others =
+      from ??
+      this.#environment.nodes
+        .keys()
+        .filter((id) => !nodes.includes(id))
+        .toArray();
     const group = (ids: readonly NodeId[]) => ids.map((id) => ({ address: addressOf(id) }));
     partition.cut = this.#simulator.cut(group(nodes), group(others));
     if (before !== undefined) this.#simulator.heal(before);

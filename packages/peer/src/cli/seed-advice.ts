@@ -29,7 +29,10 @@ export function seedAdvice(values: AdviceValues): (record: LogRecord) => string 
     } else {
       return undefined;
     }
-    const running = [...isDown.values()].filter((down) => !down).length;
+    const running = isDown
+      .values()
+      .filter((down) => !down)
+      .toArray().length;
     if (needed === undefined || running >= needed || running === isDown.size) return undefined;
     needed = undefined;
     return adviceText(values);

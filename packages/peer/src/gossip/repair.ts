@@ -110,8 +110,7 @@ export class Repair implements ProtocolExtension {
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
     if (!names.includes(extensionName)) return;
     const { random, limits } = this.context;
-    const partner = this.partners.get(neighbor) ?? this.createPartner(neighbor);
-    this.partners.set(neighbor, partner);
+    const partner = this.partners.getOrInsertComputed(neighbor, () => this.createPartner(neighbor));
     // Wait until messages in flight have arrived.
     const settleMs = (neighbor.isDialedByUs ? 2 : 3) * limits.repairSettleMs;
     // A new peer dials all its neighbors at once, but the proxy tells comparisons apart by range.
@@ -273,7 +272,7 @@ export class Repair implements ProtocolExtension {
       if (entry === undefined) {
         const holder = this.proxy.messageHolders.get(id);
         if (holder === undefined || holder === neighbor) continue;
-        heldElsewhere.set(holder, [...(heldElsewhere.get(holder) ?? []), id]);
+        heldElsewhere.getOrInsert(holder, []).push(id);
         continue;
       }
       // A message that was sent to the neighbor a moment ago has crossed its request.

@@ -127,7 +127,10 @@ export class Suspicions extends IndirectProbes implements ProtocolExtension {
   /** Asks witnesses about a neighbor that seems dead. @returns false if there are none to ask. */
   ask(suspect: Neighbor): boolean {
     if (!this.isOn) return false;
-    const connected = [...this.witnesses].filter((one) => one !== suspect && one.connection);
+    const connected = this.witnesses
+      .values()
+      .filter((one) => one !== suspect && one.connection)
+      .toArray();
     const responsive = connected.filter((one) => !this.hasStrikes(one));
     // If all have strikes, this peer may be cut off itself: then it is right to wait for them.
     const asked = this.startRound(suspect, responsive.length > 0 ? responsive : connected);
@@ -189,7 +192,10 @@ export class UdpWitnesses extends IndirectProbes implements ProtocolExtension {
   }
 
   ask(suspect: Neighbor): void {
-    const others = [...this.witnesses].filter((one) => one !== suspect);
+    const others = this.witnesses
+      .values()
+      .filter((one) => one !== suspect)
+      .toArray();
     this.startRound(suspect, others);
   }
 }

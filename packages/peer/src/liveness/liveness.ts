@@ -155,6 +155,10 @@ export class Liveness {
   }
 
   neighborsWithStrikes(): NodeId[] {
-    return [...this.watches].filter(([, { strikes }]) => strikes > 0).map(([id]) => id);
+    return this.watches
+      .entries()
+      .filter(([, { strikes }]) => strikes > 0)
+      .map(([id]) => id)
+      .toArray();
   }
 }

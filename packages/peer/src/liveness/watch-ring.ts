@@ -132,7 +132,10 @@ export class WatchRing implements ProtocolExtension {
       const { framesSinceHeard = 0 } = neighbor.connection ?? {};
       if (framesSinceHeard > 0 && neighbor.heardMs < silentSinceMs) this.liveness.ask(neighbor);
     }
-    const failed = [...this.late].filter((one) => this.liveness.strikesOf(one) >= certainStrikes);
+    const failed = this.late
+      .values()
+      .filter((one) => this.liveness.strikesOf(one) >= certainStrikes)
+      .toArray();
     for (const neighbor of failed) this.late.delete(neighbor);
     if (failed.length > 0) this.askAll(nowMs - this.msOf(1));
     if (this.awaited.size === 0) return;
@@ -160,7 +163,10 @@ export class WatchRing implements ProtocolExtension {
   }
 
   private askAllIfLate(): void {
-    const silent = [...this.awaited].filter(({ heardMs }) => heardMs < this.roundMs);
+    const silent = this.awaited
+      .values()
+      .filter(({ heardMs }) => heardMs < this.roundMs)
+      .toArray();
     for (const neighbor of silent) this.late.add(neighbor);
     if (silent.length > 0 && this.roundMs >= this.waryUntilMs) this.askAll(this.roundMs);
   }

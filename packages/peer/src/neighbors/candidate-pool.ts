@@ -244,7 +244,9 @@ export class ReconnectQueue extends BoundedMap<NodeId, number> {
 
   nextLongLived(nowMs: number, isEligible: (id: NodeId) => boolean): NodeId | undefined {
     const longLived = this.longLived();
-    const among = [...this].filter(([id]) => longLived.has(id));
+    const among = this.entries()
+      .filter(([id]) => longLived.has(id))
+      .toArray();
     return this.next(nowMs, isEligible, among);
   }
 
@@ -253,7 +255,7 @@ export class ReconnectQueue extends BoundedMap<NodeId, number> {
     for (const other of this.staysMs.keys()) if (!this.has(other)) this.staysMs.delete(other);
     if (this.size >= this.limits.lostNeighborsMax) {
       const longLived = this.longLived();
-      const evicted = [...this.keys()].find((other) => !longLived.has(other));
+      const evicted = this.keys().find((other) => !longLived.has(other));
       if (evicted !== undefined) this.delete(evicted);
     }
     this.staysMs.set(id, stayedMs);
@@ -261,7 +263,10 @@ export class ReconnectQueue extends BoundedMap<NodeId, number> {
   }
 
   private longLived(): Set<NodeId> {
-    const stays = [...this.staysMs].filter(([id]) => this.has(id));
+    const stays = this.staysMs
+      .entries()
+      .filter(([id]) => this.has(id))
+      .toArray();
     const sortedMs = stays.map(([, stayedMs]) => stayedMs).sort((a, b) => a - b);
     const medianMs = sortedMs[Math.floor(sortedMs.length / 2)] ?? 0;
     // The geometric mean of the median and the longest stay also leaves out the slower jobs.

@@ -62,10 +62,16 @@ export class NeighborTable {
 
   /** The places that are reserved for attempts. An attempt to reconnect needs none. */
   pendingCount(): number {
-    return [...this.attempts.keys()].filter((id) => !this.all.has(id)).length;
+    return this.attempts
+      .keys()
+      .filter((id) => !this.all.has(id))
+      .toArray().length;
   }
 
   unlistedNeighbors(): Neighbor[] {
-    return [...this.all.values()].filter(({ isUnlisted }) => isUnlisted);
+    return this.all
+      .values()
+      .filter(({ isUnlisted }) => isUnlisted)
+      .toArray();
   }
 }

@@ -24,7 +24,7 @@ const hangUpMs = 250;
 /** Whether npm or npx runs only this program. */
 export function isStartedByNpm(program: string): boolean {
   const script = process.env.npm_lifecycle_script ?? '';
-  return new RegExp(`^['"]?${program}['"]?( [^&|;]*)?$`).test(script);
+  return new RegExp(`^['"]?${RegExp.escape(program)}['"]?( [^&|;]*)?$`).test(script);
 }
 
 /**

@@ -65,8 +65,7 @@ async function lookUpHere(host: string): Promise<FoundIps> {
 
 async function lookUpSlowly(host: string, signal: AbortSignal | undefined, waitMs: number) {
   if (signal?.aborted) return timeout;
-  const slow = slowLookups.get(host) ?? {};
-  slowLookups.set(host, slow);
+  const slow = slowLookups.getOrInsert(host, {});
   slow.running ??= lookUpInChild(host).then(async (found) => {
     slow.last = found === undefined ? await lookUpHere(host) : canonical(found);
     slow.running = undefined;

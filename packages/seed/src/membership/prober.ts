@@ -102,7 +102,10 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private takeNext(): T | undefined {
-    const unlistedCount = [...this.running.keys()].filter((peer) => !peer.isListed).length;
+    const unlistedCount = this.running
+      .keys()
+      .filter((peer) => !peer.isListed)
+      .toArray().length;
     const isNewcomerTurn = unlistedCount < this.context.limits.newcomerProbesMax;
     const first = isNewcomerTurn ? this.newcomers.takeNewest() : undefined;
     const next =

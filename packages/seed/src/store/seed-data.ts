@@ -78,7 +78,7 @@ export class SeedData {
   /** Whether this has the key of the other data, and an entry for each of its entries. */
   includes(other: SeedData): boolean {
     const hasSameKey = [undefined, this.get('own', 'key')].includes(other.get('own', 'key'));
-    return hasSameKey && [...other.entries.keys()].every((key) => this.entries.has(key));
+    return hasSameKey && other.entries.keys().every((key) => this.entries.has(key));
   }
 
   /** The lines of all entries. */

@@ -21,7 +21,7 @@ const format = {
   // A changed entry would spread to new members, and no neighbor would correct it.
   isEditable: false,
   includes: (data: Replica, other: Replica) =>
-    [...other.writers.values()].every((writer) => data.lastOf(writer) >= writer.last),
+    other.writers.values().every((writer) => data.lastOf(writer) >= writer.last),
   effects: {
     empty: 'no maps are restored: if it had data, stop this peer and restore a copy',
     torn: 'the last change, which is left out',

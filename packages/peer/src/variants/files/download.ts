@@ -57,15 +57,17 @@ export class Download {
   }
 
   get senders(): NodeId[] {
-    const senders = [...this.providers.values()]
+    const senders = this.providers
+      .values()
       .filter(({ bytes }) => bytes > 0)
-      .map(({ id }) => id);
+      .map(({ id }) => id)
+      .toArray();
     return this.wholeFileSender === undefined ? senders : [...senders, this.wholeFileSender];
   }
 
   add(address: Address, token: string | undefined): void {
     const id = formatAddress(address);
-    const isKnown = [...this.providers.values()].some((provider) => provider.id === id);
+    const isKnown = this.providers.values().some((provider) => provider.id === id);
     if (isKnown || this.providers.size >= this.context.limits.foundProvidersMax) return;
     const provider = new Provider(this.context, address, this.file, token, this.windowMax);
     this.providers.set(provider.key, provider);

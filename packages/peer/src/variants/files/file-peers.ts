@@ -53,13 +53,20 @@ export class FilePeers {
   }
 
   list(): Address[] {
-    return [...this.peers.values()].filter(({ isPresent }) => isPresent).map((one) => one.address);
+    return this.peers
+      .values()
+      .filter(({ isPresent }) => isPresent)
+      .map((one) => one.address)
+      .toArray();
   }
 
   /** Pings an address, and lists it if it answers. */
   addCandidate(address: Address): void {
     const { filePeersPerIpMax } = this.context.limits;
-    const ofIp = [...this.peers.values()].filter((one) => one.address.ip === address.ip).length;
+    const ofIp = this.peers
+      .values()
+      .filter((one) => one.address.ip === address.ip)
+      .toArray().length;
     if (ofIp < filePeersPerIpMax || isLoopbackIp(address.ip)) this.add(address);
   }
 

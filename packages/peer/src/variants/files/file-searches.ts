@@ -95,7 +95,10 @@ export class FileSearches {
     const id = formatAddress(provider);
     const senderId = formatAddress(from);
     // One sender may name only a few providers, because it could invent them.
-    const named = [...providers.values()].filter((one) => one === senderId).length;
+    const named = providers
+      .values()
+      .filter((one) => one === senderId)
+      .toArray().length;
     if (providers.has(id) || providers.size >= foundProvidersMax || named >= namedProvidersMax)
       return;
     providers.set(id, senderId);

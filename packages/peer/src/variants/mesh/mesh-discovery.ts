@@ -233,7 +233,10 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   /** Evicts a peer that was only named by others, or else the newest that is not a neighbor. */
   private evictMember(): boolean {
     const neighbors = new Set(this.events.neighborIds());
-    const others = [...this.known].filter(([id]) => !neighbors.has(id));
+    const others = this.known
+      .entries()
+      .filter(([id]) => !neighbors.has(id))
+      .toArray();
     const [id] = others.find(([, { isPermanent }]) => !isPermanent) ?? others.at(-1) ?? [];
     return id !== undefined && this.known.delete(id);
   }

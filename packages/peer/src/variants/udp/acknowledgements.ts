@@ -48,7 +48,7 @@ export class Acknowledgements {
   }
 
   get areOutstanding(): boolean {
-    return [...this.byNeighbor.values()].some(({ unacknowledged }) => unacknowledged.size > 0);
+    return this.byNeighbor.values().some(({ unacknowledged }) => unacknowledged.size > 0);
   }
 
   /** @param resend sends the message once more. */
@@ -108,10 +108,9 @@ export class Acknowledgements {
   }
 
   private acksOf(neighbor: Neighbor): NeighborAcks {
-    const known = this.byNeighbor.get(neighbor);
-    if (known !== undefined) return known;
-    const created = { unacknowledged: new Map(), toAcknowledge: new Set<MessageId>() };
-    this.byNeighbor.set(neighbor, created);
-    return created;
+    return this.byNeighbor.getOrInsertComputed(neighbor, () => ({
+      unacknowledged: new Map(),
+      toAcknowledge: new Set(),
+    }));
   }
 }

@@ -133,7 +133,7 @@ export class Diffusion {
     const texts = this.queuedFor(target) ?? new Map<string, OutgoingMessage>();
     if (texts.size >= this.limits.diffusedMessagesMax) return target.sendGossip(message);
     const key = batchKeyOf(target);
-    const batch = this.batches.get(key) ?? this.startBatch(key);
+    const batch = this.batches.getOrInsertComputed(key, () => this.startBatch(key));
     batch.queued.set(target, texts.set(message.text, message));
     return true;
   }
@@ -143,7 +143,6 @@ export class Diffusion {
     const batch = { queued: new Map(), sendTimer: timers.create(() => this.sendBatch(key)) };
     const meanDelayMs = this.meanDelayMs * (key === 'incoming' ? incomingFactor : 1);
     batch.sendTimer.after(-Math.log(1 - random.fraction()) * meanDelayMs);
-    this.batches.set(key, batch);
     return batch;
   }
 

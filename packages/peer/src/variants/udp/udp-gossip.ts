@@ -87,7 +87,10 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
 
   /** Fixed neighbors without a TCP connection are classic programs, or are not running. */
   private classicPeers(): ClassicUdpPeer[] {
-    return [...this.fixedPeers.values()].filter(({ id }) => this.connected.get(id) === undefined);
+    return this.fixedPeers
+      .values()
+      .filter(({ id }) => this.connected.get(id) === undefined)
+      .toArray();
   }
 
   /** Answer to a typed message while no neighbor is known to be present. */

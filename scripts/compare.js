@@ -22,4 +22,4 @@ buildSync({
   packages: 'external',
 });
 const { compare } = await import(pathToFileURL(outfile));
-process.exitCode = await compare(process.argv.slice(2), root, folder);
+process.exitCode = await compare(process.argv.slice(2), root);

@@ -51,7 +51,7 @@ function wholeNumber(text: string): number {
  * Returns the exit code.
  * @public scripts/compare.js imports it from the bundle.
  */
-export async function compare(args: string[], root: string, scratch: string): Promise<number> {
+export async function compare(args: string[], root: string): Promise<number> {
   if (args.includes('--help')) {
     console.log(usage);
     return 0;
@@ -64,8 +64,8 @@ export async function compare(args: string[], root: string, scratch: string): Pr
     return 2;
   }
   const comparison = new Comparison(settings, {
-    release: await loadVersion(root, settings.release, scratch),
-    main: await loadVersion(root, settings.main, scratch),
+    release: await loadVersion(root, settings.release),
+    main: await loadVersion(root, settings.main),
   });
   const { savedProgram } = settings;
   const passes = await (savedProgram === undefined

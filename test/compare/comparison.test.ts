@@ -13,7 +13,7 @@ import { runProgram, type Version } from './run.js';
 import { shrink } from './shrink.js';
 import { loadVersion } from './versions.js';
 
-const today = await loadVersion(root, undefined, '');
+const today = await loadVersion(root);
 const all = () => true;
 
 /** Today's library, in which each peer has this defect. */
@@ -71,6 +71,35 @@ describe('main fails', () => {
   ])('if it %s', async (_, main, expected) => {
     const differences = await findDifferences(program, { release: today, main }, all);
     expect(differences).toContainEqual(expect.objectContaining(expected));
+  });
+});
+
+describe('the generated programs of the gate find a peer whose', () => {
+  const losingAtUnsubscribe = withDefect((peer) => {
+    const unsubscribe = peer.unsubscribe.bind(peer);
+    const messages = { [Symbol.asyncIterator]: peer[Symbol.asyncIterator].bind(peer) };
+    let dropsNext = false;
+    Object.assign(peer, {
+      unsubscribe(...args: Parameters<Peer['unsubscribe']>) {
+        dropsNext = true;
+        return unsubscribe(...args);
+      },
+      async *[Symbol.asyncIterator]() {
+        for await (const message of messages) {
+          if (dropsNext) dropsNext = false;
+          else yield message;
+        }
+      },
+    });
+  });
+
+  test('`unsubscribe` discards a message that a loop has yet to read', async () => {
+    const versions = { release: today, main: losingAtUnsubscribe };
+    const isOfLoop = ({ name }: Difference) => name.endsWith(' in its loop');
+    let found: Difference[] = [];
+    for (let rng = 1; rng <= 80 && found.length === 0; rng++)
+      found = await findDifferences(generateProgram(rng), versions, isOfLoop);
+    expect(found[0]).toMatchObject({ kind: 'message' });
   });
 });
 

@@ -4,7 +4,7 @@
  */
 import type { AskResult, Message, Peer, PeerOptions, SharedMap } from 'hearsay';
 import type { Network } from 'hearsay/testing';
-import type { Life, RunRecord } from './record.js';
+import type { RunRecord } from './record.js';
 
 export interface Machine {
   readonly network: Network;
@@ -104,7 +104,7 @@ export class Process {
     this.aborter.abort();
     void this.runTask(() => this.onStop?.());
     if (!(await Promise.race([closed, graceEnded]))) this.kill();
-    const dueMs = pace?.lives.find(({ me }) => me === this.me)?.endedAtMs ?? 0;
+    const dueMs = pace?.endedAtMs.get(this.me) ?? 0;
     if (dueMs > network.elapsed) await network.run(dueMs - network.elapsed);
   }
 
@@ -138,20 +138,8 @@ export class Process {
     const peer = await this.starting;
     this.peer = peer;
     if (this.state === 'exited') this.kill();
-    const life: Life = {
-      me: this.me,
-      port: Number(peer.address.split(':')[1]),
-      connect: options.connect ?? [],
-      startedAtMs: network.elapsed,
-      firstNeighborAtMs: Number.POSITIVE_INFINITY,
-      endedAtMs: Number.POSITIVE_INFINITY,
-    };
-    record.lives.push(life);
-    peer.once('neighbor', () => {
-      life.firstNeighborAtMs = network.elapsed;
-    });
     peer.once('close', () => {
-      life.endedAtMs = network.elapsed;
+      record.endedAtMs.set(this.me, network.elapsed);
       this.peer = undefined;
     });
     peer.on('warning', (text, { code }) => this.tell(`is warned with ${code}: ${text}`));

@@ -10,19 +10,9 @@ export interface Achievement {
   readonly waitedMs: number;
 }
 
-/** The times of one peer, from `createPeer` to its end. A time that never came is infinite. */
-export interface Life {
-  /** The service's name with the number of this life, such as `alice#2`. */
-  readonly me: string;
-  readonly port: number;
-  readonly connect: readonly unknown[];
-  readonly startedAtMs: number;
-  firstNeighborAtMs: number;
-  endedAtMs: number;
-}
-
 export class RunRecord {
-  readonly lives: Life[] = [];
+  /** When the peer of each life has ended, by names such as `alice#2`. */
+  readonly endedAtMs = new Map<string, number>();
   /** In the order of their times. */
   readonly achievements = new Map<string, Achievement>();
   /** Why an achievement is missing, if the run knows that. */

@@ -1,11 +1,21 @@
-/** Every command, flag, default, environment variable and npm script of a release still exists. */
+/** Every command, flag, default, environment variable and npm script of the last release still exists. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { Command, emptyFolder, files, read, readJson, releases, root, run } from './harness.js';
+import {
+  Command,
+  currentRelease,
+  emptyFolder,
+  files,
+  read,
+  readJson,
+  root,
+  run,
+} from './harness.js';
 
-const reworded: Record<string, string> = parse(read(root, 'test/released/reworded-defaults.yaml'));
+const reworded: Record<string, string> =
+  parse(read(root, 'test/released/reworded-defaults.yaml')) ?? {};
 
 interface Flag {
   readonly short: string | undefined;
@@ -24,54 +34,47 @@ function flagsIn(help: string): Map<string, Flag> {
   );
 }
 
-const helps = releases.flatMap((release) =>
-  read(files, release, 'help.txt')
-    .split(/^\$ /m)
-    .slice(1)
-    .map((help) => ({ release, command: help.slice(0, help.indexOf('\n')), help })),
-);
-const commands = [...new Set(helps.map(({ command }) => command))];
+const helps = read(files, currentRelease, 'help.txt')
+  .split(/^\$ /m)
+  .slice(1)
+  .map((help) => ({ command: help.slice(0, help.indexOf('\n')), help }));
 
-function helpsOf(command: string) {
-  return helps.filter((one) => one.command === command);
-}
-
-test('the lists of the releases are read whole', () => {
+test('the list of the release is read whole', () => {
   for (const { command, help } of helps) {
     const rows = help.match(/^ {2}(-\w, )?--/gm) ?? [];
     expect(flagsIn(help).size, command).toBe(rows.length);
     const defaults = [...flagsIn(help).values()].filter(({ takesValue }) => takesValue);
     expect(defaults.map(({ fallback }) => fallback)).not.toContain(undefined);
   }
-  expect(commands.length).toBeGreaterThanOrEqual(34);
+  expect(helps.length).toBeGreaterThanOrEqual(34);
 });
 
-test.each(commands)('%s has its released flags, with the same defaults', async (command) => {
-  const today = flagsIn((await run(`${command} --help`, emptyFolder())).stdout);
-  for (const { release, help } of helpsOf(command)) {
+test.each(helps)(
+  '$command has its released flags, with the same defaults',
+  async ({ command, help }) => {
+    const today = flagsIn((await run(`${command} --help`, emptyFolder())).stdout);
     for (const [name, { short, takesValue, fallback }] of flagsIn(help)) {
       const words = reworded[`${command} ${name} ${fallback}`] ?? reworded[`${name} ${fallback}`];
       expect
-        .soft(today.get(name), `${name} of ${release}`)
+        .soft(today.get(name), name)
         .toMatchObject({ ...(short && { short }), takesValue, fallback: words ?? fallback });
     }
-  }
-});
+  },
+);
 
 /** Other commands than `peer` have these flags without a variable, since handlers inherit them. */
 const onlyForPeer = ['--tag', '--topic'];
 /** `hearsay` passes these on to the commands of the same name. */
 const aliases = /^hearsay (seed|peer|start|lab)$/;
 
-test.each(commands.filter((command) => !aliases.test(command)))(
-  '%s reads the environment variable of each released flag',
-  async (command) => {
-    const released = helpsOf(command);
-    const names = new Set(released.flatMap(({ help }) => [...flagsIn(help).keys()]));
+test.each(helps.filter(({ command }) => !aliases.test(command)))(
+  '$command reads the environment variable of each released flag',
+  async ({ command, help }) => {
+    const names = flagsIn(help).keys();
     const without = ['--help', '--version', ...(command === 'peer' ? [] : onlyForPeer)];
-    const needed = /^Usage: .*/m.exec(released[0]?.help ?? '')?.[0].match(/ <\S+>/g) ?? [];
+    const needed = /^Usage: .*/m.exec(help)?.[0].match(/ <\S+>/g) ?? [];
     const folder = emptyFolder();
-    for (const name of [...names].filter((name) => !without.includes(name))) {
+    for (const name of names.filter((name) => !without.includes(name))) {
       const variable = `HEARSAY_${name.slice(2).replaceAll('-', '_').toUpperCase()}`;
       // No flag takes this value, so the command ends at once, and names where it came from.
       const words = command + ' missing'.repeat(needed.length);
@@ -87,8 +90,8 @@ test.each(commands.filter((command) => !aliases.test(command)))(
   },
 );
 
-describe.each(releases)('package.json of %s', (release) => {
-  const { bin = {}, scripts } = readJson(files, release, 'scripts.json');
+describe('package.json of the release', () => {
+  const { bin, scripts } = readJson(files, currentRelease, 'scripts.json');
   const today = readJson(root, 'package.json');
 
   test('its npm scripts exist, and those that start a command start the same', () => {

@@ -115,6 +115,7 @@ test('the socket answers request and forget, and gives receipts', async () => {
   const { client } = await startTwo();
   const requests: [method: string, params: object, result: object][] = [
     ['request', { member: 'web', text: 'load', timeoutMs: 30_000 }, { name: 'web', text: 'low' }],
+    ['request', { tags: { role: 'web' }, text: 'load' }, { name: 'web', text: 'low' }],
     ['forget', { address: '127.0.0.1:9' }, { address: '127.0.0.1:9', wasKnown: false }],
     ['publish', { text: 'green', receipts: true }, { deliveredTo: 1, missing: [] }],
     ['monitor', { gaps: true }, { topics: [] }],
@@ -197,6 +198,9 @@ test('the commands print the released JSON, and end with the released exit codes
     { ...member, type: 'answer', text: 'low', ms: aNumber },
     { type: 'summary', answered: [member], noHandler: [], failed: [], silent: [], dead: [] },
   ]);
+  expect(await linesOf('ask load --peer admin --one --tag role=web --for 30s')).toContainEqual(
+    including({ ...member, type: 'answer', text: 'low' }),
+  );
   expect(await linesOf('publish green --peer admin --topic builds')).toMatchObject([
     { sentTo: 1, recipients: 1 },
   ]);

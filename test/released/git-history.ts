@@ -1,6 +1,6 @@
-/** Finds releases in the history of the clone at `root`, and builds their modules. */
+/** Finds the last release in the history of the clone at `root`, and builds its library. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 
@@ -22,27 +22,32 @@ export function isInHistory(root: string, release: string): boolean {
 }
 
 /**
- * Bundles a module such as `library/index` in an empty folder, and returns a path for `require`.
- * The release's sources get today's dependencies, since an install would need the network.
+ * Returns the path of a CommonJS module with the exports of `hearsay` and `hearsay/testing` at a
+ * commit. It is built once, and then kept in `node_modules/.cache`. From there it loads today's
+ * dependencies, since an install would need the network.
  */
-export async function buildModule(
-  root: string,
-  release: string,
-  module: string,
-  folder: string,
-): Promise<string> {
-  const archive = join(folder, 'release.tar');
-  execFileSync('git', ['archive', '-o', archive, release, 'package.json', 'packages'], {
-    cwd: root,
-  });
-  execFileSync('tar', ['-xf', archive], { cwd: folder });
+export async function builtLibrary(root: string, commit: string): Promise<string> {
+  const git = (...words: string[]) => execFileSync('git', words, { cwd: root, encoding: 'utf8' });
+  const cache = join(root, 'node_modules/.cache/hearsay-libraries');
+  const library = join(cache, `${git('rev-parse', `${commit}^{commit}`).trim()}.cjs`);
+  if (existsSync(library)) return library;
+
+  mkdirSync(cache, { recursive: true });
+  using folder = mkdtempDisposableSync(join(cache, 'sources-'));
+  git('archive', '-o', join(folder.path, 'sources.tar'), commit, 'package.json', 'packages');
+  execFileSync('tar', ['-xf', 'sources.tar'], { cwd: folder.path });
+  // Another test may be loading the library, so the file appears in one step.
+  renameSync(await bundleLibrary(folder.path), library);
+  return library;
+}
+
+async function bundleLibrary(folder: string): Promise<string> {
   const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const sourceOf = (name: string) => join(folder, 'packages', `${name.replace('/', '/src/')}.ts`);
   const sources: Plugin = {
     name: 'released-sources',
     setup({ onResolve, onLoad }) {
       onResolve({ filter: /^@hearsay\// }, ({ path }) => ({
-        path: sourceOf(path.slice('@hearsay/'.length)),
+        path: join(folder, `${path.replace(/^@hearsay\/(\w+)/, 'packages/$1/src')}.ts`),
       }));
       // The release's own build also replaces this module, which looks for package.json.
       onLoad({ filter: /runtime.src.version\.ts$/ }, () => ({
@@ -50,13 +55,14 @@ export async function buildModule(
       }));
     },
   };
+  const entries = ['index', 'testing/index'].map((name) => `@hearsay/library/${name}`);
   const outfile = join(folder, 'library.cjs');
   await build({
-    entryPoints: [sourceOf(module)],
+    stdin: { contents: entries.map((entry) => `export * from '${entry}';`).join('\n') },
     outfile,
     bundle: true,
     platform: 'node',
-    nodePaths: [join(root, 'node_modules')],
+    packages: 'external',
     tsconfigRaw: {},
     plugins: [sources],
   });

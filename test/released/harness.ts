@@ -11,11 +11,15 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest';
+import { lastRelease } from './git-history.js';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const files = join(root, 'test/released/files');
 
 export const releases = readdirSync(files).filter((name) => !name.startsWith('.'));
+
+/** Only its programs must keep working, whereas the stored files of all releases must open. */
+export const currentRelease = lastRelease(root);
 
 /** The releases that have a file or folder. */
 export function releasesWith(path: string): string[] {

@@ -19,7 +19,7 @@ import {
  * The number of log lines holds only until a line is added. Take a release off this list only for
  * such a change, never to let moved code pass.
  */
-const sameLineCount = ['e2d085bd', '29134f90', 'fcae024f', 'edbd10c8'];
+const sameLineCount = ['e2d085bd', '29134f90', 'fcae024f', 'edbd10c8', '716650ef'];
 
 describe.each(releases)('the plans of %s', (release) => {
   const released = (name: string) => readJson(files, release, 'plans', name);
@@ -60,6 +60,15 @@ test.each(releasesWith('plans/streams.json'))(
       const expected = { ...settings, agent: { ...users, classic } };
       expect(readJson(folder, 'again.json')).toMatchObject(expected);
     }
+  },
+);
+
+test.each(releasesWith('plans/limits.json'))(
+  'a plan of %s that sets every limit runs, and all properties hold',
+  async (release) => {
+    const folder = copyOf(release, 'plans');
+    expect(Object.keys(readJson(folder, 'limits.json').limits).length).toBeGreaterThan(300);
+    for (const plan of ['limits.yaml', 'limits.json']) await run(`lab sim ${plan}`, folder);
   },
 );
 

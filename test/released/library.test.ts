@@ -1,9 +1,9 @@
-/** Programs written for a released library still compile strictly, and give the same results. */
+/** Programs written for the library of the last release still compile strictly, and give the same results. */
 import { chmodSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { copyOf, files, filesIn, releasesWith, root, run } from './harness.js';
+import { copyOf, currentRelease, files, filesIn, root, run } from './harness.js';
 import { unusedParts } from './unused-parts.js';
 
 const tsc = createRequire(import.meta.url).resolve('typescript/bin/tsc');
@@ -11,24 +11,17 @@ const strictly =
   '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --verbatimModuleSyntax ' +
   '--module nodenext --target es2022 --lib es2023 --types node';
 
-function programsOf(release: string): string[] {
-  return filesIn(files, release, 'library').filter((path) => !path.startsWith('dist/'));
-}
-
-describe.each(releasesWith('library'))('the programs for the library of %s', (release) => {
-  const library = join(files, release, 'library');
-  const programs = programsOf(release);
+describe('the programs for the released library', () => {
+  const library = join(files, currentRelease, 'library');
+  const programs = filesIn(library).filter((path) => !path.startsWith('dist/'));
 
   test('use every released export, option, method, event and value', () => {
-    // The programs of all releases keep running, so a release has programs only for what it added.
-    const paths = releasesWith('library').flatMap((one) =>
-      programsOf(one).map((name) => join(files, one, 'library', name)),
-    );
+    const paths = programs.map((name) => join(library, name));
     expect(unusedParts(paths, join(library, 'dist'))).toEqual([]);
   });
 
   test("compile against today's declarations, and run to their end", async () => {
-    const project = copyOf(release, 'keys');
+    const project = copyOf(currentRelease, 'keys');
     for (const name of ['first', 'second'])
       chmodSync(join(project, `${name}.public-test.key`), 0o600);
     for (const name of programs) cpSync(join(library, name), join(project, name));

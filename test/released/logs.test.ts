@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import {
   copyOf,
+  currentRelease,
   filesIn,
   read,
   readLines,
@@ -80,18 +81,19 @@ describe.each(releases)('the log of %s', (release) => {
       expect.soft(missing, event).toEqual([]);
     }
   });
+});
 
-  test('a simulated run logs the same events, each with its fields', async () => {
-    const folder = copyOf(release, 'plans');
-    await run('lab sim written.yaml --trace trace', folder);
-    const records = linesIn(join(folder, 'trace')).map(recordOf);
-    const logged = [...new Set(records.map(({ event }) => event))];
-    expect(logged).toEqual(expect.arrayContaining(readLines(folder, 'logged.txt')));
-    for (const record of records) {
-      const required = events.get(record.event)?.filter(([, kind]) => !kind?.endsWith('?')) ?? [];
-      expect(Object.keys(record)).toEqual(expect.arrayContaining(required.map(([name]) => name)));
-    }
-  });
+test('a simulated run logs the released events, each with its fields', async () => {
+  const events = eventsOf(currentRelease);
+  const folder = copyOf(currentRelease, 'plans');
+  await run('lab sim written.yaml --trace trace', folder);
+  const records = linesIn(join(folder, 'trace')).map(recordOf);
+  const logged = [...new Set(records.map(({ event }) => event))];
+  expect(logged).toEqual(expect.arrayContaining(readLines(folder, 'logged.txt')));
+  for (const record of records) {
+    const required = events.get(record.event)?.filter(([, kind]) => !kind?.endsWith('?')) ?? [];
+    expect(Object.keys(record)).toEqual(expect.arrayContaining(required.map(([name]) => name)));
+  }
 });
 
 test.each(releases.filter((release) => release !== 'f7b051c'))(

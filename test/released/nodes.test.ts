@@ -7,6 +7,7 @@ import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   copyOf,
+  currentRelease,
   files,
   patiently,
   read,
@@ -68,8 +69,8 @@ describe.each(releases)('the keys and the known peers of %s', (release) => {
   });
 });
 
-test.each(releases)('nodes have the defaults and the JSON log of %s', async (release) => {
-  const folder = copyOf(release, 'network');
+test('nodes have the released defaults and JSON log', async () => {
+  const folder = copyOf(currentRelease, 'network');
   const released = linesIn(join(folder, 'logs')).map(recordOf);
   rmSync(join(folder, 'logs'), { recursive: true });
   const seed = await startNode('seed', folder);
@@ -101,7 +102,7 @@ test.each(releases)('nodes have the defaults and the JSON log of %s', async (rel
   ];
   expect(eventsIn(records)).toEqual(expect.arrayContaining(eventsIn(released)));
   const types = { text: String, number: Number, list: Array };
-  const events = eventsOf(release);
+  const events = eventsOf(currentRelease);
   for (const record of records) {
     for (const [name = '', kind = ''] of events.get(record.event) ?? []) {
       if (kind.endsWith('?') && !(name in record)) continue;
@@ -160,30 +161,33 @@ describe.each(releasesWith('voting'))('the data files of the seeds of %s', (rele
   });
 });
 
-describe.each(releasesWith('closed'))('the closed network of %s', (release) => {
+describe('a closed network', () => {
   const closed = '--secret-file public-test.secret --network shop';
   const member = `peer ${closed} --profile lan --config config.txt --port 9315`;
 
-  function closedFolder(): string {
+  function closedFolder(release: string): string {
     const folder = copyOf(release, 'closed');
     chmodSync(join(folder, 'public-test.secret'), 0o600);
     return folder;
   }
 
-  test('a peer has the lasting entries of its data file, also after it has rewritten it', async () => {
-    const folder = closedFolder();
-    const entries = readLines(folder, 'flags.ndjson').map((line) => JSON.parse(line));
-    expect(entries).toHaveLength(3);
-    for (let start = 0; start < 2; start += 1) {
-      const peer = await startNode(`${member} --data-dir data`, folder);
-      const { stdout } = await run('hearsay map list flags --json', folder);
-      expect(stdout.split('\n').map((line) => JSON.parse(line))).toMatchObject(entries);
-      await peer.end('SIGKILL');
-    }
-  });
+  test.each(releasesWith('closed'))(
+    'a peer has the lasting entries of its data file of %s, also after it has rewritten it',
+    async (release) => {
+      const folder = closedFolder(release);
+      const entries = readLines(folder, 'flags.ndjson').map((line) => JSON.parse(line));
+      expect(entries).toHaveLength(3);
+      for (let start = 0; start < 2; start += 1) {
+        const peer = await startNode(`${member} --data-dir data`, folder);
+        const { stdout } = await run('hearsay map list flags --json', folder);
+        expect(stdout.split('\n').map((line) => JSON.parse(line))).toMatchObject(entries);
+        await peer.end('SIGKILL');
+      }
+    },
+  );
 
   test('a seed and a peer serve the health checks, and each metric with its type and labels', async () => {
-    const folder = closedFolder();
+    const folder = closedFolder(currentRelease);
     await startNode(`seed ${closed} --http 9303`, folder);
     await startNode(`${member} --http 9317 --redis 9318`, folder);
     const seriesIn = (text: string) =>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Lets a built release write its files: record.sh CHECKOUT FOLDER. README.md says what FOLDER holds
-# before and afterwards. Steps that need a later command are left out for an earlier release.
+# before and afterwards.
 set -euo pipefail
 checkout=$(realpath "$1") folder=$(realpath "$2")
 # Some files name their own folder, so it is a neutral one.
@@ -13,7 +13,6 @@ cd "$work"
 launcher() { echo "$checkout/packages/${1/hearsay/lab}/bin/$1.js"; }
 run() { node "$(launcher "$1")" "${@:2}"; }
 start() { node "$(launcher "$1")" "${@:2}" --quiet <&0 & }
-has() { grep -q -e "$1" "$work/help.txt"; }
 logged() { for _ in $(seq 300); do grep -qs -e "$1" "$2" && return; sleep 0.1; done; false; }
 end_all() { kill "$1" $(jobs -pr); wait || true; }
 show() { node --input-type=module -e "$1"; }
@@ -27,12 +26,9 @@ record_surfaces() {
       print_help $command
     done
     for part in $(parts_of lab); do print_help lab "$part"; done
-    if [ -f "$(launcher hearsay)" ]; then
-      print_help hearsay
-      for part in $(parts_of hearsay); do print_help hearsay "$part"; done
-    fi
+    print_help hearsay
+    for part in $(parts_of hearsay); do print_help hearsay "$part"; done
     for group in map course; do
-      has "^$ hearsay $group" || continue
       for part in $(parts_of hearsay $group); do print_help hearsay $group "$part"; done
     done
   } > help.txt
@@ -42,17 +38,15 @@ record_surfaces() {
     for (const [event, { fields }] of Object.entries(RECORDS))
       console.log(event, ...Object.entries(fields).map((field) => field.join(':')));" > events.txt
   tar -C "$checkout" --owner 0 --group 0 -czf shipped.tar.gz adapters rubrics scenarios
-  if [ -d "$checkout/dist/library" ]; then
-    mkdir -p library/dist
-    (cd "$checkout/dist/library" && find . -name '*.d.ts' |
-      xargs cp --parents -t "$work/library/dist")
-  fi
+  mkdir -p library/dist
+  (cd "$checkout/dist/library" && find . -name '*.d.ts' |
+    xargs cp --parents -t "$work/library/dist")
 }
 
 # Three peers: one has all defaults, one logs JSON and sends a text, and one is killed.
 record_network() {
   echo 127.0.0.1:9301 > config.txt
-  start seed $(has --data-dir && echo --data-dir public-test-data)
+  start seed --data-dir public-test-data
   logged seed-started logs/seedlog_9301.txt
   start peer --port 9311
   start peer --port 9313 --gossip-count 1
@@ -64,9 +58,9 @@ record_network() {
   kill -9 $killed
   logged 'removed peer=127.0.0.1:9313' logs/seedlog_9301.txt
   # The data file is kept as it is while peers are listed.
-  if has --data-dir; then cp -r public-test-data kept; fi
+  cp -r public-test-data kept
   end_all -TERM
-  if has --data-dir; then rm -r public-test-data && mv kept public-test-data; fi
+  rm -r public-test-data && mv kept public-test-data
 }
 
 record_keys() {
@@ -104,7 +98,7 @@ record_closed() {
   local member=(peer "${closed[@]}" --profile lan --config config.txt)
   start seed "${closed[@]}" --http 9303
   logged seed-started "$work/unused/seedlog_9302.txt"
-  start "${member[@]}" --port 9315 --http 9317 --data-dir data $(has --redis && echo --redis 9318)
+  start "${member[@]}" --port 9315 --http 9317 --data-dir data --redis 9318
   start "${member[@]}" --port 9316
   for port in 9315 9316; do logged peer-started "$work/unused/peerlog_$port.txt"; done
   run hearsay map set flags limits '{"rate":[1,2.5,null],"on":true}' --peer 9316
@@ -124,7 +118,6 @@ record_closed() {
 
 record_course() {
   run lab grade-all class --rubric ours.yaml --json > printed.json || [ $? = 1 ]
-  has --shard || return 0
   for part in 1 2; do
     run lab grade-all class --rubric ours.yaml --shard $part/2 || [ $? = 1 ]
     run lab fuzz --runs 4 --shard $part/2
@@ -149,14 +142,13 @@ record_edition() { run lab grade-all class || [ $? = 1 ]; }
 record_plans() {
   run lab sim written.yaml --trace "$work/unused/trace" --save saved.json --json > result.json
   run lab sim --for 1s --save defaults.json
-  # Any change to the timing of streams changes this plan's trace, so its result is not kept.
-  if [ -f streams.yaml ]; then run lab sim streams.yaml --save streams.json; fi
+  # Any change to the timing of streams changes the traces of these plans, so no result is kept.
+  for plan in streams limits; do run lab sim $plan.yaml --save $plan.json; done
   awk '{ print $4 }' "$work"/unused/trace/*log_* | sort -u > logged.txt
 }
 
 record_surfaces
-for part in network keys $(has --data-dir && echo voting) $(has --secret-file && echo closed) \
-  course $(has '^$ hearsay course' && echo stages) edition plans; do
+for part in network keys voting closed course stages edition plans; do
   mkdir -p "$work/$part"
   cd "$work/$part"
   "record_$part"

@@ -44,10 +44,11 @@ function labWithStages(change: (code: string) => string): string[] {
 const passingStage = 'export default () => {};';
 const lenientLab = () => labWithStages(() => passingStage);
 
-/** The class of 0.3.0 adds a staff item of 10 points, and deducts 2 of the second student's 4. */
+/** A class with a staff item has 10 more points, and deducts 2 of the second student's 4. */
 const staffPoints: Readonly<Record<string, { first: number; second: number; max: number }>> = {
   fcae024f: { first: 0, second: 0, max: 0 },
   edbd10c8: { first: 7, second: 4 - 2, max: 10 },
+  '716650ef': { first: 7, second: 4 - 2, max: 10 },
 };
 
 describe.each(releasesWith('stages'))('the class that %s graded by stages', (release) => {
@@ -300,3 +301,19 @@ test("the class of edbd10c8 gets new marks and reports when staff's item and ded
   for (const reason of ['The answer names one of three causes.', 'One day late.'])
     expect(report).toContain(reason);
 });
+
+test.each(releasesWith(`stages/${out}/hand-ins.json`))(
+  'the class of %s knows for which hand-in each correction was made',
+  async (release) => {
+    const folder = copyOf(release, 'stages');
+    expect(readJson(folder, out, 'hand-ins.json').version).toBe(1);
+    for (const student of ['student-a', 'student-b'])
+      appendFileSync(join(folder, 'class', student, 'seed.py'), '# A second attempt.\n');
+    const words = [...lenientLab(), 'grade-all', 'class', '--json'];
+    const [first, second] = (await run(words, folder, someWithoutGrade)).json();
+    // The first student's correction names its hand-in, so its 7 points stop counting.
+    expect(first).toMatchObject({ earned: 104, outdated: [expect.stringMatching(/^Written/)] });
+    // Only the record knows the hand-in of the second student's corrections.
+    expect(second.outdated).toEqual(Array(3).fill(expect.stringContaining('(still counts)')));
+  },
+);

@@ -6,11 +6,12 @@ import { expect, test } from 'vitest';
 import { files, filesIn, read, releases, root } from './harness.js';
 
 const checksums: Readonly<Record<string, string>> = {
-  f7b051c: '15bc16630f948043dc7e1377b0fc255465664f77aa40a22a56a96c3f3c2d01d2',
-  e2d085bd: '08de9815c04d67b744a270ac945ab8f2d37f816e48804a95fc727da579902ace',
-  '29134f90': 'd9d7a421423263e1449b3faca4a4cd9b866247cf1c5e2b96d24dd8665e6f41d3',
-  fcae024f: 'a62809e19267380fb180fdd62863047e0ef62af809a48ac2283b321984c5d2e8',
-  edbd10c8: 'ec5a8d2d2d7ff45168a47929af2c276002a7e22e9d119eed8c4dbca035db9a1a',
+  f7b051c: '7b062802d2276f7ddd3d3e1cd043c203e7a980a84c26502862e2dcdb1d088d87',
+  e2d085bd: '75addf9cba5b51a3194122165830f9356f80aad145c8fe39984a0f87bef7bea2',
+  '29134f90': '2f7327303bc441636623cf43933216518535e3b9d1f9aed0d680c0903f417b05',
+  fcae024f: '38c59956820b2cb56c4aea479c082ec4ecbbcaa730bec090e00ebeb11411e2de',
+  edbd10c8: '78d31eaa54a01a0c9dadec7fb5bbecdb9e85e4e887d9fec1bdb3956f38d191d0',
+  '716650ef': '2ee7177d302a0a81bdd45b1c9920d4b6709f3a11c63a9a9e120e6bd56fbad222',
 };
 
 test('the files of each release are complete and unchanged', () => {

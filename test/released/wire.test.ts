@@ -1,4 +1,4 @@
-/** A peer of either release, played with its literal messages, takes part in today's network. */
+/** A released peer, played with its literal messages, takes part in today's network. */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -48,33 +48,33 @@ test('it becomes a neighbor, registers, gossips both ways, and reports a dead pe
   const peer = await startNode('peer --stdin --gossip-count 1 --liveness-interval 1s', folder);
   await seed.printed({ event: 'listed', peer: peer.address });
 
-  const old = await startReleasedPeer();
+  const released = await startReleasedPeer();
   // It connects before it is listed, since today's peer might otherwise dial it first.
-  const toPeer = old.dial(peer.address);
-  toPeer.say(`New Connect Request From:${old.address}:Hearsay/1`);
+  const toPeer = released.dial(peer.address);
+  toPeer.say(`New Connect Request From:${released.address}:Hearsay/1`);
   await toPeer.hears('New Connect Accepted');
 
-  const toSeed = old.dial(seed.address);
-  toSeed.say(`${old.address}:Hearsay/1`);
-  await toSeed.hears(`${peer.address},${old.address}`);
-  await seed.printed({ event: 'listed', peer: old.address });
+  const toSeed = released.dial(seed.address);
+  toSeed.say(`${released.address}:Hearsay/1`);
+  await toSeed.hears(`${peer.address},${released.address}`);
+  await seed.printed({ event: 'listed', peer: released.address });
 
   await toPeer.hears(/^Extensions:.*\brepair\b/);
   await toPeer.hears(new RegExp(`^\\d{10}\\.\\d{3}:${peer.address}:GOSSIP1$`));
   peer.type('Grüße: all');
   await toPeer.hears(new RegExp(`^\\d{10}\\.\\d{3}:${peer.address}:GOSSIP2:Grüße: all$`));
 
-  const message = `${now()}:${old.address}:GOSSIP1:hello`;
+  const message = `${now()}:${released.address}:GOSSIP1:hello`;
   toPeer.say(message);
   const hash = createHash('sha256').update(message).digest('hex');
   await peer.printed({ event: 'gossip-received', message, hash });
 
-  const asked = `${now()}:${old.address}`;
+  const asked = `${now()}:${released.address}`;
   toPeer.say(`Liveness Request:${asked}`);
   await toPeer.hears(`Liveness Reply:${asked}:${peer.address}`);
   await toPeer.hears(new RegExp(`^Liveness Request:\\d{10}\\.\\d{3}:${peer.address}$`));
 
   await peer.end('SIGKILL');
-  toSeed.say(`Dead Node:${peer.address}:${now()}:${old.address}`);
-  await seed.printed({ event: 'removed', peer: peer.address, reporter: old.address });
+  toSeed.say(`Dead Node:${peer.address}:${now()}:${released.address}`);
+  await seed.printed({ event: 'removed', peer: peer.address, reporter: released.address });
 });

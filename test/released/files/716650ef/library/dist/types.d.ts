@@ -1,0 +1,401 @@
+/// <reference types="node" preserve="true" />
+/**
+ * The public types of nodes and their options. Of the other packages they may use only `api.ts`,
+ * since the types of all their other files are not shipped.
+ */
+import type { EventEmitter } from 'node:events';
+import type * as api from './api.js';
+import type { Duration, Tags } from './api.js';
+import type { PeerFlags, SeedFlags } from './flag-options.js';
+import type { WarningDetails } from './warning-types.js';
+export type * from './api.js';
+export type * from './warning-types.js';
+/**
+ * What a subscriber accepts on a topic. The strictest limits of all subscribers apply to the topic,
+ * and `publish` rejects a message that exceeds them.
+ */
+export interface TopicOptions {
+    /** Messages per second and author. Default: 1,000. */
+    readonly rate?: number | undefined;
+    /** Bytes of a message, or a text such as `'64kB'`; 1 kB is 1,024 bytes. Default: 16 MiB. */
+    readonly size?: number | `${number}${'kB' | 'MB'}` | undefined;
+}
+export interface HandlerOptions extends TopicOptions {
+    /**
+     * The most calls of the handler that may be pending at once; 1 handles the messages one after
+     * another. Further messages wait as they do for `for await`, which the option `queueSize`
+     * describes. Removing the handler discards them, and `close` waits for them. Default: no limit.
+     */
+    readonly concurrency?: number | undefined;
+}
+/** If it throws or rejects, the peer emits a `warning`. */
+export type TopicHandler = (message: api.TopicMessage) => unknown;
+/** A winston logger, `console`, or any object with these methods. */
+export interface Logger {
+    info(line: string, details: LogDetails): unknown;
+    warn(line: string, details: LogDetails): unknown;
+    debug?(line: string, details: LogDetails): unknown;
+}
+/** The text of each `warning` event is logged too, with its details in place of a record. */
+export interface LogDetails extends Partial<WarningDetails> {
+    /** The event and its fields, as in a log file. */
+    readonly record?: {
+        readonly event: string;
+        readonly [field: string]: unknown;
+    };
+}
+/** An option that is `undefined` has its default. */
+type Optional<T> = {
+    readonly [K in keyof T]?: T[K] | undefined;
+};
+/** The flags of a command as options. `Own` has the new ones, and those that differ from a flag. */
+type WithFlags<Flags, Own> = Optional<Omit<Flags, keyof Own> & Own>;
+interface NodeSettings {
+    /** The seeds of the network as `HOST:port`, instead of a config file. */
+    seeds: readonly string[];
+    /** Port to listen on; 0 = any free port. */
+    port: number;
+    /**
+     * IP to listen on. Default: 127.0.0.1. If all nodes that a peer is given are on other machines,
+     * the default is this machine's IP on the route to the first of them.
+     */
+    host: string;
+    /**
+     * Turns TLS on, and admits only nodes that share a secret with this one. `hearsay secret` prints
+     * a new one. Give a list while you replace a secret, or use `secretFile`, which is read again
+     * when it changes. The value `undefined` is an error, so that a missing environment variable
+     * cannot open the network. Default: anyone can join.
+     */
+    secret: string | readonly string[];
+    /** A file with such secrets. Default: none. The library does not read `HEARSAY_SECRET`. */
+    secretFile: string;
+    /**
+     * Serves `/metrics`, `/healthz` and `/readyz` at this port or `HOST:port`. The host is 127.0.0.1
+     * unless it is given. Default: off. The nodes of `hearsay/testing` serve nothing.
+     */
+    http: number | string;
+    /** Folder for a log file. Default: no file. */
+    logDir: string;
+    /** Receives each log record. Default: none. */
+    logger: Logger;
+    /** Ends the start, or closes the node. */
+    signal: AbortSignal;
+}
+interface PeerSettings extends NodeSettings {
+    /**
+     * A set of defaults, which any other option overrides. Default: `course`, for the assignment.
+     *
+     * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, and listen on
+     * the IP that leads to the other members. A killed member is usually declared dead in about a
+     * second, and a frozen one in about eight. Busy machines take longer. `logger` and `logDir` get
+     * only what an operator needs.
+     */
+    profile: 'course' | 'lan';
+    /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
+    neighbors: readonly (string | number)[];
+    /**
+     * Running peers to join through, as local ports or `HOST:port`. A host name stands for all of its
+     * IPs, and the list may name this peer itself. This peer then registers with no seed.
+     *
+     * A lone peer is not ready if these names have only IPs of the other family (IPv4 or IPv6). The
+     * command then moves to that family unless it has `--host`, but a library peer needs a restart.
+     */
+    connect: readonly (string | number)[];
+    /** Tags in the member list, like `{ role: 'web' }`. Default: none. */
+    tags: Tags;
+    /** Topics to subscribe to: `['builds']`, or `{ builds: { rate: 5, size: '1MB' } }`. */
+    topics: readonly string[] | Readonly<Record<string, TopicOptions>>;
+    /** Patterns to subscribe to, like `['user:*']`. Default: none. */
+    patterns: readonly string[];
+    /** Whether the peer also receives the messages that it publishes. Default: false. */
+    echo: boolean;
+    /**
+     * Lets Redis clients publish and subscribe at this port or `HOST:port`; 0 = any free port. The
+     * host is 127.0.0.1 unless it is given, and one that is not loopback needs `redisPasswordFile`.
+     * Default: off. The nodes of `hearsay/testing` serve nothing.
+     */
+    redis: number | string;
+    /** `on`: a socket file for `hearsay members` and `connectPeer`. Default: `off`. */
+    control: 'on' | 'off';
+    /** Time between automatic messages. Default: `off`, or 5 s if `gossipCount` is given. */
+    gossipInterval: Duration | 'off';
+    /** Number of automatic messages, if they are on; 0 = unlimited. Default: 10. */
+    gossipCount: number;
+    /** The same as `livenessInterval`, and logs each answer. */
+    period: Duration;
+    /** `on`: log each liveness request and reply. Default: `off`. */
+    logLiveness: 'on' | 'off';
+    /**
+     * Unread messages to keep for `for await`, and for each handler with a `concurrency`. Beyond this
+     * number, the oldest is dropped, with a `gap` event. A full queue drops nothing while the program
+     * reads at least 2,000 messages per second.
+     *
+     * By default, only memory limits a queue, and a slow reader slows its publishers before that runs
+     * out. While no loop runs, the loops' queue keeps 1,024 messages.
+     *
+     * All queues together hold 64 MiB, or with a `queueSize` above 1,024 as much as the memory budget
+     * allows. Beyond that, the senders wait for a reader that takes 32 messages or 512 KiB per
+     * second, and a slower reader loses its oldest messages. While no loop runs, the loops' queue
+     * keeps at most 256 MiB of large messages and bytes.
+     */
+    queueSize: number;
+    /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
+    retentionSize: number | `${number}${'kB' | 'MB' | 'GB'}`;
+    /**
+     * Messages per second after a burst of at least 400 (160 with `udp`), shared with the control
+     * socket. Default: what peers accept. That is 20 with `udp`, no limit with a `secret` or `ca`,
+     * `messageRate` in a mesh or if it was raised, and otherwise 50.
+     */
+    publishRate: number;
+}
+export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {
+}
+/**
+ * The flags of `hearsay peer` in camel case, except for `--quiet`, `--stdin` and those of handlers.
+ * The comments give the defaults of the profile `course`.
+ */
+export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {
+}
+export interface ReadyOptions {
+    /**
+     * The live members to wait for, including this peer. Other programs for the assignment do not
+     * count. Default: 1.
+     */
+    readonly members?: number | undefined;
+    /** The longest wait. Default: no limit. */
+    readonly timeout?: Duration | undefined;
+    /** Ends the wait, but does not close the peer. */
+    readonly signal?: AbortSignal | undefined;
+}
+export interface HandoverOptions {
+    /** The longest wait for another member. Default: the option `closeTimeout`, which is 20 s. */
+    readonly timeout?: Duration | undefined;
+}
+export interface ConnectOptions {
+    /** Port, address or name of the peer. Default: the only one that runs. */
+    readonly peer?: number | string | undefined;
+}
+export interface ConnectedPeerEvents extends api.MemberEvents {
+    /**
+     * Includes the messages that were published through this peer. Events begin once the peer has
+     * heard of the first listener; await any call to be sure of that.
+     */
+    message: [message: api.Message];
+    gap: [gap: api.Gap];
+    /** It reports a gap if no listener does, and what `leave` could not hand over. */
+    warning: [text: string, details: WarningDetails];
+    /** The last event: the connection has ended. */
+    close: [reason: string];
+}
+export interface NodeEvents {
+    /** A problem that does not stop the node, with its fix. The text may change, the code not. */
+    warning: [text: string, details: WarningDetails];
+    /** The last event. */
+    close: [];
+}
+export interface PeerEvents extends NodeEvents, api.MemberEvents {
+    /**
+     * Another peer or a Redis client has published a message, or with `echo` this peer has. Each
+     * arrives at most once and in order, or is covered by a `gap`. The guide docs/guides/library.md
+     * has the limits.
+     */
+    message: [message: api.Message];
+    /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
+    gap: [gap: api.Gap];
+    /** A neighbor is connected. */
+    neighbor: [neighbor: api.Member];
+    /** A neighbor is gone. The reason is `dead`, `left`, or another text for people. */
+    'neighbor-lost': [neighbor: api.LostMember];
+    /**
+     * A neighbor has stopped answering. By default this is reported within 52 seconds, and `profile:
+     * 'lan'` is faster. To hear of every death in the network, use `member-dead`.
+     */
+    'peer-dead': [peer: api.Member];
+}
+export interface SeedEvents extends NodeEvents {
+    'peer-listed': [peer: api.Member];
+    'peer-removed': [peer: api.LostMember];
+}
+export interface MapEvents<T> {
+    /** This includes the changes of this peer. A peer that catches up skips the steps in between. */
+    change: [change: api.MapChange<T>];
+}
+/**
+ * A map that all members share. Reads are local and return copies, and iteration is in the order of
+ * the keys. The last writer of a key wins. See docs/guides/shared-state.md.
+ */
+export interface SharedMap<T = unknown> extends EventEmitter<MapEvents<T>>, Iterable<[string, T]> {
+    readonly name: string;
+    readonly size: number;
+    /**
+     * Resolves when this peer has caught up with the other members, or is the first member. Rejects
+     * with a `TimeoutError` that gives the reason after 30 seconds without progress.
+     *
+     * A peer with a data file is also ready while no process listens at any of its seeds or at any
+     * address in `connect`.
+     */
+    ready(): Promise<void>;
+    get(key: string): T | undefined;
+    has(key: string): boolean;
+    /**
+     * Sets a key of up to 512 bytes to JSON or bytes of up to 64 KiB, which `get` sees at once. It
+     * resolves when the change is saved in `dataDir` and sent to a neighbor, if the peer has these.
+     * Rejects with a `MapError`.
+     */
+    set(key: string, value: T, options?: api.MapSetOptions): Promise<void>;
+    /** Removes the lasting value and the ephemeral entry of this peer, but not those of others. */
+    delete(key: string): Promise<void>;
+    keys(): IterableIterator<string>;
+    values(): IterableIterator<T>;
+    entries(): IterableIterator<[string, T]>;
+}
+export type OwnerListener = (owner: api.MemberInfo | undefined) => unknown;
+interface Node extends AsyncDisposable {
+    /** `IP:port` at which other nodes reach this one. */
+    readonly address: string;
+    /** Fingerprint of its key, with TLS. */
+    readonly fingerprint: string | undefined;
+    /** True from the call of `close` on, even while a peer finishes its work in hand. */
+    readonly closed: boolean;
+    /**
+     * Leaves the network, completes the log file, and frees ports and timers. `await using` calls it
+     * too. It may be called again.
+     */
+    close(): Promise<void>;
+}
+/**
+ * A connection to a peer in another process. Its `publish` does not wait for the rate limit, but
+ * rejects with `TOO_MANY_MESSAGES`.
+ */
+export interface ConnectedPeer extends api.PeerCalls, EventEmitter<ConnectedPeerEvents>, AsyncDisposable {
+    /** `IP:port` of the peer. */
+    readonly address: string;
+    readonly closed: boolean;
+    /** Makes the peer leave the network and end. */
+    leave(): Promise<void>;
+    /** Ends the connection; the peer goes on. */
+    close(): Promise<void>;
+}
+/**
+ * A peer in this process. Read its messages with a `message` listener or with `for await`. While
+ * no loop runs, a message that a listener or handler gets is not queued. Several loops share the
+ * messages, so each message goes to one loop. `break` leaves the peer running, and `close` ends a
+ * loop after the queued messages.
+ *
+ * Handlers and listeners inherit no `AsyncLocalStorage` context. With `node --enable-source-maps`,
+ * stack traces show the library's TypeScript lines.
+ */
+export interface Peer extends Node, api.PeerCalls, EventEmitter<PeerEvents>, AsyncIterable<api.Message> {
+    /**
+     * Bytes of the longest text that travels as one plain message: about 970, or 830 with TLS. A
+     * longer text, or one with control characters, is a large message, which other programs for the
+     * assignment do not receive.
+     */
+    readonly textBytesMax: number;
+    /** Messages that were dropped because a loop or a handler did not read them in time. */
+    readonly droppedMessages: number;
+    /** Where Redis clients connect, like `redis://127.0.0.1:6379`. It never has the password. */
+    readonly redisUrl: string | undefined;
+    /**
+     * Subscribes to a topic, or with `{ pattern: 'user:*' }` to all that match. Subscribing again
+     * replaces the limits, which a pattern cannot have. Throws a `ConfigError`.
+     *
+     * In a mesh, a message is sent only to subscribers and to members that keep a copy. With seeds,
+     * every peer forwards it. A subscription that replaces another without a pause gets the messages
+     * that were on their way.
+     *
+     * On the topics that it takes over, a pattern can therefore begin earlier than on its others.
+     * Messages from more than a second before the call can also arrive if they were stuck on their
+     * way, and no neighbor can tell their true age within a second. That happens behind a relay,
+     * after the `retentionTime`, and beside older versions.
+     * If a topic with a long name loses messages, every pattern gets a gap with `exact: false`.
+     */
+    subscribe(topic: api.TopicSelector, limits?: TopicOptions): void;
+    /**
+     * Also calls the handler for each message on the topic. The returned function removes the
+     * handler. The subscription ends with its last handler, unless it was also made without one.
+     * In that case, a new handler also gets the earlier messages that are still on their way.
+     * Removing a handler that has a `concurrency` discards its queue, with a warning.
+     */
+    subscribe(topic: api.TopicSelector, handler: TopicHandler, options?: HandlerOptions): () => void;
+    /**
+     * Ends the subscription and removes its handlers. Loops and `message` listeners still get the
+     * messages that the peer has already received.
+     */
+    unsubscribe(topic: api.TopicSelector): void;
+    /**
+     * Checks each message of another peer on a topic before it is delivered or forwarded. The message
+     * is ignored if the validator throws, or takes more than 5 seconds. Undefined removes the
+     * validator.
+     *
+     * The peer keeps a refused message, and can forward it marked as refused. A subscriber that has
+     * no other source then gets a gap.
+     */
+    validate(topic: string, validator: api.Validator | undefined): void;
+    /** Sets the one function that answers queries. Undefined removes it, and a second one warns. */
+    respond(responder: api.Responder | undefined): void;
+    /**
+     * The alive and suspect members as this peer knows them now, itself first. It sends nothing.
+     * Peers exchange a member list only once one of them needs it, as for a name, tag, topic, query
+     * or `member-` listener. Until then, this method returns only the addresses of the neighbors and
+     * of the peers on the seeds' lists, which can be 65 seconds old.
+     */
+    members(): api.MemberInfo[];
+    /**
+     * The shared map with this name, which begins with a letter or digit and has up to 128 of them
+     * and `. _ : / -`. Throws a `ConfigError`.
+     */
+    map<T = unknown>(name: string): SharedMap<T>;
+    /**
+     * The live member that is responsible for a key, or undefined if none qualifies. This is not a
+     * lock: without a `quorum`, each side of a partition has an owner. A peer that has just started
+     * names no owner while it lacks the members' tags. A member that joins or leaves moves only its
+     * own share of the keys.
+     */
+    owner(key: string, options?: api.OwnerOptions): api.MemberInfo | undefined;
+    /** Calls the listener with the first owner and each new one. The returned function ends that. */
+    watchOwner(key: string, listener: OwnerListener, options?: api.OwnerOptions): () => void;
+    /** The peers that this one is connected to. */
+    neighbors(): api.Neighbor[];
+    /**
+     * Resolves when the peer has joined and knows enough members. A peer has joined if it has a
+     * neighbor, or if it is the first member, because its `connect` or its seeds name no other peer.
+     * It must also have the shared maps, and a clock that the other members accept.
+     * Rejects with a `TimeoutError` that gives the reason, with an `AbortError`, or with `CLOSED`.
+     */
+    ready(options?: ReadyOptions): Promise<void>;
+    /**
+     * Resolves when a member that stays has acknowledged this peer's messages and all changes of the
+     * maps so far. Rejects with a `TimeoutError` that counts the rest, or with `CLOSED`.
+     *
+     * For the maps of the only member, its `dataDir` is enough. The call does not wait for programs
+     * that give no acknowledgements, such as versions before 0.1.2, or for short texts without a
+     * topic over UDP.
+     */
+    flush(options?: HandoverOptions): Promise<void>;
+    /**
+     * Takes no new messages or requests, and lets the responder, the handlers and the loops finish
+     * those that they have. They can make any call meanwhile. Then it waits like `flush`, and closes
+     * in any case. If something could not be handed over, the peer emits a `warning`, and the call
+     * resolves with the loss.
+     *
+     * All of this shares the timeout, of which the last fifth, but at most 2 seconds, is kept for the
+     * handover. The warning `HANDLERS_BEHIND` names the work that was cut off. The peer does not wait
+     * for a call that itself awaits `close`, for a responder whose callers have all timed out, or for
+     * a loop that takes more than 2 seconds for one message.
+     *
+     * The peer also hands over the messages that it holds for others, and rejects the calls of
+     * `publish` that still wait for the rate limit. In a partition, it warns with `HANDOVER_DOUBTFUL`
+     * if it must rely on members that it cannot reach.
+     */
+    close(options: HandoverOptions): Promise<api.Loss | undefined>;
+    close(): Promise<void>;
+    /** The figures that `/metrics` serves. It sends nothing. */
+    stats(): api.PeerStats;
+}
+export interface Seed extends Node, EventEmitter<SeedEvents> {
+    /** The listed peers. */
+    members(): api.Member[];
+    /** The figures that `/metrics` serves. */
+    stats(): api.SeedStats;
+}

@@ -289,8 +289,8 @@ export class SimulationRun {
       yield { withinMs, unmet: () => parts().flatMap((one) => agent.wrongMemberLists(one)) };
       if (classic) {
         const checks = components.map((one) => agent.sendFinalTexts(cluster.servicePartsOf(one)));
-        // A text waits for the messages before it, which a classic relay has not forwarded.
-        const textMs = cluster.limits.holeMs + finalMessageMs;
+        // A peer may wait for the beginning of a stream, and then for the messages before the text.
+        const textMs = 2 * cluster.limits.holeMs + finalMessageMs;
         yield { withinMs: textMs, unmet: () => checks.flatMap((check) => check()) };
       }
       if (endsHere) return;

@@ -26,9 +26,6 @@ const holderWaitMs = 20_000;
 /** The manual's time for which it waits outside of a mesh. */
 const relayWaitMs = 60_000;
 
-const hasHeard = (user: User, author: User) =>
-  author.published.some(({ receivers }) => receivers.includes(user));
-
 /** In all methods, `uncovered` has the messages of one author since the sink's last event. */
 export class GapExcuses {
   constructor(
@@ -100,7 +97,7 @@ export class GapExcuses {
    */
   mayDoubtOlder(user: User, [oldest]: readonly Publication[]): Excuse | undefined {
     if (oldest === undefined || oldest.calledMs >= user.startMs) return undefined;
-    if (user.remembers && hasHeard(user, oldest.author)) return 'delivered-before-restart';
+    if (user.remembers && user.heard.has(oldest.author)) return 'delivered-before-restart';
     const isClockWrong = () =>
       this.claims.clockFaultsFor(user, oldest.author, oldest.calledMs).length > 0;
     return this.isOpen && isClockWrong() ? 'start-by-wrong-clock' : undefined;
@@ -152,7 +149,7 @@ export class GapExcuses {
     const { author, calledMs } = message;
     const { plan, isMesh } = this.cluster;
     if (!isMesh || !wantsHistory(plan, user.peer.name) || author.station.stays) return false;
-    if (calledMs > user.startMs || hasHeard(user, author)) return false;
+    if (calledMs > user.startMs || user.heard.has(author)) return false;
     const { nowMs } = this.cluster.simulator;
     const hasCounted = (one: Station) =>
       one.stays &&
@@ -250,7 +247,7 @@ export class GapExcuses {
     // A peer that has delivered a message of the author knows where the stream begins for it. That
     // says nothing about its subscriptions if the message was a late one from before its start.
     const isOwed = calledMs >= user.startMs || wantsHistory(this.cluster.plan, user.peer.name);
-    if (isOwed && hasHeard(user, author)) return false;
+    if (isOwed && user.heard.has(author)) return false;
     if (calledMs > user.startMs + this.claims.doubtMs(user, author, user.startMs)) return false;
     // A relay may have no signature that proves an evicted message to be older than this peer.
     if (this.isOpen && user.undated.has(author) && this.mayBeEvicted(user, first)) return true;

@@ -67,9 +67,11 @@ export class SequenceChecker {
     if (interval === undefined) return fail('delivered-if-wanted', 'without a subscription');
     if (author === user) return;
     if (!receivers.includes(user)) receivers.push(user);
+    const isFirst = !user.heard.has(author);
+    user.heard.add(author);
     const run = this.runsAt(author.address).indexOf(author);
     if (run < 0 || !this.users.includes(user)) return;
-    user.guesses.getOrInsertComputed(author, () => (this.mayGuess(user, author) ? index : 0));
+    if (isFirst) this.noteGuess(user, author, index);
     // Repair may bring the plain gossip of an earlier process at the same address.
     if (topic === '' && author.address === user.address) return;
     if (message.isRefused || user.ignores(message) || author.address === user.address)
@@ -99,10 +101,14 @@ export class SequenceChecker {
     this.keep(sink, author.address, next);
   }
 
-  /** A classic relay cannot tell a peer where an author's messages begin for it. */
-  private mayGuess({ station, startMs }: User, author: User): boolean {
+  /**
+   * A classic relay cannot tell a peer where an author's messages begin for it.
+   * @param index the latest message with which they can have begun.
+   */
+  private noteGuess({ station, startMs, guesses }: User, author: User, index: number): void {
     const sinceMs = Math.max(startMs, author.published[0]?.calledMs ?? 0);
-    return this.checker.routes.mayHaveOnlyLines(author.station, station, sinceMs) !== undefined;
+    const mayGuess = this.checker.routes.mayHaveOnlyLines(author.station, station, sinceMs);
+    guesses.set(author, mayGuess ? index : 0);
   }
 
   /** The process has guessed a beginning, and was owed the message before that. */
@@ -137,6 +143,11 @@ export class SequenceChecker {
       return;
     }
     const runs = this.runsAt(gap.author);
+    // A guess begins at a line, which may have expired before a neighbor passes that guess on.
+    for (const author of gap.exact ? [] : runs.filter((one) => !user.heard.has(one))) {
+      const lastLine = author.published.findLastIndex(({ topic }) => topic === '');
+      this.noteGuess(user, author, Math.max(0, lastLine));
+    }
     const fitting = this.readingsOf(sink, gap.author).flatMap((reading) =>
       runs.flatMap((author, run) => {
         const place = reading[run] as Place;

@@ -27,6 +27,8 @@ export class User {
    * one of their messages has arrived when they no longer had it.
    */
   readonly undated = new Set<User>();
+  /** The authors of which it has received a message. */
+  readonly heard = new Set<User>();
   /** The index at which it may have guessed that an author's stream begins, or else 0. */
   readonly guesses = new Map<User, number>();
   /** Whether it remembers messages of an earlier process, which it must not deliver again. */

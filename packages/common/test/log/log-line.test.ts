@@ -145,7 +145,7 @@ describe('a log line', () => {
     const entry = toEntry({ event: 'seed-started', ...start, ...settings });
     for (const [, format] of formats) {
       expect(parseLogLine(format(entry))).toMatchObject({
-        value: { address: '127.0.0.1:6001', record: { node: 'v20.20.0' } },
+        value: { address: '127.0.0.1:6001', record: { node: 'v26.1.0' } },
       });
     }
   });

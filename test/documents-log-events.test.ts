@@ -1,6 +1,7 @@
 /** Generates docs/reference/log-events.md from the table of log records and its comments. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FORMER_RECORDS } from '@hearsay/common/log/migrations/former-records';
 import { type EventName, fieldsOf, isEventName, RECORDS } from '@hearsay/common/log/records';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
 import { SEED_LIMITS } from '@hearsay/seed/limits';
@@ -80,7 +81,9 @@ const table = source.slice(source.indexOf('export const RECORDS'), source.indexO
 const parts = [...table.matchAll(groupOrEvent)].map(({ groups }) => ({ ...groups }));
 
 test('every log event has a comment that explains it', () => {
-  expect(parts.flatMap(({ event }) => event ?? [])).toEqual(Object.keys(RECORDS));
+  expect(parts.flatMap(({ event }) => event ?? [])).toEqual(
+    Object.keys(RECORDS).filter((event) => !(event in FORMER_RECORDS)),
+  );
 });
 
 test('log-events.md is current (npm run cli-docs updates it)', async () => {

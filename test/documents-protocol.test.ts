@@ -29,10 +29,9 @@ test("the examples of the service's lines are messages", () => {
         .replace(':timestamp:', ':1770000000.123:')
         .replace(':ip:port:', ':127.0.0.1:6001:')
         .replace(':number:', ':1:')
-        .replace(':id:', `:${'0'.repeat(16)}:`)
-        .replace('…', '0'.repeat(64)),
+        .replace(':id:', `:${'0'.repeat(16)}:`),
     );
-  expect(messages).toHaveLength(9);
+  expect(messages).toHaveLength(5);
   expect(messages.filter((text) => decodeAgentMessage(text) === undefined)).toEqual([]);
 });
 

@@ -12,8 +12,7 @@ export const layers = {
   'service/src':
     'limits text-memory wire * link members queries streams topics maps compat ' +
     'handover service agent control redis handlers cli',
-  'service/src/wire': 'field-checks compat *',
-  'service/src/link': 'compat *',
+  'service/src/wire': 'field-checks *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +
     'peer-options extensions wired-peer peer prepare-peer with-service cli',

@@ -338,7 +338,7 @@ export interface PeerStats extends NodeStats {
   readonly messagesReceived: number;
   /** Counts the messages that were refused for their age, signature, rate or content. */
   readonly messagesRefused: number;
-  /** Counts the messages of all gaps, and the large messages that the peer gave up fetching. */
+  /** Counts the messages of all gaps. */
   readonly messagesMissed: number;
   /** Counts the `gap` events. */
   readonly gaps: number;

@@ -44,7 +44,10 @@ export type SetupWarningCode =
   | 'CONTROL_SOCKET'
   | 'CONFIGURATION';
 
-/** Each of these stands for the event of the same name in docs/reference/log-events.md. */
+/**
+ * Each of these stands for the event of the same name in docs/reference/log-events.md. No peer
+ * warns with `CONTENT_MISSED`, because a lost message of any size is a `gap`.
+ */
 export type LogWarningCode =
   | 'ADDRESS_LOST'
   | 'CERTIFICATE_EXPIRING'

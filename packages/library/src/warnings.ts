@@ -86,11 +86,6 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       const text = `messages from ${from} are refused and may be lost (${reason})${fix}`;
       return { text, subject: record.event };
     }
-    case 'content-missed': {
-      const { bytes, author, reason } = record;
-      const text = `a message of ${bytes} bytes from ${author} is lost (${reason})`;
-      return { text: `${text}: publish it again`, subject: record.event };
-    }
     case 'handover-failed':
       return { text: `${lossText(record)}: ${record.remedy}`, isAboutClosing: true };
     case 'handover-doubtful': {
@@ -98,8 +93,9 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `${problem}: check that the others run`, isAboutClosing: true };
     }
     case 'old-version': {
-      const problem = 'a member runs an older version, so this peer publishes at most';
-      return { text: `${problem} ${record.perSecond} messages a second: ${record.remedy}` };
+      const problem = 'a classic program is in the network, so this peer publishes at most';
+      const limit = `${record.perSecond} texts without a topic a second`;
+      return { text: `${problem} ${limit}: ${record.remedy}` };
     }
     case 'maps-full': {
       const loss = `the newest entries of ${record.author} are lost (${record.evicted})`;
@@ -115,7 +111,7 @@ export function warningOf(given: LogRecord, hint: () => string): Warning | undef
       return { text: `${problem}, ${effect}: ${record.remedy}` };
     }
     case 'maps-unsupported':
-      return { text: `not all members share the maps: ${record.remedy}` };
+      return { text: `not all peers share the maps: ${record.remedy}` };
     case 'topics-unknown':
       return { text: `the topics of ${record.peer} exceed this peer's memory: ${record.remedy}` };
     case 'redis-closed':

@@ -117,7 +117,7 @@ export class Extensions {
   /** Repair must not show a neighbor what diffusion still holds back, or the service hides. */
   withheldFrom(neighbor: Neighbor): WithheldFilter {
     const { diffusion } = this.parts.variants;
-    const isHidden = this.service?.withheldFrom(neighbor);
+    const isHidden = this.service?.withheldLines;
     if (diffusion === undefined) return isHidden;
     return (text) => diffusion.isWaiting(neighbor, text) || isHidden?.(text) === true;
   }

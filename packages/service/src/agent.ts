@@ -24,7 +24,6 @@ import {
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profile';
 import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
-import { allowanceBeside } from './compat/old-node-rate.js';
 import type { ServiceContext } from './context.js';
 import type { HandoverDone } from './handover/handover.js';
 import { lossText } from './handover/loss-text.js';
@@ -37,7 +36,6 @@ import { needsParts } from './queries/parts.js';
 import type { MessagingService } from './service.js';
 import { detached, detachedBytes, discard, memoryOfText } from './text-memory.js';
 import { weightOf } from './topics/patterns.js';
-import type { RateOptions } from './topics/publish-rate.js';
 import type { Follower, Sink, Subscription } from './topics/sink.js';
 import type { SubscriberCounts } from './topics/subscriber-counts.js';
 import type { SubscriptionTable } from './topics/subscription-table.js';
@@ -351,12 +349,6 @@ export class Agent {
   /** What the longest header and the signature leave of a plain message. */
   get textBytesMax(): number {
     return this.service.publisher.textBytesMax;
-  }
-
-  /** Sets the rate limit for publishing. The setup of a peer calls this. */
-  limitRate(options: RateOptions): void {
-    const { queue, oldNodes } = this.service;
-    queue.allowance = allowanceBeside(oldNodes, this.context.peer.runtime, options);
   }
 
   /** Ends the calls whose messages wait for more than room in the send buffer. */

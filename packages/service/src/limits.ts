@@ -59,8 +59,6 @@ export const SERVICE_LIMITS = {
   syncMs: 1_000,
   /** Such round trips with one neighbor that wait for its messages. */
   syncsMax: 1_024,
-  /** Bytes of the list that a node of 0.1.2 reads at once. It fits into a connection's queue. */
-  topicListBytesMax: 400_000,
   /** Bytes of the topics in one frame. */
   topicPageBytes: 8_192,
   /** Bytes of such frames that a neighbor gets before it must ask for more. */
@@ -125,7 +123,7 @@ export const SERVICE_LIMITS = {
    * this many milliseconds old. The author's later messages wait meanwhile.
    */
   relayWaitMs: 60_000,
-  /** Milliseconds for repair to bring a numbered line that an older version has not forwarded. */
+  /** Milliseconds for repair to bring a numbered line that a classic program has not forwarded. */
   holeMs: 35_000,
   /** Numbered lines of one stream that wait for an earlier one: as many as repair can bring. */
   earlyMessagesMax: 4_096,
@@ -149,8 +147,8 @@ export const SERVICE_LIMITS = {
   countedTopicsMax: 1_200,
   /** Topics that a `pass` counts at once. More would outweigh the data, and wait for the tick. */
   passedTopicsMax: 32,
-  /** Milliseconds for which a message is still flooded to an old node that has just appeared. */
-  lateFloodMs: 2_000,
+  /** Bytes per second from which a source counts as working. 16 MiB then take five minutes. */
+  contentBytesPerSecondMin: 65_536,
 
   // Shared maps
 
@@ -193,7 +191,7 @@ export const SERVICE_LIMITS = {
   queryRequestsPerSecondMax: 10,
   /** Bytes of the answer to a query, and of a request or an answer that travels in one piece. */
   answerBytesMax: 16_384,
-  /** Bytes of a request or its answer. Versions up to 0.3.0 accept only `answerBytesMax`. */
+  /** Bytes of a request or its answer. */
   requestBytesMax: 4_194_304,
   /** Bytes of one part of these. A part fits into a frame, even in Base64. */
   requestPartBytes: 122_880,
@@ -209,27 +207,6 @@ export const SERVICE_LIMITS = {
   directWindowBytes: 262_144,
   /** Consecutive messages that one receipt confirms. The author looks up each of them. */
   receiptMessagesMax: 1_024,
-
-  // Large messages
-
-  /** Bytes of all large messages that a peer holds or is fetching for nodes before 0.1.2. */
-  heldContentBytesMax: 67_108_864,
-  /** Large messages that a peer knows of at once; beyond this, it forgets the oldest. */
-  largeMessagesMax: 1_024,
-  /** Bytes of a block; in Base64 it is a third longer. */
-  contentBlockBytes: 32_768,
-  /** Requests for blocks that wait for one neighbor: they fill less than half of its queue. */
-  blockRequestsMax: 8,
-  /** Milliseconds without a block after which a transfer has failed. */
-  blockSilenceMs: 5_000,
-  /**
-   * Bytes per second below which a transfer fails, if another neighbor has the content. At this
-   * rate, 16 MiB arrive within five minutes.
-   */
-  contentBytesPerSecondMin: 65_536,
-  /** Milliseconds before a peer asks all neighbors for content; doubled up to the next value. */
-  contentPauseMs: 3_000,
-  contentPauseMsMax: 30_000,
   /** Milliseconds for which the publisher waits for the recipients by default. */
   deliveryMs: 30_000,
 } as const;

@@ -18,12 +18,8 @@ import type {
 } from '@hearsay/common/node/service';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { ended } from './checks.js';
-import { Bridge } from './compat/bridge.js';
-import { OldNodes } from './compat/old-nodes.js';
-import { TopicLists } from './compat/topic-lists.js';
 import { ServiceContext, type SigningOptions } from './context.js';
 import { Handover } from './handover/handover.js';
-import { Broadcasts } from './link/broadcasts.js';
 import { Inflow } from './link/inflow.js';
 import type { Link } from './link/link.js';
 import { Links } from './link/links.js';
@@ -31,9 +27,11 @@ import { StalledLinks } from './link/stalled-links.js';
 import { CatchUp } from './maps/catch-up.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
+import { ClassicNeighbors } from './members/classic-neighbors.js';
 import { DistantSuspects } from './members/distant-suspects.js';
 import { Members } from './members/members.js';
 import { Answers } from './queries/answers.js';
+import { Broadcasts, isQueryLine } from './queries/broadcasts.js';
 import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
 import { Receivers } from './queries/receivers.js';
@@ -45,6 +43,7 @@ import { discard } from './text-memory.js';
 import { Delivery } from './topics/delivery.js';
 import { NumberedLines } from './topics/numbered-lines.js';
 import { PublishQueue } from './topics/publish-queue.js';
+import { PublishRate, type RateOptions } from './topics/publish-rate.js';
 import { Publisher } from './topics/publisher.js';
 import { Receipts } from './topics/receipts.js';
 import { RoundTrips } from './topics/round-trips.js';
@@ -60,16 +59,13 @@ import {
 } from './wire/agent-message.js';
 import type { StreamMessage } from './wire/stream-message.js';
 
-/** These parts decide how published messages travel. A caller may give its own subclasses. */
-const usualCarriers = { Links, NumberedLines, Bridge };
-export type Carriers = typeof usualCarriers;
-
 export interface ServiceOptions extends SigningOptions {
   /** What the peer says about itself on the member list. */
   readonly profile?: Profile | undefined;
   /** The maps of an earlier process, and the file that keeps them. */
   readonly mapStore?: MapStore | undefined;
-  readonly carriers?: Carriers | undefined;
+  /** The options that limit this peer's publishing. Without them, it has no limit. */
+  readonly publishLimit?: RateOptions | undefined;
 }
 
 export class MessagingService implements Service {
@@ -77,7 +73,6 @@ export class MessagingService implements Service {
   readonly members: Members;
   readonly links: Links;
   readonly subscriptions: Subscriptions;
-  readonly broadcasts: Broadcasts;
   readonly answers: Answers;
   readonly queries: Queries;
   readonly requests: Requests;
@@ -89,33 +84,33 @@ export class MessagingService implements Service {
   readonly publisher: Publisher;
   readonly queue: PublishQueue;
   readonly handover: Handover;
-  readonly oldNodes: OldNodes;
-  readonly bridge: Bridge;
+  readonly classic: ClassicNeighbors;
   readonly catchUp: CatchUp;
   /** This is undefined until a user or a neighbor uses a map. */
   maps: Maps | undefined;
   readonly detours: Detours;
+  private readonly broadcasts: Broadcasts;
+  private readonly rate: PublishRate;
   private readonly distantSuspects: DistantSuspects;
   private readonly stalledLinks: StalledLinks;
-  private readonly topicLists: TopicLists;
   private readonly mapStore: MapStore | undefined;
 
   constructor(
     readonly host: ServiceHost,
     options: ServiceOptions,
   ) {
-    const { profile = { version: 'unknown' }, carriers = usualCarriers } = options;
+    const { profile = { version: 'unknown' } } = options;
     const context = new ServiceContext(host, options);
     this.context = context;
     this.mapStore = options.mapStore;
     this.members = new Members(context, profile, () => {
       this.links.activate([agentExtension]);
-      for (const neighbor of host.neighbors.list()) this.oldNodes.look(neighbor);
+      for (const neighbor of host.neighbors.list()) this.classic.look(neighbor);
       this.catchUp.changed();
     });
     const { list } = this.members;
     const runAt = (address: NodeId) => this.members.runAt(address);
-    const links = new carriers.Links(context, runAt, this.handleFrame.bind(this));
+    const links = new Links(context, runAt, this.handleFrame.bind(this));
     this.links = links;
     this.distantSuspects = new DistantSuspects(context, list, links);
     this.subscriptions = new Subscriptions(context, list, links);
@@ -124,7 +119,6 @@ export class MessagingService implements Service {
     this.detours = new Detours(context, list, links, (...direct) => this.deliverDirect(...direct));
     this.answers = new Answers(context, list, this.detours);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
-    this.topicLists = new TopicLists(context.peer, list, this.answers, this.subscriptions.others);
     this.delivery = new Delivery(context, list, this.subscriptions, this.answers, (one) =>
       this.lines.addToGossip(one),
     );
@@ -149,23 +143,14 @@ export class MessagingService implements Service {
     });
     this.roundTrips = new RoundTrips(context, this.streams, this.subscriptions);
     this.receiver = new Receiver(context, this.streams);
-    this.lines = new carriers.NumberedLines(context, this.members, this.streams);
-    this.oldNodes = new OldNodes(context, list, links, () => {
-      this.bridge.writeRetainedLines();
-      if (this.maps !== undefined) this.oldNodes.warnOfMaps();
+    const { members, subscriptions, answers, delivery, streams } = this;
+    const classic = new ClassicNeighbors(context, list, links, () => {
+      if (this.maps !== undefined) classic.warnOfMaps();
     });
-    const { members, subscriptions, broadcasts, answers, delivery, streams, lines, oldNodes } =
-      this;
-    this.catchUp = new CatchUp(context, members, links, oldNodes);
-    this.bridge = new carriers.Bridge(
-      context,
-      broadcasts,
-      answers,
-      delivery,
-      streams,
-      lines,
-      oldNodes,
-    );
+    this.classic = classic;
+    const lines = new NumberedLines(context, members, streams, classic);
+    this.lines = lines;
+    this.catchUp = new CatchUp(context, members, links, classic);
     const receipts = new Receipts(context, members, subscriptions.index, answers);
     this.publisher = new Publisher(
       context,
@@ -174,17 +159,18 @@ export class MessagingService implements Service {
       receipts,
       streams,
       lines,
-      this.bridge,
+      classic,
     );
-    this.queue = new PublishQueue(context, members, streams, this.publisher);
-    this.handover = new Handover(context, streams, this.queue, oldNodes, (member) =>
+    this.rate = new PublishRate(context.peer.runtime, classic, options.publishLimit);
+    this.queue = new PublishQueue(context, members, streams, this.publisher, this.rate);
+    this.handover = new Handover(context, streams, this.queue, classic, (member) =>
       this.queries.lastRequestOf(member),
     );
   }
 
   useMaps(): Maps {
     if (this.maps !== undefined) return this.maps;
-    if (this.oldNodes.arePresent()) this.oldNodes.warnOfMaps();
+    if (this.classic.arePresent()) this.classic.warnOfMaps();
     this.maps = new Maps(this.context, this.members, this.links, this.catchUp, this.mapStore);
     this.handover.maps = this.maps;
     if (!this.context.isStopped) this.members.list.activate();
@@ -205,7 +191,7 @@ export class MessagingService implements Service {
         return this.start();
       case 'typed':
         // A typed message never waits, but the library and the control socket yield to it.
-        return void this.queue.takeTurn();
+        return void this.rate.take(true);
       case 'resumed':
         return this.members.resetAfterPause();
       case 'leaving':
@@ -259,7 +245,7 @@ export class MessagingService implements Service {
     switch (change) {
       case 'added':
       case 'answered':
-        return this.oldNodes.look(neighbor);
+        return this.classic.look(neighbor);
       case 'suspect':
         return this.members.list.accuse(neighbor.id, change);
       case 'disconnected':
@@ -299,7 +285,7 @@ export class MessagingService implements Service {
     if (!this.links.open.has(neighbor)) this.catchUp.neighborLacksMaps(neighbor);
     if (names.includes(agentExtension)) this.addPartner(neighbor);
     this.catchUp.changed();
-    this.oldNodes.look(neighbor);
+    this.classic.look(neighbor);
   }
 
   private addPartner(neighbor: Neighbor): void {
@@ -308,18 +294,17 @@ export class MessagingService implements Service {
     this.context.partners.add(neighbor);
     if (this.links.open.has(neighbor)) this.context.life.awaitConfirmation(neighbor);
     this.members.list.exchange.greet(neighbor);
-    this.bridge.contents.partnerAdded(neighbor);
   }
 
   private removePartner(neighbor: Neighbor): void {
     this.context.life.endConfirmation(neighbor);
-    this.oldNodes.neighborRemoved(neighbor);
-    if (this.context.partners.delete(neighbor)) this.bridge.contents.partnerRemoved(neighbor);
+    this.classic.neighborRemoved(neighbor);
+    this.context.partners.delete(neighbor);
   }
 
-  withheldFrom(neighbor: Neighbor) {
-    if (!this.members.list.isActive) return undefined;
-    return (text: string) => this.broadcasts.isWithheld(neighbor, text);
+  /** A query is over before it could be repaired. */
+  get withheldLines() {
+    return this.members.list.isActive ? isQueryLine : undefined;
   }
 
   // Frames
@@ -409,7 +394,7 @@ export class MessagingService implements Service {
   gossipReceived(message: Message, line: string, sender: NodeId | undefined): void {
     if (message.text !== '') {
       const neighbor = sender === undefined ? undefined : this.context.neighbors.get(sender);
-      if (this.lines.addToStream(line, undefined, message.receivedFrom, neighbor)) return;
+      if (this.lines.addToStream(line, message.receivedFrom, neighbor)) return;
     }
     this.delivery.deliverUnordered({ ...message });
   }
@@ -419,9 +404,8 @@ export class MessagingService implements Service {
     if (!this.members.list.isActive && !text.startsWith(probeTitle)) return false;
     if (source.neighbor && text.startsWith('Liveness Request:'))
       this.members.clocks.read(source.neighbor, text);
-    const isTooLong = this.bridge.contents.isTooLong(text);
-    if (!isTooLong && !hasAgentTitle(text)) return false;
-    const problem = isTooLong ? 'too long' : this.handleLine(text, source);
+    if (!hasAgentTitle(text)) return false;
+    const problem = this.handleLine(text, source);
     if (problem !== undefined) this.context.peer.log.recordDropped(problem, text, source.from);
     return true;
   }
@@ -453,32 +437,24 @@ export class MessagingService implements Service {
   }
 
   private deliverDirect(whole: DirectMessage, source: string, signer: string | undefined) {
-    const { queries, answers, topicLists } = this;
-    if (whole.type === 'Answer') return answers.receive(withData(whole));
-    if (whole.type === 'Request') return queries.receiveRequest(withData(whole), source, signer);
-    return queries.refusalOf(`topics ${source}`) ?? topicLists.receive(whole.from, whole.body.text);
+    if (whole.type === 'Answer') return this.answers.receive(withData(whole));
+    return this.queries.receiveRequest(withData(whole), source, signer);
   }
 
   private handleOfPartner(text: string, message: AgentWireMessage, neighbor: Neighbor) {
-    const { members, bridge, queries } = this;
+    const { members, subscriptions, queries } = this;
     if (message.kind === 'member') {
       return members.list.receive(neighbor, message, (merge) =>
-        this.topicLists.complete(message, neighbor, () => {
+        subscriptions.others.prepare(message, neighbor, () => {
           merge();
-          this.oldNodes.claimMerged(message.profile);
+          this.classic.claimMerged(message.profile);
         }),
       );
     }
     if (message.kind === 'members') members.list.exchange.receiveSum(neighbor, message.sum);
     else if (message.kind === 'unreached')
       members.unreached.receive(neighbor, message.address, message.incarnation);
-    else if (message.kind === 'content' || message.kind === 'block')
-      bridge.contents.receive(neighbor, message);
-    else if (message.kind === 'broadcast') {
-      const { body } = message;
-      if (body.type === 'Query') queries.receiveQuery(text, message, body, neighbor);
-      else bridge.receive(text, message, body, neighbor);
-    }
+    else if (message.kind === 'broadcast') queries.receiveQuery(text, message, neighbor);
     return undefined;
   }
 }

@@ -1,4 +1,5 @@
 /** The types of the agent's calls that are not public. The public ones are in common's api.ts. */
+import type { NodeId } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
 import type { Result } from '@hearsay/common/result';
 
@@ -61,8 +62,6 @@ export interface Checked {
   readonly content: string | Uint8Array;
   /** Whether the content is bytes, or a text that no line can hold. Subscribers then get `data`. */
   readonly isLarge: boolean;
-  /** Whether the content is this peer's own buffer. The caller may change any other bytes later. */
-  readonly isCopy: boolean;
   readonly wantsReceipt: boolean;
   readonly bytes: number;
   /** The size of the content before it was packed, which limits and the log count. */
@@ -71,12 +70,15 @@ export interface Checked {
   readonly done: Done<api.PublishResult>;
 }
 
+/** A message or a query without its content. */
+export interface Envelope extends Omit<api.Message, 'text' | 'topic' | 'data'> {
+  readonly author: NodeId;
+}
+
 export interface Sent {
   readonly id: string;
   readonly sentAt: number;
   readonly sentTo: number;
-  /** Ends the duty to hold the content for old nodes. */
-  readonly release?: (isOver: boolean) => void;
 }
 
 export interface MapWrite extends api.MapSetOptions {

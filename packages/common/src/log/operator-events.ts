@@ -49,7 +49,6 @@ const rules: Partial<Record<EventName, Rule>> = {
   strike: 'never',
   'neighbor-lost': 'never',
   'seed-lost': 'never',
-  'content-failed': 'never',
   gap: 'never',
 };
 

@@ -16,6 +16,7 @@ import type {
   ReportRefusal,
   SeedLoss,
 } from '../reasons.js';
+import { FORMER_RECORDS } from './migrations/former-records.js';
 
 export type FieldKind = 'text' | 'number' | 'list' | 'text?' | 'number?' | 'list?';
 
@@ -48,6 +49,8 @@ function oneOf<Words extends string>() {
 }
 
 export const RECORDS = {
+  ...FORMER_RECORDS,
+
   // Seeds and peers
 
   /** The seed has started with these settings. */
@@ -426,7 +429,8 @@ export const RECORDS = {
    */
   'handover-doubtful': warning({ messages: 'number', entries: 'number' }),
   /**
-   * A member runs an older version, so the peer publishes at most `perSecond` messages a second.
+   * A classic program is in the network, so the peer publishes at most `perSecond` texts without a
+   * topic a second.
    */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The maps were over their limits, so the peer removed the newest entries of an author. */
@@ -442,7 +446,7 @@ export const RECORDS = {
   'maps-incomplete': warning({ reason: 'text' }),
   /** The peer lacks the memory for the map entries of a neighbor, so it is not ready. */
   'maps-outdated': warning({ peer: 'text', entries: 'number', remedy: 'text' }),
-  /** Maps are in use, but an older version or a classic program is in the network. */
+  /** Maps are in use, but a classic program is in the network. */
   'maps-unsupported': warning({ remedy: 'text' }),
   /**
    * The peer lacks the memory for the subscriptions of all members. It has dropped those of `peer`,
@@ -459,12 +463,6 @@ export const RECORDS = {
   }),
   /** The application rejected an author's messages, so the peer limits that author's rate. */
   slowed: warning({ author: 'text', from: 'text' }),
-  /** The peer fetched and verified a large message. */
-  'content-fetched': fileOnly({ id: 'text', bytes: 'number', ms: 'number', from: 'text' }),
-  /** A neighbor offered a large message, but did not deliver it. */
-  'content-failed': warning({ id: 'text', reason: 'text', from: 'text' }),
-  /** The peer gave up fetching a large message. */
-  'content-missed': warning({ id: 'text', bytes: 'number', reason: 'text', author: 'text' }),
   /** The peer received a query that matches its tags. */
   'query-received': info({ text: 'text', id: 'text', author: 'text' }),
   /** The peer's query ended. The members in `silent` did not answer. */
@@ -557,7 +555,8 @@ export function fieldsOf(event: EventName): Fields {
 /** Whether a record is also shown on the screen, and not only written to the file. */
 export function isForScreen(record: LogRecord): boolean {
   if (record.event === 'ml-entry') return record.row === undefined;
-  return RECORDS[record.event].screen !== false;
+  const { screen }: RecordKind<unknown> = RECORDS[record.event];
+  return screen !== false;
 }
 
 export function isEventName(text: string): text is EventName {

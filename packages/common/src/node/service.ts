@@ -25,8 +25,8 @@ export interface Service {
   receive(line: string, source: LineSource): boolean;
   /** The peer has logged a new gossip message, and will forward it. */
   gossipReceived(message: Message, line: string, sender: NodeId | undefined): void;
-  /** Selects the lines that repair must hide from a neighbor. Undefined stands for none. */
-  withheldFrom(neighbor: Neighbor): ((line: string) => boolean) | undefined;
+  /** Selects the lines that repair must hide from the neighbors. Undefined stands for none. */
+  readonly withheldLines: ((line: string) => boolean) | undefined;
 }
 
 export type PeerChange =
@@ -145,7 +145,7 @@ export interface Neighborhood {
 
 /**
  * Lets a service use the peer's gossip, and keep its own flooded lines in the message list. The
- * peer then recognizes their duplicates, and repair brings them to neighbors that have missed them.
+ * peer then recognizes their duplicates.
  */
 export interface Flood {
   /** From now on, repair also brings the messages that the peer misses while it is alone. */
@@ -166,8 +166,6 @@ export interface Flood {
 export interface KeptLine {
   /** This is the SHA-256 of the line. */
   readonly id: string;
-  /** Whether the line is from before this peer joined, so that most other peers have it. */
-  readonly isHistory: boolean;
   recordRecipients(neighbors: NodeId[]): void;
 }
 
@@ -185,7 +183,6 @@ export interface GossipHead {
   readonly self: Address;
   readonly number: number;
   readonly wallMs: number;
-  readonly run?: number;
 }
 
 export interface SentGossip {

@@ -17,18 +17,14 @@ export interface Profile {
   readonly tags?: Tags | undefined;
   /** The topics of the options, or those that a record holds. `Subscriptions` has all of them. */
   readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
-  /** The start time of its process, in the records of other members. Older versions omit it. */
+  /** The start time of its process, in the records of other members. */
   readonly run?: number | undefined;
-  /** It has a neighbor that offers this extension, but no streams. */
-  readonly hasOldNeighbor?: true | undefined;
-  /** The hash of its topic list for older versions, if the record has no room for all topics. */
-  readonly topicsHash?: string | undefined;
-  /** The version of its topic list when it wrote the record. Older versions omit it. */
+  /** It has a neighbor without streams, which gets only gossip. */
+  readonly hasClassicNeighbor?: true | undefined;
+  /** The version of its topic list when it wrote the record. */
   readonly topicsVersion?: number | undefined;
-  /** It has topics that neither the record nor the list with that hash names. */
+  /** It has topics that the record does not name. */
   readonly hasMoreTopics?: true | undefined;
-  /** It takes long requests and answers, and answers that are bytes or decline a request. */
-  readonly takesParts?: true | undefined;
 }
 
 const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;
@@ -40,7 +36,7 @@ export function isTopicKey(value: unknown): value is string {
   return typeof value === 'string' && topicKeyPattern.test(value);
 }
 
-/** Whether a text can be the name of a tag, or of a topic that older versions accept. */
+/** Whether a text can be the name of a tag, or of a topic in a member's record. */
 export function isKey(value: unknown): value is string {
   return typeof value === 'string' && keyPattern.test(value);
 }

@@ -78,7 +78,6 @@ const stream = '127.0.0.1:6001/7';
 const batches = [
   `Batch:${stamp}:127.0.0.1:6001:7:1:2:\n\0\x01t\0\0\0\x01a\x07\0\0\0\x02\xff\0`,
   `${stamp}000007:127.0.0.1:6001:GOSSIP2:hello\n`,
-  `Topic:${stamp}:127.0.0.1:6001:2:{"topic":"t","text":"a","run":7}\n`,
 ];
 
 export const wireParsers: readonly Parser[] = [
@@ -138,18 +137,13 @@ export const wireParsers: readonly Parser[] = [
     name: 'agent message',
     accepts: (text) => decodeAgentMessage(text) !== undefined,
     samples: [
-      'Member:alive:[::1]:6001:1769938200123:{"version":"1","tags":{"a":"b"},"topics":{"t":{}}}',
-      `Topic:${stamp}:127.0.0.1:6001:1:{"topic":"builds","text":"a\\nb"}`,
-      `Large:${stamp}:127.0.0.1:6001:2:{"sha256":"${'0f'.repeat(32)}","size":40000}`,
+      'Member:alive:[::1]:6001:1769938200123:{"version":[0,1,2],"version":"1","run":1,"tags":{"a":"b"},"topics":{"t":{}}}',
       `Query:${stamp}:127.0.0.1:6001:3:{"text":"load","tags":{},"ms":3000}:Signed:a:b`,
       'Answer:0123456789abcdef:127.0.0.1:6002:{"text":"","error":"no handler"}',
-      'Block:0123456789abcdef:1:QUJD',
-      'Block:0123456789abcdef:1',
-      'Content Held:0123456789abcdef',
       'Members:0123abcd',
       'Member Probe:1769938200123',
       'Member Unreached:10.0.0.1:7000:1769938200123',
-      'Member:left:10.0.0.1:1:2:{"version":"1","name":"a","topics":{"t":{"rate":5,"size":9}}}',
+      'Member:left:10.0.0.1:1:2:{"version":[0,1,2],"version":"1","run":1,"name":"a","topics":{"t":{"rate":5,"size":9}}}',
     ],
   },
   {
@@ -197,7 +191,7 @@ export const wireParsers: readonly Parser[] = [
       ),
       encodeStreamMessage({ type: 'closing', others: ['[::1]:1'], lastRequest: [1, 7, 2] }),
       ...batches.map((batch) =>
-        encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5 }, bytesOf(batch)),
+        encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5, offset: 0 }, bytesOf(batch)),
       ),
     ].map(textOf),
   },

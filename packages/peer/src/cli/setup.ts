@@ -35,8 +35,7 @@ export async function setUpPeer(
   let redisPort: RedisPort | undefined;
   let mapStore: Awaited<ReturnType<typeof openMapStore>>;
   const createPeer = (options: PeerOptions) => {
-    const peer = new ServicePeer({ ...options, profile, mapStore });
-    peer.agent.limitRate(values);
+    const peer = new ServicePeer({ ...options, profile, mapStore, publishLimit: values });
     if (values.on.length > 0 && machine.shell !== undefined) {
       const running = new Handlers(peer.service.context.peer, peer.agent, machine.shell);
       peer.onStopping = () => running.stop();

@@ -7,7 +7,6 @@ import type {
   ReceivedLine,
 } from '@hearsay/common/node/service';
 import { decode } from '@hearsay/common/protocol/codec';
-import { messageIdOf } from '@hearsay/common/protocol/message';
 import { failure, success } from '@hearsay/common/result';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { MessageSource } from '../gossip/gossip-target.js';
@@ -36,11 +35,11 @@ export class PeerFlood implements Flood {
   }
 
   addOwn(line: string, sentAt: number): KeptLine {
-    return this.newestLine(this.peer.messages.addOwn(line, sentAt, this.now()).hash, false);
+    return this.newestLine(this.peer.messages.addOwn(line, sentAt, this.now()).hash);
   }
 
   addReceived({ line, sentAt, author, neighbor, quickRefusal, slowRefusal }: ReceivedLine) {
-    const { messages, repair, discovery, context } = this.peer;
+    const { messages, repair, discovery } = this.peer;
     const now = this.now();
     const rateRefusal = () => {
       if (this.rateLimits.take(neighbor, author, now.monotonicMs)) return undefined;
@@ -54,10 +53,7 @@ export class PeerFlood implements Flood {
       repair.messageRefused(messages.idOf(line), neighbor.id);
       return failure(check.status);
     }
-    const { hash } = check.hashed;
-    const isHistory =
-      context.settings.wantsHistory && repair.isRequestedHistory(messageIdOf(hash), sentAt);
-    return success(this.newestLine(hash, isHistory));
+    return success(this.newestLine(check.hashed.hash));
   }
 
   writeGossip(text: string, head: GossipHead) {
@@ -80,10 +76,10 @@ export class PeerFlood implements Flood {
     if (decoded.ok) this.peer.gossip.receive(line, decoded.value, source);
   }
 
-  private newestLine(id: string, isHistory: boolean): KeptLine {
+  private newestLine(id: string): KeptLine {
     const { history } = this.peer.messages;
     const row = history.newestRow;
-    return { id, isHistory, recordRecipients: (sentTo) => history.recordRecipients(row, sentTo) };
+    return { id, recordRecipients: (sentTo) => history.recordRecipients(row, sentTo) };
   }
 
   private now() {

@@ -39,7 +39,7 @@ export class PeerMonitor extends Monitor<ServicePeer, PeerStats> {
       messagesPublished: status.made + this.node.agent.counts.published,
       messagesReceived: status.received + this.node.agent.counts.delivered,
       messagesRefused: status.refused + this.count('message-refused'),
-      messagesMissed: this.missed + this.count('content-missed'),
+      messagesMissed: this.missed,
       gaps: this.count('gap'),
       strikes: this.count('strike'),
       handlerFailures: this.count('handler-failed'),

@@ -62,7 +62,7 @@ const parameters = {
   ask: { text: main(text), tags, timeoutMs: number },
   request: { member: text, tags, ...content, timeoutMs: number },
   setTags: { tags: main(tags) },
-  // Older clients fail at an event that they do not know, so a client must ask for gaps.
+  // A client gets gaps only if it asks for them.
   monitor: { gaps: boolean, pattern: text },
   leave: {},
   forget: { address: main(text) },

@@ -44,7 +44,7 @@ export class ClosingMembers {
   tell(links: readonly Link[]): void {
     const { context, addresses } = this;
     for (const { neighbor } of links) if (context.closing.has(neighbor)) addresses.add(neighbor.id);
-    for (const link of links.filter((one) => one.can.announceClosing)) {
+    for (const link of links) {
       const told = this.told.get(link);
       // A neighbor that stays would not keep the addresses.
       const count = context.closing.has(link.neighbor) ? addresses.size : 0;
@@ -55,7 +55,7 @@ export class ClosingMembers {
     }
   }
 
-  /** Undefined for a neighbor that could not be told. */
+  /** Undefined for a neighbor that has not been told yet. */
   hasAnswered(link: Link): boolean | undefined {
     return this.told.get(link)?.hasAnswered;
   }

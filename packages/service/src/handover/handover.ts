@@ -8,9 +8,9 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Loss } from '@hearsay/common/api';
 import { ended } from '../checks.js';
-import type { OldNodes } from '../compat/old-nodes.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
+import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
@@ -64,7 +64,7 @@ export class Handover {
     private readonly context: ServiceContext,
     private readonly streams: Streams,
     private readonly queue: PublishQueue,
-    private readonly oldNodes: OldNodes,
+    private readonly classic: ClassicNeighbors,
     lastRequestOf: (member: NodeId) => RequestKey | undefined,
   ) {
     this.closingMembers = new ClosingMembers(context, lastRequestOf);
@@ -123,7 +123,7 @@ export class Handover {
 
   /** Asks the neighbors what is due. @returns what would be lost if this peer ended now. */
   private advance(wait: Wait, heirs: Heirs): Loss | undefined {
-    const { maps, oldNodes } = this;
+    const { maps, classic } = this;
     const waitedMs = this.nowMs - wait.startMs;
     const [isRepeated, isLate] = [this.nowMs >= wait.repeatMs, waitedMs >= answerMs];
     if (isRepeated) wait.repeatMs = this.nowMs + Math.min(waitedMs, repeatMsMax);
@@ -147,27 +147,26 @@ export class Handover {
     wait.safeMs = messages > 0 ? undefined : (wait.safeMs ?? this.nowMs);
     const entries = isLast(heirs) && maps?.isSaved ? 0 : wait.entries();
     if (messages + entries === 0) return undefined;
-    if (isRepeated && isLate) oldNodes.probeUndecided();
+    if (isRepeated && isLate) classic.probeUndecided();
     return { messages, entries };
   }
 
   /**
-   * Whether the lines that neighbors without streams have got must do, as they acknowledge nothing.
-   * Any such neighbor but an older version takes only gossip, and may be a misjudged member.
+   * Whether the gossip that classic neighbors have got must do, as they acknowledge nothing. They
+   * take no other messages, and one of them may be a misjudged member.
    */
   private get mayRelyOnLines(): boolean {
-    const { context, oldNodes } = this;
-    if (oldNodes.hasRelay) return true;
+    const { context, classic } = this;
     const hasSentOnlyGossip = context.counts.published === 0;
-    return oldNodes.isAnyAnswering && hasSentOnlyGossip && !this.mayGetLink([]);
+    return classic.isAnyAnswering && hasSentOnlyGossip && !this.mayGetLink([]);
   }
 
   /** Whether a link may still open, apart from one to these members. */
   private mayGetLink(except: readonly NodeId[]): boolean {
-    const { context, streams, oldNodes } = this;
-    if (oldNodes.undecided().length > 0) return true;
-    // Otherwise `expectsOthers` knows. But it counts an old neighbor as a member that is present.
-    if (!oldNodes.isAnyAnswering || oldNodes.hasRelay) return false;
+    const { context, streams, classic } = this;
+    if (classic.undecided().length > 0) return true;
+    // Otherwise `expectsOthers` knows. But it counts a classic one as a member that is present.
+    if (!classic.isAnyAnswering) return false;
     return (
       context.neighbors.isJoining() || streams.absent.awaited.some(([id]) => !except.includes(id))
     );

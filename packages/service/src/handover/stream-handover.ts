@@ -78,7 +78,9 @@ export class StreamHandover {
     const { stream, copies, whole, lacked, last } = this;
     // An author that stays has its messages, and gives out the copies itself.
     if (copies.holdersOf(whole).some(({ link }) => link.neighbor.id === stream.author)) return [];
-    const able = staying.filter(({ link }) => link.can.keepCopies && link.neighbor.isAnswering);
+    const able = staying.filter(
+      ({ link, start }) => start !== undefined && link.neighbor.isAnswering,
+    );
     // After a flush the author stays, so a latecomer needs no copy of what it was never owed.
     const lacks = (one: Sender, from: number) =>
       this.flushed === undefined ? copies.lacks(one, from) : copies.hasPassed(one, from);
@@ -114,7 +116,7 @@ export class StreamHandover {
   }
 
   /**
-   * Asks each neighbor for its position, as soon as it has been sent all messages. Any version
+   * Asks each neighbor for its position, as soon as it has been sent all messages. A neighbor
    * answers a seeking note at once if it is ahead, so the first note leaves one message out.
    */
   ask(heirs: Heirs, isRepeated: boolean): void {

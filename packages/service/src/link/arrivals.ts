@@ -57,7 +57,7 @@ export class Arrivals {
     const isNew = nowMs >= atMs + arrivalMs;
     if (isNew) {
       const ageMs = nowMs - (leftMs ?? nowMs);
-      // An older neighbor that is busy confirms one pause late, and so once for each such age.
+      // A neighbor that is busy may confirm one pause late, so only a growing age is a lag.
       const ageMinMs = Math.max(atMs - leftBeforeMs, 2 * (nowMs - atMs), roundTripMs + lagMsMin);
       this.previous = this.current;
       this.current = arrivalAt(nowMs, ageMs > ageMinMs ? lags + 1 : 0);

@@ -35,8 +35,7 @@ export class Congestion {
     const nowMs = runtime.monotonicMs();
     if (nowMs < (this.announcedMs.get(neighbor) ?? -Infinity) + repeatMs) return;
     this.announcedMs.set(neighbor, nowMs);
-    for (const link of this.links.values())
-      if (link.can.hearOfCongestion) link.send({ type: 'congested', member: neighbor.id });
+    for (const link of this.links.values()) link.send({ type: 'congested', member: neighbor.id });
     this.hintAtAll();
   }
 

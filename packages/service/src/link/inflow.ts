@@ -9,7 +9,7 @@ import type { HostContext } from '../host-context.js';
 import { type Frame, frameOf } from '../wire/stream-message.js';
 import type { Link } from './link.js';
 import { type Producer, ranks } from './producer.js';
-import { type Lane, lanes } from './windows.js';
+import type { Lane } from './windows.js';
 
 /** When a neighbor will be within its rate again. */
 type Rate = { paidUntilMs: number };
@@ -112,8 +112,7 @@ export class Inflow {
   private nextAck(debts: Debts): Frame | undefined {
     const { received } = debts.link;
     for (const lane of debts.lanes) {
-      const opened = received.isShared ? lanes : [lane];
-      if (!opened.every((one) => this.takesMore(debts, one))) continue;
+      if (!this.takesMore(debts, lane)) continue;
       const ack = received.ackOf(lane);
       received.apply(ack);
       debts.lanes.delete(lane);

@@ -8,8 +8,6 @@
  *
  * Frames can still delay a liveness request or its reply, so `Progress` takes them for signs of
  * life. If the neighbor's bytes trickle in, or come ever later, the link tells `Congestion`.
- *
- * Each end names in its `hello` the frames that it understands, and `can` follows from those.
  */
 
 import { Fifo } from '@hearsay/common/fifo';
@@ -29,8 +27,6 @@ import {
   type Read,
   type StreamMessage,
 } from '../wire/stream-message.js';
-import { bytesPerReply, sendUnaskedReply } from './compat/unasked-reply.js';
-import { type Features, featuresOf, sendableFrames } from './features.js';
 import { GrowingDelay } from './growing-delay.js';
 import { Holdings } from './holdings.js';
 import { Pacer } from './pacer.js';
@@ -57,13 +53,9 @@ export class Link implements FrameHandler {
   startMs: number | undefined;
   /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
-  /** The neighbor's greeting sets this once. Until then, it counts as a node of 0.1.2. */
-  can: Features = featuresOf();
-  private sendable = sendableFrames();
   /** When the neighbor last said that bytes reach it. */
   readMs = Number.NEGATIVE_INFINITY;
-  /** An older neighbor confirms no pieces, so it has no pacer. */
-  pacer: Pacer | undefined;
+  readonly pacer: Pacer;
   readonly holdings = new Holdings();
   readonly received = new Windows();
   private readonly sent = new Windows();
@@ -84,8 +76,6 @@ export class Link implements FrameHandler {
   private readonly progress: Progress;
   private readonly trickle = new Trickle();
   private readonly growingDelay: GrowingDelay;
-  private bytesSinceReply = 0;
-  private isKnownAsFast = false;
 
   /** @param offeredMs when this peer offered the extension. The neighbor answered after that. */
   constructor(
@@ -98,9 +88,10 @@ export class Link implements FrameHandler {
     readonly silentSinceMs: number | undefined,
   ) {
     connection.frameHandler = this;
+    this.pacer = new Pacer(peer, connection, new SendLimit(peer, owner), () => this.drained());
     this.pieces = new Pieces(peer);
     this.growingDelay = new GrowingDelay(peer.timers);
-    this.progress = new Progress(peer, connection, () => this.reportProgress());
+    this.progress = new Progress(peer, connection, () => this.sendRead(this.isHeldBack));
   }
 
   // Greeting
@@ -111,23 +102,9 @@ export class Link implements FrameHandler {
     if (!this.peer.connections.sendBytes(this.connection, bytes, false)) this.closeSoon();
   }
 
-  greeted({ frames, uptimeMs, awakeMs = uptimeMs }: Hello): void {
+  greeted({ awakeMs }: Hello): void {
     this.startMs = this.offeredMs - awakeMs;
-    const named = frames?.slice(0, 2 * knownFrames.length);
-    this.can = featuresOf(named);
-    this.sendable = sendableFrames(named);
-    if (!this.can.pace) return;
-    const { peer, connection } = this;
-    const roundTripMs = peer.runtime.monotonicMs() - this.offeredMs;
-    const limit = new SendLimit(peer, this.owner, roundTripMs);
-    this.pacer = new Pacer(peer, connection, limit, () => this.drained());
-    this.separateWindows();
-  }
-
-  /** If either end paces its frames, messages and maps have a window each. */
-  private separateWindows(): void {
-    this.sent.separate();
-    this.received.separate();
+    this.pacer.limit.path.recordGreeting(this.peer.runtime.monotonicMs() - this.offeredMs);
   }
 
   // Sending
@@ -177,9 +154,8 @@ export class Link implements FrameHandler {
   }
 
   /** Sends a frame behind this peer's own lines. @returns false if it is dropped. */
-  forward({ name, bytes }: Frame): boolean {
-    const { connections } = this.peer;
-    return this.sendable.has(name) && connections.sendBytes(this.connection, bytes, true);
+  forward({ bytes }: Frame): boolean {
+    return this.peer.connections.sendBytes(this.connection, bytes, true);
   }
 
   /** Whether the connection takes a frame that is no data. */
@@ -196,7 +172,7 @@ export class Link implements FrameHandler {
     while (this.woken !== 0 && !connection.isClosed) {
       let ready = this.woken & allowedRanks;
       if (connection.isFull) ready &= this.ranksWithRoom();
-      if (pacer?.waiting !== undefined) ready &= controlRanks;
+      if (!pacer.isIdle) ready &= controlRanks;
       if (sent.openBytes('messages') >= limits.streamWindowBytes) ready &= ~ranks.messages;
       if (ready >= ranks.maps && sent.openBytes('maps') >= limits.streamWindowBytes)
         ready &= ~ranks.maps;
@@ -205,14 +181,11 @@ export class Link implements FrameHandler {
       const rank = ready & -ready;
       this.woken &= ~rank;
       const producer = this.producers[31 - Math.clz32(rank)] as Producer;
-      const isWide = pacer !== undefined && 2 * limits.fastPartBytesMax <= pacer.limit.bytes;
-      // An older neighbor joins no pieces, so on a slow link it needs short frames.
-      const usualBytes = pacer || this.isKnownAsFast ? limits.framePartBytesMax : bytesPerReply;
-      const frame = producer.next(isWide ? limits.fastPartBytesMax : usualBytes);
+      const isWide = 2 * limits.fastPartBytesMax <= pacer.limit.bytes;
+      const frame = producer.next(isWide ? limits.fastPartBytesMax : limits.framePartBytesMax);
       if (frame === undefined) continue;
       this.woken |= rank;
-      if (!this.sendable.has(frame.name)) this.recordUnknown(frame);
-      else if (rank >= ranks.messages) this.writeData(frame, rank);
+      if (rank >= ranks.messages) this.writeData(frame, rank);
       else this.peer.connections.sendBytes(connection, frame.bytes, false);
     }
     this.isRunning = false;
@@ -229,17 +202,7 @@ export class Link implements FrameHandler {
     this.lastDataRank = rank;
     this.sent.count(rank === ranks.maps ? 'maps' : 'messages', length - binaryHeadBytes);
     if (onAcknowledged !== undefined) this.whenAcknowledged(onAcknowledged);
-    if (this.pacer !== undefined) return this.pacer.add(bytes, length);
-    this.peer.connections.sendBytes(this.connection, bytes, true);
-    this.bytesSinceReply += length;
-    if (this.bytesSinceReply < bytesPerReply) return;
-    this.bytesSinceReply = 0;
-    sendUnaskedReply(this.peer, this.neighbor);
-  }
-
-  private recordUnknown({ name, bytes }: Frame): void {
-    const { log, selfId } = this.peer;
-    log.recordDropped(`${this.neighbor.id} does not know this frame`, name, selfId, bytes.length);
+    this.pacer.add(bytes, length);
   }
 
   /** Calls back when the neighbor has acknowledged all messages that were sent so far. */
@@ -250,19 +213,14 @@ export class Link implements FrameHandler {
 
   /** The connection, the pacer or a window may have room again. */
   drained(): void {
-    if (this.pacer?.hasWork === true) this.pacer.flush();
+    if (this.pacer.hasWork) this.pacer.flush();
     if (this.woken !== 0) this.runSoon();
   }
 
   /** This peer ends, so only the system's buffers can still deliver what waits. */
   release(): void {
-    this.pacer?.release();
+    this.pacer.release();
     this.drained();
-  }
-
-  /** Whether the neighbor has answered a probe since then. An older one only has to be alive. */
-  probe(sinceMs: number): boolean {
-    return this.pacer?.probe(sinceMs) ?? (this.startMs !== undefined && this.neighbor.isAnswering);
   }
 
   get isClosed(): boolean {
@@ -277,7 +235,7 @@ export class Link implements FrameHandler {
   checkInvariants(busy: readonly Producer[]): void {
     this.sent.checkInvariants();
     this.received.checkInvariants();
-    this.pacer?.checkInvariants();
+    this.pacer.checkInvariants();
     const ack = this.watchers.at(0)?.ack;
     invariant(!ack || !this.sent.covers('messages', ack), 'only unacknowledged frames are watched');
     for (const { rank } of busy)
@@ -300,7 +258,6 @@ export class Link implements FrameHandler {
 
   private receivePiece({ more }: StreamMessage<'piece'>, part: Buffer): string | undefined {
     const { pieces, connection } = this;
-    if (pieces.count === 0) this.separateWindows();
     const whole = pieces.add(part, more === true, connection.lastActiveMs);
     if (whole === undefined) return undefined;
     const frame = whole && decodeStreamMessage(whole);
@@ -312,11 +269,7 @@ export class Link implements FrameHandler {
     const { sent, watchers } = this;
     const before = sent.openBytes('messages');
     sent.apply(ack);
-    if (sent.openBytes('messages') < before) {
-      const nowMs = this.peer.runtime.monotonicMs();
-      this.isKnownAsFast = nowMs - this.acknowledgedMs < this.peer.limits.linkDelayMs;
-      this.acknowledgedMs = nowMs;
-    }
+    if (sent.openBytes('messages') < before) this.acknowledgedMs = this.peer.runtime.monotonicMs();
     while (watchers.length > 0 && sent.covers('messages', (watchers.at(0) as Watcher).ack))
       watchers.shift()?.notify();
   }
@@ -325,7 +278,7 @@ export class Link implements FrameHandler {
     this.readMs = this.peer.runtime.monotonicMs();
     // A neighbor whose listener is stuck still reads the maps, which is no reason to wait for it.
     if (read.isBusy !== true) this.acknowledgedMs = this.readMs;
-    this.pacer?.confirmed(read);
+    this.pacer.confirmed(read);
   }
 
   /** All bytes that were read from the neighbor, including those of an incomplete frame. */
@@ -343,27 +296,19 @@ export class Link implements FrameHandler {
     const { pacer, connection } = this;
     if (this.trickle.add(connection.lastActiveMs, this.heardBytes, connection.isInFrame))
       this.owner.congestion.observed(this.neighbor);
-    // An older reader reports no progress, so any of its bytes must do during a transfer.
-    if (!pacer && this.sent.openBytes('messages') >= bytesPerReply) this.progress.record();
     this.woken |= this.listening;
     this.listening = 0;
-    if (this.woken !== 0 || pacer?.hasWork === true) this.drained();
+    if (this.woken !== 0 || pacer.hasWork) this.drained();
     this.progress.chunkReceived(isBulk);
-  }
-
-  private reportProgress(): void {
-    const expectsReads =
-      this.pacer !== undefined || (this.pieces.count > 0 && this.sendable.has('read'));
-    if (expectsReads) this.sendRead(this.isHeldBack || undefined);
-    else sendUnaskedReply(this.peer, this.neighbor);
   }
 
   /** Tells the neighbor that its messages are being read, although it must wait. */
   reportReading(): void {
-    if (this.pacer !== undefined) this.sendRead(undefined);
+    this.sendRead(false);
   }
 
-  private sendRead(isBusy: true | undefined): void {
+  private sendRead(isHeldBack: boolean): void {
+    const isBusy = isHeldBack || undefined;
     this.notices.replaceRead({ type: 'read', pieces: this.pieces.count, blockedMs: 0, isBusy });
     this.sendNow(this.notices);
   }

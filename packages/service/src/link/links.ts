@@ -47,7 +47,7 @@ export class Links implements LinkOwner {
   private readonly step: Step;
 
   constructor(
-    protected readonly context: ServiceContext,
+    private readonly context: ServiceContext,
     private readonly runAt: (address: NodeId) => number | undefined,
     readonly handleFrame: LinkOwner['handleFrame'],
   ) {
@@ -67,7 +67,7 @@ export class Links implements LinkOwner {
   }
 
   get seemsNarrow(): boolean {
-    return [...this.open.values()].some(({ pacer }) => pacer?.seemsNarrow);
+    return this.open.values().some(({ pacer }) => pacer.seemsNarrow);
   }
 
   /** When this peer offered streams over the neighbor's present connection, if it has. */

@@ -26,8 +26,9 @@ const luckMax = 3;
 const jitterMsMax = 500;
 
 export class PathDelay {
+  shortestMs = 0;
   /** The usual round trip without a queue. With jitter, it is far longer than the shortest one. */
-  usualMs: number;
+  usualMs = 0;
   /** The round trips of the probes in the current pause. */
   private tripsMs: number[] = [];
   isPaused = false;
@@ -35,11 +36,12 @@ export class PathDelay {
   private drainedMs = Number.NEGATIVE_INFINITY;
 
   /** @param queueMs how long data may queue on a short path. */
-  constructor(
-    public shortestMs: number,
-    private readonly queueMs: number,
-  ) {
-    this.usualMs = shortestMs;
+  constructor(private readonly queueMs: number) {}
+
+  /** The greetings give the first round trip, before any piece is confirmed. */
+  recordGreeting(tookMs: number): void {
+    this.shortestMs = tookMs;
+    this.usualMs = tookMs;
   }
 
   /** A confirmation that takes longer is late. A long path gets more room for jitter. */

@@ -51,7 +51,7 @@ export class Progress {
   }
 
   /** Counts the last bytes as a sign of life. No other code writes `progressMs`. */
-  record(): void {
+  private record(): void {
     this.connection.progressMs = this.connection.lastActiveMs;
   }
 

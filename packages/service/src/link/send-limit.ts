@@ -52,13 +52,11 @@ export class SendLimit {
   /** The longest trip of the data that was in flight when the current pause began. */
   private slowestMs = 0;
 
-  /** @param roundTripMs the time on a link without a queue, as far as it is known. */
   constructor(
     private readonly peer: HostContext,
     private readonly uplink: Uplink,
-    roundTripMs: number,
   ) {
-    this.path = new PathDelay(roundTripMs, peer.limits.linkDelayMs);
+    this.path = new PathDelay(peer.limits.linkDelayMs);
   }
 
   get isNarrow(): boolean {

@@ -79,11 +79,8 @@ export class StalledLinks {
   }
 
   private remedy(neighbor: NodeId, reason: keyof typeof symptoms): string {
-    const { connections, settings } = this.peer;
+    const { connections } = this.peer;
     if (connections.failedHandshakes.isSlow(neighbor)) return slowHandshakeRemedy;
-    // Older versions refuse a certificate without a word.
-    if (reason === 'connections close at once' && settings.ca !== undefined)
-      return 'that member may refuse the --cert of this node: read its log, and check any proxy';
     return symptoms[reason].remedy;
   }
 }

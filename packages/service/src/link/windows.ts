@@ -1,24 +1,18 @@
 /**
  * Counts the unacknowledged bytes in one direction of a link. Messages and maps have a window
- * each, so that neither waits for the reader of the other. With an older neighbor they share one.
+ * each, so that neither waits for the reader of the other.
  */
 
 import { invariant } from '../invariant.js';
 import type { Ack } from '../wire/stream-message.js';
 
-export const lanes = ['messages', 'maps'] as const;
+const lanes = ['messages', 'maps'] as const;
 export type Lane = (typeof lanes)[number];
 
 export class Windows {
-  /** Invariant: windows that are separate stay so. */
-  isShared = true;
   readonly counted = { messages: 0, maps: 0 };
   /** Invariant: in neither lane does this exceed the counted bytes. */
   private readonly acknowledged = { bytes: 0, mapBytes: 0 };
-
-  separate(): void {
-    this.isShared = false;
-  }
 
   count(lane: Lane, bytes: number): void {
     this.counted[lane] += bytes;
@@ -28,7 +22,6 @@ export class Windows {
     const { counted, acknowledged } = this;
     const mapBytes = counted.maps - acknowledged.mapBytes;
     const bytes = counted.messages + counted.maps - acknowledged.bytes;
-    if (this.isShared) return bytes;
     return lane === 'maps' ? mapBytes : bytes - mapBytes;
   }
 
@@ -40,7 +33,6 @@ export class Windows {
 
   /** Acknowledges all bytes of one lane, and no further bytes of the other. */
   ackOf(lane: Lane): Ack {
-    if (this.isShared) return this.complete;
     const { bytes, mapBytes } = this.acknowledged;
     const maps = lane === 'maps' ? this.counted.maps : mapBytes;
     return { type: 'ack', bytes: bytes + this.openBytes(lane), mapBytes: maps || undefined };
@@ -66,7 +58,6 @@ export class Windows {
   }
 
   private positionIn(lane: Lane, { bytes, mapBytes = 0 }: Omit<Ack, 'type'>): number {
-    if (this.isShared) return bytes;
     return lane === 'maps' ? mapBytes : bytes - mapBytes;
   }
 }

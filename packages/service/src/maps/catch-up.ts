@@ -10,6 +10,7 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
+import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import type { Step } from '../turn.js';
@@ -30,8 +31,6 @@ import type { Replication } from './replication.js';
 interface Levels {
   own?: number | undefined;
   readonly said: number;
-  /** The neighbor exchanges no levels, so `said` is only assumed, and only from this time on. */
-  readonly assumedFromMs?: number;
 }
 
 export class CatchUp {
@@ -63,8 +62,7 @@ export class CatchUp {
     private readonly context: ServiceContext,
     private readonly members: Members,
     private readonly links: Links,
-    /** These neighbors will never get a link. */
-    private readonly oldNodes: { has(neighbor: Neighbor): boolean },
+    private readonly classic: ClassicNeighbors,
   ) {
     this.startMs = this.nowMs;
     this.formerNeighbors = new BoundedMap(context.peer.limits.countedNeighborsMax);
@@ -111,10 +109,10 @@ export class CatchUp {
 
   /** Whether no further neighbor is about to get a link. */
   get hasAllLinks(): boolean {
-    const { context, members, links, oldNodes } = this;
+    const { context, members, links, classic } = this;
     return (
       members.isSettled &&
-      [...context.neighbors.list()].every((one) => links.open.has(one) || oldNodes.has(one))
+      [...context.neighbors.list()].every((one) => links.open.has(one) || classic.has(one))
     );
   }
 
@@ -165,12 +163,7 @@ export class CatchUp {
     if (said !== undefined) {
       this.levels.set(link, { own: this.levels.get(link)?.own, said });
       this.neighborLacksMaps(link.neighbor);
-    } else if (link.can.exchangeLevels) this.levels.set(link, { said: unknownLevel });
-    else {
-      // An older version gives no level, but it sends a note at once if it has maps.
-      const assumedFromMs = this.nowMs + this.context.peer.limits.memberSettleMs;
-      this.levels.set(link, { said: readyLevel, assumedFromMs });
-    }
+    } else this.levels.set(link, { said: unknownLevel });
     this.tell(link);
     this.changed();
   }
@@ -210,14 +203,7 @@ export class CatchUp {
     const progressMs = Math.max(waitingMs, maps?.replication.progressMs ?? -Infinity);
     const warningMs = progressMs + peer.limits.unreadyWarningMs;
     if (nowMs >= warningMs) this.warn('not-ready', reason);
-    const assumedMs = [...links.open.values()].map((one) => this.levels.get(one)?.assumedFromMs);
-    for (const atMs of [
-      nextMs,
-      warningMs,
-      this.offersAnsweredMs,
-      context.life.joinEndMs,
-      ...assumedMs,
-    ])
+    for (const atMs of [nextMs, warningMs, this.offersAnsweredMs, context.life.joinEndMs])
       if (atMs !== undefined && atMs > nowMs) turn.lookAt(atMs);
     return false;
   }
@@ -240,7 +226,7 @@ export class CatchUp {
       limits: context.peer.limits,
       usesStreams: links.isActive,
       maps: maps === undefined ? 'unused' : maps.replica.sum === 0 ? 'empty' : 'filled',
-      links: [...links.open.values()].map((link) => this.factsOf(link, nowMs)),
+      links: [...links.open.values()].map((link) => this.factsOf(link)),
       hasHeardAll:
         maps && links.open.size > 0
           ? this.hasAllLinks
@@ -273,17 +259,12 @@ export class CatchUp {
     );
   }
 
-  private factsOf(link: Link, nowMs: number): LinkFacts {
-    const { said = unknownLevel, assumedFromMs = -Infinity } = this.levels.get(link) ?? {};
+  private factsOf(link: Link): LinkFacts {
     const ofMaps = this.maps?.replication.links.get(link);
     return {
       id: link.neighbor.id,
       startMs: link.startMs ?? Infinity,
-      level: this.maps
-        ? (ofMaps?.level ?? unknownLevel)
-        : nowMs >= assumedFromMs
-          ? said
-          : unknownLevel,
+      level: (this.maps ? ofMaps?.level : this.levels.get(link)?.said) ?? unknownLevel,
       hasEntries: Boolean(ofMaps?.said?.sum),
       mayHaveBrought: !this.begunWithoutMaps.has(link.connection),
       isLeftOut: ofMaps && this.maps?.replication.shortage.concerns(ofMaps),
@@ -298,7 +279,7 @@ export class CatchUp {
     if (connection === undefined || nowMs < this.offersAnsweredMs) return false;
     if (this.begunWithoutMaps.has(connection)) return true;
     const isForUse = links.isActive && this.askedMs === -Infinity;
-    return isForUse ? this.oldNodes.has(neighbor) : this.answered.has(connection);
+    return isForUse ? this.classic.has(neighbor) : this.answered.has(connection);
   }
 
   private get offersAnsweredMs(): number {
@@ -308,7 +289,7 @@ export class CatchUp {
   private tell(link: Link): void {
     const known = this.levels.get(link);
     const level = this.namedLevel;
-    if (this.maps || !known || known.own === level || known.assumedFromMs !== undefined) return;
+    if (this.maps || !known || known.own === level) return;
     link.send({ type: 'level', level });
     known.own = level;
   }

@@ -56,7 +56,6 @@ export class DistantSuspects {
 
   private announce(member: NodeId): void {
     for (const link of this.links.open.values())
-      if (link.can.hearOfCongestion && link.neighbor.id !== member)
-        link.send({ type: 'congested', member });
+      if (link.neighbor.id !== member) link.send({ type: 'congested', member });
   }
 }

@@ -70,13 +70,10 @@ export class ListExchange {
   }
 
   /** @param from is undefined if this peer is the first sender of the line. */
-  spread(line: string, from: Neighbor | undefined, isSkipped?: (one: Neighbor) => boolean): void {
+  spread(line: string, from: Neighbor | undefined): void {
     // A sender outside of the ring may know only a few members.
     const isRelayed = from?.isInRing === true;
-    this.context.sendToPartners(
-      line,
-      (one) => one === from || (isRelayed && one.isFarInRing) || !!isSkipped?.(one),
-    );
+    this.context.sendToPartners(line, (one) => one === from || (isRelayed && one.isFarInRing));
   }
 
   /** A neighbor has sent an outdated claim about itself. It must learn what it has to refute. */

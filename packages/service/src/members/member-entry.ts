@@ -77,17 +77,10 @@ export class NameIndex {
   }
 }
 
-/** This compares neither the topics nor `hasOldNeighbor`, of which users are not told. */
+/** This leaves out `hasClassicNeighbor`, and the topics, which `OtherTopics` reports. */
 export function isSameProfile(before: Profile, after: Profile): boolean {
   const textOf = ({ version, name, tags, run }: Profile) =>
     JSON.stringify([version, name, tags, run]);
-  return textOf(before) === textOf(after);
-}
-
-/** This compares only the topics of old nodes. `OtherTopics` reports those that have a version. */
-export function hasSameTopics(before: Profile, after: Profile): boolean {
-  const textOf = ({ topics, topicsHash, topicsVersion }: Profile) =>
-    JSON.stringify(topicsVersion === undefined && (topicsHash ?? topics));
   return textOf(before) === textOf(after);
 }
 

@@ -55,7 +55,6 @@ import { ListExchange } from './list-exchange.js';
 import {
   changeOf,
   endContest,
-  hasSameTopics,
   isLive,
   isSameProfile,
   type MemberEntry,
@@ -152,9 +151,9 @@ export class MemberList {
   }
 
   /** This does not activate the list. */
-  setHasOldNeighbor(hasOldNeighbor: boolean): void {
-    if (hasOldNeighbor === (this.profile.hasOldNeighbor === true)) return;
-    const profile = { ...this.profile, hasOldNeighbor: hasOldNeighbor || undefined };
+  setHasClassicNeighbor(hasClassicNeighbor: boolean): void {
+    if (hasClassicNeighbor === (this.profile.hasClassicNeighbor === true)) return;
+    const profile = { ...this.profile, hasClassicNeighbor: hasClassicNeighbor || undefined };
     if (this.isActive) this.setProfile(profile);
     else this.own.setProfile(profile);
   }
@@ -263,8 +262,7 @@ export class MemberList {
     const staysAlive = entry.status === 'alive' && claim.status === 'alive';
     if (entry.status === 'suspect' && claim.status === 'alive')
       entry.refutedMs = this.context.peer.runtime.monotonicMs();
-    const keepsProfile = isSameProfile(before, after);
-    const isSame = keepsProfile && hasSameTopics(before, after);
+    const isSame = isSameProfile(before, after);
     // Another process has taken over the address.
     if (before.run !== after.run && before.name !== after.name)
       this.setStatus(entry, 'dead', true, from?.id);
@@ -273,11 +271,7 @@ export class MemberList {
     if (before.name !== after.name) this.names.delete(entry);
     entry.claim = claim;
     this.names.add(entry);
-    // Beside old nodes, each change of topics writes a record, which must leave the list as it is.
-    if (staysAlive && keepsProfile && before.hasOldNeighbor === after.hasOldNeighbor) {
-      if (!isSame) this.tellUsers('update', entry, from?.id ?? 'self');
-      return;
-    }
+    if (staysAlive && isSame && before.hasClassicNeighbor === after.hasClassicNeighbor) return;
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
     this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);

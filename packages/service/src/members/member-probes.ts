@@ -19,7 +19,6 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, probeAnswers } from '../wire/agent-message.js';
-import { knowsDirectLines } from '../wire/compat/member-record.js';
 import { isLive, type MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
 import type { UnreachedMembers } from './unreached-members.js';
@@ -183,9 +182,7 @@ export class MemberProbes {
       done?.(isHere);
     };
     const to = addressOf(claim.address);
-    if (!knowsDirectLines(claim.profile))
-      return this.context.neighbors.probe(to, answerTimeoutMs, onOutcome);
-    const text = encodeAgentMessage({ kind: 'probe', run: claim.profile.run });
+    const text = encodeAgentMessage({ kind: 'probe', run: claim.profile.run ?? 0 });
     const isAnswer = (line: string) => line === probeAnswers.here || line === probeAnswers.absent;
     const request = { to, text, isLineFramed: true, answerTimeoutMs, isAnswer };
     new OneShotRequest(this.context.peer, request, onOutcome);

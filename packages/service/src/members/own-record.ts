@@ -3,16 +3,13 @@
  * so it beats the records of earlier runs. If the clock is set, the record is written anew.
  */
 
-import { hash } from 'node:crypto';
 import type { Timer } from '@hearsay/common/node/timers';
 import { isKey, type Profile } from '@hearsay/common/protocol/member-profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
-import { encodeProfile } from '../wire/compat/member-record.js';
+import { encodeProfile } from '../wire/member-record.js';
 import type { Terms } from '../wire/topics-frame.js';
-
-export const hashOfTopics = (text: string) => hash('sha256', text, 'base64url').slice(0, 22);
 
 /** The topics of this peer. */
 interface CurrentTopics {
@@ -22,8 +19,6 @@ interface CurrentTopics {
     keys(): Iterable<string>;
     termsOf(topic: string): Terms;
   };
-  /** Old nodes learn topics only from the record, and from the list that it names. */
-  readonly areForOldNodes: boolean;
 }
 
 export class OwnRecord {
@@ -71,16 +66,15 @@ export class OwnRecord {
     // The clock was set back. Other members refuse its earlier time, so that need not be beaten.
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const { topicsText, ...described } = this.describeTopics();
-    const profile = { ...this.claim.profile, ...described, takesParts: true as const };
+    const profile = { ...this.claim.profile, ...this.describeTopics() };
     const recordOf = (one: Profile) =>
       this.context.signed(`${selfId}:${incarnation}:${encodeProfile({ ...one, run: this.run })}`);
     let record = recordOf(profile);
-    // The longest address and tags leave no room, so the record then looks like an old node's.
+    // The longest address and tags leave no room, so readers then take the version from the log.
     if (Buffer.byteLength(`Member:suspect:${record}`) > limits.messageBytesMax)
-      record = recordOf({ ...profile, topicsVersion: undefined });
+      record = recordOf({ ...profile, topicsVersion: 0, hasMoreTopics: true });
     this.knownIncarnation = incarnation;
-    this.claim = { ...this.claim, incarnation, record, profile, topicsText };
+    this.claim = { ...this.claim, incarnation, record, profile };
     this.context.sendToPartners(encodeAgentMessage(this.claim));
     if (this.clockTimer.isSet) return;
     this.checked = { offsetMs: runtime.wallMs() - nowMs, lagMs: 0 };
@@ -103,33 +97,22 @@ export class OwnRecord {
     return incarnation > runtime.wallMs() + this.lagMs() + limits.clockSkewMs;
   }
 
-  /** A record has a short list. For old nodes, it has the start of a long one and its hash. */
+  /** A record has the topics that fit, so that a short list needs no further message. */
   private describeTopics() {
-    const { limits, selfId } = this.context.peer;
     const { version, name, tags } = this.claim.profile;
-    const { own, areForOldNodes } = this.currentTopics();
-    const fitting = (bytesMax: number, isAccepted: (topic: string) => boolean) => {
-      const kept: [string, Terms][] = [];
-      let bytes = 0;
-      for (const topic of own.keys()) {
-        if (!isAccepted(topic) && areForOldNodes) continue;
-        const entry: (typeof kept)[number] = [topic, own.termsOf(topic)];
-        bytes += Buffer.byteLength(JSON.stringify(entry)) - 1;
-        if (bytes > bytesMax || !isAccepted(topic)) break;
-        kept.push(entry);
-      }
-      const topics = kept.length > 0 ? Object.fromEntries(kept) : undefined;
-      return { topics, hasMoreTopics: kept.length < own.size || undefined };
-    };
+    const { own } = this.currentTopics();
     const others = Buffer.byteLength(JSON.stringify({ version, name, tags, topics: {} })) - 1;
-    const room = limits.profileBytesMax - others;
-    const short = { ...fitting(room, isKey), topicsVersion: own.version, topicsHash: undefined };
-    if (!short.hasMoreTopics || !areForOldNodes) return { ...short, topicsText: undefined };
-    const { topics: listed, hasMoreTopics } = fitting(limits.topicListBytesMax - 1, () => true);
-    const topicsText = JSON.stringify(listed);
-    // Beyond 17 characters of the address, hash and version would not fit into a signed message.
-    const { topics } = fitting(room - Math.max(0, selfId.length - 17), isKey);
-    return { ...short, topics, hasMoreTopics, topicsHash: hashOfTopics(topicsText), topicsText };
+    let roomBytes = this.context.peer.limits.profileBytesMax - others;
+    const kept: [string, Terms][] = [];
+    for (const topic of own.keys()) {
+      const entry: (typeof kept)[number] = [topic, own.termsOf(topic)];
+      roomBytes -= Buffer.byteLength(JSON.stringify(entry)) - 1;
+      if (roomBytes < 0 || !isKey(topic)) break;
+      kept.push(entry);
+    }
+    const topics = kept.length > 0 ? Object.fromEntries(kept) : undefined;
+    const hasMoreTopics = kept.length < own.size || undefined;
+    return { topics, hasMoreTopics, topicsVersion: own.version };
   }
 
   private checkClock(): void {

@@ -12,7 +12,6 @@ import { sharedAddressRemedy } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
-import { knowsDirectLines } from '../wire/compat/member-record.js';
 import type { MemberEntry } from './member-entry.js';
 import type { MemberList } from './member-list.js';
 
@@ -39,17 +38,13 @@ export class UnreachedMembers {
 
   probeFailed(entry: MemberEntry): void {
     const { health } = this.context.peer;
-    const { claim } = entry;
-    const { address } = claim;
-    const understands = knowsDirectLines(claim.profile);
+    const { address } = entry.claim;
     // The liveness requests decide about a connected neighbor, so it needs no new record.
     if (this.context.isAnswering(address)) {
       const notice = encodeAgentMessage({ kind: 'unreached', address, incarnation: 0 });
-      if (understands && !health.isCongested)
-        this.context.neighbors.get(address)?.forwardByConnection(notice);
+      if (!health.isCongested) this.context.neighbors.get(address)?.forwardByConnection(notice);
       return;
     }
-    if (!understands) return this.list.accuse(address, 'suspect');
     this.seek(entry);
   }
 
@@ -103,10 +98,8 @@ export class UnreachedMembers {
     const { address, incarnation } = entry.claim;
     if (this.sought.get(entry) === incarnation) return;
     this.sought.set(entry, incarnation);
-    const isOlder = ({ id }: Neighbor) =>
-      !knowsDirectLines(this.list.entries.get(id)?.claim.profile);
     const text = encodeAgentMessage({ kind: 'unreached', address, incarnation });
-    this.list.exchange.spread(text, from, isOlder);
+    this.list.exchange.spread(text, from);
   }
 
   private countOwnFailure(): void {

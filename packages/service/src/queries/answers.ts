@@ -5,11 +5,10 @@ import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
-import type { Envelope } from '../link/broadcasts.js';
 import type { Link } from '../link/link.js';
 import type { MemberList } from '../members/member-list.js';
 import { withLazyText } from '../text-memory.js';
-import type { Cancellation, Reply } from '../types.js';
+import type { Cancellation, Envelope, Reply } from '../types.js';
 import type { DirectMessage, RequestKey } from '../wire/agent-message.js';
 import { idAfter } from '../wire/batch.js';
 import type { Detours } from './detours.js';
@@ -21,10 +20,8 @@ const errorCharactersMax = 100;
 
 type Received = Pick<DirectMessage, 'id' | 'from' | 'body' | 'data'>;
 
-/** The author of a request, a query or a message, and what its version can read. */
-export interface Asker extends Pick<Envelope, 'id' | 'author'> {
-  readonly takesParts?: boolean;
-}
+/** A request, a query or a message, and its author. */
+type Asker = Pick<Envelope, 'id' | 'author'>;
 
 /** A request that was sent to one member. */
 export interface Attempt {
@@ -249,15 +246,13 @@ export class Answers {
     const { text, data } = reply;
     if (data === undefined && !(bytesMax > answerBytesMax && needsParts(text)))
       return this.send(asker, reply);
-    const error = this.problemOf(asker, data ?? text, bytesMax);
+    const error = this.problemOf(data ?? text, bytesMax);
     if (error !== undefined) return this.send(asker, { text: '', error });
     const head = this.messageOf(messageIdOf(asker.id), { text: '', ...errorIn(reply) });
     sendInParts(head, data ?? text, (part) => this.dispatch(asker.author, part));
   }
 
-  private problemOf(asker: Asker, content: string | Uint8Array, bytesMax: number) {
-    if (!asker.takesParts)
-      return 'the answer is bytes, which the version of the asking peer cannot read: upgrade it';
+  private problemOf(content: string | Uint8Array, bytesMax: number) {
     const bytes = Buffer.byteLength(content);
     if (bytes > bytesMax) return `the answer has ${bytes} bytes, but the limit is ${bytesMax}`;
     const fits = this.context.memory.shares.responding.fits(0, bytes);
@@ -265,10 +260,10 @@ export class Answers {
   }
 
   /** @param count makes this the receipt of that many consecutive messages of a stream. */
-  send({ id: hash, author, takesParts }: Asker, reply: Reply, count = 1): void {
+  send({ id: hash, author }: Asker, reply: Reply, count = 1): void {
     const { receiptMessagesMax } = this.context.peer.limits;
     const { text, error } = this.bounded(reply);
-    const declined = reply.declined && takesParts ? true : undefined;
+    const { declined } = reply;
     for (let done = 0; done < count; done += receiptMessagesMax) {
       const id = done === 0 ? messageIdOf(hash) : idAfter(messageIdOf(hash), done);
       const some = count > 1 ? Math.min(count - done, receiptMessagesMax) : undefined;

@@ -155,7 +155,7 @@ export class Detours {
     let problem: string | undefined;
     for (const line of text.split('\n').slice(0, -1)) {
       const message = decodeAgentMessage(line);
-      if (message?.kind !== 'direct' || message.type === 'Topics') return 'malformed detour';
+      if (message?.kind !== 'direct') return 'malformed detour';
       if (message.from !== head.from) return "in another peer's name";
       const { text, part } = message.body;
       if (!part && text.length > 2 * peer.limits.answerBytesMax) return 'too long';
@@ -170,7 +170,7 @@ export class Detours {
     // The next peer would blame this one for a frame that is too long.
     const fitting = frame.bytes.length <= limits.frameBytesMax ? candidates : [];
     const chosen = random.shuffle(fitting).slice(0, relaysMax);
-    if (chosen.filter((one) => one.can.relayDetours && one.forward(frame)).length > 0) return;
+    if (chosen.filter((one) => one.forward(frame)).length > 0) return;
     this.logFailure(head.to, body.toString('latin1', 0, 32), 'no way for a detour');
   }
 
@@ -182,8 +182,7 @@ export class Detours {
   private relaysBut(...excluded: NodeId[]): Link[] {
     return [...this.context.partners]
       .filter(({ id, isAnswering }) => isAnswering && !excluded.includes(id))
-      .flatMap((neighbor) => this.links.open.get(neighbor) ?? [])
-      .filter((link) => link.can.relayDetours);
+      .flatMap((neighbor) => this.links.open.get(neighbor) ?? []);
   }
 }
 

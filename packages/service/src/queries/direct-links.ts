@@ -75,23 +75,18 @@ export class DirectLinks {
       );
   }
 
-  /** @returns false if the neighbor cannot get frames now, or needs lines. */
+  /** @returns false if the neighbor cannot get frames now. */
   send(link: Link | undefined, message: DirectMessage): boolean {
-    if (link?.pacer === undefined || !link.can.takeDirect || link.isClosed) return false;
-    let direct = this.byLink.get(link);
-    if (direct === undefined) {
-      direct = new DirectLink(this, link, link.pacer);
-      this.byLink.set(link, direct);
-    }
-    direct.add(message);
+    if (link === undefined || link.isClosed) return false;
+    this.byLink.getOrInsertComputed(link, () => new DirectLink(this, link)).add(message);
     return true;
   }
 
   /** Whether leaving would cut off answers to a neighbor that has been heard since then. */
   hasAnswersFor(sinceMs: number): boolean {
-    return [...this.byLink].some(
-      ([link, direct]) => link.connection.lastActiveMs > sinceMs && direct.isSending(),
-    );
+    return this.byLink
+      .entries()
+      .some(([link, direct]) => link.connection.lastActiveMs > sinceMs && direct.isSending());
   }
 
   release(): void {
@@ -115,6 +110,7 @@ class DirectLink implements Producer {
   /** When the last requests left, and how many bytes the neighbor had sent by then. */
   private requestedMs = Number.NEGATIVE_INFINITY;
   private heardBytes = 0;
+  private readonly pacer: Pacer;
   private readonly holdTimer: Timer;
   private readonly askTimer: Timer;
   private readonly lateTimer: Timer;
@@ -122,9 +118,9 @@ class DirectLink implements Producer {
   constructor(
     private readonly all: DirectLinks,
     private readonly link: Link,
-    private readonly pacer: Pacer,
   ) {
     const { timers, limits } = all.context.peer;
+    this.pacer = link.pacer;
     this.windowBytes = limits.directWindowBytes;
     this.holdTimer = timers.create(() => link.wake(this));
     this.askTimer = timers.create(() => {

@@ -17,14 +17,14 @@ import { success } from '@hearsay/common/result';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import { refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
-import type { Broadcasts, Envelope } from '../link/broadcasts.js';
 import { hasTags } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import { memoryOfText, withLazyText } from '../text-memory.js';
-import type { Done, QueryOptions, Reply, Responder } from '../types.js';
+import type { Done, Envelope, QueryOptions, Reply, Responder } from '../types.js';
 import type { Broadcast, DirectMessage, QueryBody, RequestKey } from '../wire/agent-message.js';
 import { type Direct, decodeDirectFrame } from '../wire/direct-frame.js';
-import type { Answers, Asker } from './answers.js';
+import type { Answers } from './answers.js';
+import type { Broadcasts } from './broadcasts.js';
 import { Assemblies } from './parts.js';
 import { SeenRequests } from './seen-requests.js';
 import { Unanswered } from './unanswered.js';
@@ -86,7 +86,7 @@ export class Queries {
     done: Done<AskResult>,
   ): void {
     const { limits, selfId, runtime } = this.context.peer;
-    const body = { type: 'Query', text, tags, ms: timeoutMs } as const;
+    const body = { text, tags, ms: timeoutMs };
     const direct = this.reachesAll() && this.broadcasts.write({ ...body, direct: true });
     const line = direct || this.broadcasts.write(body);
     if (line === undefined) return done(this.tooLong);
@@ -97,7 +97,7 @@ export class Queries {
       );
     }
     const isAsked = (profile: Profile) => hasTags(profile.tags ?? {}, tags);
-    const { envelope } = this.broadcasts.send(line);
+    const envelope = this.broadcasts.send(line);
     this.answers.collect(envelope, {
       expected: this.members.select('live', isAsked),
       timeoutMs,
@@ -127,16 +127,14 @@ export class Queries {
   }
 
   /** Forwards and answers a query that a neighbor has flooded. */
-  receiveQuery(text: string, broadcast: Broadcast, body: QueryBody, neighbor: Neighbor): void {
+  receiveQuery(text: string, broadcast: Broadcast, neighbor: Neighbor): void {
     const limitOf = () => this.refusalOf(broadcast.author);
-    const arrival = this.broadcasts.receive(text, broadcast, neighbor, limitOf);
-    if (arrival === undefined) return;
-    arrival.forward();
-    this.answer(arrival.envelope, body);
+    const envelope = this.broadcasts.receive(text, broadcast, neighbor, limitOf);
+    if (envelope !== undefined) this.answer(envelope, broadcast.body);
   }
 
   /** Counts a query. Receivers allow a larger burst, since queries may arrive together. */
-  refusalOf(author: NodeId): string | undefined {
+  private refusalOf(author: NodeId): string | undefined {
     const { runtime, limits, selfId } = this.context.peer;
     const burst = (author === selfId ? 1 : 2) * limits.queryRequestsMax;
     const isAllowed = this.rates.bucketOf(author, burst).take(runtime.monotonicMs());
@@ -172,26 +170,22 @@ export class Queries {
     if (state !== 'new') return state === 'seen' ? undefined : 'request too late';
     if (this.requestRates?.take(source, runtime.monotonicMs()) === false)
       return 'too many requests';
-    const takesParts = body.takesParts === true;
-    const asker = { id, author, takesParts };
+    const asker = { id, author };
     // A request of this peer itself belongs to its work in hand.
-    if (!this.context.life.takesWork && source !== selfId) {
-      // An older version would take this for the responder's answer. It gets only the goodbye.
-      if (takesParts) this.answers.send(asker, isClosing);
-    } else if (request === 'no room') this.answers.send(asker, isFull);
+    if (!this.context.life.takesWork && source !== selfId) this.answers.send(asker, isClosing);
+    else if (request === 'no room') this.answers.send(asker, isFull);
     else {
       const { data } = request;
       const query = { id, text: data ? '' : request.body.text, author, tags: {}, timeoutMs: ms };
-      const bytesMax = takesParts ? limits.requestBytesMax : limits.answerBytesMax;
-      this.respond(query, signer, asker, bytesMax, data);
+      this.respond(query, signer, limits.requestBytesMax, data);
     }
     return undefined;
   }
 
   /** The last request of a member that this peer has accepted, if that is certain. */
   lastRequestOf(member: NodeId): RequestKey | undefined {
-    const { run, takesParts } = this.members.list.entries.get(member)?.claim.profile ?? {};
-    if (run === undefined || !takesParts) return undefined;
+    const run = this.members.runAt(member);
+    if (run === undefined) return undefined;
     const number = this.seen.highestOf(member, run);
     return number === undefined ? undefined : [run, number, this.members.list.own.run];
   }
@@ -201,20 +195,14 @@ export class Queries {
     if (!life.takesWork && author !== peer.selfId) return;
     if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
     const query = { id: messageIdOf(id), text, author, tags, timeoutMs };
-    const takesParts = this.members.list.entries.get(author)?.claim.profile.takesParts === true;
-    this.respond(query, signer, { id: query.id, author, takesParts }, peer.limits.answerBytesMax);
+    this.respond(query, signer, peer.limits.answerBytesMax);
   }
 
   /** @param bytesMax the longest answer that the asking peer takes. */
-  private respond(
-    query: Draft,
-    signer: string | undefined,
-    asker: Asker,
-    bytesMax: number,
-    data?: Buffer,
-  ): void {
+  private respond(query: Draft, signer: string | undefined, bytesMax: number, data?: Buffer): void {
     const { runtime, log, limits } = this.context.peer;
     const { id, text, author, timeoutMs } = query;
+    const asker = { id, author };
     if (signer !== undefined) query.signer = signer;
     if (data !== undefined) withLazyText(query, data).data = data;
     if (this.context.logsMessages) {

@@ -11,7 +11,6 @@ import { hasTags, isLive, type MemberEntry } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
 import { NameCache } from '../text-memory.js';
 import type { AgentError } from '../types.js';
-import { knowsDirectLines } from '../wire/compat/member-record.js';
 
 export type Found = Result<MemberEntry, AgentError>;
 
@@ -42,20 +41,15 @@ export class Receivers {
     else this.openCounts.set(member, count);
   }
 
-  /** @param isLong whether the request needs parts. */
-  named(member: string, isLong: boolean): Found {
+  named(member: string): Found {
     this.forgetOutdated();
     const known = this.byName.get(member);
     const found = known ? success(known) : this.lookUp(member);
-    if (!found.ok) return found;
-    const { takesParts } = found.value.claim.profile;
-    if (!takesParts) return isLong ? this.tooLongFor(`${member} runs`) : found;
-    // An older version may still answer while it hands over.
-    return this.isClosing(found.value) ? unavailable(`${member} is closing`) : found;
+    return found.ok && this.isClosing(found.value) ? unavailable(`${member} is closing`) : found;
   }
 
   /** @param tried the members that have declined this request. */
-  withTags(tags: Tags, isLong: boolean, tried: readonly MemberEntry[]): Found {
+  withTags(tags: Tags, tried: readonly MemberEntry[]): Found {
     const role = this.roleOf(tags);
     let best: MemberEntry | undefined;
     let bestLoad = Infinity;
@@ -63,20 +57,14 @@ export class Receivers {
     for (let step = 1; step <= role.length; step += 1) {
       const at = (this.turn + step) % role.length;
       const entry = role[at] as MemberEntry;
-      if (!this.accepts(entry, isLong) || tried.includes(entry)) continue;
+      if (this.isClosing(entry) || tried.includes(entry)) continue;
       const load =
         2 ** 32 * this.conditionOf(entry) + (this.openCounts.get(entry.claim.address) ?? 0);
       if (load < bestLoad) [best, bestLoad, bestAt] = [entry, load, at];
     }
-    if (best === undefined) return this.whyNone(tags, role, isLong);
+    if (best === undefined) return this.whyNone(tags, role);
     this.turn = bestAt;
     return success(best);
-  }
-
-  private accepts(entry: MemberEntry, isLong: boolean): boolean {
-    const { profile } = entry.claim;
-    if (this.isClosing(entry)) return false;
-    return profile.takesParts === true || (!isLong && knowsDirectLines(profile));
   }
 
   private isClosing({ claim }: MemberEntry): boolean {
@@ -105,22 +93,16 @@ export class Receivers {
     );
   }
 
-  private whyNone(tags: Tags, role: readonly MemberEntry[], isLong: boolean) {
+  private whyNone(tags: Tags, role: readonly MemberEntry[]) {
     const pairs = Object.entries(tags).map((pair) => pair.join('='));
     const subject = `with the tags ${quote(pairs.join(','))}`;
-    if (isLong && role.some((one) => !one.claim.profile.takesParts && this.accepts(one, false)))
-      return this.tooLongFor(`the members ${subject} run`);
     const hasHadAny = () =>
-      [...this.members.list.former].some(({ claim }) => hasTags(claim.profile.tags ?? {}, tags));
+      this.members.list.former
+        .values()
+        .some(({ claim }) => hasTags(claim.profile.tags ?? {}, tags));
     if (role.length > 0 || hasHadAny())
-      return unavailable(`all members ${subject} are closing, gone or too old: start another one`);
+      return unavailable(`all members ${subject} are closing or gone: start another one`);
     return refusal('UNKNOWN_MEMBER', `there is no member ${subject}: start one, or wait for it`);
-  }
-
-  private tooLongFor(subject: string) {
-    const { answerBytesMax } = this.context.peer.limits;
-    const cause = `a version that takes requests of at most ${answerBytesMax} bytes`;
-    return refusal('TEXT_TOO_LONG', `${subject} ${cause}: upgrade it, or shorten the request`);
   }
 
   private forgetOutdated(): void {
@@ -149,9 +131,8 @@ export class Receivers {
     }
     if (found === undefined && bare?.status !== 'alive')
       return unavailable(`${member} is dead or has left`);
-    const isSelf = found?.claim.address === this.context.peer.selfId;
-    if (found === undefined || !(isSelf || knowsDirectLines(found.claim.profile)))
-      return unavailable(`${member} runs a version without requests: upgrade it, or send a query`);
+    if (found === undefined)
+      return unavailable(`${member} takes no requests: it is a classic program, or still joining`);
     this.byName.set(member, found);
     return success(found);
   }

@@ -66,10 +66,9 @@ export class Requests {
     this.sendTo(found.value, call, call.timeoutMs);
   }
 
-  private find({ target, content }: Call, tried: readonly MemberEntry[]): Found {
-    const isLong = needsParts(content);
-    if (typeof target === 'string') return this.receivers.named(target, isLong);
-    return this.receivers.withTags(target.tags, isLong, tried);
+  private find({ target }: Call, tried: readonly MemberEntry[]): Found {
+    if (typeof target === 'string') return this.receivers.named(target);
+    return this.receivers.withTags(target.tags, tried);
   }
 
   private sendTo(member: MemberEntry, call: Call, ms: number, declines?: Declines): void {

@@ -1,9 +1,8 @@
 /**
- * Sends requests, answers, receipts and other direct messages. A message takes the first route that
- * is open:
+ * Sends requests, answers and receipts. A message takes the first route that is open:
  *
- * 1. A frame, if the receiver is a neighbor of a recent version (`DirectLinks`).
- * 2. Lines, if it is any other neighbor.
+ * 1. A frame, if the receiver is a neighbor with a link (`DirectLinks`).
+ * 2. Lines, if it is a neighbor without one.
  * 3. Lines over a new connection, which all messages share until it has opened.
  * 4. A detour through other members, if that connection is late (`Detours`).
  */
@@ -37,9 +36,6 @@ interface Parcel {
 /** A parcel has each message as a text and as an object. */
 const parcelFactor = 4;
 
-/** A topic list is too long for a frame, and any other neighbor can supply it. */
-const mayDetour = ({ type }: DirectMessage) => type !== 'Topics';
-
 export class Routes {
   readonly links: DirectLinks;
   private readonly share: Share;
@@ -70,12 +66,12 @@ export class Routes {
 
   /** The lines of a message follow each other. @returns the message after its last line. */
   join(connection: Connection, line: DirectMessage): DirectMessage | undefined {
-    const { answerBytesMax, topicListBytesMax } = this.context.peer.limits;
-    const isLong = line.type === 'Topics' || line.body.part !== undefined;
+    const { answerBytesMax, requestPartBytes } = this.context.peer.limits;
+    const isLong = line.body.part !== undefined;
     const beginnings = isLong ? this.longBeginnings : this.beginnings;
     let text = beginnings.get(connection) ?? '';
     // Twice the size leaves room for Base64, and for noticing that an answer is too long.
-    if (text.length < (isLong ? topicListBytesMax : 2 * answerBytesMax)) text += line.body.text;
+    if (text.length < 2 * (isLong ? requestPartBytes : answerBytesMax)) text += line.body.text;
     if (line.body.more === true) return void beginnings.set(connection, text);
     beginnings.delete(connection);
     return { ...line, body: { ...line.body, text } };
@@ -93,7 +89,7 @@ export class Routes {
     // A request has been charged by its call.
     if (message.type === 'Answer' && this.isBacklogged) return false;
     const partner = neighbor && this.context.partners.has(neighbor) ? neighbor : undefined;
-    const link = partner && mayDetour(message) ? this.detours.links.open.get(partner) : undefined;
+    const link = partner && this.detours.links.open.get(partner);
     if (this.links.send(link, message)) return true;
     const text = this.linesOf(withBase64(message)).join('\n');
     if (partner?.send(text)) return true;
@@ -101,10 +97,7 @@ export class Routes {
     const parcel = this.parcels.get(peer);
     if (!parcel?.isLate) return isInParcel;
     this.divert(peer, parcel);
-    return (
-      isInParcel ||
-      (mayDetour(message) && this.detours.send(peer, [message].filter(this.resending.takes)))
-    );
+    return isInParcel || this.detours.send(peer, [message].filter(this.resending.takes));
   }
 
   /** Requests that a responder holds must not keep the answers to other requests from leaving. */
@@ -135,8 +128,8 @@ export class Routes {
   private divert(peer: NodeId, parcel: Parcel): void {
     parcel.isLate = this.detours.canReach(peer);
     if (!parcel.isLate) return;
-    this.detours.send(peer, parcel.messages.filter(mayDetour).filter(this.resending.takes));
-    parcel.messages = parcel.messages.filter((one) => !mayDetour(one));
+    this.detours.send(peer, parcel.messages.filter(this.resending.takes));
+    parcel.messages = [];
   }
 
   private logFailure(id: MessageId, peer: NodeId, reason: string): void {

@@ -83,7 +83,7 @@ export class AbsentMembers {
   probeMembers(sinceMs: number, stream?: Stream): boolean {
     const { members, links } = this;
     const author = stream && !this.hasSuccessor(stream) ? stream.author : undefined;
-    const silent = [...links.open.values()].filter((link) => !link.probe(sinceMs));
+    const silent = [...links.open.values()].filter((link) => !link.pacer.probe(sinceMs));
     // A newcomer's list lacks the members that its neighbors take for dead.
     const absent = [...members.list.entries.keys(), ...this.stillLost().map(([id]) => id)]
       .filter((id) => id !== author && id !== this.peer.selfId && !links.to(id))

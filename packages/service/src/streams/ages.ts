@@ -60,7 +60,7 @@ export class Ages {
     return lagMs > this.behindMs + clockToleranceMs && this.question === undefined;
   }
 
-  /** An older neighbor gives no answer, so the wait also ends when it has read the question. */
+  /** A neighbor without the stream gives no answer, so the wait ends when it has read this. */
   ask(link: Link, dated: Dated, done: () => void): void {
     const { runtime, timers, limits } = this.peer;
     const endMs = runtime.monotonicMs() + patienceMs;
@@ -84,8 +84,8 @@ export class Ages {
     if (this.question === undefined) return;
     link.send({ type: 'notes', notes: [], wantsAges: [this.key, this.question.from] });
     const askedMs = this.peer.runtime.monotonicMs();
-    link.probe(askedMs);
-    this.question.isRead = () => link.probe(askedMs);
+    link.pacer.probe(askedMs);
+    this.question.isRead = () => link.pacer.probe(askedMs);
   }
 
   answered(ages: AgeList): void {

@@ -10,12 +10,7 @@ import { outlineOf, recentTopicsMax, roomIn } from './topic-outline.js';
  * The neighbor is owed the messages since its start, or since an earlier time if it wants the
  * history. If some of them are evicted, it begins before them, and a gap follows.
  */
-export function firstBase(
-  runtime: Runtime,
-  stream: Stream,
-  sinceMs: number,
-  { start, readsVague }: { readonly start: Start; readonly readsVague: boolean },
-): Base {
+export function firstBase(runtime: Runtime, stream: Stream, sinceMs: number, start: Start): Base {
   const span = stream.log.spanSince(sinceMs);
   const base = baseAt(runtime, stream, span?.first ?? stream.log.firstSince(sinceMs));
   const firstMs = span?.firstMs ?? stream.log.find(base.next)?.publishedMs ?? Infinity;
@@ -23,7 +18,7 @@ export function firstBase(
   const sleptMs = sleepIn(clockOffsetOf(runtime) - stream.openedClockMs);
   const historyMs = Math.max(0, start.earliestMs - sinceMs);
   if (firstMs - sleptMs >= start.latestMs - historyMs) return base;
-  return { ...base, vague: true, ...(span && !readsVague && { totals: undefined }) };
+  return { ...base, vague: true };
 }
 
 export function baseAt(runtime: Runtime, stream: Stream, next: number): Base {

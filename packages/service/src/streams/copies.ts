@@ -115,8 +115,8 @@ export class Copies {
       (one.link.neighbor.isAnswering ? 0 : Number.MAX_SAFE_INTEGER / 2) +
       (former.includes(one) ? 0 : (one.held.get(stream)?.first ?? stream.log.next));
     const turn = stream.run % Math.max(1, senders.length);
-    return [...senders.slice(turn), ...senders.slice(0, turn)]
-      .filter(({ link }) => link.can.keepCopies)
-      .sort((a, b) => rankOf(a) - rankOf(b));
+    return [...senders.slice(turn), ...senders.slice(0, turn)].sort(
+      (a, b) => rankOf(a) - rankOf(b),
+    );
   }
 }

@@ -70,7 +70,6 @@ export class DataFrames {
       if (rescued !== undefined) position = undefined;
     }
     const frame = {
-      name: data.type,
       bytes: views[0] as Buffer,
       body: views.length > 1 ? views.slice(1) : undefined,
       onAcknowledged: onSent?.bind(undefined, offset / size, end / size),

@@ -68,13 +68,13 @@ export class LateMembers {
     if (!log.isEmpty && (!isSettled || checked.next < log.next)) this.watch();
   }
 
-  /** Copies would add to the load of a member that is reading. An old node acknowledges late. */
+  /** Copies would add to the load of a member that is reading. */
   private patienceMsFor(id: NodeId, nowMs: number): number {
     const { keepCheckMs, stallMs } = this.peer.limits;
     const usualMs = patientChecks * keepCheckMs;
     const link = this.senders.to(id)?.link;
     if (link === undefined) return usualMs;
-    return nowMs - link.acknowledgedMs < usualMs || !link.can.select ? stallMs : usualMs;
+    return nowMs - link.acknowledgedMs < usualMs ? stallMs : usualMs;
   }
 
   private get isCalm(): boolean {
@@ -93,7 +93,7 @@ export class LateMembers {
       if (late.has(one.link.neighbor.id) || bytes > retentionBytes / 4) this.slow.add(one);
     }
     const able = this.senders.staying.filter(
-      ({ link }) => link.can.select && !late.has(link.neighbor.id),
+      ({ link, start }) => start !== undefined && !late.has(link.neighbor.id),
     );
     const fast = able.filter((one) => !this.slow.has(one));
     const from = Math.max(

@@ -11,13 +11,13 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import type { Step } from '../turn.js';
-import type { Batch, NewEntry } from '../wire/batch.js';
+import type { NewEntry } from '../wire/batch.js';
 import { Backlog } from './backlog.js';
 import { OpenBatch } from './open-batch.js';
 import type { Ring } from './ring.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
-import { type Stored, topicsOf } from './stream-log.js';
+import type { Stored } from './stream-log.js';
 import { add } from './totals.js';
 
 /** This is told how many more bytes of a message a neighbor has acknowledged. */
@@ -175,15 +175,14 @@ export class OwnStream {
   }
 
   /** Adds a message that has been sent as a numbered line. `seal` must precede its writing. */
-  addLine(batch: Batch, body?: Buffer, onSent?: SentListener): void {
+  addLine(line: string): void {
     const { ring } = this.batch;
-    const position = ring.end;
-    for (const part of [Buffer.from(`${batch.header}\n`), ...(body ? [body] : [])])
-      ring.write(ring.claim(part.length), part, part.length);
+    const bytes = Buffer.from(`${line}\n`);
+    const position = ring.claim(bytes.length);
+    ring.write(position, bytes, bytes.length);
     this.next += 1;
-    this.topics = topicsOf(batch, 0);
-    if (onSent !== undefined) this.listeners.push({ bytes: body?.length ?? 0, onSent });
-    this.store(batch.header, position, 0);
+    this.topics = '';
+    this.store(line, position, 0);
   }
 
   /** Ends the open batch, unless the next turn may bring more messages for it. */

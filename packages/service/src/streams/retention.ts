@@ -91,16 +91,6 @@ export class Retention {
     return { batches: new Fifo(), ring: new Ring(this.pages), bytes: 0 };
   }
 
-  /** The newest batch comes first. */
-  newest(countMax: number): Stored[] {
-    const newestOf = ({ batches }: Shelf) =>
-      Array.from(
-        { length: Math.min(countMax, batches.length) },
-        (_, n) => batches.at(batches.length - 1 - n) as Stored,
-      );
-    return [...this.large, this.spare].flatMap(newestOf).sort((a, b) => b.storedMs - a.storedMs);
-  }
-
   /** Takes a batch whose bytes are the last in the shelf's ring. */
   add(shelf: Shelf, stored: Stored): void {
     const { size, header, topics } = stored;
@@ -130,9 +120,7 @@ export class Retention {
   /** This is `--retention-size`, unless the rest of the peer's memory leaves less. */
   get sizeBytes(): number {
     const { retained } = this.memory.shares;
-    // The share also has the contents that wait for old nodes.
-    const leftBytes = this.memory.retainableBytes - (retained.bytes - this.bytes);
-    return Math.min(retained.bytesMax, Math.max(retained.reserve, leftBytes));
+    return Math.min(retained.bytesMax, this.memory.retainableBytes);
   }
 
   /** The budget knows of the waiting messages already, but the option covers them too. */

@@ -137,7 +137,7 @@ export class Selection {
   chooseShare({ topics, header }: Stored): 'all' | 'some' | 'none' {
     const { revision } = this.subscriptions.index;
     if (topics === this.wantedTopic && revision === this.wantedRevision) return 'all';
-    // Other lines than `Batch` are flooded for old nodes, so the neighbor has them anyway.
+    // A numbered line is also flooded as gossip, so the neighbor has them anyway.
     if (this.version === undefined || !header.startsWith('Batch')) return 'all';
     const all = typeof topics === 'string' ? [topics] : [...topics.keys()];
     const firstWanted = all.findIndex(this.isWanted);
@@ -239,7 +239,7 @@ export class Selection {
   }
 
   private get version(): number | undefined {
-    return this.link.can.select ? this.subscriptions.versionOf(this.link) : undefined;
+    return this.subscriptions.versionOf(this.link);
   }
 
   private get nowMs(): number {

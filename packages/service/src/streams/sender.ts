@@ -69,7 +69,7 @@ export class Sender implements Producer {
   /** Invariant: this is set once, when this peer first publishes in a mesh. */
   private ownSelection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
-  /** When the neighbor first asked any peer for each history. Version 0.3.0 does not tell that. */
+  /** When the neighbor first asked any peer for each history. */
   private readonly firstWantMs = new WeakMap<Stream, number>();
   /** The first one has its turn. Invariant: these are the cursors that have `isReady`. */
   private readonly ready: Cursor[] = [];
@@ -239,7 +239,7 @@ export class Sender implements Producer {
     if (cursor?.isReady) this.ready.splice(this.ready.indexOf(cursor), 1);
     this.selectionOf(stream)?.reset();
     this.host.schedule.forgetEager();
-    if (this.current?.stream === stream && this.link.can.readVagueAndOffset) this.endTransfer();
+    if (this.current?.stream === stream) this.endTransfer();
   }
 
   retire(stream: Stream): void {
@@ -259,7 +259,7 @@ export class Sender implements Producer {
   /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
   end(stream: Stream): void {
     const { key, log } = stream;
-    if (this.positionIn(stream) === log.next && this.link.pacer?.isIdle !== false) return;
+    if (this.positionIn(stream) === log.next && this.link.pacer.isIdle) return;
     const { runtime } = this.host.peer;
     const base = baseAt(runtime, stream, log.next);
     const { totals, proof } = base;
@@ -422,7 +422,6 @@ export class Sender implements Producer {
   }
 
   private startOf(stream: Stream, sinceMs: number): Base {
-    const neighbor = { start: this.start as Start, readsVague: this.link.can.readVagueAndOffset };
-    return firstBase(this.host.peer.runtime, stream, sinceMs, neighbor);
+    return firstBase(this.host.peer.runtime, stream, sinceMs, this.start as Start);
   }
 }

@@ -154,7 +154,7 @@ export class Source {
   private enter(state: SourceState): void {
     this.state = state;
     const { current } = this;
-    const selects = current?.isAuthor === true && current.link.can.select;
+    const selects = current?.isAuthor === true;
     this.selecting = selects && this.peer.settings.overlay === 'mesh' ? current.link : undefined;
   }
 

@@ -58,12 +58,10 @@ export class StartTime {
   }
 
   /** @param offeredMs the neighbor has written its `hello` after this time. */
-  read({ uptimeMs, awakeMs = uptimeMs, wallMs, startedAt }: Hello, offeredMs: number): Start {
+  read({ uptimeMs, awakeMs, wallMs, startedAt }: Hello, offeredMs: number): Start {
     const nowMs = this.runtime.monotonicMs();
-    if (wallMs !== undefined) {
-      const ownStartedAt = wallMs - this.greeting.uptimeMs;
-      this.witnessed ??= { startedAt: ownStartedAt, metMs: nowMs, fromMs: nowMs + meetingMs };
-    }
+    const ownStartedAt = wallMs - this.greeting.uptimeMs;
+    this.witnessed ??= { startedAt: ownStartedAt, metMs: nowMs, fromMs: nowMs + meetingMs };
     const toldMs = offeredMs - uptimeMs;
     // Both clocks of a paused virtual machine stand still, but that of this peer has gone on.
     const witnessedMs = (startedAt ?? Infinity) - clockOffsetOf(this.runtime);
@@ -73,7 +71,7 @@ export class StartTime {
     if (isConfirmed || startedAt === undefined) return new Start(this.runtime, toldMs, latestMs);
     // A wrong clock can hide a pause. So the neighbor's own clock counts too, and so does that of
     // this peer before it was set back.
-    const earliestAt = Math.min(startedAt, (wallMs ?? Infinity) - uptimeMs);
+    const earliestAt = Math.min(startedAt, wallMs - uptimeMs);
     const earliestMs = earliestAt - Math.max(this.offsetMs, clockOffsetOf(this.runtime));
     return new Start(this.runtime, toldMs - sleepIn(toldMs - earliestMs), latestMs);
   }

@@ -52,8 +52,7 @@ export class StreamNotes implements Producer {
    * @param isQuiet whether the author sees to it that each member with a source gets the stream.
    */
   grown(stream: Stream, isQuiet: boolean): void {
-    const isServed = this.supplied.get(stream) === 'has-source' && this.link.can.select;
-    if (isQuiet && isServed) return;
+    if (isQuiet && this.supplied.get(stream) === 'has-source') return;
     const note = this.host.noteOf(stream, this.link);
     const last = this.lastNotes.get(stream);
     if (note.length !== last?.length || note.some((field, at) => field !== last[at]))

@@ -176,7 +176,7 @@ export class StreamTable {
     );
     this.tell(sender, [...forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
-    if (this.unnamedMs < (sender.start as Start).earliestMs || !sender.link.can.readSamples) return;
+    if (this.unnamedMs < (sender.start as Start).earliestMs) return;
     const unnamedAgeMs = Math.floor(this.nowMs - this.unnamedMs);
     sender.link.send({ type: 'forgot', streams: [], unnamedAgeMs });
   }
@@ -213,7 +213,7 @@ export class StreamTable {
   }
 
   private tell({ link, start }: Sender, all: readonly (readonly [StreamKey, StreamEnd])[]): void {
-    if (start === undefined || !link.can.readSamples) return;
+    if (start === undefined) return;
     const streams = all
       .filter(([, { last, activeMs }]) => last > 0 && activeMs > -Infinity)
       .sort(([, a], [, b]) => a.activeMs - b.activeMs)

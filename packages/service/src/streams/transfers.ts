@@ -97,8 +97,7 @@ export class Transfers {
     const { stream, last, offset, more } = data;
     const known = this.running.get(link);
     const goesOn = known?.stream === stream && known.last === last;
-    const transfer =
-      goesOn && (offset ?? known.bytes) === known.bytes ? known : this.begin(link, data);
+    const transfer = goesOn && offset === known.bytes ? known : this.begin(link, data);
     transfer.parts.push(part);
     transfer.bytes += part.length;
     const rival = this.furthest.get(stream);
@@ -131,7 +130,7 @@ export class Transfers {
     return this.mayMix || known?.from === neighbor.id ? known : undefined;
   }
 
-  private begin(link: Link, { stream, last, offset = 0 }: Data): Transfer {
+  private begin(link: Link, { stream, last, offset }: Data): Transfer {
     const isResumed = offset > 0;
     const known = isResumed ? this.usable(stream, link) : undefined;
     const isKept = known?.last === last && known.bytes >= offset;

@@ -6,7 +6,6 @@
 import type { Message } from '@hearsay/common/api';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
-import type { Envelope } from '../link/broadcasts.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Answers } from '../queries/answers.js';
 import { clockToleranceMs } from '../streams/start-time.js';
@@ -17,6 +16,7 @@ import {
   type StreamReader,
 } from '../streams/stream.js';
 import { add, type Totals } from '../streams/totals.js';
+import type { Envelope } from '../types.js';
 import { idOf } from '../wire/batch.js';
 import { topicIn } from '../wire/topic-key.js';
 import { Gaps } from './gaps.js';
@@ -119,12 +119,9 @@ export class Delivery implements StreamReader {
     const refusals = arrived.refusals ?? new Map<number, string>();
     arrived.refusals = refusals;
     const { runtime, settings } = this.context.peer;
-    // Catching up is no burst, so a message counts at the time when it was published. Only the
-    // author's clock tells that time for a flooded line.
+    // Catching up is no burst, so a message counts at the time when it was published.
     const nowMs = runtime.monotonicMs();
-    const lineAgeMs = batch.form === 'Batch' ? 0 : runtime.wallMs() - batch.sentAt;
-    const ageMs = Math.max(nowMs - arrived.publishedMs, lineAgeMs);
-    const atMs = nowMs - Math.min(ageMs, settings.retentionMs);
+    const atMs = Math.min(nowMs, Math.max(arrived.publishedMs, nowMs - settings.retentionMs));
     let openCount = batch.entries.length;
     for (const [index, entry] of batch.entries.entries()) {
       const decided = (refusal: string | undefined) => {
@@ -141,14 +138,13 @@ export class Delivery implements StreamReader {
       const message = messageOf(envelopeOf(arrived, index), topic, copyOf(content));
       const bytes = Buffer.byteLength(message.data ?? message.text);
       const excess = this.isLimited(arrived, topic)
-        ? limiter.take('stream', topic, bytes, batch.author, atMs)
+        ? limiter.take(topic, bytes, batch.author, atMs)
         : undefined;
       // A peer with a validator of its own does not depend on the verdict of another.
       const isStopped = refusals.has(index) && !validation.validators.has(message.topic ?? '');
       if (excess !== undefined) decided(validation.refuse(message, excess));
       else if (isStopped) decided(refusedOnTheWay);
-      else if (batch.form === 'Batch') validation.check(message, neighbor, decided);
-      else validation.checkOnce(message, neighbor, decided);
+      else validation.check(message, neighbor, decided);
     }
   }
 
@@ -237,15 +233,8 @@ export class Delivery implements StreamReader {
     this.table.deliver(run);
   }
 
-  /** Whether a message with this key may have a sink. */
-  mayWant(key: string | undefined, name = key && this.table.nameOf(key)): boolean {
-    const { live } = this.table;
-    if (key === undefined) return true;
-    return (name === undefined ? live.patterns.size : live.matching(name).length) > 0;
-  }
-
   /** Counts and logs a message that is delivered. */
-  record(message: Message): void {
+  private record(message: Message): void {
     this.context.counts.delivered += 1;
     if (!this.context.logsMessages) return;
     const { author = '', topic, data } = message;

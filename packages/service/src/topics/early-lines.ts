@@ -1,6 +1,6 @@
 /**
  * The flooded lines of one stream that have come before their turn. A line waits here until the
- * stream has reached it. Nodes without streams forward lines, but cannot say where a stream begins
+ * stream has reached it. Classic programs forward lines, but cannot say where a stream begins
  * or which lines are lost for good. So after some time the peer guesses, or reports a gap.
  *
  * A busy reader holds back batches, but no lines. So a hole is no sign of loss while a neighbor

@@ -23,7 +23,7 @@ type State =
 
 export class MemberTopics {
   state: State = { kind: 'live' };
-  /** This is undefined while the list is incomplete, and for an old node. */
+  /** This is undefined while the list is incomplete. */
   version: number | undefined;
   /** The last version at which the log was complete. */
   loggedVersion = -1;

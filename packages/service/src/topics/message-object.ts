@@ -1,7 +1,7 @@
 /** Makes the object in which users get a message. */
 
 import type { Message } from '@hearsay/common/api';
-import type { Envelope } from '../link/broadcasts.js';
+import type { Envelope } from '../types.js';
 import { topicIn, unpacked } from '../wire/topic-key.js';
 
 /** A base class that returns its argument lets a subclass add a private field to any object. */

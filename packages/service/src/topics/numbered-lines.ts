@@ -6,19 +6,13 @@
 
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
+import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import type { Members } from '../members/members.js';
-import type { SentListener } from '../streams/own-stream.js';
 import type { Arrived, Stream } from '../streams/stream.js';
 import type { KnownStream } from '../streams/stream-table.js';
 import type { Streams } from '../streams/streams.js';
 import type { Sent } from '../types.js';
-import {
-  type Batch,
-  type BatchHead,
-  decodeBatch,
-  decodeHeader,
-  type Entry,
-} from '../wire/batch.js';
+import { decodeBatch, decodeHeader } from '../wire/batch.js';
 import { EarlyLines } from './early-lines.js';
 import { hasUsualRate } from './publish-rate.js';
 
@@ -26,7 +20,7 @@ import { hasUsualRate } from './publish-rate.js';
 const freshMs = 1_000;
 
 /** A line is `unordered` only if it has no number. Any other reaches users through its stream. */
-export type Placement = 'new' | 'known' | 'unordered';
+type Placement = 'new' | 'known' | 'unordered';
 
 export class NumberedLines {
   private readonly startedAt: number;
@@ -36,47 +30,29 @@ export class NumberedLines {
     private readonly context: ServiceContext,
     private readonly members: Members,
     private readonly streams: Streams,
+    private readonly classic: ClassicNeighbors,
   ) {
     this.startedAt = context.peer.runtime.wallMs();
   }
 
   // Sending
 
-  /** At a raised message rate, plain messages travel in batches instead. */
+  /** At a raised message rate, plain messages travel as gossip only for classic programs. */
   get prefersGossip(): boolean {
     const { limits, settings } = this.context.peer;
-    return hasUsualRate(limits) || settings.transport === 'udp';
+    return hasUsualRate(limits) || settings.transport === 'udp' || this.classic.arePresent();
   }
 
   /** Sends a plain message as gossip. @returns the cause and the remedy if that fails. */
   send(text: string): Sent | string {
     const { flood, peer } = this.context;
     // The format of datagrams has no number.
-    const head = peer.settings.transport === 'udp' ? undefined : this.nextPlace();
-    const place = head && { run: head.run, number: head.first };
-    const sent = flood.sendGossip(text, place);
+    const own = peer.settings.transport === 'udp' ? undefined : this.streams.openOwn();
+    own?.seal();
+    const sent = flood.sendGossip(text, own && { run: own.stream.run, number: own.next });
     if (!sent.ok) return `${sent.error}: add a counter to the text`;
-    const entry = { topic: undefined, content: text };
-    if (head) this.addOwn({ ...head, form: 'Gossip', header: sent.value.line }, entry);
+    own?.addLine(sent.value.line);
     return sent.value;
-  }
-
-  /** Returns the place of this peer's next line. A line without one would belong to no stream. */
-  nextPlace(): BatchHead | undefined {
-    const own = this.streams.openOwn();
-    own.seal();
-    const { author, run } = own.stream;
-    return { author, run, first: own.next, sentAt: this.context.peer.runtime.wallMs() };
-  }
-
-  addOwn(
-    line: Omit<Batch, 'entries' | 'last'>,
-    { topic, content }: Pick<Entry, 'topic' | 'content'>,
-    onSent?: SentListener,
-  ): void {
-    const batch = { ...line, last: line.first, entries: [{ topic, content, wantsReceipt: false }] };
-    const body = typeof content === 'string' ? undefined : content;
-    this.streams.openOwn().addLine(batch, body, onSent);
   }
 
   // Receiving
@@ -85,7 +61,7 @@ export class NumberedLines {
    * Finds the place of a flooded line, which was verified on that way. If no neighbor can say where
    * its stream begins for this peer, the first lines decide that.
    */
-  place(line: string, neighbor: Neighbor | undefined): Placement {
+  private place(line: string, neighbor: Neighbor | undefined): Placement {
     const { limits, settings, selfId } = this.context.peer;
     const head = decodeHeader(line, this.context.signer !== undefined);
     if (head === undefined || head.author === selfId) return 'unordered';
@@ -97,7 +73,7 @@ export class NumberedLines {
     const owedFrom = this.startedAt - (settings.wantsHistory ? settings.retentionMs : 0);
     const seemsOwed = head.sentAt >= owedFrom;
     if (stream.position.kind === 'unknown') {
-      // Old nodes do not keep the order, and repair brings the history only after some seconds.
+      // Classic programs do not keep the order, and repair brings the history only after a while.
       const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
       // Repair also brings lines from before this peer's start, which a neighbor can rule out.
       const isStart = canAsk ? first === 1 && seemsOwed : first === 1 || this.isYounger(stream);
@@ -109,11 +85,11 @@ export class NumberedLines {
   }
 
   /** @returns false if the line has no place in a stream. */
-  addToStream(line: string, data: Buffer | undefined, from: string, neighbor?: Neighbor) {
+  addToStream(line: string, from: string, neighbor: Neighbor | undefined) {
     const { runtime } = this.context.peer;
     const place = this.place(line, neighbor);
     if (place !== 'new') return place === 'known';
-    const bytes = Buffer.concat([Buffer.from(`${line}\n`), ...(data ? [data] : [])]);
+    const bytes = Buffer.from(`${line}\n`);
     const batch = decodeBatch(bytes, this.context.signer !== undefined);
     if (batch === undefined) return false;
     // A flooded line has no age, and a wrong clock must not make it seem older than a subscriber.

@@ -5,7 +5,6 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { sumOf } from '@hearsay/common/averages';
-import { parseObject } from '@hearsay/common/json';
 import type { Neighbor } from '@hearsay/common/node/service';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
@@ -25,16 +24,13 @@ const isDead = ({ state }: MemberTopics) => state.kind === 'dead';
 
 export class OtherTopics {
   readonly lists = new Map<NodeId, MemberTopics>();
-  readonly oldMembers = new Set<NodeId>();
   readonly exchange: TopicExchange;
 
-  /** @param onOldMembers is called when the first old node has joined, or the last has ended. */
   constructor(
     private readonly context: ServiceContext,
     private readonly members: MemberList,
     private readonly index: TopicIndex,
     own: OwnTopics,
-    private readonly onOldMembers: () => void,
     flushSoon: () => void,
   ) {
     this.exchange = new TopicExchange(context.peer, own, members.own.run, this, flushSoon);
@@ -45,22 +41,17 @@ export class OtherTopics {
     });
   }
 
-  get hasOldMembers(): boolean {
-    return this.oldMembers.size > 0;
-  }
-
   // The member list
 
   /** Calls `merge`, which puts the claim on the member list, once the claim's topics are known. */
   prepare(claim: MemberClaim, from: Neighbor, merge: () => void): void {
     const { address, status, incarnation, profile } = claim;
-    const { run, topicsVersion: version } = profile;
+    const { run, topicsVersion: version = 0 } = profile;
     const entry = this.members.entries.get(address);
     const finish = () => {
       merge();
       this.follow(address);
     };
-    // A claim that has waited for the list of an old node may be outdated.
     const isOutdated = entry !== undefined && incarnation < entry.claim.incarnation;
     const isKnown = entry !== undefined && isLive(entry.status) && entry.claim.profile.run === run;
     const known = this.lists.get(address);
@@ -68,9 +59,9 @@ export class OtherTopics {
     const isFormerRun = known?.run !== run && incarnation < awaited;
     if (!isLive(status) || isOutdated || isFormerRun) return finish();
     const list = this.listOf(claim);
-    if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version ?? 0);
+    if (!isKnown) list.reportedVersion = Math.max(list.reportedVersion, version);
     this.readRecord(list, claim);
-    if (run === undefined || version === undefined || !list.isBehind(version)) return finish();
+    if (run === undefined || !list.isBehind(version)) return finish();
     const isComing =
       list.refusedBytesPerTopic === undefined &&
       this.exchange.expect(from, [address, run, version, 0]);
@@ -86,11 +77,10 @@ export class OtherTopics {
   }
 
   /** Brings a member's list in line with its entry. */
-  follow(member: NodeId): void {
+  private follow(member: NodeId): void {
     const entry = this.members.entries.get(member);
     if (member === this.context.peer.selfId) return;
     const isThere = entry !== undefined && isLive(entry.status);
-    this.setIsOld(member, isThere && entry.claim.profile.topicsVersion === undefined);
     if (this.lists.get(member)?.state.kind === 'joining') return;
     const list = isThere ? this.listOf(entry.claim) : this.lists.get(member);
     if (list === undefined) return;
@@ -103,13 +93,6 @@ export class OtherTopics {
       list.state = { kind: 'dead' };
       list.timer.after(this.context.peer.settings.retentionMs);
     }
-  }
-
-  private setIsOld(member: NodeId, isOld: boolean): void {
-    const before = this.hasOldMembers;
-    if (isOld) this.oldMembers.add(member);
-    else this.oldMembers.delete(member);
-    if (before !== this.hasOldMembers) this.onOldMembers();
   }
 
   private listOf({ address, profile }: MemberClaim): MemberTopics {
@@ -163,16 +146,15 @@ export class OtherTopics {
   // Topics
 
   /** A record counts unless the log has brought, or is bringing, at least as much. */
-  private readRecord(list: MemberTopics, { profile, topicsText }: MemberClaim): void {
-    const { topicsVersion, topicsHash, hasMoreTopics } = profile;
-    const isWhole = !hasMoreTopics && (topicsHash === undefined || topicsText !== undefined);
-    const version = isWhole ? topicsVersion : undefined;
-    if (topicsVersion !== undefined && !list.isBehind(topicsVersion)) return;
+  private readRecord(list: MemberTopics, { profile }: MemberClaim): void {
+    const { topicsVersion = 0, hasMoreTopics } = profile;
+    const version = hasMoreTopics ? undefined : topicsVersion;
+    if (!list.isBehind(topicsVersion)) return;
     if (list.log !== undefined && (version === undefined || version <= list.loggedVersion)) return;
-    const key = `${version} ${topicsText ? topicsHash : JSON.stringify(profile.topics)}`;
+    const key = `${version} ${JSON.stringify(profile.topics)}`;
     if (key === list.recordKey) return;
     list.recordKey = key;
-    const topics = Object.entries((topicsText ? parseObject(topicsText) : profile.topics) ?? {});
+    const topics = Object.entries(profile.topics ?? {});
     list.readRecord(
       topics.map(([topic, terms]) => subscriptionOf(topic, terms as Terms)),
       version,
@@ -193,11 +175,6 @@ export class OtherTopics {
   }
 
   // Memory
-
-  get bytesMax(): number {
-    const { share } = this.index;
-    return share.bytes + share.room;
-  }
 
   hasRoomFor({ refusedBytesPerTopic }: MemberTopics, size: number): boolean {
     return roomFactor * size * (refusedBytesPerTopic ?? 0) <= this.index.share.room;

@@ -19,25 +19,21 @@ import type { Share } from '../memory/budget.js';
 import type { Streams } from '../streams/streams.js';
 import { detached, detachedBytes, memoryOfText } from '../text-memory.js';
 import type { AgentError, Checked } from '../types.js';
-import type { Allowance } from './publish-rate.js';
+import type { PublishRate } from './publish-rate.js';
 import type { Publisher } from './publisher.js';
 
 /** A waiting message takes about this much memory besides its content. */
 const overheadBytes = 384;
 /** Four messages of the largest size may always wait. */
 const waitingBytesMin = 4 * LIMITS.contentBytesMax;
-/** No program publishes this many messages a second, so the clock need not be read for each. */
-const unreachablePerSecond = 10_000_000;
 
-/** A message waits for its own subscribers, or for something that concerns all messages. */
-type Hold = 'subscribers' | 'all' | undefined;
+/** A message waits for its own readers, or for something that concerns all messages. */
+type Hold = 'readers' | 'all' | undefined;
 
 const memoryOf = ({ content, bytes }: Checked) =>
   overheadBytes + (typeof content === 'string' ? memoryOfText(content) : bytes);
 
 export class PublishQueue {
-  /** Gives the rate limit that holds at the moment, if there is one. */
-  allowance: () => Allowance | undefined = () => undefined;
   private readonly ofProgram = new Fifo<Checked>();
   /** The messages of each caller that has any. A client publishes one message at a time. */
   private readonly callers = new Set<Fifo<Checked>>();
@@ -55,6 +51,7 @@ export class PublishQueue {
     private readonly members: Members,
     private readonly streams: Streams,
     private readonly publisher: Publisher,
+    private readonly rate: PublishRate,
   ) {
     this.share = context.memory.shares.outgoing;
     this.share.owners.push(() => sumOf(this.callers, (waiting) => sumOf(waiting, memoryOf)));
@@ -65,17 +62,12 @@ export class PublishQueue {
     return this.ofProgram.length > 0 && this.ofProgram.at(0)?.topic === undefined;
   }
 
-  /** Counts a message against the allowance, unless it comes too early. */
-  takeTurn(): boolean {
-    const allowance = this.allowance();
-    if (allowance === undefined || allowance.perSecond >= unreachablePerSecond) return true;
-    return allowance.bucket.take(this.nowMs);
-  }
-
   add(message: Checked): void {
     const { waitsForTurn, isOfClient } = message.options;
-    if (!waitsForTurn && !this.takeTurn()) {
-      const cause = `this peer may publish ${this.allowance()?.perSecond} messages a second`;
+    const isGossip = this.publisher.isGossip(message);
+    if (!waitsForTurn && !this.rate.take(isGossip)) {
+      const perSecond = this.rate.allowanceFor(isGossip)?.perSecond;
+      const cause = `this peer may publish ${perSecond} messages a second`;
       const remedy = 'wait, or publish several lines as one message';
       const text = `${cause}, or its neighbors would refuse them: ${remedy}`;
       return message.done(refusal('TOO_MANY_MESSAGES', text));
@@ -84,7 +76,7 @@ export class PublishQueue {
       !this.isSending && !this.holdsAll && (isOfClient || this.ofProgram.length === 0);
     const hold = isFirst ? this.checkHold(message) : 'all';
     if (hold === undefined) this.sendAtOnce(message);
-    else if (hold === 'subscribers' && this.mayGoAhead(message)) this.sendAhead(message);
+    else if (hold === 'readers' && this.mayGoAhead(message)) this.sendAhead(message);
     else this.enqueue(message, isFirst);
   }
 
@@ -106,7 +98,7 @@ export class PublishQueue {
     const waiting = options.isOfClient ? new Fifo<Checked>() : this.ofProgram;
     const message =
       text === undefined
-        ? { ...given, content: detachedBytes(content), isCopy: true }
+        ? { ...given, content: detachedBytes(content) }
         : { ...given, content: detached(text) };
     this.charge(message, 1);
     waiting.push(message);
@@ -131,7 +123,7 @@ export class PublishQueue {
   /** A long message that waits only for room would have to be copied. Its caller waits instead. */
   private mayGoAhead({ isLarge, wantsReceipt, bytes, options }: Checked): boolean {
     if (!isLarge || wantsReceipt || this.streams.own?.takesExcess(bytes) !== true) return false;
-    return !options.waitsForTurn || this.takeTurn();
+    return !options.waitsForTurn || this.rate.take(false);
   }
 
   private sendAhead(message: Checked): void {
@@ -211,14 +203,18 @@ export class PublishQueue {
     const { waitsForTurn } = message.options;
     own?.limitTurn();
     if (waitsForTurn && life.holdForMeeting(this.sendWaiting)) return this.holdAll();
-    if (life.phase === 'joining' && !this.publisher.isGossip(message))
+    const isGossip = this.publisher.isGossip(message);
+    if (life.phase === 'joining' && !isGossip) {
       this.members.whenSettled(this.sendWaiting);
-    else if (own?.mustWait(message.topic)) {
+      return this.holdAll();
+    }
+    if (own?.mustWait(message.topic)) {
       own.queue = this;
-      return 'subscribers';
-    } else if (!waitsForTurn || this.takeTurn()) return undefined;
-    else this.timer.set(this.allowance()?.bucket.readyAtMs(this.nowMs) ?? 0);
-    return this.holdAll();
+      return 'readers';
+    }
+    if (!waitsForTurn || this.rate.take(isGossip)) return undefined;
+    this.timer.set(this.rate.allowanceFor(isGossip)?.bucket.readyAtMs(this.nowMs) ?? 0);
+    return this.rate.isSlowed(isGossip) && this.closing === undefined ? 'readers' : this.holdAll();
   }
 
   /** A closing peer waits only for its subscribers, so it refuses what waits for anything else. */

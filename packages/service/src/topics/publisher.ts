@@ -2,9 +2,9 @@
  * Checks and sends one message of this peer, and collects its receipts if they are wanted. Between
  * `check` and `send`, a message may wait in the `PublishQueue`.
  *
- * A message goes into the peer's stream. It is also flooded as a numbered line while old nodes are
- * present, and always if it is the assignment's gossip: one short line of text without a topic, at
- * the assignment's rates. Any content that a line cannot hold is a *large* message.
+ * A message goes into the peer's stream. A *plain* message is one short line of text without a
+ * topic, and may also be flooded as the assignment's gossip (`NumberedLines`). A *large* message is
+ * bytes, a text beyond that length, or a text without a topic that gossip cannot hold.
  */
 
 import type { PublishResult } from '@hearsay/common/api';
@@ -13,11 +13,10 @@ import { messageIdOf } from '@hearsay/common/protocol/message';
 import { failure, success } from '@hearsay/common/result';
 import { bytesOf, ended, namesAuthor, publishRefusal, refusal, tooManyCalls } from '../checks.js';
 import type { ServiceContext } from '../context.js';
-import type { SentListener } from '../streams/own-stream.js';
+import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import type { Streams } from '../streams/streams.js';
 import { detached } from '../text-memory.js';
 import type { Checked, Done, PublishOptions, Sent } from '../types.js';
-import { fitsLine } from '../wire/compat/topic-lines.js';
 import { isPlainName, keyOf, packed, unpacked } from '../wire/topic-key.js';
 import type { Delivery } from './delivery.js';
 import { messageOf } from './message-object.js';
@@ -25,14 +24,6 @@ import type { NumberedLines } from './numbered-lines.js';
 import { hasUsualRate } from './publish-rate.js';
 import type { Receipts } from './receipts.js';
 import type { Subscriptions } from './subscriptions.js';
-
-/** While this route is needed, it replaces batches, which some nodes cannot read. */
-export interface FallbackRoute {
-  readonly isNeeded: boolean;
-  /** Says why the route has no room for a message now, if so. */
-  whyFull(message: Checked): string | undefined;
-  send(message: Checked, onSent: SentListener | undefined): Sent;
-}
 
 /** Without receipts, no other option matters. Sharing these saves memory while messages wait. */
 const usualOptions = { waitsForTurn: true };
@@ -51,7 +42,7 @@ export class Publisher {
     private readonly receipts: Receipts,
     private readonly streams: Streams,
     private readonly lines: NumberedLines,
-    private readonly bridge: FallbackRoute,
+    private readonly classic: ClassicNeighbors,
   ) {
     this.limitsAllTopics = hasUsualRate(context.peer.limits);
   }
@@ -94,7 +85,6 @@ export class Publisher {
       name,
       content,
       isLarge,
-      isCopy: false,
       wantsReceipt,
       bytes,
       givenBytes,
@@ -107,11 +97,8 @@ export class Publisher {
   }
 
   private fitsOneLine(topic: string | undefined, content: string | Uint8Array, bytes: number) {
-    if (typeof content !== 'string') return false;
-    const { textBytesMax } = this;
-    if (bytes > textBytesMax) return false;
-    if (topic === undefined) return suitsGossipLine(content, this.headerBytes);
-    return fitsLine(topic, content, textBytesMax);
+    if (typeof content !== 'string' || bytes > this.textBytesMax) return false;
+    return topic !== undefined || suitsGossipLine(content, this.headerBytes);
   }
 
   /** A user may not know that a text is a large message, so the error says why it is one. */
@@ -135,7 +122,7 @@ export class Publisher {
 
   // Sending
 
-  /** Whether a message travels as gossip even without old nodes, which needs no member list. */
+  /** Whether a message travels as gossip, which needs no member list. */
   isGossip(message: Checked): boolean {
     return fitsGossip(message) && this.lines.prefersGossip;
   }
@@ -144,19 +131,16 @@ export class Publisher {
   send(message: Checked): void {
     const { context, subscriptions, streams } = this;
     const { done, name } = message;
-    const hasOldNodes = this.bridge.isNeeded;
-    const isGossip =
-      name === undefined && fitsGossip(message) && (hasOldNodes || this.lines.prefersGossip);
-    const isBridged = hasOldNodes && !isGossip;
-    const mayBeRefused =
-      isBridged || message.bytes === 0 || this.limitsAllTopics || subscriptions.index.hasTerms;
-    const problem = mayBeRefused ? this.refusalOf(message, isBridged) : undefined;
+    const isGossip = this.isGossip(message);
+    const isLimited = this.limitsAllTopics || subscriptions.index.hasTerms;
+    const problem = isLimited ? this.takeFromLimits(message) : undefined;
     if (problem !== undefined) return done(problem);
     if (message.wantsReceipt && !this.receipts.hasRoom) return done(tooManyCalls);
-    const receipts = message.wantsReceipt ? this.receipts.expect(message, isBridged) : undefined;
+    const receipts = message.wantsReceipt
+      ? this.receipts.expect(message, this.classic.arePresent())
+      : undefined;
     let sent: Sent | string;
     if (isGossip) sent = this.lines.send(message.content as string);
-    else if (isBridged) sent = this.bridge.send(message, receipts?.onSent);
     else {
       const own = streams.own ?? streams.openOwn();
       const id = own.stream.idAt(own.next);
@@ -171,30 +155,17 @@ export class Publisher {
       this.deliverToSelf(message, sent);
     if (subscriptions.budget.mustYield()) streams.own?.fillTurn();
     if (receipts !== undefined) return receipts.collect(sent);
-    sent.release?.(false);
     const { sentTo } = sent;
     if (name === undefined && !message.isLarge) done(success({ sentTo }));
     else done(success({ sentTo, recipients: this.receipts.recipientsOf(message).length }));
   }
 
   /** A message that is not refused counts against the limits of its topic. */
-  private refusalOf(message: Checked, isBridged: boolean) {
-    const { context, delivery, subscriptions } = this;
-    const { topic, name, bytes, givenBytes } = message;
-    const full = isBridged ? this.bridge.whyFull(message) : undefined;
-    if (full !== undefined) return tooMany(full);
+  private takeFromLimits({ topic, name, givenBytes }: Checked) {
+    const { limiter } = this.delivery;
     if (topic === undefined || name === undefined) return undefined;
-    const old = bytes === 0 && (isBridged ? 'a member' : subscriptions.oldSubscriberOf(topic));
-    if (old) {
-      const cause = `${old} runs an older version, which cannot receive an empty message`;
-      return refusal('INVALID_TEXT', `${cause}: upgrade it, or give at least one character`);
-    }
-    if (isBridged && bytes > context.peer.limits.contentBytesMax) {
-      const cause = 'with the long name of its topic, the message is too long for older members';
-      return refusal('TEXT_TOO_LONG', `${cause}: shorten one of them`);
-    }
-    const isLimited = this.limitsAllTopics || delivery.limiter.isLimited(topic);
-    return isLimited ? delivery.limiter.takeOwn(topic, name, givenBytes) : undefined;
+    const isLimited = this.limitsAllTopics || limiter.isLimited(topic);
+    return isLimited ? limiter.takeOwn(topic, name, givenBytes) : undefined;
   }
 
   private record(message: Checked, sent: Sent): void {

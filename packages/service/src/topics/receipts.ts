@@ -33,16 +33,16 @@ export class Receipts {
   }
 
   /** Call `collect` when the message is sent. The call of its user ends with the last receipt. */
-  expect(message: Checked, hasOldNodes: boolean) {
+  expect(message: Checked, hasClassic: boolean) {
     const { topic, bytes, options, done } = message;
     const { context, members, answers } = this;
     const { onProgress, timeoutMs = context.peer.limits.deliveryMs } = options;
-    // A peer without a record may only be slow, unless old nodes are known to be present.
+    // A peer without a record may only be slow, unless classic programs are known to be present.
     const undescribed = topic === undefined ? members.withoutAgent() : [];
-    const unable = hasOldNodes ? undescribed : [];
+    const unable = hasClassic ? undescribed : [];
     const described = this.recipientsOf(message);
     const expected =
-      hasOldNodes || undescribed.length === 0 ? described : [...described, ...undescribed];
+      hasClassic || undescribed.length === 0 ? described : [...described, ...undescribed];
     let recipients = expected.length + unable.length;
     let [sentBytes, deliveredTo, isOver] = [0, 0, false];
     const report = () => {
@@ -69,7 +69,6 @@ export class Receipts {
         onEnd: ({ answers: given, silent }) => {
           isOver = true;
           share.add(-heldBytes);
-          sent.release?.(true);
           const missing = [
             ...given.flatMap(({ address, name, error }) =>
               error === undefined ? [] : { address, name, reason: error },
@@ -102,5 +101,5 @@ export class Receipts {
   }
 }
 
-const unableReason = 'classic or older program, or behind one';
+const unableReason = 'classic program, or behind one';
 const unconfirmed = failure({ ...ended, unconfirmed: true } as const);

@@ -53,9 +53,8 @@ export class RoundTrips {
   /** @param authors the caller gets messages from these members. */
   start(done: () => void, authors?: ReadonlyMap<NodeId, unknown>): void {
     const { turn, peer } = this.context;
-    const links = [...this.streams.links.open.values()].filter(({ can }) => can.sync);
-    if (links.length === 0) return done();
-    let open = links.map((link) => this.tripsOf(link));
+    let open = Array.from(this.streams.links.open.values(), (link) => this.tripsOf(link));
+    if (open.length === 0) return done();
     if (this.isNumberUsed) this.number += 1;
     this.isNumberUsed = false;
     for (const trips of open) trips.link.wake(trips);
@@ -106,7 +105,7 @@ export class RoundTrips {
   private nextFrame(trips: Trips): Frame | undefined {
     const { link, owed } = trips;
     const { subscriptions, number } = this;
-    if (trips.asked < number && link.can.sync) {
+    if (trips.asked < number) {
       trips.asked = number;
       this.isNumberUsed = true;
       return frameOf({ type: 'sync', number, version: subscriptions.own.version });
@@ -133,7 +132,7 @@ export class RoundTrips {
     const isConcerned = authors !== undefined && (isAnswered || authors.has(link.neighbor.id));
     const quietMs = nowMs < trips.missedMs + missMs ? silenceMs.afterMiss : silenceMs.usual;
     const heardMs = Math.max(startMs, link.connection.lastActiveMs);
-    const silentMs = heardMs + 2 * (link.pacer?.usualRoundTripMs ?? 0) + quietMs;
+    const silentMs = heardMs + 2 * link.pacer.usualRoundTripMs + quietMs;
     // Without a wish for the messages, the answer alone says that the neighbor has counted.
     if (isAnswered && !isConcerned) return false;
     const endMs = isConcerned ? lateMs : Math.min(lateMs, silentMs);

@@ -3,8 +3,7 @@
  * `TopicExchange` brings to the others. A change writes no member record, so nothing is flooded.
  *
  * A record names the version that the list had when it was written, and holds a short list itself.
- * A member with a longer list joins when that list has arrived. Old nodes read and write only
- * records, so while one of them is a member, each change also writes a record (`TopicLists`).
+ * A member with a longer list joins when that list has arrived.
  */
 
 import type { NodeId } from '@hearsay/common/address';
@@ -50,8 +49,7 @@ export class Subscriptions {
     this.own = own;
     const step = context.turn.step('subscriptions', () => this.flush());
     const flushSoon = () => context.turn.request(step);
-    const onOldMembers = () => this.updateRecord();
-    const others = new OtherTopics(context, members, this.index, own, onOldMembers, flushSoon);
+    const others = new OtherTopics(context, members, this.index, own, flushSoon);
     this.others = others;
     this.needsTimer = peer.timers.create(() => this.checkNeeds());
     const { topics = {} } = members.profile;
@@ -73,7 +71,7 @@ export class Subscriptions {
     );
     members.own.currentTopics = () => {
       this.sendChanges();
-      return { own, areForOldNodes: others.hasOldMembers };
+      return { own };
     };
     members.listeners.add(() => this.checkNeedsSoon());
   }
@@ -83,23 +81,12 @@ export class Subscriptions {
   /** Sends the pending changes to the neighbors. */
   flush(): void {
     this.table.endTurn();
-    if (this.sendChanges() && this.others.hasOldMembers) this.updateRecord();
+    this.sendChanges();
   }
 
-  private sendChanges(): boolean {
-    const hasChanged = this.own.write();
-    if (hasChanged) this.others.exchange.ownChanged();
+  private sendChanges(): void {
+    if (this.own.write()) this.others.exchange.ownChanged();
     this.others.exchange.flush();
-    return hasChanged;
-  }
-
-  /** Old nodes need a record with the current topics. Without them, no peer should fetch a list. */
-  private updateRecord(): void {
-    const { topicsVersion, hasMoreTopics, topicsHash } = this.members.profile;
-    const isOutdated = this.others.hasOldMembers
-      ? topicsVersion !== this.own.version || (hasMoreTopics && topicsHash === undefined)
-      : topicsHash !== undefined;
-    if (isOutdated && this.members.isActive) this.members.own.announce();
   }
 
   // Other members
@@ -109,11 +96,6 @@ export class Subscriptions {
     const list = this.others.lists.get(link.neighbor.id);
     const run = this.others.exchange.runOf(link.neighbor);
     return run !== undefined && list?.run === run ? list.version : undefined;
-  }
-
-  /** A live subscriber that runs an older version, if there is one. */
-  oldSubscriberOf(key: string): NodeId | undefined {
-    return this.index.subscribersOf(key).find((member) => this.others.oldMembers.has(member));
   }
 
   hasTopics(member: NodeId): boolean {
@@ -155,11 +137,11 @@ export class Subscriptions {
   private checkNeeds(): void {
     const before = this.unreached;
     const unreached = [...this.others.lists.keys()].filter((member) => {
-      const { status, profile } = this.members.entries.get(member)?.claim ?? {};
+      const { status } = this.members.entries.get(member)?.claim ?? {};
       const neighbor = this.context.neighbors.get(member);
       const isThere = status === 'alive' || (status === 'suspect' && before.has(member));
       const isReached = neighbor?.isAnswering && this.others.exchange.runOf(neighbor) !== undefined;
-      return isThere && !isReached && profile?.topicsVersion !== undefined;
+      return isThere && !isReached;
     });
     this.unreached = new Set(unreached);
     this.others.exchange.need(unreached.filter((member) => before.has(member)));

@@ -84,13 +84,13 @@ export class TopicExchange {
     this.retryTimer = peer.timers.create(() => this.askSoon());
   }
 
-  /** The process at the other end of a neighbor's link, if it exchanges logs. */
+  /** The process at the other end of a neighbor's link, once it has named itself. */
   runOf(neighbor: Neighbor): number | undefined {
     return this.exchanges.get(neighbor)?.run;
   }
 
   add(link: Link): void {
-    if (!link.can.exchangeTopics || this.exchanges.has(link.neighbor)) return;
+    if (this.exchanges.has(link.neighbor)) return;
     const { own, run } = this;
     // Notes on members that never appear must not crowd out later ones.
     const offers = new BoundedMap<NodeId, ListNote>(this.peer.limits.memberPeersMax);

@@ -20,14 +20,12 @@ interface Limit {
 
 type Limits = { readonly rate: Limit; readonly size: Limit };
 
-/** A message may come both in its stream and as a flooded line, so each way counts separately. */
-type Way = 'own' | 'stream' | 'line';
-
 export class TopicLimiter {
   /** The strictest of each array of stated limits, at a revision of the member list. */
   private readonly strictest = new WeakMap<object, Limits & { revision: number }>();
   private readonly unlimited: Limits;
-  private readonly rates: Record<Way, RateLimiter>;
+  private readonly ownRates: RateLimiter;
+  private readonly otherRates: RateLimiter;
 
   constructor(
     private readonly peer: HostContext,
@@ -39,13 +37,13 @@ export class TopicLimiter {
       rate: { value: topicMessagesPerSecondMax },
       size: { value: contentBytesMax },
     };
-    const counter = () => new RateLimiter(1, 1, peer.limits.countedMakersMax);
-    this.rates = { own: counter(), stream: counter(), line: counter() };
+    this.ownRates = new RateLimiter(1, 1, peer.limits.countedMakersMax);
+    this.otherRates = new RateLimiter(1, 1, peer.limits.countedMakersMax);
   }
 
   /** Counts a message of this peer, unless it exceeds a limit. */
   takeOwn(topic: string, name: string, bytes: number) {
-    const { runtime, selfId } = this.peer;
+    const { runtime } = this.peer;
     const { rate, size } = this.limitsOf(topic);
     const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
     if (bytes > size.value) {
@@ -55,7 +53,8 @@ export class TopicLimiter {
       return refusal('TEXT_TOO_LONG', message);
     }
     const nowMs = runtime.monotonicMs();
-    const bucket = this.bucketOf('own', topic, selfId, rate.value, Math.max(1, rate.value));
+    const burst = Math.max(1, rate.value);
+    const bucket = this.ownRates.bucketOf(`${topic} ${rate.value}`, burst, rate.value);
     if (bucket.take(nowMs)) return undefined;
     const message =
       `the topic ${quote(name)} takes ${rate.value} per second from each peer${setBy(rate)}: ` +
@@ -70,17 +69,13 @@ export class TopicLimiter {
   }
 
   /** Counts a message of another peer at a time. @returns the limit that it exceeds. */
-  take(way: Way, topic: string, bytes: number, author: NodeId, atMs: number): string | undefined {
+  take(topic: string, bytes: number, author: NodeId, atMs: number): string | undefined {
     const { limits } = this.peer;
     const { rate, size } = this.limitsOf(topic);
     if (bytes > size.value) return 'too large for its topic';
     const burst = 2 + (rate.value * limits.topicBurstMs) / 1_000;
-    const bucket = this.bucketOf(way, topic, author, rate.value, burst);
+    const bucket = this.otherRates.bucketOf(`${topic} ${author} ${rate.value}`, burst, rate.value);
     return bucket.take(atMs) ? undefined : 'too many messages on its topic';
-  }
-
-  private bucketOf(way: Way, topic: string, author: NodeId, rate: number, burst: number) {
-    return this.rates[way].bucketOf(`${topic} ${author} ${rate}`, burst, rate);
   }
 
   private limitsOf(topic: string): Limits {

@@ -31,37 +31,14 @@ export class Validation {
   /** The checks that begin when fewer messages wait for a verdict. */
   private readonly queued = new Fifo<() => void>();
   private isStarting = false;
-  /** A numbered line comes both by flooding and in its stream, and gets one verdict. */
-  private readonly shared: BoundedMap<string, Done[] | { refusal: string | undefined }>;
 
   constructor(private readonly context: ServiceContext) {
     this.rejections = new BoundedMap(context.peer.limits.countedMakersMax);
-    this.shared = new BoundedMap(context.peer.limits.recentMessagesMax);
   }
 
   /** Whether a peer has nothing to check, which is the usual case. */
   get isIdle(): boolean {
     return this.validators.size + this.rejections.size === 0;
-  }
-
-  /** A flooded message cannot wait, since its sender gets no backpressure. */
-  refusalOf(topic: string | undefined): string | undefined {
-    const isFull = this.waitingCount >= this.context.peer.limits.validatedMessagesMax;
-    return isFull && this.validators.has(topic ?? '') ? 'the validator is too slow' : undefined;
-  }
-
-  /** Checks a message that may come twice. */
-  checkOnce(message: Message, neighbor: Neighbor | undefined, done: Done): void {
-    if (this.isIdle) return done(undefined);
-    const known = this.shared.get(message.id);
-    if (Array.isArray(known)) return void known.push(done);
-    if (known !== undefined) return done(known.refusal);
-    const waiting = [done];
-    this.shared.set(message.id, waiting);
-    this.check(message, neighbor, (refusal) => {
-      this.shared.set(message.id, { refusal });
-      for (const one of waiting) one(refusal);
-    });
   }
 
   check(message: Message, neighbor: Neighbor | undefined, done: Done): void {

@@ -1,5 +1,5 @@
 /**
- * The messages of the extension `agent`: members, topics, queries and large messages. Each ends
+ * The messages of the extension `agent`: members, queries, requests and answers. Most of them end
  * with JSON, in which unknown fields are ignored. Decoding never throws.
  */
 
@@ -12,15 +12,8 @@ import {
   type Profile,
 } from '@hearsay/common/protocol/member-profile';
 import { SERVICE_LIMITS } from '../limits.js';
-import { hiddenFieldsIn } from './compat/member-record.js';
-import {
-  type ContentMessage,
-  decodeContentMessage,
-  encodeContentMessage,
-  type TopicBody,
-  topicBodies,
-} from './compat/topic-lines.js';
 import * as is from './field-checks.js';
+import { marksIn } from './member-record.js';
 import { areTerms } from './topics-frame.js';
 
 export const agentExtension = 'agent';
@@ -31,11 +24,11 @@ export const memberStatuses = ['alive', 'suspect', 'dead', 'left'] as const;
 export type MemberStatus = (typeof memberStatuses)[number];
 
 const isTags = is.recordOf(isKey, isPrintable);
-export const isTopics = is.recordOf(isTopicKey, areTerms);
+const isTopics = is.recordOf(isTopicKey, areTerms);
 
 const isProfile = is.objectOf({
   version: isPrintable,
-  run: is.optional(is.integer),
+  run: is.integer,
   name: is.optional(isPrintable),
   tags: is.optional(isTags),
   topics: is.optional(isTopics),
@@ -49,8 +42,6 @@ const isQuery = is.objectOf({
   direct: is.mark,
 });
 
-const broadcastBodies = { ...topicBodies, Query: isQuery };
-
 /** This identifies a request, and the only process that may run it. */
 export type RequestKey = readonly [run: number, number: number, receiverRun: number];
 export const isRequestKey = is.where(
@@ -62,8 +53,8 @@ export const isRequestKey = is.where(
 const encodings = ['bytes', 'utf8', 'utf16le'] as const;
 export type Part = readonly [index: number, totalBytes: number, (typeof encodings)[number]];
 
-/** Only members that have said `takesParts` get these fields. */
-export const newerDirectFields = {
+/** In a `direct` frame, these rare fields follow the others in an object. */
+export const extraDirectFields = {
   /** The bytes of this message are one part of a long content, or the bytes of an answer. */
   part: is.optional(
     is.where(
@@ -86,9 +77,9 @@ const isDirectBody = is.objectOf({
   ms: is.optional(is.positiveUpTo(SERVICE_LIMITS.queryMsMax)),
   base64: is.mark,
   once: is.optional(isRequestKey),
-  /** A request repeats this mark of its author's record, which a new member may not have yet. */
+  /** Each request has this mark. */
   takesParts: is.mark,
-  ...newerDirectFields,
+  ...extraDirectFields,
 });
 
 /** `Member:status:ip:port:incarnation:profile` */
@@ -100,28 +91,23 @@ export interface MemberClaim {
   readonly profile: Profile;
   /** The text after the status, as the member wrote and signed it. */
   readonly record: string;
-  /** The topic list with the record's hash, once it is known. */
-  readonly topicsText?: string | undefined;
 }
 
-/** A text on a topic, the hash of a large message, or a query. */
-export type BroadcastBody = TopicBody | QueryBody;
+export type QueryBody = is.Checked<typeof isQuery>;
 
-export type QueryBody = { readonly type: 'Query' } & is.Checked<typeof isQuery>;
-
-/** `Type:ts:ip:port:n:body`, for all peers that offer the extension. */
+/** `Query:ts:ip:port:n:body`, for all peers that offer the extension. */
 export interface Broadcast {
   readonly kind: 'broadcast';
   readonly timestamp: string;
   readonly author: NodeId;
   readonly number: number;
-  readonly body: BroadcastBody;
+  readonly body: QueryBody;
 }
 
-/** `Type:id:ip:port:body`, for one peer: an answer or a receipt, a request, or a topic list. */
+/** `Type:id:ip:port:body`, for one peer: an answer, a receipt or a request. */
 export interface DirectMessage {
   readonly kind: 'direct';
-  readonly type: 'Answer' | 'Request' | 'Topics';
+  readonly type: 'Answer' | 'Request';
   readonly id: string;
   readonly from: NodeId;
   readonly body: is.Checked<typeof isDirectBody>;
@@ -142,6 +128,7 @@ export function withData(message: DirectMessage): DirectMessage {
   return { ...message, body: { ...rest, text: '' }, data: Buffer.from(text, 'base64') };
 }
 
+export const queryTitle = 'Query:';
 export const probeTitle = 'Member Probe:';
 export const probeAnswers = { here: 'Member Here', absent: 'Member Absent' } as const;
 
@@ -154,21 +141,18 @@ export type AgentWireMessage =
   /** `Member Unreached:ip:port:incarnation`: a probe of that record got no answer. */
   | { readonly kind: 'unreached'; readonly address: NodeId; readonly incarnation: number }
   | Broadcast
-  | DirectMessage
-  | ContentMessage;
+  | DirectMessage;
 
 const address = String.raw`((?:[\d.]+|\[[^\]]*\]):\d{1,5})`;
 const json = String.raw`(\{.*\})(?::Signed:[\w-]+:[\w-]+)?`;
 const id = '([0-9a-f]{16})';
 const wholeText = (source: string) => new RegExp(`^${source}$`, 's');
 const memberPattern = wholeText(String.raw`Member:(\w+):(${address}:(\d{1,15}):${json})`);
-const broadcastTitlePattern = /^(Topic|Large|Query):/;
 const broadcastPattern = wholeText(
-  String.raw`(Topic|Large|Query):(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
+  String.raw`${queryTitle}(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
 );
-const titlePattern =
-  /^(?:Members?|Member (?:Probe|Unreached)|Topics?|Large|Query|Answer|Request|Content \w+|Block):/;
-const directPattern = wholeText(`(Answer|Request|Topics):${id}:${address}:${json}`);
+const titlePattern = /^(?:Members?|Member (?:Probe|Unreached)|Query|Answer|Request):/;
+const directPattern = wholeText(`(Answer|Request):${id}:${address}:${json}`);
 const sumPattern = wholeText('Members:([0-9a-f]{8})');
 const probePattern = wholeText(String.raw`${probeTitle}(-?\d{1,15})`);
 const unreachedPattern = wholeText(String.raw`Member Unreached:${address}:(\d{1,15})`);
@@ -177,15 +161,8 @@ export function hasAgentTitle(text: string): boolean {
   return titlePattern.test(text);
 }
 
-/** The type of a broadcast, without decoding it; undefined for any other text. */
-export function broadcastTypeOf(text: string): BroadcastBody['type'] | undefined {
-  return broadcastTitlePattern.exec(text)?.[1] as BroadcastBody['type'] | undefined;
-}
-
 /** Undefined if the text is no message of this extension. */
 export function decodeAgentMessage(text: string): AgentWireMessage | undefined {
-  const content = decodeContentMessage(text);
-  if (content !== undefined) return content;
   const [, sum] = sumPattern.exec(text) ?? [];
   if (sum !== undefined) return { kind: 'members', sum };
   return decodeBroadcast(text) ?? decodeMember(text) ?? decodeDirect(text) ?? decodeProbe(text);
@@ -205,18 +182,15 @@ function decodeMember(text: string): MemberClaim | undefined {
   const status = memberStatuses.find((one) => one === word);
   const [member, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (status === undefined || member === undefined || !isProfile(fields)) return;
-  const profile = { ...fields, ...hiddenFieldsIn(body) } as Profile;
+  const profile = { ...fields, ...marksIn(body) } as Profile;
   return { kind: 'member', status, address: member, incarnation: Number(number), profile, record };
 }
 
 function decodeBroadcast(text: string): Broadcast | undefined {
-  const [, type, timestamp = '', addressText = '', number, body] =
-    broadcastPattern.exec(text) ?? [];
+  const [, timestamp = '', addressText = '', number, body] = broadcastPattern.exec(text) ?? [];
   const [author, fields] = [parseNodeId(addressText), body && parseObject(body)];
-  if (author === undefined || !fields) return;
-  if (!broadcastBodies[type as BroadcastBody['type']](fields)) return;
-  const typed = { ...fields, type } as BroadcastBody;
-  return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
+  if (author === undefined || !isQuery(fields)) return;
+  return { kind: 'broadcast', timestamp, author, number: Number(number), body: fields };
 }
 
 function decodeDirect(text: string): DirectMessage | undefined {
@@ -239,13 +213,9 @@ export function encodeAgentMessage(message: AgentWireMessage): string {
       return `Member Unreached:${message.address}:${message.incarnation}`;
     case 'broadcast': {
       const { timestamp, author, number, body } = message;
-      const { type, ...fields } = body;
-      return `${type}:${timestamp}:${author}:${number}:${JSON.stringify(fields)}`;
+      return `${queryTitle}${timestamp}:${author}:${number}:${JSON.stringify(body)}`;
     }
     case 'direct':
       return `${message.type}:${message.id}:${message.from}:${JSON.stringify(message.body)}`;
-    case 'content':
-    case 'block':
-      return encodeContentMessage(message);
   }
 }

@@ -7,10 +7,10 @@
  * 32-bit length and the content. A message's ID is the SHA-256 of the stream's name, with the
  * message's number in the hexadecimal digits 7 to 16.
  *
- * A message that older versions must get travels in one of their lines: gossip, `Topic` or `Large`.
- * Such a *numbered line* also names its stream and its number, so it is the header of a batch of
- * one message. An *excerpt* is a batch from which the author has left out some messages. It keeps
- * the header, so its hash does not fit. Decoding never throws.
+ * A message that classic programs must get travels as a line of gossip. Such a *numbered line* also
+ * names its stream and its number, so it is the header of a batch of one message. An *excerpt* is a
+ * batch from which the author has left out some messages. It keeps the header, so its hash does not
+ * fit. Decoding never throws.
  */
 
 import { hash } from 'node:crypto';
@@ -20,8 +20,6 @@ import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { isTopicKey } from '@hearsay/common/protocol/member-profile';
 import { formatTimestamp, type MessageId, timestampMs } from '@hearsay/common/protocol/message';
 import { SERVICE_LIMITS } from '../limits.js';
-import { decodeAgentMessage } from './agent-message.js';
-import { headerOfLine } from './compat/topic-lines.js';
 
 /** One message of a batch. */
 export interface Entry {
@@ -39,11 +37,6 @@ export interface NewEntry extends Omit<Entry, 'content'> {
   readonly isLarge?: boolean;
 }
 
-/** A plain message is one of the assignment: one short line of text without a topic. */
-export function isPlain({ topic, content }: Pick<Entry, 'topic' | 'content'>): boolean {
-  return topic === undefined && typeof content === 'string';
-}
-
 /** What identifies the first message of a batch. */
 export interface BatchHead {
   readonly author: NodeId;
@@ -53,7 +46,7 @@ export interface BatchHead {
 }
 
 export interface Batch extends BatchHead {
-  readonly form: 'Batch' | 'Gossip' | 'Topic' | 'Large';
+  readonly form: 'Batch' | 'Gossip';
   readonly header: string;
   /** The number of the last message. */
   readonly last: number;
@@ -67,7 +60,7 @@ const receiptFlag = 2;
 const sameTopicFlag = 4;
 /** This byte alone stands for a message that is left out of an excerpt. */
 const omittedFlag = 8;
-/** A relay of 0.1.2 drops a batch with an empty content, so a space stands in for that. */
+/** The content is empty. Its length is then 1, and a space stands in its place. */
 const emptyFlag = 16;
 /** The flags and the length of the content. A new topic adds its length and its name. */
 export const entryHeadBytes = 5;
@@ -180,7 +173,7 @@ export interface Header extends BatchHead {
   readonly count: number;
   /** The hash of the body. */
   readonly sha256?: string | undefined;
-  readonly topic?: string | undefined;
+  /** The message of a numbered line. */
   readonly text?: string;
 }
 
@@ -205,16 +198,12 @@ export function decodeHeader(line: string, isSigned: boolean): Header | undefine
 
 function decodeNumberedLine(line: string): Header | undefined {
   const gossip = decodeStandard(line);
-  if (gossip.ok && gossip.value.kind === 'gossip') {
-    const { timestamp, ip, port, number: first, text } = gossip.value;
-    const [, time, run] = runPattern.exec(timestamp) ?? [];
-    if (time === undefined || !text) return undefined;
-    const [author, sentAt] = [formatEndpoint(ip, port), Math.round(timestampMs(time))];
-    return { form: 'Gossip', author, run: Number(run), first, sentAt, count: 1, text };
-  }
-  const message = decodeAgentMessage(line);
-  if (message?.kind !== 'broadcast') return undefined;
-  return message.body.type === 'Query' ? undefined : headerOfLine(message, message.body);
+  if (!gossip.ok || gossip.value.kind !== 'gossip') return undefined;
+  const { timestamp, ip, port, number: first, text } = gossip.value;
+  const [, time, run] = runPattern.exec(timestamp) ?? [];
+  if (time === undefined || !text) return undefined;
+  const [author, sentAt] = [formatEndpoint(ip, port), Math.round(timestampMs(time))];
+  return { form: 'Gossip', author, run: Number(run), first, sentAt, count: 1, text };
 }
 
 /**
@@ -232,15 +221,14 @@ export function decodeBatch(
   const header = bytes.toString(undefined, 0, end);
   const head = decodeHeader(header, isSigned);
   if (head === undefined) return undefined;
-  const { form, author, run, first, sentAt, count, sha256, topic, text } = head;
-  const isHashed = form === 'Large' || (form === 'Batch' && isSigned && origin === 'relay');
+  const { form, author, run, first, sentAt, count, sha256, text } = head;
+  const isHashed = form === 'Batch' && isSigned && origin === 'relay';
   if (isHashed && hash('sha256', bytes.subarray(end + 1), 'hex') !== sha256) return undefined;
   if (text !== undefined && bytes.length > end + 1) return undefined;
   const entries =
-    form === 'Batch'
+    text === undefined
       ? decodeBody(bytes, end + 1, count, origin === 'excerpt')
-      : // As in older versions, only the recipients of `Large` send a receipt.
-        [{ topic, content: text ?? bytes.subarray(end + 1), wantsReceipt: form === 'Large' }];
+      : [{ topic: undefined, content: text, wantsReceipt: false }];
   return entries && { form, author, run, first, last: first + count - 1, sentAt, header, entries };
 }
 
@@ -267,7 +255,7 @@ export function idAfter(id: MessageId, distance: number): MessageId {
   return id.slice(0, 6) + number.toString(16).padStart(10, '0');
 }
 
-/** A numbered line has the ID under which older versions know it. */
+/** A numbered line has the ID that it has as gossip. */
 export function idOf(batch: Batch, index: number, ofStream: (number: number) => string): string {
   return batch.form === 'Batch'
     ? ofStream(batch.first + index)

@@ -8,13 +8,13 @@ import { binaryHeadBytes, encodeBinaryFrame } from '@hearsay/common/protocol/fra
 import { isIntegerUpTo, isPrintable } from '@hearsay/common/protocol/member-profile';
 import { SERVICE_LIMITS } from '../limits.js';
 import { detachedBytes } from '../text-memory.js';
-import { type DirectMessage, newerDirectFields } from './agent-message.js';
+import { type DirectMessage, extraDirectFields } from './agent-message.js';
 import * as is from './field-checks.js';
 
 /** A text, or the length of what follows the JSON: positive for bytes, negative for UTF-8. */
 type Content = string | number;
 
-const isExtra = is.objectOf(newerDirectFields);
+const isExtra = is.objectOf(extraDirectFields);
 type Extra = is.Checked<typeof isExtra>;
 
 type Item =
@@ -91,16 +91,16 @@ export class DirectWriter {
   }
 
   /** Copies each part only once. */
-  finish(allocate: (length: number) => Buffer): { name: 'direct'; bytes: Buffer } {
+  finish(allocate: (length: number) => Buffer): { bytes: Buffer } {
     const { parts, partBytes } = this;
     const start = encodeBinaryFrame(`${JSON.stringify(this.head)}\n`);
-    if (parts.length === 0) return { name: 'direct', bytes: start };
+    if (parts.length === 0) return { bytes: start };
     const bytes = allocate(start.length + partBytes);
     let end = start.copy(bytes);
     for (const part of parts)
       end += typeof part === 'string' ? bytes.write(part, end) : part.copy(bytes, end);
     bytes.writeUInt32BE(start.length + partBytes - binaryHeadBytes, 1);
-    return { name: 'direct', bytes };
+    return { bytes };
   }
 }
 

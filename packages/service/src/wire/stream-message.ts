@@ -85,9 +85,9 @@ const frames = {
   hello: {
     /** The time since the sender's start, with and without the time that it may have slept. */
     uptimeMs: is.count,
-    awakeMs: is.optional(is.count),
+    awakeMs: is.count,
     /** The sender's wall clock, and its start by the wall clock of its first neighbor. */
-    wallMs: is.optional(is.integer),
+    wallMs: is.integer,
     startedAt: is.optional(is.integer),
     /** The runs of earlier processes at the receiver's address, which it must not use again. */
     runs: is.optional(is.listOf(is.count)),
@@ -95,7 +95,7 @@ const frames = {
     awaited: is.optional(is.listOf(is.tupleOf(isAddress, is.count))),
     /** The sender asks for no messages from before its start. */
     noHistory: is.mark,
-    /** The names of the frames that the sender understands, such as `data` and `map/push`. */
+    /** The names of all frames, such as `data` and `map/push`. A peer must send this list. */
     frames: is.optional(is.listOf(isName)),
   },
   notes: {
@@ -170,8 +170,8 @@ const frames = {
     ageMs: is.count,
     /** The indexes of the messages that a peer on the way has refused. */
     refused: is.optional(is.listOf(is.count)),
-    /** The bytes of the batch before this part. Without it, the part follows the previous one. */
-    offset: is.optional(is.count),
+    /** The bytes of the batch before this part. */
+    offset: is.count,
     /** The batch goes on in the next `data` frame. */
     more: is.mark,
   },
@@ -221,7 +221,7 @@ const frames = {
   /** The sender has read so many pieces. This paces its neighbor, and counts as a sign of life. */
   read: {
     pieces: is.count,
-    /** Older versions need this field. They subtract its growth from the time of a round trip. */
+    /** This is always 0. */
     blockedMs: is.count,
     /** The sender takes no more messages for now. */
     isBusy: is.mark,
@@ -273,16 +273,12 @@ export type Detour = StreamMessage<'detour'>;
 export type Read = StreamMessage<'read'>;
 export type MapFrame = StreamMessage<'map'>;
 
-export type FrameName = Exclude<StreamMessage['type'], 'map'> | `map/${MapFrame['kind']}`;
-
-/** This follows from the decoder's table, so a new frame is announced as soon as it can be read. */
 export const knownFrames = Object.keys(frames).flatMap((type) =>
   type === 'map' ? mapKinds.map((kind) => `map/${kind}`) : type,
 );
 
-/** An encoded message keeps its name, so that each link can check whether it may be sent. */
+/** An encoded message. */
 export interface Frame {
-  readonly name: FrameName;
   readonly bytes: Buffer;
   /** The frame goes on in these buffers. */
   readonly body?: readonly Buffer[] | undefined;
@@ -291,8 +287,7 @@ export interface Frame {
 }
 
 export function frameOf(message: StreamMessage, part?: Uint8Array): Frame {
-  const name: FrameName = message.type === 'map' ? `map/${message.kind}` : message.type;
-  return { name, bytes: encodeStreamMessage(message, part) };
+  return { bytes: encodeStreamMessage(message, part) };
 }
 
 export function joinedOf(parts: readonly Buffer[]): Buffer {

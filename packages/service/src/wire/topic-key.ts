@@ -1,6 +1,6 @@
 /**
- * Frames and lists name a topic by its *key*, which has at most 128 plain characters, because
- * older versions accept no others. So those versions still pass on the messages of all topics.
+ * Frames and lists name a topic by its *key*, which has at most 128 plain characters. So a frame
+ * with many topics has a bounded size, whatever their names are.
  *
  * - A plain name is its own key, unless it looks like one of the following keys. It begins with a
  *   letter or digit, and has only those and `. _ : / -`.

@@ -53,11 +53,11 @@ class Client {
 
 /** Two simulated peers; the first has the control socket. */
 function setUp(limits: Partial<ControlLimits> = {}, transport = 'tcp') {
-  const cluster = new TestCluster({ seeds: 1, peer: { forwardsOnly: true } }).startSeeds();
-  const [own, other] = [cluster.startPeer(), cluster.startPeer()];
+  const publishLimit = { transport: transport as 'tcp' };
+  const cluster = new TestCluster({ seeds: 1, peer: { forwardsOnly: true }, publishLimit });
+  const [own, other] = [cluster.startSeeds().startPeer(), cluster.startPeer()];
   const run = (forMs: number) => cluster.simulator.run({ forMs });
   run(5_000);
-  own.node.agent.limitRate({ transport: transport as 'tcp', overlay: 'ranked' });
   const records: LogRecord[] = [];
   const server = new ControlServer(
     {
@@ -135,9 +135,9 @@ describe('the methods', () => {
     expect(monitor.messages).toMatchObject([{ data: content, text: content.toString() }]);
   });
 
-  test('only a monitor that asks for gaps gets them, since older clients fail at one', () => {
+  test('only a monitor that asks for gaps gets them', () => {
     const { connect, run, own, agent, publish } = setUp();
-    const [old, asking] = [
+    const [plain, asking] = [
       connect().request('monitor'),
       connect().request('monitor', { gaps: true }),
     ];
@@ -148,9 +148,9 @@ describe('the methods', () => {
     own.node.agent.subscribe('t', { size: 1 });
     agent.publish('too long', { topic: 't' }, () => publish('after'));
     run(5_000);
-    const gaps = [old, asking].map(({ lines }) => lines.filter(({ event }) => event === 'gap'));
+    const gaps = [plain, asking].map(({ lines }) => lines.filter(({ event }) => event === 'gap'));
     expect(gaps).toMatchObject([[], [{ gap: { missed: 1, reason: 'refused' } }]]);
-    expect(old.messages).toMatchObject([{ text: 'after' }]);
+    expect(plain.messages).toMatchObject([{ text: 'after' }]);
   });
 
   test('a monitor gets the bytes of a request as Base64', () => {

@@ -9,26 +9,26 @@ import type { MemberList } from '@hearsay/service/members/member-list';
 import { Charge } from '@hearsay/service/memory/budget';
 import type { MessagingService } from '@hearsay/service/service';
 import type { AgentError, AgentEvent, PublishOptions, QueryOptions } from '@hearsay/service/types';
+import type { Hello } from '@hearsay/service/wire/stream-message';
 import { addressAt, idAt, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { ScriptedDialer } from '../../../peer/test/helpers/scripted-nodes.js';
 
 export type Description = Omit<Profile, 'version'> &
-  Pick<ServicePeerOptions, 'settings' | 'carriers'>;
+  Pick<ServicePeerOptions, 'settings' | 'publishLimit'>;
 
 /** Peers on a given graph, named by their ports. They look for no other neighbors. */
 export class AgentCluster extends TestCluster {
   readonly signers = new Map<number, ServicePeerOptions['signer']>();
-  protected readonly carriers: ServicePeerOptions['carriers'];
   private readonly events = new Map<number, AgentEvent[]>();
 
   start(port: number, neighbors: readonly number[] = [], description: Description = {}): this {
-    const { settings, carriers = this.carriers, ...profile } = description;
+    const { settings, publishLimit = this.options.publishLimit, ...profile } = description;
     const { transport = 'tcp' } = this.options;
     const options: Partial<ServicePeerOptions> = {
       profile: { version: '1.2.3', ...profile },
       signer: transport === 'tls' ? testSigner(`key of ${port}`) : undefined,
       udp: { secret: String(port), name: String(port), utcOffsetMsAt: () => 0 },
-      carriers,
+      publishLimit,
       [settings?.overlay === 'mesh' ? 'connect' : 'neighbors']: neighbors.map(addressAt),
       settings: { transport, neighborsMin: Math.max(1, neighbors.length), ...settings },
     };
@@ -162,10 +162,16 @@ export class AgentCluster extends TestCluster {
     return dialer;
   }
 
-  /** A broadcast as src/wire/README.md describes it. */
-  broadcast(title: string, author: number, number: number, body: object): string {
+  /** A query as src/wire/README.md describes it. */
+  broadcast(title: 'Query', author: number, number: number, body: object): string {
     const stamp = (this.simulator.wallMs / 1_000).toFixed(3);
     return `${title}:${stamp}:${idAt(author)}:${number}:${JSON.stringify(body)}`;
+  }
+
+  /** The first frame of a scripted neighbor that has started so long ago. */
+  hello(uptimeMs = 0): Hello {
+    const wallMs = Math.round(this.simulator.wallMs);
+    return { type: 'hello', uptimeMs, awakeMs: uptimeMs, wallMs };
   }
 }
 

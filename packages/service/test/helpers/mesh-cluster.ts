@@ -12,9 +12,9 @@ export class Mesh extends StreamCluster {
     topics: readonly string[],
     private readonly settings: Settings = {},
     limits: Partial<AllLimits> = {},
-    network: Pick<TestClusterOptions, 'latencyMs'> = {},
+    options: Pick<TestClusterOptions, 'latencyMs' | 'publishLimit'> = {},
   ) {
-    super({ transport: settings.transport ?? 'tcp', limits, ...network });
+    super({ transport: settings.transport ?? 'tcp', limits, ...options });
     for (const [at, letters] of ['', ...topics].entries()) this.add(at + 1, letters);
     this.wait(3_000);
   }

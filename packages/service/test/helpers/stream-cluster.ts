@@ -1,7 +1,14 @@
 /** Peers that publish in streams, with a view of the frames between them. */
 
+import { hash } from 'node:crypto';
 import type { PublishOptions } from '@hearsay/service/types';
-import { decodeStreamMessage, type StreamMessage } from '@hearsay/service/wire/stream-message';
+import {
+  decodeStreamMessage,
+  encodeStreamMessage,
+  type StreamMessage,
+} from '@hearsay/service/wire/stream-message';
+import { idAt } from '@hearsay/simulator/testing/test-cluster';
+import type { ScriptedDialer } from '../../../peer/test/helpers/scripted-nodes.js';
 import { AgentCluster } from './agent-cluster.js';
 
 export const topic = 't';
@@ -31,6 +38,38 @@ export class StreamCluster extends AgentCluster {
       });
     }
     return this;
+  }
+
+  /**
+   * A scripted neighbor with streams greets, and sends the first batch of an author's stream.
+   * @param suffixFor gives the signature of the header.
+   */
+  sendBatch(
+    { client }: ScriptedDialer,
+    author: number,
+    messages: readonly (readonly [topic: string, text: string])[],
+    suffixFor: (header: string) => string = () => '',
+  ): this {
+    const counted = (text: string) => String.fromCharCode(text.length) + text;
+    const entryOf = ([name, text]: (typeof messages)[number]) =>
+      `\0${counted(name)}\0\0\0${counted(text)}`;
+    const body = Buffer.from(messages.map(entryOf).join(''), 'latin1');
+    const [stream, last] = [`${idAt(author)}/7`, messages.length];
+    const stamp = (this.simulator.wallMs / 1_000).toFixed(3);
+    const header = `Batch:${stamp}:${idAt(author)}:7:1:${last}:${hash('sha256', body, 'hex')}`;
+    const batch = Buffer.concat([Buffer.from(`${header}${suffixFor(header)}\n`), body]);
+    client.send(encodeStreamMessage(this.hello()));
+    client.send(encodeStreamMessage({ type: 'notes', notes: [[stream, 1, last, false]] }));
+    this.wait(50);
+    client.send(encodeStreamMessage({ type: 'base', stream, next: 1 }));
+    client.send(encodeStreamMessage({ type: 'data', stream, last, ageMs: 0, offset: 0 }, batch));
+    return this.wait(50);
+  }
+
+  /** The batches that a peer retains. */
+  retainedAt(port: number) {
+    const { own, spare, kept, fetched } = this.serviceAt(port).streams.retention;
+    return [own, spare, kept, fetched].flatMap(({ batches }) => [...batches]);
   }
 
   heal(): this {

@@ -2,7 +2,7 @@
 
 import { LIMITS } from '@hearsay/common/limits';
 import { encodeStreamMessage } from '@hearsay/service/wire/stream-message';
-import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';
 import { patternBytes } from '../helpers/agent-cluster.js';
@@ -65,31 +65,6 @@ describe('at 64 kbit/s', () => {
     cluster.wait(4_000 + 2 * SERVICE_LIMITS.linkDelayMs);
     for (const port of [1, 2])
       expect(recordsOf(cluster.peerAt(port), 'neighbor-lost')).toMatchObject([{ reason: 'dead' }]);
-  });
-
-  test('an older reader gets a liveness reply within each two seconds of data', () => {
-    const cluster = new MapCluster().line(subscriber);
-    cluster
-      .script(9, 1, 'agent,streams')
-      .client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 1 }));
-    const lines = cluster.wait(20).tapLines();
-    cluster.burst(1, ['x'.repeat(200_000)]).wait(2_500);
-    const lengths = lines
-      .join('')
-      .split('Liveness Reply')
-      .map(({ length }) => length);
-    expect(lengths.length).toBeGreaterThan(12);
-    expect(Math.max(...lengths)).toBeLessThan(16_000);
-  });
-
-  test('an older sender gets liveness replies while its own requests wait behind its data', () => {
-    const cluster = new MapCluster({ peer }).line(subscriber);
-    const { client } = cluster.script(9, 1, 'streams');
-    const lines = narrow(cluster).tapLines();
-    client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 1 }, Buffer.alloc(100_000)));
-    expect(recordsOf(cluster.wait(10_000).peerAt(1), 'strike')).toEqual([]);
-    const isReply = (line: string) => line.startsWith('Liveness Reply') && line.endsWith(idAt(1));
-    expect(lines.filter(isReply).length).toBeGreaterThan(10);
   });
 });
 

@@ -73,7 +73,8 @@ class Router {
         return known.some(({ seemsNarrow }) => seemsNarrow);
       },
     };
-    const limit = new SendLimit(context, uplink, this.roundTripMs + this.queueMs);
+    const limit = new SendLimit(context, uplink);
+    limit.path.recordGreeting(this.roundTripMs + this.queueMs);
     known.push(limit);
     const pacer: Pacer = new Pacer(context, {} as Connection, limit, () => {
       pacer.flush();

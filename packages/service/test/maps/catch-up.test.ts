@@ -146,10 +146,10 @@ test('an answer with more idle writers than the newcomer remembers makes it read
   expect(cluster.wait(10).isReady(1)).toBe(true);
 });
 
-test('the note of an older version may follow its greeting in a later turn', () => {
+test('the note of a neighbor may follow its greeting in a later turn', () => {
   const cluster = new Cluster().start(1, [8], named);
   const script = cluster.script(9, 1, 'streams');
-  script.client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 60_000 }));
+  script.client.send(encodeStreamMessage(cluster.hello(60_000)));
   expect(cluster.wait(50).isReady(1)).toBe(false);
   sendFrame(script, { kind: 'note', sum: 1, level: 3 });
   expect(cluster.wait(500).isReady(1)).toBe(false);

@@ -45,7 +45,7 @@ test('a neighbor that is closing does not count', () => {
   expect(cluster.maps(1).handOver()()).toBe(2);
 });
 
-test('an answer that was sent confirms nothing, but the fetch of an older version does', () => {
+test('an answer that was sent confirms nothing, but a later fetch does', () => {
   const cluster = new MapCluster().start(1).write(1, ['key'], 1).wait(3_000);
   const script = cluster.script(9, 1, 'streams');
   const left = cluster.maps(1).handOver();

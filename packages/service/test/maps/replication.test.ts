@@ -1,7 +1,6 @@
 /** What travels between peers that share maps, and how they recover from what they have missed. */
 
 import { LIMITS } from '@hearsay/common/limits';
-import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';
@@ -208,7 +207,7 @@ describe('with mapTombstonesMax at one', () => {
   test.each([
     ['a deletion that is a year ahead', 365 * 86_400_000, 'deletion'],
     ['a deletion that is four minutes ahead', 240_000, 'deletion'],
-    ['the spoiled horizon of an older version', 365 * 86_400_000, 'horizon'],
+    ['a horizon that is a year ahead', 365 * 86_400_000, 'horizon'],
   ])('%s does not decide the conflict of another key', (_, aheadMs, kind) => {
     const cluster = new MapCluster({ ...patient, limits: { mapTombstonesMax: 1 } }).line({}, {});
     const stamp = 1_000 * (cluster.simulator.wallMs + aheadMs);
@@ -250,8 +249,10 @@ test.each([1_000, 3_600_000])(
   },
 );
 
-test('all users of maps are told when a member cannot share them, and still get ready', () => {
-  const cluster = new MapCluster().line({ name: 'a' }, {}, { carriers: withoutStreams });
+test('all users of maps are told when a classic program cannot share them, and still get ready', () => {
+  const cluster = new MapCluster().line({ name: 'a' }, {});
+  cluster.startClassicRelay(3, [2]);
+  cluster.wait(5_000);
   cluster.finish((done) => cluster.maps(1).whenReady(done));
   for (const port of [1, 2])
     expect(recordsOf(cluster.wait(5_000).peerAt(port), 'maps-unsupported')).toHaveLength(1);

@@ -15,7 +15,8 @@ const web = { name: 'web-3', tags: { role: 'web' } };
 const agentLinePattern = /agent|^Members?:/;
 
 const claimOf = (port: number, incarnation: number, profile: object, status = 'alive') =>
-  `Member:${status}:${idAt(port)}:${incarnation}:${JSON.stringify({ version: '9', ...profile })}`;
+  `Member:${status}:${idAt(port)}:${incarnation}:` +
+  JSON.stringify({ version: '9', run: 1, ...profile });
 const dropsAt = (cluster: AgentCluster, port: number) =>
   recordsOf(cluster.peerAt(port), 'dropped').map(({ reason }) => reason);
 
@@ -248,15 +249,15 @@ describe('peers without the agent', () => {
     for (const { node } of peers) expect(node.agent.members()).toHaveLength(6);
   });
 
-  test('a neighbor that returns as an older version gets no more of the agent', () => {
+  test('a neighbor that returns without the extension gets no more of the agent', () => {
     const cluster = new AgentCluster().line(web);
     const neighbor = cluster.script(9, 1);
     cluster.wait(2_000);
     neighbor.client.reset();
-    const old = cluster.wait(20).script(9, 1, 'repair');
+    const plain = cluster.wait(20).script(9, 1, 'repair');
     cluster.agent(1).setTags({ role: 'db' });
     expect(recordsOf(cluster.wait(50).peerAt(1), 'neighbor')).toHaveLength(1);
-    expect(old.texts('Member')).toEqual([]);
+    expect(plain.texts('Member')).toEqual([]);
   });
 
   test('memberSettleMsMax: a classic neighbor is listed by its address, and gets nothing new', () => {
@@ -281,16 +282,16 @@ describe('peers without the agent', () => {
     ).toMatch(/GOSSIP10$/);
   });
 
-  test('an older Hearsay neighbor gets the offer and nothing else, and may send nothing of it', () => {
+  test('a neighbor without the extension gets the offer and nothing else, and may send nothing of it', () => {
     const cluster = new AgentCluster().line({}, {});
-    const old = cluster.script(9, 1, 'repair');
+    const plain = cluster.script(9, 1, 'repair');
     cluster.publish(2, 'news', { topic: 'builds' });
     cluster.wait(60_000);
-    expect(old.texts('Extensions').at(-1)).toBe('Extensions:repair,streams,agent');
-    expect(old.texts().filter((text) => /^(Member|Topic)/.test(text))).toEqual([]);
+    expect(plain.texts('Extensions').at(-1)).toBe('Extensions:repair,streams,agent');
+    expect(plain.texts().filter((text) => /^(Member|Query)/.test(text))).toEqual([]);
     // Its checksums would never agree with those of a list that has the broadcast.
-    expect(old.texts('Compare').at(-1)).toMatch(/:00000000(,00000000){15}$/);
-    old.sendLine(claimOf(8, 1, {}));
+    expect(plain.texts('Compare').at(-1)).toMatch(/:00000000(,00000000){15}$/);
+    plain.sendLine(claimOf(8, 1, {}));
     expect(dropsAt(cluster.wait(50), 1)).toEqual(['agent was not offered']);
   });
 });

@@ -120,7 +120,7 @@ describe('what a peer remembers of other processes', () => {
     const cluster = new Mesh(['a'], {}, { endedBytesMax: 40_000, forgottenStreamsMax: 20 });
     const early = runJobs(cluster, 10, 40);
     expect(runJobs(cluster, 40, 70)).toBe(early);
-    expect(cluster.serviceAt(2).streams.retention.newest(100).length).toBeLessThan(7);
+    expect(cluster.retainedAt(2).length).toBeLessThan(7);
     expect(cluster.memberListAt(2).former.size).toBeLessThan(7);
     for (const link of cluster.serviceAt(2).links.open.values()) link.close();
     expect(cluster.wait(30_000).streamAt(2)).toEqual(numbered(10, 69));

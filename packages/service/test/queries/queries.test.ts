@@ -212,3 +212,20 @@ describe('limits of queries', () => {
     expect(errorOf(cluster.tryAsk(1, 'load'))?.code).toBe('CLOSED');
   });
 });
+
+test('a query is not sent to a neighbor whose copy has arrived at the same time', () => {
+  const cluster = new AgentCluster().line({ name: 'a' });
+  const neighbors = [7, 8, 9].map((port) => cluster.script(port, 1));
+  const line = cluster.broadcast('Query', 5, 1, { text: 'x', tags: {}, ms: 1_000 });
+  for (const neighbor of neighbors.slice(1)) neighbor.sendLine(line);
+  cluster.wait(50);
+  expect(neighbors.map((neighbor) => neighbor.texts('Query:'))).toEqual([[line], [], []]);
+});
+
+test("a query in the receiver's own name is refused", () => {
+  const cluster = new AgentCluster().line({ name: 'a' });
+  const line = cluster.broadcast('Query', 1, 1, { text: 'forged', tags: {}, ms: 1_000 });
+  cluster.script(9, 1).sendLine(line);
+  const refusals = recordsOf(cluster.wait(50).peerAt(1), 'message-refused');
+  expect(refusals).toMatchObject([{ reason: "in this peer's name" }]);
+});

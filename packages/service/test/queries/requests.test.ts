@@ -82,18 +82,17 @@ describe('a request', () => {
     expect(request(cluster, 'b', 'q')).toMatchObject({ value: { error: 'no handler' } });
   });
 
-  test('is not sent to an unknown, ambiguous, former or old member', () => {
+  test('is not sent to an unknown, ambiguous or former member, or to a classic program', () => {
     const cluster = new AgentCluster().line({}, { name: 'b' }, { name: 'b' }, { name: 'gone' });
     cluster.peerAt(4).type('/leave');
-    const claim = `${idAt(9)}:${Math.floor(cluster.simulator.wallMs)}:{"version":"0","name":"old"}`;
-    cluster.script(9, 1).sendLine(`Member:alive:${claim}`);
+    cluster.script(9, 1, 'repair');
     const lines = cluster.wait(100).tapLines();
-    const errors = ['x', 'b', 'gone', 'old'].map((name) => errorOf(request(cluster, name, 'q')));
+    const errors = ['x', 'b', 'gone', idAt(9)].map((name) => errorOf(request(cluster, name, 'q')));
     expect(errors).toEqual([
       { code: 'UNKNOWN_MEMBER', message: expect.stringMatching(/^no member is named x/) },
       { code: 'UNKNOWN_MEMBER', message: expect.stringMatching(/^more than one member/) },
       { code: 'MEMBER_UNAVAILABLE', message: 'gone is dead or has left' },
-      { code: 'MEMBER_UNAVAILABLE', message: expect.stringMatching(/version without requests/) },
+      { code: 'MEMBER_UNAVAILABLE', message: expect.stringMatching(/takes no requests/) },
     ]);
     expect(lines.filter((line) => /^Request:|\["request",/.test(line))).toEqual([]);
   });

@@ -164,8 +164,7 @@ describe('a client', () => {
   test('waits for the rate limit without being read, and gets its replies in order', {
     tags: 'slow',
   }, () => {
-    const cluster = new RedisCluster(['n']);
-    cluster.agent(1).limitRate({ publishRate: 100 });
+    const cluster = new RedisCluster(['n'], {}, {}, { publishLimit: { publishRate: 100 } });
     const texts = numbered(1, 600);
     const client = cluster.client(1).send(...publishes('n', texts), 'multi', 'publish n x', 'exec');
     client.session.ended();

@@ -167,8 +167,8 @@ describe('a neighbor that breaks the rules', () => {
   const note = (run: number) => [`${idAt(9)}/${run}`, 1, 1, false] as const;
 
   test('frameBytesMax: cannot make a peer buffer a longer frame', () => {
-    const { send, reasons } = scripted();
-    send({ type: 'hello', uptimeMs: 1 }, Buffer.alloc(LIMITS.frameBytesMax, 'x'));
+    const { cluster, send, reasons } = scripted();
+    send(cluster.hello(1), Buffer.alloc(LIMITS.frameBytesMax, 'x'));
     expect(reasons()).toContain('too long');
   });
 
@@ -176,7 +176,8 @@ describe('a neighbor that breaks the rules', () => {
     const { cluster, send, reasons } = scripted();
     cluster.agent(1).setBusy(true);
     const data = { type: 'data', stream: note(1)[0], last: 1, ageMs: 0, more: true } as const;
-    for (let n = 0; n < 9; n += 1) send(data, Buffer.alloc(SERVICE_LIMITS.framePartBytesMax));
+    const part = Buffer.alloc(SERVICE_LIMITS.framePartBytesMax);
+    for (let n = 0; n < 9; n += 1) send({ ...data, offset: n * part.length }, part);
     expect(reasons()).toEqual(['more data than the window allows']);
   });
 

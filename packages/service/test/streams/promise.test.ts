@@ -228,7 +228,7 @@ describe('receipts', () => {
     expect(cluster.publish(1, patternBytes(5))).toEqual({ sentTo: 1, recipients: 1 });
   });
 
-  test('name a stalled neighbor as silent, and not as an older program', () => {
+  test('name a stalled neighbor as silent, and not as a classic program', () => {
     const cluster = new StreamCluster({ peer: { livenessIntervalMs: 13_000 } }).line({}, {});
     cluster.peerAt(2).suspend();
     const { missing } = cluster.publish(1, patternBytes(5), { timeoutMs: 1_000 });

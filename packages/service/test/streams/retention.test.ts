@@ -13,8 +13,7 @@ import { Mesh, on } from '../helpers/mesh-cluster.js';
 const texts = on('a', 60, SERVICE_LIMITS.spareBytesMax / 20);
 
 function retainedBytesAt(cluster: Mesh, port: number): number {
-  const batches = cluster.serviceAt(port).streams.retention.newest(Number.MAX_SAFE_INTEGER);
-  return batches.reduce((sum, { size }) => sum + size, 0);
+  return cluster.retainedAt(port).reduce((sum, { size }) => sum + size, 0);
 }
 
 test('spareBytesMax: a subscriber retains only the latest messages of an author that it hears', () => {

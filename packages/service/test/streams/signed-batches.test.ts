@@ -1,9 +1,7 @@
 /** Each batch carries its author's signature, also where the first receiver does not verify it. */
 
-import { hash } from 'node:crypto';
 import { idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { encodeStreamMessage } from '../../src/wire/stream-message.js';
 import { Mesh } from '../helpers/mesh-cluster.js';
 
 const authorKey = testSigner('key of 1').fingerprint;
@@ -11,18 +9,8 @@ const liar = testSigner('liar');
 
 /** The scripted neighbor 9 sends peer 2 the first batch of a stream, with one text on topic `a`. */
 function sendBatch(cluster: Mesh, author: number, suffixFor: (header: string) => string) {
-  const { client } = cluster.script(9, 2, 'agent,streams', liar.fingerprint);
-  const stream = `${idAt(author)}/7`;
-  const body = Buffer.from('\0\x01a\0\0\0\x04text');
-  const stamp = (cluster.simulator.wallMs / 1_000).toFixed(3);
-  const header = `Batch:${stamp}:${idAt(author)}:7:1:1:${hash('sha256', body, 'hex')}`;
-  const batch = Buffer.concat([Buffer.from(`${header}${suffixFor(header)}\n`), body]);
-  client.send(encodeStreamMessage({ type: 'hello', uptimeMs: 0 }));
-  client.send(encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 1, false]] }));
-  cluster.wait(50);
-  client.send(encodeStreamMessage({ type: 'base', stream, next: 1 }));
-  client.send(encodeStreamMessage({ type: 'data', stream, last: 1, ageMs: 0, offset: 0 }, batch));
-  cluster.wait(50);
+  const neighbor = cluster.script(9, 2, 'agent,streams', liar.fingerprint);
+  cluster.sendBatch(neighbor, author, [['a', 'text']], suffixFor);
   return {
     signers: cluster.messagesAt(2).map(({ signer }) => signer),
     refusals: recordsOf(cluster.peerAt(2), 'message-refused').map(({ reason }) => reason),

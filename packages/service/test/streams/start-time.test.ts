@@ -17,7 +17,7 @@ test.each([100.25, 60_000.25])(
     };
     nowMs = atMs;
     expectValidGreeting();
-    start.read({ type: 'hello', uptimeMs: 1, wallMs: 1_900_000_000_000 }, nowMs);
+    start.read({ type: 'hello', uptimeMs: 1, awakeMs: 1, wallMs: 1_900_000_000_000 }, nowMs);
     nowMs += 10_000;
     expectValidGreeting();
   },

@@ -1,6 +1,5 @@
 /** Any text is a topic, a message may be empty, and a pattern has the promises of a topic. */
 import { LIMITS } from '@hearsay/common/limits';
-import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { errorOf } from '../helpers/agent-cluster.js';
@@ -140,19 +139,19 @@ test.each(['a é', long])(
   },
 );
 
-test('an old node passes such names on, and an empty message is refused while it is there', {
-  tags: 'slow',
-}, () => {
-  const subscriber = { settings: { patterns: ['*'] } };
-  const cluster = new StreamCluster()
-    .line({}, { carriers: withoutStreams }, subscriber)
-    .wait(30_000);
-  for (const topic of names) cluster.burst(1, ['a'], { topic });
-  expect(heardAt(cluster.wait(60_000), 3)).toEqual(names.map((name) => [name, 'a']));
-  expect(errorOf(cluster.tryPublish(1, '', { topic: 't' }))?.message).toMatch(/older version/);
-  const largest = Buffer.alloc(LIMITS.contentBytesMax);
-  expect(errorOf(cluster.tryPublish(1, largest, { topic: long }))?.code).toBe('TEXT_TOO_LONG');
-  expect(recordsOf(cluster.peerAt(2), 'dropped')).toEqual([]);
+test('beside a classic program, such names and an empty message arrive', () => {
+  const cluster = new StreamCluster().line({}, { settings: { patterns: ['*'] } });
+  const classic = cluster.startClassicRelay(3, [1]);
+  cluster.wait(5_000);
+  expect(cluster.memberListAt(1).profile.hasClassicNeighbor).toBe(true);
+  for (const topic of names) cluster.burst(1, ['a', ''], { topic });
+  expect(heardAt(cluster.wait(1_000), 2)).toEqual(
+    names.flatMap((name) => [
+      [name, 'a'],
+      [name, ''],
+    ]),
+  );
+  expect(recordsOf(classic, 'dropped')).toEqual([]);
 });
 
 test('topicBytesMax, patternBytesMax, patternWeightMax: a subscription beyond a limit is refused', {

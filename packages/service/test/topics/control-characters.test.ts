@@ -1,5 +1,4 @@
 /** Short texts without a topic that no line of gossip can hold. */
-import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
@@ -19,15 +18,6 @@ describe.each(['tcp', 'tls'] as const)('over %s, texts with control characters',
     publishAll(cluster, mixed);
     expect(cluster.streamAt(3)).toEqual(mixed);
     expect(recordsOf(cluster.peerAt(1), 'gossip-made')).toHaveLength(texts.length);
-    expect(recordsOf(cluster.peerAt(2), 'dropped')).toEqual([]);
-  });
-
-  test('reach an old node, and keep their order behind it', () => {
-    const old = { carriers: withoutStreams };
-    const cluster = new AgentCluster({ transport }).line({ name: 'a' }, old, {});
-    publishAll(cluster, mixed);
-    expect(cluster.textsAt(2).toSorted()).toEqual(mixed.toSorted());
-    expect(cluster.streamAt(3)).toEqual(mixed);
     expect(recordsOf(cluster.peerAt(2), 'dropped')).toEqual([]);
   });
 });

@@ -1,5 +1,6 @@
 /** Messages that wait for their turn: their pace, their order, and their end. */
 
+import { LIMITS } from '@hearsay/common/limits';
 import type { PublishOptions } from '@hearsay/service/types';
 import { expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';
@@ -7,10 +8,10 @@ import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 
 /** Peer 1 has used up its burst, and may publish ten messages a second. */
 function exhaustedPeer() {
-  const cluster = new AgentCluster().line({}, {}).wait(2_000);
+  const cluster = new AgentCluster().line({ publishLimit: { publishRate: 10 } }, {}).wait(2_000);
   const agent = cluster.agent(1);
-  agent.limitRate({ transport: 'tcp', overlay: 'ranked', publishRate: 10 });
-  while (cluster.serviceAt(1).queue.takeTurn());
+  // Typed messages count against the rate, but never wait for it.
+  for (let n = 0; n < LIMITS.strangerMessagesMax; n += 1) cluster.serviceAt(1).peerChanged('typed');
   const outcomes: string[] = [];
   const publish = (content: string | Uint8Array, options: PublishOptions = {}) =>
     agent.publish(content, { waitsForTurn: true, ...options }, (result) =>

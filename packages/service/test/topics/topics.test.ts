@@ -8,6 +8,7 @@ import { idAt, lastRecordOf, recordsOf, testSigner } from '@hearsay/simulator/te
 import { describe, expect, test, vi } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
+import { StreamCluster } from '../helpers/stream-cluster.js';
 
 const topic = 'builds';
 const subscriber = { topics: { builds: {} } };
@@ -50,15 +51,6 @@ describe('a message on a topic', () => {
     expect(status).toMatchObject({ received: 0, duplicates: 0, sent: 0 });
   });
 
-  test('is not sent to a neighbor whose copy has arrived at the same time', () => {
-    const cluster = new AgentCluster().line(subscriber);
-    const neighbors = [7, 8, 9].map((port) => cluster.script(port, 1));
-    const line = cluster.broadcast('Topic', 5, 1, { topic, text: 'x' });
-    for (const neighbor of neighbors.slice(1)) neighbor.sendLine(line);
-    cluster.wait(50);
-    expect(neighbors.map((neighbor) => neighbor.texts('Topic:'))).toEqual([[line], [], []]);
-  });
-
   test('follows subscribe and unsubscribe', () => {
     const cluster = new AgentCluster().line({}, {});
     expect(cluster.publish(1, 'before', { topic }).recipients).toBe(0);
@@ -82,24 +74,21 @@ describe('a message on a topic', () => {
     expect(cluster.wait(50).textsAt(2)).toEqual([]);
   });
 
-  test("in the receiver's own name is refused", () => {
-    const cluster = new AgentCluster().line(subscriber);
-    cluster.script(9, 1).sendLine(cluster.broadcast('Topic', 1, 1, { topic, text: 'forged' }));
-    expect(refusalsAt(cluster.wait(50), 1)).toEqual(["in this peer's name"]);
+  test("in the receiver's own name is not delivered", () => {
+    const cluster = new StreamCluster().line(subscriber);
+    cluster.sendBatch(cluster.script(8, 1, 'agent,streams'), 1, [[topic, 'forged']]);
+    cluster.sendBatch(cluster.script(9, 1, 'agent,streams'), 9, [[topic, 'genuine']]);
+    expect(cluster.streamAt(1)).toEqual(['genuine']);
   });
 
-  test('with TLS cannot be sent in the name of another peer', () => {
-    const cluster = new AgentCluster({ transport: 'tls' }).line(subscriber, {});
-    const signer = testSigner('liar');
-    const liar = cluster.script(9, 1, 'agent', signer.fingerprint);
-    const line = cluster.broadcast('Topic', 2, 1, { topic, text: 'forged' });
-    liar.sendLine(line + signer.sign(line));
-    liar.sendLine(line);
-    expect(cluster.wait(50).textsAt(1)).toEqual([]);
-    expect(refusalsAt(cluster, 1)).toEqual([
-      'signed by another peer',
-      'signature missing or wrong',
-    ]);
+  test.each([
+    ['signed by another peer', testSigner('liar').sign],
+    ['signature missing or wrong', () => ''],
+  ])('with TLS cannot be sent in the name of another peer: %s', (reason, sign) => {
+    const cluster = new StreamCluster({ transport: 'tls' }).line(subscriber, {});
+    const liar = cluster.script(9, 1, 'agent,streams', testSigner('liar').fingerprint);
+    expect(cluster.sendBatch(liar, 2, [[topic, 'forged']], sign).textsAt(1)).toEqual([]);
+    expect(refusalsAt(cluster, 1)).toEqual([reason]);
   });
 
   test.each([
@@ -146,15 +135,12 @@ describe('the limits of a topic', () => {
   });
 
   test('topicBurstMs: hold for a publisher that ignores them, at the first peer on the way', () => {
-    const cluster = new AgentCluster().line({}, strict);
-    const flooder = cluster.script(9, 1);
-    flooder.sendLine(cluster.broadcast('Topic', 9, 1, { topic, text: 'x'.repeat(11) }));
-    for (let n = 2; n < 100; n += 1) {
-      flooder.sendLine(cluster.broadcast('Topic', 9, n, { topic, text: 'x' }));
-    }
-    flooder.sendLine(cluster.broadcast('Topic', 9, 100, { topic: 'logs', text: 'log' }));
+    const cluster = new StreamCluster().line({}, strict);
+    const flood = Array.from({ length: 98 }, () => [topic, 'x'] as const);
+    const flooder = cluster.script(9, 1, 'agent,streams');
+    cluster.sendBatch(flooder, 9, [[topic, 'x'.repeat(11)], ...flood, ['logs', 'log']]);
     const burst = 2 + (2 * SERVICE_LIMITS.topicBurstMs) / 1_000;
-    expect(cluster.wait(50).textsAt(2)).toEqual([...Array(burst).fill('x'), 'log']);
+    expect(cluster.wait(5_000).textsAt(2)).toEqual([...Array(burst).fill('x'), 'log']);
     expect(refusalsAt(cluster, 1).slice(0, 2)).toEqual([
       'too large for its topic',
       'too many messages on its topic',
@@ -169,13 +155,12 @@ describe('the limits of a topic', () => {
   });
 
   test('A8: a flood of topics does not use up the limit of the gossip from that neighbor', () => {
-    const cluster = new AgentCluster().line(subscriber);
-    const flooder = cluster.script(9, 1);
-    for (let n = 1; n <= 600; n += 1) {
-      flooder.sendLine(cluster.broadcast('Topic', 9, n, { topic, text: 'x' }));
-    }
+    const cluster = new StreamCluster().line(subscriber);
+    const flooder = cluster.script(9, 1, 'agent,streams');
+    const count = LIMITS.strangerMessagesMax + 100;
+    cluster.sendBatch(flooder, 9, Array(count).fill([topic, 'x']));
     flooder.sendLine(flooder.message(1));
-    expect(cluster.wait(10).textsAt(1)).toHaveLength(LIMITS.strangerMessagesMax);
+    expect(cluster.wait(10).textsAt(1)).toHaveLength(count);
     expect(recordsOf(cluster.peerAt(1), 'gossip-received')).toHaveLength(1);
   });
 });
@@ -266,13 +251,5 @@ describe('a validator', () => {
     expect(cluster.textsAt(2)).toEqual(['a', 'c']);
     expect(refusalsAt(cluster, 2)).toEqual(['no verdict in time']);
     expect(cluster.gapsAt(2)).toMatchObject([{ missed: 1, reason: 'refused' }]);
-  });
-
-  test('validatedMessagesMax: refuses further lines of an older version, which cannot wait', () => {
-    const cluster = new AgentCluster({ limits: { validatedMessagesMax: 2 } }).line(subscriber);
-    cluster.agent(1).validate(topic, () => {});
-    const old = cluster.script(9, 1);
-    for (const n of [1, 2, 3]) old.sendLine(cluster.broadcast('Topic', 9, n, { topic, text: 'x' }));
-    expect(refusalsAt(cluster.wait(50), 1)).toEqual(['the validator is too slow']);
   });
 });

@@ -1,4 +1,4 @@
-/** Batches, the frames that carry them, and the numbered lines of older versions. */
+/** Batches, the frames that carry them, and the numbered lines of gossip. */
 
 import { encodeBinaryFrame, FrameDecoder } from '@hearsay/common/protocol/framing';
 import { OpenBatch } from '@hearsay/service/streams/open-batch';
@@ -75,12 +75,9 @@ test('a batch that is cut short or lengthened is refused, and a signed one if an
   await fc.assert(property, { seed: 1 });
 });
 
-test.each([
-  ['1770000000.123000007:[::1]:6001:GOSSIP41:a: b', undefined],
-  ['Topic:1770000000.123:[::1]:6001:41:{"topic":"t","text":"a: b","run":7}', 't'],
-  ['Topic:1770000000.123:[::1]:6001:41:{"topic":"x","name":"t:u","text":"a: b","run":7}', 't:u'],
-])('%s is a batch of one message', (line, topic) => {
-  const entries = [{ topic, content: 'a: b' }];
+test('a numbered line of gossip is a batch of one message', () => {
+  const line = '1770000000.123000007:[::1]:6001:GOSSIP41:a: b';
+  const entries = [{ topic: undefined, content: 'a: b' }];
   expect(decodeBatch(Buffer.from(`${line}\n`), false)).toMatchObject({ ...head, entries });
 });
 
@@ -88,7 +85,7 @@ test.each([
   '1770000000.123:127.0.0.1:6001:GOSSIP41:typed',
   '1770000000.123456789:127.0.0.1:6001:GOSSIP41',
   '1770000000.123000000:127.0.0.1:6001:GOSSIP41:typed',
-  'Topic:1770000000.123:127.0.0.1:6001:41:{"topic":"t","text":"a"}',
+  'Query:1770000000.123:127.0.0.1:6001:41:{"text":"a","tags":{},"ms":1}',
 ])('%s belongs to no stream', (line) => {
   expect(decodeBatch(Buffer.from(`${line}\n`), false)).toBeUndefined();
 });

@@ -121,6 +121,7 @@ export class NodeFactory {
         hashCache: this.hashCache,
         peerStore: member.peerStore,
         mapStore: member.disk?.openMaps(limits),
+        publishLimit: plan.agent?.burstMax ? this.values : undefined,
         lastMessageNumber,
         files: folder && {
           store: folder,

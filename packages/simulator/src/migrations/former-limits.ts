@@ -6,9 +6,18 @@ export const renamedLimits: Readonly<Record<string, keyof AllLimits>> = {};
 
 /** Nothing reads these limits, so a plan loses them when it is read. */
 export const removedLimits: readonly string[] = [
+  'blockRequestsMax',
+  'blockSilenceMs',
+  'contentBlockBytes',
+  'contentPauseMs',
+  'contentPauseMsMax',
   'directQueueBytesMax',
+  'heldContentBytesMax',
   'idleStreamMs',
+  'largeMessagesMax',
+  'lateFloodMs',
   'openRequestsMax',
+  'topicListBytesMax',
   'topicListsBytesMax',
   'unansweredBytesMax',
 ];

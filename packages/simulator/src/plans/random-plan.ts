@@ -96,19 +96,17 @@ export function randomPlan(rng: number): Plan {
   const plan = randomNetworkPlan(rng);
   if (rng % 5 > 1 || plan.peer.diffusionMs !== undefined) return plan;
   const { oneOf, between } = drawsFrom(rng ^ 0xa6e7);
-  // As with the default limits, the queue of a connection must hold a long answer with a receipt,
-  // and the requests for blocks.
+  // As with the default limits, the queue of a connection must hold a long answer with a receipt.
   const linkQueueBytesMax = Math.max(limitsOf(plan).linkQueueBytesMax, 4_096);
-  const blockBytesMax = linkQueueBytesMax / 32;
-  const contentBlockBytes = Math.floor(Math.min(oneOf(1_024, 32_768), blockBytesMax));
+  const unitBytes = Math.floor(Math.min(oneOf(1_024, 32_768), linkQueueBytesMax / 32));
   return parsePlan({
     ...plan,
     peer: { ...plan.peer, startsEarly: plan.seeds > 0 },
-    limits: { ...plan.limits, linkQueueBytesMax, contentBlockBytes },
+    limits: { ...plan.limits, linkQueueBytesMax },
     agent: {
       topics: between(1, 3),
       callIntervalMs: [10, oneOf(1_000, 5_000)],
-      largeBytes: [0, contentBlockBytes * oneOf(1, 2, contentBlockBytes > 1_024 ? 3 : 20)],
+      largeBytes: [0, unitBytes * oneOf(1, 2, unitBytes > 1_024 ? 3 : 20)],
     },
   });
 }

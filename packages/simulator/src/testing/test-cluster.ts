@@ -55,6 +55,8 @@ export function testSigner(name: string): Signer {
 export interface TestClusterOptions extends SimulatorOptions {
   readonly seeds?: number;
   readonly peer?: Partial<PeerSettings>;
+  /** Without this, peers may publish at any rate. */
+  readonly publishLimit?: ServicePeerOptions['publishLimit'];
   readonly seed?: Partial<SeedSettings>;
   readonly limits?: Partial<AllLimits>;
   /** For peers without seeds. The default is `udp` on a graph, and `tcp` otherwise. */
@@ -104,8 +106,9 @@ export class TestCluster {
   /** Starts a peer that registers with the seeds, at this address or at the next port. */
   startPeer(own: Partial<PeerSettings> = {}, text?: string): SimulatedProcess<ServicePeer> {
     const self = text === undefined ? this.addressOf(this.nextPort++) : toAddress(text);
-    const settings = { ...this.options.peer, ...own };
-    return this.spawn(self, { seeds: this.seedAddresses, settings });
+    const { peer, publishLimit } = this.options;
+    const settings = { ...peer, ...own };
+    return this.spawn(self, { seeds: this.seedAddresses, settings, publishLimit });
   }
 
   startPeers(count: number, settings: Partial<PeerSettings> = {}): SimulatedProcess<ServicePeer>[] {

@@ -199,7 +199,7 @@ export class AgentWorkload {
   /** Some users start without a topic or a tag: their peers must join in when a neighbor does. */
   private addUser(peer: PeerMember, node: ServicePeer): void {
     const { agent } = node;
-    const { validators, burstMax, lie } = this.options;
+    const { validators, lie } = this.options;
     const validates = validators > 0 && this.random.fraction() < validators;
     const allTopics = [...this.topics, finalTopic, ...(this.subscriptions?.topics ?? [])];
     const user = new User(
@@ -212,7 +212,6 @@ export class AgentWorkload {
     if (lie && peer.instance && peer === this.cluster.peers[0])
       peer.instance.tamper = lyingPeer(lie, new Random(peer.processNumber), peer.signer);
     else this.sequences.users.push(user);
-    if (burstMax > 0) agent.limitRate(node.context.settings);
     this.inProcess(peer, () => {
       agent.listen((event) => {
         if (event.event === 'message') this.checkMessage(user, event.message);

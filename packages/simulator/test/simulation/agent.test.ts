@@ -41,7 +41,6 @@ function planWith(input: PlanInput = {}): Plan {
     talkers: 0,
     peer: { livenessIntervalMs: 2_000 },
     agent: { callIntervalMs: 200, largeBytes: [0, 3_000] },
-    limits: { contentBlockBytes: 1_024 },
     faults: [
       { kind: 'cut', atMs: 5_000, forMs: 10_000, from: ['peer 1'], to: others },
       { kind: 'crash', atMs: 8_000, forMs: null, node: 'peer 5', death: 'silent' },

@@ -1,9 +1,9 @@
 /**
- * Finds out whether the network has nodes without streams: older versions and classic programs.
- * Each of them is next to a newer peer or behind another old node, and that peer says so in its
- * member record. A lost old node still counts for as long as repair could bring it messages.
+ * Finds out whether the network has classic programs, which know no streams and get only gossip.
+ * Each of them is next to a member or behind another such program, and that member says so in its
+ * record. A lost one still counts for some minutes, since it may only be restarting or cut off.
  *
- * Silence never makes a neighbor old, because a frozen process or a narrow link is silent too.
+ * Silence never makes a neighbor classic, because a frozen process or a narrow link is silent too.
  */
 import { addressOf } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
@@ -11,22 +11,22 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
 import type { Links } from '../link/links.js';
-import { isLive, type MemberEntry } from '../members/member-entry.js';
-import type { MemberList } from '../members/member-list.js';
+import { isLive, type MemberEntry } from './member-entry.js';
+import type { MemberList } from './member-list.js';
 
-export class OldNodes {
+export class ClassicNeighbors {
   /** The neighbors without streams. Invariant: none of them has a link. */
   private readonly neighbors = new Set<Neighbor>();
-  /** This runs while an old neighbor that was lost still counts. */
+  /** This runs while a classic neighbor that was lost still counts. */
   private readonly lostTimer: Timer;
   /** The undecided neighbors that a probe is checking, or has found to have ended. */
   private readonly probes = new WeakMap<Neighbor, 'sent' | 'refused'>();
-  /** Whether a live member has an old neighbor. Only `readMembers` changes this. */
+  /** Whether a live member has a classic neighbor. Only `readMembers` changes this. */
   private isNamed = false;
-  /** After the last such member has gone, old nodes still count until this time. */
+  /** After the last such member has gone, classic programs still count until this time. */
   private namedUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** @param onAppeared is called whenever the network gets its first old node. */
+  /** @param onAppeared is called whenever the network gets its first classic program. */
   constructor(
     private readonly context: ServiceContext,
     private readonly list: MemberList,
@@ -42,12 +42,7 @@ export class OldNodes {
   }
 
   get isAnyAnswering(): boolean {
-    return [...this.neighbors].some((one) => one.isAnswering || one.kind === 'classic');
-  }
-
-  /** Whether an older version answers, which passes all kinds of messages on as lines. */
-  get hasRelay(): boolean {
-    return [...this.neighbors].some((one) => one.isAnswering && this.context.partners.has(one));
+    return this.neighbors.values().some((one) => one.isAnswering || one.kind === 'classic');
   }
 
   /** The neighbors without a link that may still get one. */
@@ -85,21 +80,20 @@ export class OldNodes {
    */
   look(neighbor: Neighbor, isUrgent = false): void {
     if (!this.links.isActive) return;
-    const isOld = this.lacksStreams(neighbor, isUrgent);
-    if (isOld === this.neighbors.has(neighbor)) return;
-    if (isOld) this.neighbors.add(neighbor);
+    const isClassic = this.lacksStreams(neighbor, isUrgent);
+    if (isClassic === this.neighbors.has(neighbor)) return;
+    if (isClassic) this.neighbors.add(neighbor);
     else this.neighbors.delete(neighbor);
     this.update();
   }
 
-  /** A peer with streams offers them together with `agent`, and answers an offer at once. */
+  /** A peer with streams answers an offer at once. */
   private lacksStreams(neighbor: Neighbor, isUrgent: boolean): boolean {
     const { context, links } = this;
     if (neighbor.kind === 'classic') return true;
     if (links.open.has(neighbor)) return false;
-    // A neighbor stays a partner while its connection is broken, but its link has ended.
+    // A link ends with its connection, which says nothing about the neighbor.
     if (this.has(neighbor) || neighbor.connection === undefined) return this.has(neighbor);
-    if (context.partners.has(neighbor)) return true;
     // Another program may take a moment for its own offer.
     const offeredMs = links.offeredMsOf(neighbor) ?? Infinity;
     const isOverdue =
@@ -118,30 +112,30 @@ export class OldNodes {
   }
 
   /** The member list has merged a claim with this profile. */
-  claimMerged({ hasOldNeighbor }: Profile): void {
-    if (hasOldNeighbor || this.isNamed) this.readMembers();
+  claimMerged({ hasClassicNeighbor }: Profile): void {
+    if (hasClassicNeighbor || this.isNamed) this.readMembers();
   }
 
   private readMembers(): void {
     const { list } = this;
     const { runtime, limits } = this.context.peer;
-    const isBridge = ({ claim }: MemberEntry) => claim.profile.hasOldNeighbor === true;
+    const isNextToClassic = ({ claim }: MemberEntry) => claim.profile.hasClassicNeighbor === true;
     const [wasNamed, werePresent] = [this.isNamed, this.arePresent()];
-    this.isNamed = [...list.live].some((one) => isBridge(one) && isLive(one.status));
-    // A partition may have taken the old node away together with its neighbor.
-    if (wasNamed && !this.isNamed && [...list.entries.values()].some(isBridge))
+    this.isNamed = list.live.values().some((one) => isNextToClassic(one) && isLive(one.status));
+    // A partition may have taken the classic program away together with its neighbor.
+    if (wasNamed && !this.isNamed && list.entries.values().some(isNextToClassic))
       this.namedUntilMs = runtime.monotonicMs() + limits.repairWindowMs;
     if (this.isNamed && !werePresent) this.onAppeared();
   }
 
   /** Warns a user of the maps. */
   warnOfMaps(): void {
-    const remedy = 'upgrade the older members, which neither get maps nor pass them on';
+    const remedy = 'connect the members directly, since classic programs do not pass maps on';
     this.context.peer.runtime.record({ event: 'maps-unsupported', remedy });
   }
 
   private update(): void {
-    this.list.setHasOldNeighbor(this.neighbors.size > 0 || this.lostTimer.isSet);
+    this.list.setHasClassicNeighbor(this.neighbors.size > 0 || this.lostTimer.isSet);
     this.readMembers();
   }
 }

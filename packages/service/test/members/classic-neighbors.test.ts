@@ -1,7 +1,7 @@
-/** Silence does not make a neighbor old, and an old neighbor hides no loss of a closing peer. */
+/** Silence does not make a neighbor classic, and a classic one hides no loss of a closing peer. */
 
 import type { Loss } from '@hearsay/common/api';
-import { withoutStreams } from '@hearsay/simulator/cluster/without-streams';
+import { LIMITS } from '@hearsay/common/limits';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import {
@@ -10,7 +10,7 @@ import {
   ScriptedDialer,
   ScriptedListener,
 } from '../../../peer/test/helpers/scripted-nodes.js';
-import { StreamCluster, subscriber } from '../helpers/stream-cluster.js';
+import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
 
 class Cluster extends StreamCluster {
   constructor() {
@@ -21,8 +21,8 @@ class Cluster extends StreamCluster {
     return this.finish((done) => this.agent(port).handOver(done, timeoutMs));
   }
 
-  hasOldNeighbor(port: number): boolean {
-    return this.memberListAt(port).profile.hasOldNeighbor === true;
+  hasClassicNeighbor(port: number): boolean {
+    return this.memberListAt(port).profile.hasClassicNeighbor === true;
   }
 }
 
@@ -39,45 +39,39 @@ test('a peer that drops the tag and then gives up is not taken for a classic pro
   expect(kinds).toEqual(['hearsay', 'hearsay']);
 });
 
-test('only a reply to a request that followed the offer shows that a neighbor is old', () => {
+test('only a reply to a request that followed the offer shows that a neighbor is classic', () => {
   const cluster = new Cluster().start(1);
   const neighbor = new ScriptedDialer(cluster.simulator, cluster.peerAt(1), idAt(9));
   neighbor.isAlive = false;
   cluster.wait(100).burst(1, ['a']).wait(20_000);
   const verdicts = neighbor.texts('Liveness Request').map((request) => {
     neighbor.client.send(acceptingPeer(idAt(9))(request, neighbor.client) as string);
-    return cluster.wait(10).hasOldNeighbor(1);
+    return cluster.wait(10).hasClassicNeighbor(1);
   });
   expect(verdicts.slice(0, 2)).toEqual([false, true]);
 });
 
-test('a neighbor whose connection is stuck is not old, although it answers at its address', () => {
+test('a neighbor whose connection is stuck is not classic, although it answers at its address', () => {
   const cluster = new Cluster().start(1, [], subscriber);
   new ScriptedDialer(cluster.simulator, cluster.peerAt(1), idAt(9)).isAlive = false;
   new ScriptedListener(cluster.simulator, idAt(9), acceptingPeer(idAt(9)));
   expect(cluster.wait(3_000).burst(1, ['a'], {}).close(1, 5_000)).toMatchObject({ messages: 1 });
-  expect(cluster.hasOldNeighbor(1)).toBe(false);
+  expect(cluster.hasClassicNeighbor(1)).toBe(false);
 });
 
-test('a closing peer does not wait for the next liveness request to learn that a neighbor is old', () => {
+test('a closing peer does not wait for the next liveness request to learn that a neighbor is classic', () => {
   const cluster = new Cluster().start(1);
   new ScriptedDialer(cluster.simulator, cluster.peerAt(1), idAt(9));
   new ScriptedListener(cluster.simulator, idAt(9), acceptingPeer(idAt(9)));
   expect(cluster.wait(3_000).burst(1, ['a'], {}).close(1, 2_000)).toBeUndefined();
 });
 
-test('a closing peer does not take a neighbor whose connection has broken for an old one', () => {
+test('a closing peer does not take a neighbor whose connection has broken for a classic one', () => {
   const cluster = new Cluster().line(subscriber, subscriber).wait(3_000);
   cluster.peerAt(2).suspend();
   cluster.peerAt(1).disconnect(cluster.peerAt(2), true);
   expect(cluster.burst(1, ['a']).close(1, 5_000)).toMatchObject({ messages: 1 });
-  expect(cluster.hasOldNeighbor(1)).toBe(false);
-});
-
-test('a closing peer relies on an older version, which passes all its messages on', () => {
-  const cluster = new Cluster().line({}, { ...subscriber, carriers: withoutStreams }, subscriber);
-  expect(cluster.burst(1, ['a']).wait(3_000).close(1, 0)).toBeUndefined();
-  expect(cluster.textsAt(3)).toEqual(['a']);
+  expect(cluster.hasClassicNeighbor(1)).toBe(false);
 });
 
 describe('a closing peer that reaches only a classic program', () => {
@@ -101,5 +95,54 @@ describe('a closing peer that reaches only a classic program', () => {
     cluster.simulator.at(cluster.simulator.nowMs + 1_000, () => cluster.heal());
     expect(cluster.close(1, 60_000)).toBeUndefined();
     expect(cluster.textsAt(2)).toEqual(['a']);
+  });
+});
+
+describe('at a raised rate, beside a classic program', () => {
+  const options = { topic, waitsForTurn: true };
+  const plain = { waitsForTurn: true };
+
+  /** The author, peer 1, hears of that program only from the record of the reader, peer 2. */
+  function besideClassic() {
+    const cluster = new Cluster().line(
+      { settings: fast, publishLimit: fast },
+      { ...subscriber, settings: fast },
+    );
+    const classic = new ScriptedListener(cluster.simulator, idAt(9), acceptingClassicPeer(idAt(9)));
+    cluster.simulator
+      .connect(cluster.peerAt(2).address)
+      .send(`New Connect Request From:${idAt(9)}`);
+    cluster.until(() => cluster.hasClassicNeighbor(2), 5_000);
+    return { cluster: cluster.wait(3_000), classic };
+  }
+
+  test('topics keep that rate, and carry empty messages', () => {
+    const { cluster } = besideClassic();
+    const texts = [...numbered(1, 3_000), ''];
+    expect(cluster.burst(1, texts, options).wait(100).streamAt(2)).toEqual(texts);
+    expect(recordsOf(cluster.peerAt(1), 'old-version')).toEqual([]);
+  });
+
+  test('a text without a topic reaches that program', () => {
+    const { cluster, classic } = besideClassic();
+    cluster.burst(1, ['hello'], plain).wait(500);
+    expect(classic.texts().filter((text) => text.endsWith(':hello'))).toHaveLength(1);
+  });
+
+  test('texts without a topic keep to the rate that it takes, which is logged once', () => {
+    const { cluster } = besideClassic();
+    const { strangerMessagesPerSecondMax: perSecond } = LIMITS;
+    const burst = cluster.burst(1, numbered(1, 1_000), plain).wait(10).acceptedCount;
+    expect(burst).toBeLessThan(LIMITS.strangerMessagesMax);
+    expect(cluster.wait(2_000).acceptedCount - burst).toBe(2 * perSecond);
+    expect(recordsOf(cluster.peerAt(1), 'old-version')).toMatchObject([{ perSecond }]);
+  });
+
+  test('such texts do not hold up the topics of a Redis client', () => {
+    const { cluster } = besideClassic();
+    cluster.burst(1, numbered(1, 1_000), plain).wait(10);
+    const startMs = cluster.simulator.nowMs;
+    for (const text of numbered(1, 50)) cluster.publish(1, text, { ...options, isOfClient: true });
+    expect(cluster.simulator.nowMs - startMs).toBeLessThan(20);
   });
 });

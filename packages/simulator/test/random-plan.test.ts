@@ -64,6 +64,12 @@ test('more than a third of the plans use the agent, in networks of every shape',
   expect(new Set(shapes).size).toBe(5);
 });
 
+test('some plans for streams have classic relays, on a line, on a ring and with a seed', () => {
+  const some = Array.from({ length: 100 }, (_, rng) => randomStreamsPlan(rng));
+  const graphs = some.filter(({ agent }) => agent?.classic).map(({ graph }) => graph);
+  expect(new Set(graphs)).toEqual(new Set(['line', 'ring', undefined]));
+});
+
 test('the plans for streams have every shape, every kind of connection, and every lie', {
   tags: 'slow',
 }, () => {

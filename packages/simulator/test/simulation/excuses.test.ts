@@ -223,6 +223,32 @@ test('a wrong clock excuses no vague gap of a subscription that has begun', () =
   expect(brokenBy(input, () => changeGaps({ exact: false, topics: {} }))).toBe('gaps-true');
 });
 
+/** With this random seed, peer 3 is the only classic relay. */
+const withClassicRelay = { rng: 2, overlay: 'ranked', peers: 4 } as const;
+
+test('peers that have a path around a classic relay need no excuse', () => {
+  const input: PlanInput = {
+    ...withClassicRelay,
+    graph: 'ring',
+    agent: { ...agent, classic: 0.3 },
+  };
+  const run = play(planWith(input));
+  expect(run.cluster.peers.map(({ isClassic }) => isClassic)).toEqual([false, false, true, false]);
+  expect(run.breaches).toEqual([]);
+  expect(run.safetyChecker.excuses.names).toEqual([]);
+});
+
+test('reaches-all finds a text without a topic that does not cross a classic relay', () => {
+  const users = { ...agent, burstMax: 0, classic: 0.3 };
+  const input: PlanInput = { ...withClassicRelay, graph: 'line', agent: users };
+  // A text that wants receipts travels in a batch, and not as gossip.
+  const avoidGossip = () =>
+    replace(Agent.prototype, 'publish', (real, content, options: object, done) =>
+      real(content, { ...options, receipts: true }, done),
+    );
+  expect(brokenBy(input, avoidGossip)).toBe('reaches-all');
+});
+
 test('on a line, only the peers between two others are on their route', () => {
   const run = new SimulationRun(planWith({ peers: 5, graph: 'line' }));
   run.advance(10_000);

@@ -11,13 +11,13 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const defects = [
   {
     name: 'Gaps are never reported.',
-    module: 'topics/subscription-table.js',
+    module: 'delivery/subscription-table.js',
     target: 'SubscriptionTable.prototype.report',
     wrap: () => () => {},
   },
   {
     name: 'Every gap is vague.',
-    module: 'topics/subscription-table.js',
+    module: 'delivery/subscription-table.js',
     target: 'SubscriptionTable.prototype.report',
     wrap: (report) =>
       function (gaps) {
@@ -27,14 +27,14 @@ const defects = [
   },
   {
     name: 'A subscription accepts messages of any age.',
-    module: 'topics/moment.js',
+    module: 'delivery/moment.js',
     target: 'precedes',
     wrap: () => (one, other) => one.serial < other.serial,
   },
   {
     name: 'Backfill is off.',
-    module: 'streams/streams.js',
-    target: 'Streams.prototype.backfill',
+    module: 'streams/sources.js',
+    target: 'Sources.prototype.backfill',
     wrap: () => () => false,
   },
   {

@@ -7,11 +7,12 @@
 export const layers = {
   '': 'common runtime seed service peer simulator library web grader assisted lab bench *',
   'common/src': '* protocol log options node',
+  'common/src/log': 'migrations *',
   'runtime/src': 'version system process ports files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
   'service/src':
-    'limits text-memory wire * link members queries streams topics maps compat ' +
-    'handover service agent control redis handlers cli',
+    'limits text-memory wire * link members queries topic-lists delivery streams ' +
+    'publishing maps handover service agent control redis handlers cli',
   'service/src/wire': 'field-checks *',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness variants console ' +

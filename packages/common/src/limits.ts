@@ -319,6 +319,11 @@ export type LimitsOf<Table> = { readonly [Name in keyof Table]: number };
 
 export type Limits = LimitsOf<typeof LIMITS>;
 
+/** Whether the network is open, and `--message-rate` has not been raised. */
+export function hasUsualRate(limits: Limits): boolean {
+  return limits.neighborMessagesPerSecondMax <= LIMITS.neighborMessagesPerSecondMax;
+}
+
 /**
  * Adds an owner's table to the limits that it was given. A given value wins, so a plan or a test
  * reaches each owner through one object. If no name is missing, the result is that object itself,

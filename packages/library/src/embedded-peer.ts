@@ -17,10 +17,10 @@ import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
 import type { ServicePeer } from '@hearsay/peer/with-service/service-peer';
 import type { Machine } from '@hearsay/runtime/machine';
 import { mapFileOf } from '@hearsay/service/cli/map-store';
+import type { Subscription } from '@hearsay/service/delivery/sink';
 import type { HandoverDone } from '@hearsay/service/handover/handover';
 import { changeOf, type Maps } from '@hearsay/service/maps/maps';
 import type { Change } from '@hearsay/service/maps/replica';
-import type { Subscription } from '@hearsay/service/topics/sink';
 import type { AgentEvent, Cancellation } from '@hearsay/service/types';
 import {
   abortable,
@@ -297,7 +297,7 @@ export class EmbeddedPeer extends EmbeddedNode<ServicePeer, api.PeerEvents> impl
       const isWatched = (one: string) =>
         Boolean(this.#sharedMaps.get(one)?.listenerCount('change'));
       if (this.#maps === undefined)
-        maps.watchEntries(isWatched, (changes) => this.#emitChanges(changes));
+        maps.copy.watch(isWatched, (changes) => this.#emitChanges(changes));
       this.#maps = maps;
       const call: MapCall = (start) =>
         this.#calls.start<undefined>((done) => start(this.#openAgent, done), {

@@ -5,7 +5,7 @@
  * While the program lags behind, the callbacks of the maps go first in every second slice.
  */
 import { Fifo } from '@hearsay/common/fifo';
-import type { Run } from '@hearsay/service/topics/sink';
+import type { Run } from '@hearsay/service/delivery/sink';
 import { inOwnContext, withoutContext } from './async-context.js';
 import type { Environment } from './environment.js';
 

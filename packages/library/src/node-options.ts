@@ -16,7 +16,7 @@ import {
 import { withPreset } from '@hearsay/peer/settings/presets';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import { type SeedSettings, seedOptions } from '@hearsay/seed/settings';
-import { publishRates } from '@hearsay/service/topics/publish-rate';
+import { publishRates } from '@hearsay/service/publishing/publish-rate';
 import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
 import { offeredRows } from './flag-options.js';

@@ -71,6 +71,6 @@ export class SharedMap<T> extends EventEmitter<api.MapEvents<T>> implements api.
   }
 
   get #shown() {
-    return this.#maps.replica.maps.get(this.name);
+    return this.#maps.copy.replica.maps.get(this.name);
   }
 }

@@ -25,6 +25,9 @@ import type { Profile, TopicLimits } from '@hearsay/common/protocol/member-profi
 import { failure, type Result, success } from '@hearsay/common/result';
 import * as checks from './checks.js';
 import type { ServiceContext } from './context.js';
+import type { Follower, Sink, Subscription } from './delivery/sink.js';
+import { SubscriberCounts } from './delivery/subscriber-counts.js';
+import type { SubscriptionTable } from './delivery/subscription-table.js';
 import type { HandoverDone } from './handover/handover.js';
 import { lossText } from './handover/loss-text.js';
 import type { Lifecycle } from './lifecycle.js';
@@ -35,10 +38,7 @@ import type { MemoryBudget } from './memory/budget.js';
 import { needsParts } from './queries/parts.js';
 import type { MessagingService } from './service.js';
 import { detached, detachedBytes, discard, memoryOfText } from './text-memory.js';
-import { weightOf } from './topics/patterns.js';
-import type { Follower, Sink, Subscription } from './topics/sink.js';
-import type { SubscriberCounts } from './topics/subscriber-counts.js';
-import type { SubscriptionTable } from './topics/subscription-table.js';
+import { weightOf } from './topic-lists/patterns.js';
 import type * as types from './types.js';
 
 const { ended } = checks;
@@ -48,8 +48,8 @@ const callBytes = 1_100;
 export class Agent {
   readonly table: SubscriptionTable;
   readonly subscribers: SubscriberCounts;
-  /** Called when the peer begins to close, and takes no new work. */
-  onClosing: (() => void) | undefined;
+  /** These are called when the peer begins to close, and takes no new work. */
+  readonly closingListeners = new Set<() => void>();
   private readonly context: ServiceContext;
   private readonly owners: Owners;
   /** While the program is behind with its messages, this has the clients that wait for it. */
@@ -58,8 +58,9 @@ export class Agent {
   constructor(private readonly service: MessagingService) {
     this.context = service.context;
     this.owners = new Owners(service.members);
-    this.table = service.subscriptions.table;
-    this.subscribers = service.subscriptions.counts;
+    const { table, topicLists, members, links } = service;
+    this.table = table;
+    this.subscribers = new SubscriberCounts(table, topicLists, members.list, links);
   }
 
   // Members
@@ -107,7 +108,7 @@ export class Agent {
   }
 
   private setProfile<T>(profile: Profile, result: T) {
-    const problem = profileProblem(profile, this.service.subscriptions.own.size);
+    const problem = profileProblem(profile, this.service.topicLists.own.size);
     if (problem !== undefined) return checks.invalidOption(problem);
     if (this.context.isStopped) return failure(ended);
     const isSame = JSON.stringify(profile.tags) === JSON.stringify(this.profile.tags ?? {});
@@ -194,7 +195,7 @@ export class Agent {
   }
 
   private countProblem(selector: api.TopicSelector): string | undefined {
-    const [{ live }, { size }] = [this.table, this.service.subscriptions.own];
+    const [{ live }, { size }] = [this.table, this.service.topicLists.own];
     if (live.get(selector).length > 0) return undefined;
     if (size === 0) return profileProblem(this.profile, 1);
     const weight = isPattern(selector) ? weightOf(selector.pattern) : 0;
@@ -287,7 +288,7 @@ export class Agent {
   validate(topic: string, validator?: types.Validator): Result<undefined, types.AgentError> {
     const problem = topicProblem(topic);
     if (problem !== undefined) return checks.invalidOption(problem);
-    const { validators } = this.service.delivery.validation;
+    const { validators } = this.service.validation;
     if (validator === undefined) validators.delete(topic);
     else validators.set(topic, validator);
     return success(undefined);
@@ -432,7 +433,7 @@ export class Agent {
 
   /** This precedes each end of the peer. `Lifecycle` describes its steps. */
   handOver(done: HandoverDone, timeoutMs = this.context.peer.settings.closeTimeoutMs): void {
-    this.onClosing?.();
+    for (const listener of this.closingListeners) listener();
     this.service.handover.close(timeoutMs, done);
   }
 

@@ -13,7 +13,7 @@ import { readSigned, type SignedText, type Signer } from '@hearsay/common/signat
 import { type HostContext, hostContextOf } from './host-context.js';
 import { Lifecycle } from './lifecycle.js';
 import { MemoryBudget } from './memory/budget.js';
-import { Turn } from './turn.js';
+import { steps, Turn } from './turn.js';
 import type { AgentEvent } from './types.js';
 
 export interface SigningOptions {
@@ -28,6 +28,8 @@ export class ServiceContext {
   readonly neighbors: Neighborhood;
   readonly flood: Flood;
   readonly trust: Trust;
+  /** The time at which this process started. It tells it from others that have had its address. */
+  readonly run: number;
   readonly turn: Turn;
   readonly life: Lifecycle;
   readonly memory: MemoryBudget;
@@ -54,8 +56,12 @@ export class ServiceContext {
     this.trust = host.trust;
     this.turn = new Turn(host);
     this.life = new Lifecycle(host, this.peer.limits, this.turn);
-    const { limits, settings } = this.peer;
-    this.memory = new MemoryBudget(limits, settings.retentionBytes);
+    const { limits, settings, runtime } = this.peer;
+    this.run = Math.floor(runtime.wallMs());
+    this.memory = new MemoryBudget(limits, settings.retentionBytes, () => {
+      if (this.memory.shares.retained.bytes > 0 && !this.isStopped)
+        this.turn.request(steps.retention);
+    });
     this.logsMessages = settings.logEvents === 'all';
     this.signer = options.signer;
     this.readSigned = options.readSigned ?? readSigned;

@@ -2,6 +2,11 @@
  * The messaging service, as the peer sees it. This class builds the parts, and gives each event,
  * line and frame to the part that handles it. `Agent` is the side that programs see.
  *
+ * The folders are layers, and each calls only those before it: `link`, `members`, `queries`,
+ * `topic-lists`, `delivery`, `streams`, `publishing`, `maps` and `handover`. So a published message
+ * goes from `publishing` through `streams` to `link`. A received one enters here, and goes through
+ * `streams` to `delivery`.
+ *
  * The service sends nothing until its user or a neighbor uses it. Then it offers two extensions:
  * `agent` has the lines of members and queries, and `streams` has the frames of topics and maps.
  */
@@ -19,8 +24,11 @@ import type {
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { ended } from './checks.js';
 import { ServiceContext, type SigningOptions } from './context.js';
+import { BatchValidation } from './delivery/batch-validation.js';
+import { Delivery } from './delivery/delivery.js';
+import { SubscriptionTable } from './delivery/subscription-table.js';
+import { Validation } from './delivery/validation.js';
 import { Handover } from './handover/handover.js';
-import { Inflow } from './link/inflow.js';
 import type { Link } from './link/link.js';
 import { Links } from './link/links.js';
 import { StalledLinks } from './link/stalled-links.js';
@@ -28,26 +36,30 @@ import { CatchUp } from './maps/catch-up.js';
 import type { MapStore } from './maps/map-file.js';
 import { Maps } from './maps/maps.js';
 import { ClassicNeighbors } from './members/classic-neighbors.js';
-import { DistantSuspects } from './members/distant-suspects.js';
 import { Members } from './members/members.js';
+import { PublishQueue } from './publishing/publish-queue.js';
+import { PublishRate, type RateOptions } from './publishing/publish-rate.js';
+import { Publisher } from './publishing/publisher.js';
+import { Receipts } from './publishing/receipts.js';
 import { Answers } from './queries/answers.js';
+import { AwaitedAnswers } from './queries/awaited-answers.js';
 import { Broadcasts, isQueryLine } from './queries/broadcasts.js';
 import { Detours } from './queries/detours.js';
 import { Queries } from './queries/queries.js';
 import { Receivers } from './queries/receivers.js';
 import { Requests } from './queries/requests.js';
+import { Routes } from './queries/routes.js';
+import { NumberedLines } from './streams/numbered-lines.js';
 import { Receiver } from './streams/receiver.js';
+import { RoundTrips } from './streams/round-trips.js';
 import type { Sender } from './streams/sender.js';
 import { Streams } from './streams/streams.js';
 import { discard } from './text-memory.js';
-import { Delivery } from './topics/delivery.js';
-import { NumberedLines } from './topics/numbered-lines.js';
-import { PublishQueue } from './topics/publish-queue.js';
-import { PublishRate, type RateOptions } from './topics/publish-rate.js';
-import { Publisher } from './topics/publisher.js';
-import { Receipts } from './topics/receipts.js';
-import { RoundTrips } from './topics/round-trips.js';
-import { Subscriptions } from './topics/subscriptions.js';
+import { MatchingBudget } from './topic-lists/matching-budget.js';
+import { OwnTopics } from './topic-lists/own-topics.js';
+import { TopicIndex } from './topic-lists/topic-index.js';
+import { TopicLists } from './topic-lists/topic-lists.js';
+import { steps } from './turn.js';
 import {
   type AgentWireMessage,
   agentExtension,
@@ -70,29 +82,31 @@ export interface ServiceOptions extends SigningOptions {
 
 export class MessagingService implements Service {
   readonly context: ServiceContext;
-  readonly members: Members;
   readonly links: Links;
-  readonly subscriptions: Subscriptions;
-  readonly answers: Answers;
+  readonly members: Members;
   readonly queries: Queries;
   readonly requests: Requests;
+  readonly topicLists: TopicLists;
+  readonly table: SubscriptionTable;
+  readonly validation: Validation;
   readonly streams: Streams;
-  private readonly receiver: Receiver;
   readonly roundTrips: RoundTrips;
-  readonly delivery: Delivery;
-  readonly lines: NumberedLines;
   readonly publisher: Publisher;
   readonly queue: PublishQueue;
-  readonly handover: Handover;
-  readonly classic: ClassicNeighbors;
   readonly catchUp: CatchUp;
+  readonly handover: Handover;
   /** This is undefined until a user or a neighbor uses a map. */
   maps: Maps | undefined;
-  readonly detours: Detours;
-  private readonly broadcasts: Broadcasts;
-  private readonly rate: PublishRate;
-  private readonly distantSuspects: DistantSuspects;
   private readonly stalledLinks: StalledLinks;
+  private readonly classic: ClassicNeighbors;
+  private readonly broadcasts: Broadcasts;
+  private readonly detours: Detours;
+  private readonly routes: Routes;
+  private readonly awaited: AwaitedAnswers;
+  private readonly delivery: Delivery;
+  private readonly receiver: Receiver;
+  private readonly lines: NumberedLines;
+  private readonly rate: PublishRate;
   private readonly mapStore: MapStore | undefined;
 
   constructor(
@@ -101,80 +115,92 @@ export class MessagingService implements Service {
   ) {
     const { profile = { version: 'unknown' } } = options;
     const context = new ServiceContext(host, options);
+    const { peer, turn, memory } = context;
     this.context = context;
     this.mapStore = options.mapStore;
-    this.members = new Members(context, profile, () => {
-      this.links.activate([agentExtension]);
-      for (const neighbor of host.neighbors.list()) this.classic.look(neighbor);
-      this.catchUp.changed();
-    });
-    const { list } = this.members;
+
+    // Links and members
     const runAt = (address: NodeId) => this.members.runAt(address);
-    const links = new Links(context, runAt, this.handleFrame.bind(this));
-    this.links = links;
-    this.distantSuspects = new DistantSuspects(context, list, links);
-    this.subscriptions = new Subscriptions(context, list, links);
-    this.broadcasts = new Broadcasts(context);
-    this.stalledLinks = new StalledLinks(context.peer, runAt);
+    const ownTopics = new OwnTopics(context);
+    this.links = new Links(context, runAt, this.handleFrame.bind(this));
+    this.stalledLinks = new StalledLinks(peer, runAt);
+    this.members = new Members(context, this.links, {
+      profile,
+      describeTopics: ownTopics.describe,
+      onActivated: () => this.membersActivated(),
+    });
+    const { links, members } = this;
+    const { list } = members;
+    this.classic = new ClassicNeighbors(context, list, links, () => {
+      if (this.maps !== undefined) this.classic.warnOfMaps();
+    });
+
+    // Queries and requests
+    this.awaited = new AwaitedAnswers(context, list, links);
     this.detours = new Detours(context, list, links, (...direct) => this.deliverDirect(...direct));
-    this.answers = new Answers(context, list, this.detours);
-    this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
-    this.delivery = new Delivery(context, list, this.subscriptions, this.answers, (one) =>
-      this.lines.addToGossip(one),
-    );
-    const receivers = new Receivers(context, this.members, links);
-    this.requests = new Requests(context, list, receivers, this.queries, this.answers);
-    this.streams = new Streams(context, {
-      reader: this.delivery,
-      members: this.members,
-      subscriptions: this.subscriptions,
-      links,
-      inflow: new Inflow(
-        context.peer,
-        (link) =>
-          this.subscriptions.budget.waiting.size > 0 || !this.streams.transfers.admits(link),
-      ),
+    this.routes = new Routes(context, list, this.detours, this.awaited);
+    this.broadcasts = new Broadcasts(context);
+    const { classic, awaited, routes } = this;
+    const answers = new Answers(context, routes, awaited);
+    const receivers = new Receivers(context, members, links);
+    this.queries = new Queries(context, members, this.broadcasts, answers, awaited);
+    this.requests = new Requests(context, list, receivers, this.queries, routes, awaited);
+
+    // Topic lists and delivery
+    const index = new TopicIndex(memory.shares.topics, peer.selfId);
+    this.table = new SubscriptionTable(context, ownTopics, index, profile.topics);
+    const budget = new MatchingBudget(peer, this.table.live.patterns, index.patterns);
+    this.topicLists = new TopicLists(context, list, links, ownTopics, index, budget);
+    this.validation = new Validation(context);
+    this.delivery = new Delivery(context, this.table, budget, answers, links);
+    const { table, topicLists, delivery } = this;
+    turn.define(steps.subscriptions, () => {
+      table.endTurn();
+      topicLists.flush();
     });
-    links.listeners.push({
-      closed: (link) => {
-        this.subscriptions.others.exchange.remove(link);
-        this.streams.inflow.closed(link);
-      },
+
+    // Streams
+    const validation = new BatchValidation(context, this.validation, topicLists, table);
+    const streams = new Streams(context, { links, members, topicLists, validation, delivery });
+    this.streams = streams;
+    this.receiver = new Receiver(context, streams);
+    this.roundTrips = new RoundTrips(context, streams);
+    this.lines = new NumberedLines(context, members, streams, classic);
+    turn.define(steps.links, () => {
+      links.runDue();
+      streams.linksRan();
     });
-    this.roundTrips = new RoundTrips(context, this.streams, this.subscriptions);
-    this.receiver = new Receiver(context, this.streams);
-    const { members, subscriptions, answers, delivery, streams } = this;
-    const classic = new ClassicNeighbors(context, list, links, () => {
-      if (this.maps !== undefined) classic.warnOfMaps();
-    });
-    this.classic = classic;
-    const lines = new NumberedLines(context, members, streams, classic);
-    this.lines = lines;
-    this.catchUp = new CatchUp(context, members, links, classic);
-    const receipts = new Receipts(context, members, subscriptions.index, answers);
-    this.publisher = new Publisher(
-      context,
-      subscriptions,
-      delivery,
-      receipts,
-      streams,
-      lines,
-      classic,
-    );
-    this.rate = new PublishRate(context.peer.runtime, classic, options.publishLimit);
+
+    // Publishing
+    const receipts = new Receipts(context, members, index, awaited, classic);
+    this.rate = new PublishRate(peer.runtime, classic, options.publishLimit);
+    this.publisher = new Publisher(context, topicLists, table, receipts, streams, this.lines);
     this.queue = new PublishQueue(context, members, streams, this.publisher, this.rate);
-    this.handover = new Handover(context, streams, this.queue, classic, (member) =>
-      this.queries.lastRequestOf(member),
+
+    // Maps and closing
+    this.catchUp = new CatchUp(context, members, links, classic, () => this.maps?.replication);
+    this.handover = new Handover(
+      context,
+      streams,
+      this.queue,
+      classic,
+      this.queries,
+      () => this.maps,
     );
+  }
+
+  private membersActivated(): void {
+    this.links.activate([agentExtension]);
+    for (const neighbor of this.context.neighbors.list()) this.classic.look(neighbor);
+    this.catchUp.changed();
   }
 
   useMaps(): Maps {
     if (this.maps !== undefined) return this.maps;
     if (this.classic.arePresent()) this.classic.warnOfMaps();
     this.maps = new Maps(this.context, this.members, this.links, this.catchUp, this.mapStore);
-    this.handover.maps = this.maps;
     if (!this.context.isStopped) this.members.list.activate();
-    this.catchUp.mapsStarted(this.maps);
+    this.catchUp.mapsStarted();
     this.maps.replication.start(this.links);
     return this.maps;
   }
@@ -185,7 +211,8 @@ export class MessagingService implements Service {
     switch (change) {
       case 'turn-ended':
         this.context.life.recordConnections();
-        if (this.subscriptions.budget.renew()) this.streams.inflow.retry();
+        this.topicLists.budget.renew();
+        this.streams.intake.resume();
         return this.context.turn.end();
       case 'started':
         return this.start();
@@ -203,7 +230,7 @@ export class MessagingService implements Service {
   /** A peer that has a name, a tag or a topic announces itself at once. */
   private start(): void {
     const { name, tags = {} } = this.members.list.profile;
-    const hasTopics = this.subscriptions.own.size > 0;
+    const hasTopics = this.topicLists.own.size > 0;
     const isDescribed = name !== undefined || Object.keys(tags).length > 0 || hasTopics;
     if (isDescribed || this.context.peer.settings.announcesAtStart) this.members.list.activate();
     if (this.mapStore?.data.writers.size) this.useMaps();
@@ -214,7 +241,7 @@ export class MessagingService implements Service {
     const { life, turn, isStopped } = this.context;
     if (isStopped) return;
     // A neighbor would not wait for answers that come after the goodbye.
-    this.answers.routes.links.release();
+    this.routes.links.release();
     this.streams.hurry();
     turn.end();
     this.streams.leave();
@@ -225,7 +252,7 @@ export class MessagingService implements Service {
     this.queue.refuseAll(ended);
     turn.stop();
     this.members.stop();
-    this.answers.endAll();
+    this.awaited.endAll();
   }
 
   // Neighbors
@@ -239,7 +266,7 @@ export class MessagingService implements Service {
     }
     if (change === 'removed') this.catchUp.neighborRemoved(neighbor);
     if (!isAnswer || !links.isActive) this.catchUp.changed();
-    if (!isAnswer) this.subscriptions.checkNeedsSoon();
+    if (!isAnswer) this.topicLists.checkNeedsSoon();
     const hasEnded = change === 'disconnected' || change === 'removed';
     if (hasEnded && links.isActive) this.stalledLinks.ended(neighbor);
     switch (change) {
@@ -348,7 +375,7 @@ export class MessagingService implements Service {
       case 'closing':
         this.catchUp.neighborCloses();
         this.handover.closingMembers.receive(link, message);
-        if (message.lastRequest) this.answers.declinedAfter(link.neighbor.id, message.lastRequest);
+        if (message.lastRequest) this.awaited.declinedAfter(link.neighbor.id, message.lastRequest);
         return undefined;
       case 'staying':
         return void this.handover.closingMembers.receive(link, message);
@@ -359,13 +386,13 @@ export class MessagingService implements Service {
       case 'level':
         return void this.catchUp.heard(link, message.level);
       case 'congested':
-        this.distantSuspects.reported(message.member);
+        this.members.distantSuspects.reported(message.member);
         return void this.links.congestion.reported(link.neighbor, message.member);
       case 'detour':
         return void this.detours.receive(link.neighbor, message, body);
       case 'topics':
         sender.topicsChanged();
-        return this.subscriptions.receive(link, message, body);
+        return this.topicLists.receive(link, message, body);
       case 'sync':
         return void this.roundTrips.receiveSync(link, message);
       case 'synced':
@@ -378,7 +405,7 @@ export class MessagingService implements Service {
       }
       case 'hello':
         streams.greeted(sender, message);
-        this.subscriptions.greeted(link);
+        this.topicLists.greeted(link);
         this.members.clocks.greeted(link.neighbor, streams.startMs - (link.startMs ?? 0));
         return void this.catchUp.heard(link);
       // The link handles these itself, and they never come in pieces.
@@ -429,7 +456,7 @@ export class MessagingService implements Service {
         ? this.context.trust.maySignFor(part.from, connection.fingerprint)
         : neighbor.id === part.from;
     if (!isOwnName) return "in another peer's name";
-    const whole = this.answers.routes.join(connection, part);
+    const whole = this.routes.join(connection, part);
     if (whole === undefined) return undefined;
     // A peer that is no neighbor can claim any address, so rate limits count its socket's IP.
     const source = neighbor?.id ?? connection.remote.ip;
@@ -437,15 +464,15 @@ export class MessagingService implements Service {
   }
 
   private deliverDirect(whole: DirectMessage, source: string, signer: string | undefined) {
-    if (whole.type === 'Answer') return this.answers.receive(withData(whole));
+    if (whole.type === 'Answer') return this.awaited.receive(withData(whole));
     return this.queries.receiveRequest(withData(whole), source, signer);
   }
 
   private handleOfPartner(text: string, message: AgentWireMessage, neighbor: Neighbor) {
-    const { members, subscriptions, queries } = this;
+    const { members, topicLists, queries } = this;
     if (message.kind === 'member') {
       return members.list.receive(neighbor, message, (merge) =>
-        subscriptions.others.prepare(message, neighbor, () => {
+        topicLists.others.prepare(message, neighbor, () => {
           merge();
           this.classic.claimMerged(message.profile);
         }),

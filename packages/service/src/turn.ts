@@ -9,22 +9,23 @@
 import type { ServiceHost } from '@hearsay/common/node/service';
 import type { Timer } from '@hearsay/common/node/timers';
 
-/** The steps run in this order. So a flooded line goes ahead of its copy in the stream. */
-const order = [
-  'subscriptions',
-  'broadcasts',
-  'maps',
-  'readiness',
-  'batch',
-  'links',
-  'retention',
-  'room',
-  'waits',
-  'detours',
-] as const;
+/** Each step is a bit, and the lowest runs first. A part may ask for the step of any other. */
+export const steps = {
+  subscriptions: 1,
+  broadcasts: 2,
+  maps: 4,
+  readiness: 8,
+  batch: 16,
+  tick: 32,
+  positions: 64,
+  links: 128,
+  retention: 256,
+  room: 512,
+  waits: 1_024,
+  detours: 2_048,
+} as const;
 
-/** This is the bit of a step. */
-export type Step = number;
+type Step = (typeof steps)[keyof typeof steps];
 
 interface Wait {
   readonly condition: (nowMs: number) => boolean;
@@ -38,17 +39,16 @@ export class Turn {
   private requested = 0;
   private ahead = 0;
   private readonly waits = new Set<Wait>();
-  private readonly waitStep = this.step('waits', () => this.checkWaits());
   private hasStopped = false;
   private readonly timer: Timer;
 
   constructor(private readonly host: ServiceHost) {
-    this.timer = host.context.timers.create(() => this.request(this.waitStep));
+    this.timer = host.context.timers.create(() => this.request(steps.waits));
+    this.define(steps.waits, () => this.checkWaits());
   }
 
-  step(name: (typeof order)[number], run: () => void): Step {
-    this.runs[order.indexOf(name)] = run;
-    return 1 << order.indexOf(name);
+  define(step: Step, run: () => void): void {
+    this.runs[31 - Math.clz32(step)] = run;
   }
 
   /** A step that the present end has passed runs at the end of the next turn. */
@@ -59,7 +59,7 @@ export class Turn {
 
   end(): void {
     const { ahead } = this;
-    if (this.waits.size > 0) this.requested |= this.waitStep;
+    if (this.waits.size > 0) this.requested |= steps.waits;
     for (let due = this.requested; due !== 0; due = this.requested & this.ahead) {
       const step = due & -due;
       this.requested &= ~step;
@@ -81,7 +81,7 @@ export class Turn {
     else {
       this.waits.add(wait);
       this.host.watchEvents(true);
-      this.request(this.waitStep);
+      this.request(steps.waits);
     }
     return () => this.remove(wait);
   }
@@ -111,7 +111,7 @@ export class Turn {
         wait.done(isMet);
       }
     }
-    if (hasEnded && this.waits.size > 0) this.request(this.waitStep);
+    if (hasEnded && this.waits.size > 0) this.request(steps.waits);
   }
 
   private remove(wait: Wait): void {

@@ -14,7 +14,7 @@ function setUp() {
 test('a wait ends in the turn of the event that meets its condition', () => {
   const { cluster, turn } = setUp();
   const done = vi.fn();
-  const hasTopic = () => cluster.serviceAt(1).subscriptions.index.subscribersOf('a').length > 0;
+  const hasTopic = () => cluster.serviceAt(1).topicLists.index.subscribersOf('a').length > 0;
   turn.until(hasTopic, Infinity, done);
   cluster.wait(10).agent(2).subscribe('a');
   cluster.until(hasTopic);

@@ -15,7 +15,7 @@ export interface Profile {
   readonly version: string;
   readonly name?: string | undefined;
   readonly tags?: Tags | undefined;
-  /** The topics of the options, or those that a record holds. `Subscriptions` has all of them. */
+  /** The topics of the options, or those that a record holds. `TopicLists` has all of them. */
   readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
   /** The start time of its process, in the records of other members. */
   readonly run?: number | undefined;

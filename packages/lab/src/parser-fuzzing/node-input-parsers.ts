@@ -26,7 +26,7 @@ import { ControlServer } from '@hearsay/service/control/control-server';
 import { MemoryBudget } from '@hearsay/service/memory/budget';
 import { REDIS_LIMITS } from '@hearsay/service/redis/limits';
 import { RequestParser } from '@hearsay/service/redis/request-parser';
-import { matchesBytes } from '@hearsay/service/topics/patterns';
+import { matchesBytes } from '@hearsay/service/topic-lists/patterns';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from '@hearsay/web/read/log-line-event';
 import {
   bytesOf,

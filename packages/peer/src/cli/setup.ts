@@ -17,7 +17,7 @@ import { version } from '@hearsay/runtime/version';
 import { openMapStore } from '@hearsay/service/cli/map-store';
 import { openRedisPort, type RedisPort, redisPasswordOf } from '@hearsay/service/cli/redis-port';
 import { Handlers } from '@hearsay/service/handlers/handlers';
-import { weightOf } from '@hearsay/service/topics/patterns';
+import { weightOf } from '@hearsay/service/topic-lists/patterns';
 import type { PeerOptions } from '../peer-options.js';
 import type { PeerValues } from '../settings/options.js';
 import { ServicePeer } from '../with-service/service-peer.js';

@@ -8,7 +8,7 @@ import { bytesText } from '@hearsay/common/sizes';
 import { printable } from '@hearsay/runtime/cli/printable';
 import { eventToJson } from '../control/event-json.js';
 import { gapText, type JsonEvent } from '../control/protocol.js';
-import { matchesTopic } from '../topics/patterns.js';
+import { matchesTopic } from '../topic-lists/patterns.js';
 import {
   controlCommand,
   exitCodes,

@@ -78,7 +78,7 @@ export async function openRedisPort(endpoint: Endpoint, password: string | undef
       server = started;
       listener.on('connection', (socket) => serve(socket, started));
       // Some clients never repeat what they have sent over a connection that ended at once.
-      peer.agent.onClosing = () => listener.close();
+      peer.agent.closingListeners.add(() => listener.close());
       realTime.setImmediate(() => started.start());
       peer.record({ event: 'redis-listening', url });
       return started;

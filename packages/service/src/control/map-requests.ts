@@ -35,7 +35,7 @@ export function handleMapRequest(
   const answer: Done<undefined> = (ready) => {
     if (!ready.ok) done(ready);
     else if (isAboutAll) {
-      const sizes = [...maps.replica.maps].map(([name, { size }]) => ({ map: name, size }));
+      const sizes = [...maps.copy.replica.maps].map(([name, { size }]) => ({ map: name, size }));
       done(success(sizes.sort((a, b) => (a.map < b.map ? -1 : 1))));
     } else if (method === 'mapList') sendEntries(ready);
     else if (method === 'mapWatch') {

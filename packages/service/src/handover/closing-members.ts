@@ -11,7 +11,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
 import type { Link } from '../link/link.js';
-import type { RequestKey } from '../wire/agent-message.js';
+import type { Queries } from '../queries/queries.js';
 import type { StreamMessage } from '../wire/stream-message.js';
 
 export class ClosingMembers {
@@ -21,7 +21,7 @@ export class ClosingMembers {
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly lastRequestOf: (member: NodeId) => RequestKey | undefined,
+    private readonly queries: Queries,
   ) {}
 
   receive(link: Link, intent: StreamMessage<'closing' | 'staying'>): void {
@@ -50,7 +50,11 @@ export class ClosingMembers {
       const count = context.closing.has(link.neighbor) ? addresses.size : 0;
       if (told?.count === count) continue;
       const others = [...addresses].slice(told?.count, count);
-      link.send({ type: 'closing', others, lastRequest: this.lastRequestOf(link.neighbor.id) });
+      link.send({
+        type: 'closing',
+        others,
+        lastRequest: this.queries.lastRequestOf(link.neighbor.id),
+      });
       this.told.set(link, { hasAnswered: false, ...told, count });
     }
   }

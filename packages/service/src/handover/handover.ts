@@ -11,11 +11,11 @@ import { ended } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Maps } from '../maps/maps.js';
 import type { ClassicNeighbors } from '../members/classic-neighbors.js';
+import type { PublishQueue } from '../publishing/publish-queue.js';
+import type { Queries } from '../queries/queries.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
 import type { Streams } from '../streams/streams.js';
-import type { PublishQueue } from '../topics/publish-queue.js';
-import type { RequestKey } from '../wire/agent-message.js';
 import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
 
@@ -50,8 +50,6 @@ const noticeMs = 2 * repeatMsMax;
 
 export class Handover {
   readonly closingMembers: ClosingMembers;
-  /** The service sets this when the maps are first used. */
-  maps: Maps | undefined;
   private readonly closers: HandoverDone[] = [];
   private closing: Wait | undefined;
   private outcome: { loss: Loss | undefined } | undefined;
@@ -60,14 +58,16 @@ export class Handover {
   private hasLoggedWait = false;
   private hasGivenNotice = false;
 
+  /** @param usedMaps gives undefined until the maps are first used. */
   constructor(
     private readonly context: ServiceContext,
     private readonly streams: Streams,
     private readonly queue: PublishQueue,
     private readonly classic: ClassicNeighbors,
-    lastRequestOf: (member: NodeId) => RequestKey | undefined,
+    queries: Queries,
+    private readonly usedMaps: () => Maps | undefined,
   ) {
-    this.closingMembers = new ClosingMembers(context, lastRequestOf);
+    this.closingMembers = new ClosingMembers(context, queries);
   }
 
   flush(timeoutMs: number, done: HandoverDone): void {
@@ -257,7 +257,8 @@ export class Handover {
       ({ log, facts }) => !log.isEmpty || facts.activeMs >= streams.startMs,
     );
     const messages = known.reduce((sum, stream) => sum + stream.doubtfulCount(heirs), 0);
-    const writers = maps === undefined || maps.isSaved ? [] : [...maps.replica.writers.values()];
+    const writers =
+      maps === undefined || maps.isSaved ? [] : [...maps.copy.replica.writers.values()];
     const lasting = writers.filter(({ holder }) => holder === undefined);
     const entries = lasting.reduce((sum, writer) => sum + writer.entries.size, 0);
     if (messages + entries > 0)
@@ -276,6 +277,10 @@ export class Handover {
       absent,
       expectsBesides,
     };
+  }
+
+  private get maps(): Maps | undefined {
+    return this.usedMaps();
   }
 
   private get nowMs(): number {

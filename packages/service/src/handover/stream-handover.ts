@@ -79,7 +79,7 @@ export class StreamHandover {
     // An author that stays has its messages, and gives out the copies itself.
     if (copies.holdersOf(whole).some(({ link }) => link.neighbor.id === stream.author)) return [];
     const able = staying.filter(
-      ({ link, start }) => start !== undefined && link.neighbor.isAnswering,
+      ({ link }) => link.start !== undefined && link.neighbor.isAnswering,
     );
     // After a flush the author stays, so a latecomer needs no copy of what it was never owed.
     const lacks = (one: Sender, from: number) =>
@@ -99,7 +99,8 @@ export class StreamHandover {
 
   /** Whether a neighbor is still fetching a copy, in a network whose members use `history`. */
   isCopiedForHistory({ staying }: Heirs): boolean {
-    const isWanted = this.peer.settings.wantsHistory || staying.some((one) => one.wantsHistory);
+    const isWanted =
+      this.peer.settings.wantsHistory || staying.some((one) => one.link.wantsHistory);
     return isWanted && staying.some((one) => one.isBackfilling(this.stream));
   }
 

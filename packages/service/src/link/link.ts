@@ -15,8 +15,10 @@ import type { Connection, FrameHandler } from '@hearsay/common/node/connections'
 import { lengthOf } from '@hearsay/common/node/send-queue';
 import type { Neighbor } from '@hearsay/common/node/service';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
+import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
+import { steps } from '../turn.js';
 import {
   type Ack,
   decodeStreamMessage,
@@ -33,17 +35,26 @@ import { Pacer } from './pacer.js';
 import { Pieces } from './pieces.js';
 import { controlRanks, dataRanks, Notices, type Producer, ranks } from './producer.js';
 import { Progress } from './progress.js';
-import { SendLimit, type Uplink } from './send-limit.js';
+import { SendLimit } from './send-limit.js';
+import type { Start } from './start-time.js';
 import { Trickle } from './trickle.js';
 import { Windows } from './windows.js';
 
-export interface LinkOwner extends Uplink {
-  readonly congestion: { observed(neighbor: Neighbor): void };
-  /** Calls `runAtTurnEnd` at the end of this turn. */
-  runSoon(link: Link): void;
-  /** @returns why the frame was dropped, if the neighbor is to blame. */
-  handleFrame(link: Link, message: StreamMessage, body: Buffer, bytes: number): string | undefined;
-  refuseFrame(link: Link, problem: string, payload: Buffer): void;
+/** @returns why the frame was dropped, if the neighbor is to blame. */
+export type OnFrame = (
+  link: Link,
+  message: StreamMessage,
+  body: Buffer,
+  bytes: number,
+) => string | undefined;
+
+/** What all links of a peer share. */
+export interface LinkGroup {
+  readonly open: ReadonlyMap<Neighbor, Link>;
+  /** These links run at the end of this turn. */
+  readonly due: Link[];
+  readonly onFrame: OnFrame;
+  readonly onCongestion: (neighbor: Neighbor) => void;
 }
 
 type Watcher = { readonly ack: Ack; notify(): void };
@@ -51,6 +62,9 @@ type Watcher = { readonly ack: Ack; notify(): void };
 export class Link implements FrameHandler {
   /** When the neighbor's process started, by this peer's clock and not counting any sleep. */
   startMs: number | undefined;
+  /** The bounds of that start if any clock may be wrong. The neighbor's greeting sets both. */
+  start: Start | undefined;
+  wantsHistory = false;
   /** When the neighbor last showed that it takes messages. */
   acknowledgedMs = Number.NEGATIVE_INFINITY;
   /** When the neighbor last said that bytes reach it. */
@@ -61,7 +75,7 @@ export class Link implements FrameHandler {
   private readonly sent = new Windows();
   /** Invariant: these wait for frames that the neighbor has not acknowledged yet. */
   private readonly watchers = new Fifo<Watcher>();
-  /** Invariant: this is true exactly while the owner owes a call of `runAtTurnEnd`. */
+  /** Invariant: this is true exactly while the link is among the group's `due`. */
   private isDue = false;
   private readonly producers: Producer[] = [];
   /** A set of ranks. Invariant: it contains each producer that has a frame. */
@@ -76,19 +90,25 @@ export class Link implements FrameHandler {
   private readonly progress: Progress;
   private readonly trickle = new Trickle();
   private readonly growingDelay: GrowingDelay;
+  private readonly peer: HostContext;
 
   /** @param offeredMs when this peer offered the extension. The neighbor answered after that. */
   constructor(
-    private readonly peer: HostContext,
-    private readonly owner: LinkOwner,
+    private readonly context: ServiceContext,
+    private readonly group: LinkGroup,
     readonly neighbor: Neighbor,
     readonly connection: Connection,
     readonly offeredMs: number,
     /** When the former link to this address last brought anything, if this peer has lost one. */
     readonly silentSinceMs: number | undefined,
   ) {
+    const { peer } = context;
+    this.peer = peer;
     connection.frameHandler = this;
-    this.pacer = new Pacer(peer, connection, new SendLimit(peer, owner), () => this.drained());
+    const isAnyNarrow = () => group.open.values().some(({ pacer }) => pacer.seemsNarrow);
+    this.pacer = new Pacer(peer, connection, new SendLimit(peer, isAnyNarrow), () =>
+      this.drained(),
+    );
     this.pieces = new Pieces(peer);
     this.growingDelay = new GrowingDelay(peer.timers);
     this.progress = new Progress(peer, connection, () => this.sendRead(this.isHeldBack));
@@ -102,7 +122,9 @@ export class Link implements FrameHandler {
     if (!this.peer.connections.sendBytes(this.connection, bytes, false)) this.closeSoon();
   }
 
-  greeted({ awakeMs }: Hello): void {
+  greeted({ awakeMs, noHistory }: Hello, start: Start): void {
+    this.start = start;
+    this.wantsHistory = noHistory !== true;
     this.startMs = this.offeredMs - awakeMs;
     this.pacer.limit.path.recordGreeting(this.peer.runtime.monotonicMs() - this.offeredMs);
   }
@@ -121,7 +143,7 @@ export class Link implements FrameHandler {
   private runSoon(): void {
     if (this.isDue) return;
     this.isDue = true;
-    this.owner.runSoon(this);
+    if (this.group.due.push(this) === 1) this.context.turn.request(steps.links);
   }
 
   runAtTurnEnd(): void {
@@ -252,8 +274,14 @@ export class Link implements FrameHandler {
     else if (frame.message.type === 'piece') problem = this.receivePiece(frame.message, frame.part);
     else if (frame.message.type === 'ack') this.acknowledged(frame.message);
     else if (frame.message.type === 'read') this.confirmed(frame.message);
-    else problem = this.owner.handleFrame(this, frame.message, frame.part, payload.length);
-    if (problem !== undefined) this.owner.refuseFrame(this, problem, payload);
+    else problem = this.group.onFrame(this, frame.message, frame.part, payload.length);
+    if (problem !== undefined) this.refuseFrame(problem, payload);
+  }
+
+  private refuseFrame(problem: string, payload: Buffer): void {
+    const { neighbor, peer } = this;
+    peer.log.recordDropped(problem, payload.toString('latin1', 0, 64), neighbor.id, payload.length);
+    this.context.trust.recordOffence(neighbor, 'invalid messages');
   }
 
   private receivePiece({ more }: StreamMessage<'piece'>, part: Buffer): string | undefined {
@@ -262,7 +290,7 @@ export class Link implements FrameHandler {
     if (whole === undefined) return undefined;
     const frame = whole && decodeStreamMessage(whole);
     if (!frame) return 'malformed stream message';
-    return this.owner.handleFrame(this, frame.message, frame.part, whole.length);
+    return this.group.onFrame(this, frame.message, frame.part, whole.length);
   }
 
   private acknowledged(ack: Ack): void {
@@ -289,13 +317,13 @@ export class Link implements FrameHandler {
   /** The frame that has just arrived was written at this time of the neighbor's clock. */
   frameWrittenAt(writtenAt: number): void {
     if (this.growingDelay.add(this.connection.lastActiveMs, this.heardBytes, writtenAt))
-      this.owner.congestion.observed(this.neighbor);
+      this.group.onCongestion(this.neighbor);
   }
 
   chunkReceived(isBulk: boolean): void {
     const { pacer, connection } = this;
     if (this.trickle.add(connection.lastActiveMs, this.heardBytes, connection.isInFrame))
-      this.owner.congestion.observed(this.neighbor);
+      this.group.onCongestion(this.neighbor);
     this.woken |= this.listening;
     this.listening = 0;
     if (this.woken !== 0 || pacer.hasWork) this.drained();

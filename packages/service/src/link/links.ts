@@ -7,11 +7,10 @@ import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
-import type { Step } from '../turn.js';
 import { streamsExtension } from '../wire/stream-message.js';
 import { Congestion } from './congestion.js';
 import type { Holdings } from './holdings.js';
-import { Link, type LinkOwner } from './link.js';
+import { Link, type LinkGroup, type OnFrame } from './link.js';
 
 /** A neighbor whose link has ended although it was not closing. It may have crashed since. */
 export interface Departed {
@@ -28,7 +27,7 @@ export interface LinkListener {
   closed?(link: Link): void;
 }
 
-export class Links implements LinkOwner {
+export class Links {
   /** Whether this peer offers the extension. */
   isActive = false;
   readonly open = new Map<Neighbor, Link>();
@@ -39,35 +38,31 @@ export class Links implements LinkOwner {
   /** When the newest link has opened. */
   openedMs = Number.NEGATIVE_INFINITY;
   readonly listeners: LinkListener[] = [];
-  /** The producers may share frames until this is called, which follows each run of the links. */
-  onRun: (() => void) | undefined;
   /** Invariant: an entry is about the neighbor's present connection. */
   private readonly offerTimes = new WeakMap<Neighbor, number>();
-  private due: Link[] = [];
-  private readonly step: Step;
+  private readonly group: LinkGroup;
 
   constructor(
     private readonly context: ServiceContext,
     private readonly runAt: (address: NodeId) => number | undefined,
-    readonly handleFrame: LinkOwner['handleFrame'],
+    onFrame: OnFrame,
   ) {
     this.departed = new BoundedMap(context.peer.limits.absentHoldersMax);
     this.congestion = new Congestion(context, this.open);
-    this.step = context.turn.step('links', () => {
-      const { due } = this;
-      for (let at = 0; at < due.length; at += 1) (due[at] as Link).runAtTurnEnd();
-      this.due = [];
-      this.onRun?.();
-    });
+    const onCongestion = (neighbor: Neighbor) => this.congestion.observed(neighbor);
+    this.group = { open: this.open, due: [], onFrame, onCongestion };
+  }
+
+  /** Lets the links send what their producers have. A link may become due meanwhile. */
+  runDue(): void {
+    const { due } = this.group;
+    for (let at = 0; at < due.length; at += 1) (due[at] as Link).runAtTurnEnd();
+    due.length = 0;
   }
 
   to(address: NodeId): Link | undefined {
     const neighbor = this.context.neighbors.get(address);
     return neighbor && this.open.get(neighbor);
-  }
-
-  get seemsNarrow(): boolean {
-    return this.open.values().some(({ pacer }) => pacer.seemsNarrow);
   }
 
   /** When this peer offered streams over the neighbor's present connection, if it has. */
@@ -120,7 +115,7 @@ export class Links implements LinkOwner {
     const offeredMs = this.offerTimes.get(neighbor);
     if (offeredMs === undefined) return;
     const { heardMs } = this.departed.get(neighbor.id) ?? {};
-    const link = new Link(this.context.peer, this, neighbor, connection, offeredMs, heardMs);
+    const link = new Link(this.context, this.group, neighbor, connection, offeredMs, heardMs);
     this.open.set(neighbor, link);
     this.openedMs = this.context.peer.runtime.monotonicMs();
     this.departed.delete(neighbor.id);
@@ -141,15 +136,5 @@ export class Links implements LinkOwner {
     const departed = { holdings: link.holdings, run: this.runAt(neighbor.id), sinceMs, heardMs };
     if (!this.context.closing.has(neighbor)) this.departed.setNewest(neighbor.id, departed);
     for (const listener of this.listeners) listener.closed?.(link);
-  }
-
-  runSoon(link: Link): void {
-    if (this.due.push(link) === 1) this.context.turn.request(this.step);
-  }
-
-  refuseFrame({ neighbor }: Link, problem: string, payload: Buffer): void {
-    const { peer, trust } = this.context;
-    peer.log.recordDropped(problem, payload.toString('latin1', 0, 64), neighbor.id, payload.length);
-    trust.recordOffence(neighbor, 'invalid messages');
   }
 }

@@ -27,12 +27,6 @@ export interface Flight {
   unreadMs: number;
 }
 
-/** The links of a peer may share one narrow way out, on which some hear nothing for a while. */
-export interface Uplink {
-  /** Whether any link that carries data seems narrow. */
-  readonly seemsNarrow: boolean;
-}
-
 /** With its headers, a piece of this size fits into one packet. */
 export const packetBytes = 1_300;
 const firstLimitBytes = 3 * packetBytes;
@@ -52,9 +46,13 @@ export class SendLimit {
   /** The longest trip of the data that was in flight when the current pause began. */
   private slowestMs = 0;
 
+  /**
+   * @param isAnyNarrow whether any link of this peer seems narrow. They may all share one narrow
+   * way out, on which some hear nothing for a while.
+   */
   constructor(
     private readonly peer: HostContext,
-    private readonly uplink: Uplink,
+    private readonly isAnyNarrow: () => boolean,
   ) {
     this.path = new PathDelay(peer.limits.linkDelayMs);
   }
@@ -74,7 +72,7 @@ export class SendLimit {
 
   /** Ends the trial, since data has waited for `linkDelayMs`. */
   lift(): void {
-    if (!this.uplink.seemsNarrow) this.bytes = this.peer.limits.streamWindowBytes;
+    if (!this.isAnyNarrow()) this.bytes = this.peer.limits.streamWindowBytes;
   }
 
   /** Begins a new trial if the proof has expired. */

@@ -13,7 +13,9 @@ import type { Links } from '../link/links.js';
 import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
-import type { Step } from '../turn.js';
+import { steps } from '../turn.js';
+import type { MapCopy } from './map-copy.js';
+import type { MapLink } from './map-link.js';
 import {
   afterEvent,
   atStart,
@@ -24,8 +26,7 @@ import {
   readyLevel,
   unknownLevel,
 } from './readiness.js';
-import type { Replica } from './replica.js';
-import type { Replication } from './replication.js';
+import type { Shortage } from './shortage.js';
 
 /** The levels that the two ends have given without maps. */
 interface Levels {
@@ -33,11 +34,17 @@ interface Levels {
   readonly said: number;
 }
 
+/** The facts about the maps that count for readiness. */
+interface UsedMaps {
+  readonly copy: MapCopy;
+  readonly links: ReadonlyMap<Link, MapLink>;
+  readonly shortage: Shortage;
+  readonly progressMs: number;
+}
+
 export class CatchUp {
   /** Invariant: this is a result of the pure functions in readiness.ts, and is never edited. */
   private readiness = atStart;
-  /** This is undefined until the maps are first used. */
-  private maps: { replica: Replica; replication: Replication; isRestored: boolean } | undefined;
   /** The connection to such a peer has cleared its failures, but it is not an untried contact. */
   private readonly formerNeighbors: BoundedMap<NodeId, true>;
   /** The member list of a closing neighbor may name live members that no neighbor can reach. */
@@ -56,17 +63,18 @@ export class CatchUp {
   private isDue = false;
   private isWatching = false;
   private readonly startMs: number;
-  private readonly step: Step;
 
+  /** @param usedMaps gives undefined until the maps are first used. */
   constructor(
     private readonly context: ServiceContext,
     private readonly members: Members,
     private readonly links: Links,
     private readonly classic: ClassicNeighbors,
+    private readonly usedMaps: () => UsedMaps | undefined,
   ) {
     this.startMs = this.nowMs;
     this.formerNeighbors = new BoundedMap(context.peer.limits.countedNeighborsMax);
-    this.step = context.turn.step('readiness', () => this.flush());
+    context.turn.define(steps.readiness, () => this.flush());
     links.listeners.push({ activated: () => this.changed() });
   }
 
@@ -99,11 +107,12 @@ export class CatchUp {
     // A peer may have taken itself for the first member before its contacts were known.
     const [neighbor] = context.neighbors.ids();
     const hasHadNeighbor = neighbor !== undefined || this.formerNeighbors.size > 0;
-    const isUntouched = !hasHadNeighbor && maps?.replica.sum === 0;
+    const isUntouched = !hasHadNeighbor && maps?.copy.replica.sum === 0;
     const problem = isUntouched ? context.neighbors.whyNotFirst() : undefined;
     if (problem !== undefined) return problem;
     // After a restart of the whole cluster, the first member can read its data file.
-    const isRestarting = maps?.isRestored && sources.size === 0 && context.neighbors.areAllDown();
+    const isRestarting =
+      maps?.copy.isRestored && sources.size === 0 && context.neighbors.areAllDown();
     return state !== 'new' || isRestarting ? undefined : reason;
   }
 
@@ -121,7 +130,7 @@ export class CatchUp {
   /** The neighbors or their maps have changed. A peer without streams does not wait for a turn. */
   changed(): void {
     this.isDue = this.links.isActive;
-    if (this.isDue) this.context.turn.request(this.step);
+    if (this.isDue) this.context.turn.request(steps.readiness);
     else if (this.readiness.state !== 'caught up' && this.context.life.isConnected) this.update();
   }
 
@@ -134,8 +143,7 @@ export class CatchUp {
     links.activate();
   }
 
-  mapsStarted(maps: CatchUp['maps']): void {
-    this.maps = maps;
+  mapsStarted(): void {
     this.apply('maps started');
     this.changed();
   }
@@ -194,13 +202,13 @@ export class CatchUp {
     this.readiness = decide(before, this.factsAt(nowMs));
     const { state, level, reason, doubt, waitingMs = Infinity, nextMs } = this.readiness;
     if (doubt !== undefined) this.warn('maps-incomplete', doubt);
-    if (level !== before.level) maps?.replication.flushSoon();
+    if (level !== before.level && maps) this.context.turn.request(steps.maps);
     if (level !== before.level || state !== before.state)
       for (const link of links.open.values()) this.tell(link);
     const isReady = state === 'caught up' && (level === readyLevel || links.open.size === 0);
     if (isReady) this.warnings.clear();
     if (isReady || !links.isActive) return isReady;
-    const progressMs = Math.max(waitingMs, maps?.replication.progressMs ?? -Infinity);
+    const progressMs = Math.max(waitingMs, maps?.progressMs ?? -Infinity);
     const warningMs = progressMs + peer.limits.unreadyWarningMs;
     if (nowMs >= warningMs) this.warn('not-ready', reason);
     for (const atMs of [nextMs, warningMs, this.offersAnsweredMs, context.life.joinEndMs])
@@ -225,7 +233,7 @@ export class CatchUp {
       startMs,
       limits: context.peer.limits,
       usesStreams: links.isActive,
-      maps: maps === undefined ? 'unused' : maps.replica.sum === 0 ? 'empty' : 'filled',
+      maps: maps === undefined ? 'unused' : maps.copy.replica.sum === 0 ? 'empty' : 'filled',
       links: [...links.open.values()].map((link) => this.factsOf(link)),
       hasHeardAll:
         maps && links.open.size > 0
@@ -246,7 +254,7 @@ export class CatchUp {
   private isElder(id: NodeId): boolean {
     const { list } = this.members;
     const run = list.liveAt(id)?.claim.profile.run ?? Infinity;
-    return run < list.own.run - this.context.peer.limits.memberSettleMsMax;
+    return run < this.context.run - this.context.peer.limits.memberSettleMsMax;
   }
 
   /** A restarted peer without contacts may still be dialing the members that it remembers. */
@@ -260,14 +268,14 @@ export class CatchUp {
   }
 
   private factsOf(link: Link): LinkFacts {
-    const ofMaps = this.maps?.replication.links.get(link);
+    const ofMaps = this.maps?.links.get(link);
     return {
       id: link.neighbor.id,
       startMs: link.startMs ?? Infinity,
       level: (this.maps ? ofMaps?.level : this.levels.get(link)?.said) ?? unknownLevel,
       hasEntries: Boolean(ofMaps?.said?.sum),
       mayHaveBrought: !this.begunWithoutMaps.has(link.connection),
-      isLeftOut: ofMaps && this.maps?.replication.shortage.concerns(ofMaps),
+      isLeftOut: ofMaps && this.maps?.shortage.concerns(ofMaps),
     };
   }
 
@@ -298,6 +306,10 @@ export class CatchUp {
     if (this.warnings.has(event)) return;
     this.warnings.add(event);
     this.context.peer.runtime.record({ event, reason });
+  }
+
+  private get maps(): UsedMaps | undefined {
+    return this.usedMaps();
   }
 
   private get nowMs(): number {

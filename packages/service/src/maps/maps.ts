@@ -1,106 +1,70 @@
 /**
- * The shared maps as users see them. This class checks and stamps the writes of this peer, saves
- * all writes, and ties ephemeral entries to the member list.
+ * The shared maps as users see them. This class checks and stamps the writes of this peer, and ties
+ * ephemeral entries to the member list. It calls `Replication`, and both call `MapCopy`.
  */
 
 import type { NodeId } from '@hearsay/common/address';
 import type { MapChange } from '@hearsay/common/api';
-import { BoundedMap } from '@hearsay/common/bounded-map';
-import { JournalWriter } from '@hearsay/common/node/journal';
 import { failure, success } from '@hearsay/common/result';
 import { exactBytesText } from '@hearsay/common/sizes';
 import { ended, refusal } from '../checks.js';
 import type { ServiceContext } from '../context.js';
 import type { Links } from '../link/links.js';
-import { isLive } from '../members/member-entry.js';
 import type { Members } from '../members/members.js';
-import { Charge } from '../memory/budget.js';
 import { detached } from '../text-memory.js';
+import { steps } from '../turn.js';
 import type { Done, MapWrite } from '../types.js';
 import * as deltas from '../wire/map-delta.js';
 import type { CatchUp } from './catch-up.js';
 import { Confirmations } from './confirmations.js';
-import { deltaText, type MapStore, replicaText } from './map-file.js';
+import { MapCopy } from './map-copy.js';
+import type { MapStore } from './map-file.js';
 import { unknownLevel } from './readiness.js';
-import { type Change, type Entry, memoryOfWrite, Replica } from './replica.js';
-import { Replication, type ReplicationHost } from './replication.js';
+import { type Change, type Entry, memoryOfWrite } from './replica.js';
+import { Replication } from './replication.js';
 
-/** The data file is not rewritten for fewer outdated characters than this. */
-const outdatedCharactersMin = 1_000_000;
 const notSaved = failure({
   code: 'NOT_SAVED',
   message: 'the change was made, but the data file cannot be written: see the warning of the peer',
   unconfirmed: true,
 } as const);
 
-export class Maps implements ReplicationHost {
-  readonly replica: Replica;
-  /** Whether the peer has started with entries from its data file. */
-  readonly isRestored: boolean;
+export class Maps {
+  readonly copy: MapCopy;
   readonly replication: Replication;
   readonly confirmations: Confirmations;
-  private readonly journal: JournalWriter | undefined;
-  private readonly watchers = new Map<(changes: Change[]) => void, (map: string) => boolean>();
   /** The last part of each of this peer's two writers, by whether it is ephemeral. */
   private readonly own = new Map<boolean, deltas.Part>();
   /** The writes of this turn travel together. */
   private unsent: { part: deltas.Part; bytes: number } | undefined;
   private readonly writing: { done: Done<undefined>; isLasting: boolean }[] = [];
-  /** The ephemeral entries of these members must be fetched if they turn out to live. */
-  private readonly absent: BoundedMap<NodeId, true>;
-  private readonly charge: Charge;
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly members: Members,
+    members: Members,
     links: Links,
-    readonly catchUp: CatchUp,
+    private readonly catchUp: CatchUp,
     store: MapStore | undefined,
   ) {
-    const { peer } = context;
-    const replica = store?.data ?? new Replica(peer.limits);
-    this.replica = replica;
-    this.charge = new Charge(context.memory.shares.maps);
-    this.charge.set(replica.memoryBytes);
-    this.isRestored = replica.count > 0;
-    replica.useClock(() => Math.floor(1_000 * members.clocks.latestMs));
+    this.copy = new MapCopy(context, members, store);
+    const { replica, charge } = this.copy;
     this.confirmations = new Confirmations(context, members, links, replica);
-    this.replication = new Replication(context, this);
-    this.charge.share.owners.push(() => replica.countMemory() + this.replication.unmergedBytes);
-    this.absent = new BoundedMap(peer.limits.memberPeersMax);
-    this.journal =
-      store &&
-      new JournalWriter(peer, store.file, {
-        text: () => replicaText(replica),
-        isWorthRewriting: (appended) => appended > replica.bytes + outdatedCharactersMin,
-      });
-    replica.onEvicted = ({ author }, evicted) =>
-      peer.log.write({ event: 'maps-full', evicted, author });
-    replica.onChanges = (changes) => {
-      for (const [tell, isWanted] of this.watchers) {
-        const own = changes.filter(({ write }) => isWanted(write.map));
-        if (own.length > 0) tell(own);
-      }
-    };
+    this.replication = new Replication(context, this.copy, this.confirmations, catchUp);
+    charge.share.owners.push(() => replica.countMemory() + this.replication.unmergedBytes);
+    context.turn.define(steps.maps, () => this.flush());
     members.list.listeners.add((_, { address }) => this.memberChanged(address));
   }
 
   /** The entries of a map in the order of their keys, or only that of one key. */
   list(map: string, key?: string): MapChange[] {
-    const shown = this.replica.maps.get(map);
+    const shown = this.copy.replica.maps.get(map);
     const keys = key === undefined ? [...(shown?.keys() ?? [])].sort() : [key];
     return keys.flatMap((one) => shown?.get(one) ?? []).map((entry) => changeOf(entry));
   }
 
   /** @returns a function that removes the listener. */
   watch(isWanted: (map: string) => boolean, listener: (changes: MapChange[]) => void): () => void {
-    return this.watchEntries(isWanted, (changes) => listener(changes.map(changeOf)));
-  }
-
-  /** The same, but the values are not parsed yet. */
-  watchEntries(isWanted: (map: string) => boolean, listener: (changes: Change[]) => void) {
-    this.watchers.set(listener, isWanted);
-    return () => this.watchers.delete(listener);
+    return this.copy.watch(isWanted, (changes) => listener(changes.map(changeOf)));
   }
 
   /** @param isWrite whether the caller waits only for the neighbors that this peer can reach. */
@@ -146,16 +110,18 @@ export class Maps implements ReplicationHost {
   /** Whether the data file has all lasting changes. Those of this turn are saved first. */
   get isSaved(): boolean {
     this.seal();
-    this.journal?.sync();
-    return this.journal?.isFailing === false;
+    this.copy.journal?.sync();
+    return this.copy.journal?.isFailing === false;
   }
 
   // Writing
 
   /** Applies a checked write at once. It ends when the write is saved, and sent to a neighbor. */
   write({ map, key, value, ephemeral = false }: MapWrite, done: Done<undefined>): void {
-    const values = this.replica.entriesAt(map, key).filter(({ write }) => !write.isDeletion);
-    const isHeld = values.some(({ writer }) => writer.holder === this.holderAt(this.peer.selfId));
+    const values = this.copy.replica.entriesAt(map, key).filter(({ write }) => !write.isDeletion);
+    const isHeld = values.some(
+      ({ writer }) => writer.holder === this.copy.holderAt(this.peer.selfId),
+    );
     const isOnlyHeld = isHeld && values.every(({ writer }) => writer.holder !== undefined);
     const isEphemeral = value === undefined ? isOnlyHeld : ephemeral;
     const problem = this.add(map, key, value, isEphemeral);
@@ -178,15 +144,15 @@ export class Maps implements ReplicationHost {
   }
 
   private endWrites(isSent: boolean): void {
-    this.journal?.sync();
+    this.copy.journal?.sync();
     for (const { done, isLasting } of this.writing.splice(0)) {
       if (!isSent) done(failure({ ...ended, unconfirmed: true }));
-      else done(isLasting && this.journal?.isFailing ? notSaved : success(undefined));
+      else done(isLasting && this.copy.journal?.isFailing ? notSaved : success(undefined));
     }
   }
 
   private add(map: string, key: string, value: unknown, isEphemeral: boolean) {
-    const { replica } = this;
+    const replica = this.copy.withPastHorizon();
     const { limits, runtime } = this.peer;
     const { writer, last } = this.positionOf(isEphemeral);
     const rivals = replica.entriesAt(map, key);
@@ -205,7 +171,7 @@ export class Maps implements ReplicationHost {
       return refusal('MAPS_FULL', `all maps together may have ${room}: delete some keys first`);
     }
     const growth = memoryOfWrite(write) - (old ? memoryOfWrite(old.write) : 0);
-    if (growth > 0 && !write.isDeletion && !this.charge.share.fits(growth)) {
+    if (growth > 0 && !write.isDeletion && !this.copy.charge.share.fits(growth)) {
       const remedy = 'delete some keys first, or give each member more memory';
       return refusal('MAPS_FULL', `this peer's memory for maps is full: ${remedy}`);
     }
@@ -215,8 +181,7 @@ export class Maps implements ReplicationHost {
     this.unsent ??= { part: deltas.emptyPart(writer, last), bytes: 0 };
     this.unsent.part.writes.push(write);
     this.unsent.bytes += write.bytes;
-    replica.merge({ parts: [part] });
-    this.charge.set(replica.memoryBytes);
+    this.copy.merge({ parts: [part] });
     if (this.unsent.bytes >= limits.framePartBytesMax) this.seal();
     return undefined;
   }
@@ -224,9 +189,9 @@ export class Maps implements ReplicationHost {
   /** A new writer also begins if the last one is forgotten, or a neighbor has forged its writes. */
   private positionOf(isEphemeral: boolean): deltas.Part {
     const known = this.own.get(isEphemeral);
-    if (known !== undefined && this.replica.lastOf(known.writer) === known.last) return known;
+    if (known !== undefined && this.copy.replica.lastOf(known.writer) === known.last) return known;
     const nonce = this.peer.random.below(2 ** 31).toString(36);
-    const id = `${this.holderAt(this.peer.selfId)}/${nonce}${isEphemeral ? '/e' : ''}`;
+    const id = `${this.copy.holderAt(this.peer.selfId)}/${nonce}${isEphemeral ? '/e' : ''}`;
     return deltas.emptyPart(deltas.parseWriter(id) as deltas.WriterName, 0);
   }
 
@@ -235,50 +200,22 @@ export class Maps implements ReplicationHost {
     const { after, writes } = this.unsent.part;
     const part = { ...this.unsent.part, last: after + writes.length };
     this.unsent = undefined;
-    this.save({ parts: [part] });
+    this.copy.save({ parts: [part] });
     this.replication.push(part);
   }
 
-  private save(delta: deltas.Delta): void {
-    if (delta.parts.some(({ writer }) => writer.holder === undefined))
-      this.journal?.append(deltaText(delta));
-  }
-
-  flush(): void {
+  private flush(): void {
     this.seal();
     this.replication.flush();
-    this.journal?.sync();
-  }
-
-  // Neighbors and members
-
-  merge(delta: deltas.Delta): void {
-    this.replica.merge(delta);
-    this.charge.set(this.replica.memoryBytes);
-    this.save(delta);
-    this.replication.flushSoon();
-  }
-
-  accepts({ author, holder }: deltas.WriterName): boolean {
-    if (holder === undefined || holder === this.holderAt(author)) return true;
-    this.absent.set(author, true);
-    return false;
-  }
-
-  /** Names the live process at an address, if there is one. */
-  private holderAt(address: NodeId): string | undefined {
-    const { entries, own } = this.members.list;
-    if (address === this.peer.selfId) return `${address}/${own.run}`;
-    const entry = entries.get(address);
-    return entry && isLive(entry.status) ? `${address}/${entry.claim.profile.run}` : undefined;
+    this.copy.journal?.sync();
   }
 
   private memberChanged(address: NodeId): void {
-    if (this.holderAt(address) && this.absent.delete(address)) this.replication.fetchFromAll();
-    for (const writer of this.replica.writers.values()) {
-      if (this.accepts(writer)) continue;
-      this.replica.drop(writer);
-      this.charge.set(this.replica.memoryBytes);
+    if (this.copy.holderAt(address) && this.copy.absent.delete(address))
+      this.replication.fetchFromAll();
+    for (const writer of this.copy.replica.writers.values()) {
+      if (this.copy.accepts(writer)) continue;
+      this.copy.drop(writer);
       this.replication.changed();
     }
   }

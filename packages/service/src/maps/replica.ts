@@ -36,6 +36,12 @@ export interface Change extends Entry {
   readonly isGone: boolean;
 }
 
+/** The values of one author that a full replica has given up. */
+export interface Eviction {
+  readonly evicted: number;
+  readonly author: string;
+}
+
 /** A forged horizon must leave room for later stamps. */
 const horizonMax = 2 ** 52;
 
@@ -57,8 +63,6 @@ export class Replica {
   removedBytes = 0;
   /** An estimate of the memory of all entries, tombstones and writers. */
   memoryBytes = 0;
-  onChanges: ((changes: Change[]) => void) | undefined;
-  onEvicted: ((writer: Writer, count: number) => void) | undefined;
   /** A key has at most one lasting entry, and one of each holder. */
   private readonly slots = new Map<string, Entry[]>();
   private readonly tombstones = { lasting: new Set<Entry>(), ephemeral: new Set<Entry>() };
@@ -67,23 +71,18 @@ export class Replica {
   private forgottenStamp = 0;
   /** While the data file is read, the stamp of the last deletion stands for the time. */
   private deletedStamp = 0;
-  private stampNow: (() => number) | undefined;
   private readonly touched = new Map<string, Entry>();
 
   constructor(private readonly limits: ServiceLimits) {}
 
-  useClock(stampNow: () => number): void {
-    this.stampNow = stampNow;
+  /** New writes of all keys must beat this stamp, which stands for the forgotten deletions. */
+  get horizon(): number {
+    return this.forgottenStamp;
   }
 
-  /**
-   * New writes of all keys must beat this stamp, which stands for the forgotten deletions. It is
-   * never in the future, or else one wrong clock would decide the conflicts of all keys.
-   */
-  get horizon(): number {
-    if (this.forgottenStamp > 0 && this.stampNow)
-      this.forgottenStamp = Math.max(0, Math.min(this.forgottenStamp, this.stampNow()));
-    return this.forgottenStamp;
+  /** With a horizon in the future, one wrong clock would decide the conflicts of all keys. */
+  lowerHorizon(stampNow: number): void {
+    this.forgottenStamp = Math.max(0, Math.min(this.forgottenStamp, stampNow));
   }
 
   lastOf({ id }: WriterName): number {
@@ -95,7 +94,7 @@ export class Replica {
   }
 
   /** No part may begin after the last number that this replica has of its writer. */
-  merge({ parts, horizon = 0 }: Delta): void {
+  merge({ parts, horizon = 0 }: Delta, stampNow = () => this.deletedStamp) {
     const writerCount = this.writers.size;
     this.raiseHorizon(horizon);
     for (const part of parts) {
@@ -105,12 +104,12 @@ export class Replica {
       writer.forgotten = Math.max(writer.forgotten, part.forgotten);
       if (part.outdated.length > 0) this.removeRanges(writer, part.outdated);
     }
-    if (this.isOverfull) this.evict();
-    this.forgetTombstones(this.tombstones.lasting);
-    this.forgetTombstones(this.tombstones.ephemeral);
-    this.forgetTombstones(this.futureTombstones);
+    const evictions = this.isOverfull ? this.evict() : [];
+    this.forgetTombstones(this.tombstones.lasting, stampNow);
+    this.forgetTombstones(this.tombstones.ephemeral, stampNow);
+    this.forgetTombstones(this.futureTombstones, () => Infinity);
     if (this.writers.size > writerCount) this.forgetWriters();
-    this.show();
+    return { changes: this.show(), evictions };
   }
 
   /** What `memoryBytes` should be. */
@@ -139,11 +138,9 @@ export class Replica {
   }
 
   /** Forgets a writer altogether, so that neighbors can send its entries again. */
-  drop(writer: Writer): void {
-    for (const entry of writer.entries) this.remove(entry);
-    this.setLast(writer, 0);
-    if (this.writers.delete(writer.id)) this.memoryBytes -= writerBytes;
-    this.show();
+  drop(writer: Writer): Change[] {
+    this.removeWriter(writer);
+    return this.show();
   }
 
   /**
@@ -180,6 +177,12 @@ export class Replica {
     this.writers.set(name.id, writer);
     this.memoryBytes += writerBytes;
     return writer;
+  }
+
+  private removeWriter(writer: Writer): void {
+    for (const entry of writer.entries) this.remove(entry);
+    this.setLast(writer, 0);
+    if (this.writers.delete(writer.id)) this.memoryBytes -= writerBytes;
   }
 
   private setLast(writer: Writer, last: number): void {
@@ -233,7 +236,7 @@ export class Replica {
   }
 
   /** Users see only the result of a merge, and none of its steps. */
-  private show(): void {
+  private show(): Change[] {
     const changes: Change[] = [];
     for (const [slot, cause] of this.touched) {
       const { map, key } = cause.write;
@@ -250,7 +253,7 @@ export class Replica {
       changes.push({ writer, write, isGone: newest === undefined });
     }
     this.touched.clear();
-    if (changes.length > 0) this.onChanges?.(changes);
+    return changes;
   }
 
   // Limits
@@ -264,15 +267,18 @@ export class Replica {
   }
 
   /** The largest writer loses its newest values, so a flood does not push the others out. */
-  private evict(): void {
+  private evict(): Eviction[] {
+    const evictions: Eviction[] = [];
     const measure = this.hasTooMany ? 'count' : 'bytes';
     for (const writer of highestFirst(this.writers.values(), measure)) {
-      if (!this.isOverfull) return;
+      if (!this.isOverfull) break;
       const values = [...writer.entries].filter(({ write }) => !write.isDeletion);
       const before = this.count;
       while (this.isOverfull && values.length > 0) this.remove(values.pop() as Entry);
-      if (this.count < before) this.onEvicted?.(writer, before - this.count);
+      const evicted = before - this.count;
+      if (evicted > 0) evictions.push({ evicted, author: writer.author });
     }
+    return evictions;
   }
 
   /** The many deletions of a presence list must not push those of lasting keys out. */
@@ -280,10 +286,9 @@ export class Replica {
     return this.tombstones[writer.holder === undefined ? 'lasting' : 'ephemeral'];
   }
 
-  private forgetTombstones(all: Set<Entry>): void {
+  private forgetTombstones(all: Set<Entry>, stampNow: () => number): void {
     if (all.size <= this.limits.mapTombstonesMax) return;
-    const stampMax =
-      all === this.futureTombstones ? Infinity : (this.stampNow?.() ?? this.deletedStamp);
+    const stampMax = stampNow();
     for (const entry of all) {
       if (entry.write.stamp > stampMax) {
         all.delete(entry);
@@ -302,7 +307,8 @@ export class Replica {
     const { mapIdleWritersMax } = this.limits;
     if (this.writers.size <= mapIdleWritersMax) return;
     const idle = [...this.writers.values()].filter(({ entries }) => entries.size === 0);
-    for (const writer of highestFirst(idle, 'run').slice(mapIdleWritersMax)) this.drop(writer);
+    for (const writer of highestFirst(idle, 'run').slice(mapIdleWritersMax))
+      this.removeWriter(writer);
   }
 }
 

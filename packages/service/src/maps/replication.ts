@@ -45,7 +45,7 @@ import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
-import type { Step } from '../turn.js';
+import { steps } from '../turn.js';
 import {
   type Delta,
   DeltaReader,
@@ -53,32 +53,17 @@ import {
   linesIn,
   linesOf,
   type Part,
-  type WriterName,
 } from '../wire/map-delta.js';
 import type { Frame, MapFrame } from '../wire/stream-message.js';
 import { BrokenAnswers } from './broken-answers.js';
+import type { CatchUp } from './catch-up.js';
 import type { Confirmations } from './confirmations.js';
 import { Fetch } from './fetch.js';
+import type { MapCopy } from './map-copy.js';
 import { byTurn, MapLink, mapFrameOf } from './map-link.js';
 import { readyLevel, unknownLevel } from './readiness.js';
 import type { Replica, Writer } from './replica.js';
 import { Shortage } from './shortage.js';
-
-export interface ReplicationHost {
-  readonly replica: Replica;
-  readonly confirmations: Confirmations;
-  /** The ephemeral entries of a member that does not live are ignored. */
-  accepts(writer: WriterName): boolean;
-  merge(delta: Delta): void;
-  /** This runs at the end of each turn that has changed the maps, and calls `flush` here. */
-  flush(): void;
-  readonly catchUp: {
-    readonly level: number;
-    readonly namedLevel: number;
-    changed(): void;
-    flush(): void;
-  };
-}
 
 /** With more changed writers than this, a note has only the checksum. */
 const notedWritersMax = 512;
@@ -105,20 +90,20 @@ export class Replication {
   private noteMs = Number.POSITIVE_INFINITY;
   private changedMs = Number.NEGATIVE_INFINITY;
   private auditedMs: number;
-  private readonly step: Step;
   /** The time of the next look at all links. */
   private lookMs = Number.POSITIVE_INFINITY;
   private readonly timer: Timer;
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly host: ReplicationHost,
+    readonly copy: MapCopy,
+    private readonly confirmations: Confirmations,
+    private readonly catchUp: CatchUp,
   ) {
     this.peer = context.peer;
-    this.step = context.turn.step('maps', () => host.flush());
-    this.replica = host.replica;
-    this.broken = new BrokenAnswers(host.replica);
-    this.shortage = new Shortage(context, host.replica, () => this.changed([], 0));
+    this.replica = copy.replica;
+    this.broken = new BrokenAnswers(copy.replica);
+    this.shortage = new Shortage(context, copy.replica, () => this.changed([], 0));
     this.patience = new Backoff(this.peer.limits.stallMs, this.peer.limits.repairWindowMs);
     this.auditedMs = this.nowMs;
     this.timer = this.peer.timers.create(() => this.flushSoon());
@@ -134,7 +119,7 @@ export class Replication {
   }
 
   flushSoon(): void {
-    this.context.turn.request(this.step);
+    this.context.turn.request(steps.maps);
   }
 
   /** Whether all writes of this peer have been sent to at least one neighbor that has room. */
@@ -194,7 +179,7 @@ export class Replication {
   flush(): void {
     const { replica, nowMs } = this;
     if (nowMs >= this.lookMs) this.look(nowMs);
-    this.host.catchUp.flush();
+    this.catchUp.flush();
     if (nowMs >= this.noteMs || this.level !== this.notedLevel) {
       const note = this.takeNote();
       for (const mapLink of this.links.values()) mapLink.send(note);
@@ -207,7 +192,7 @@ export class Replication {
   private look(nowMs: number): void {
     const links = [...this.links.values()].sort(byTurn);
     const times = links.map((mapLink) => this.compare(mapLink, nowMs));
-    this.host.catchUp.changed();
+    this.catchUp.changed();
     if (this.noteMs > nowMs) times.push(this.noteMs);
     if (!this.fetch && nowMs - this.brokenMs > this.peer.limits.lostSourceMs) this.broken.clear();
     this.shortage.hold(this.unmergedBytes);
@@ -244,7 +229,7 @@ export class Replication {
     const head = {
       kind: 'note',
       sum: this.replica.sum,
-      level: this.host.catchUp.namedLevel,
+      level: this.catchUp.namedLevel,
     } as const;
     const isFull = this.shortage.isOn || undefined;
     return mapFrameOf({ ...head, isFull }, linesOf(positionsOf(writers)));
@@ -311,7 +296,7 @@ export class Replication {
     const isEqual = said.sum === sum;
     if (isEqual) {
       mapLink.level = said.level;
-      this.host.confirmations.confirmAll(mapLink.link);
+      this.confirmations.confirmAll(mapLink.link);
     }
     if (nextFetch.kind === 'urgent') return -Infinity;
     if (nextFetch.kind === 'planned') {
@@ -364,7 +349,7 @@ export class Replication {
   private confirm({ link }: MapLink, parts: readonly Part[]): void {
     for (const { writer: name, last } of parts) {
       const writer = this.replica.writers.get(name.id);
-      if (writer !== undefined) this.host.confirmations.confirm(link, writer, last);
+      if (writer !== undefined) this.confirmations.confirm(link, writer, last);
     }
   }
 
@@ -416,13 +401,13 @@ export class Replication {
     parts: Part[],
   ): boolean {
     const { replica } = this;
-    const level = this.host.catchUp.namedLevel;
+    const level = this.catchUp.namedLevel;
     if (mapLink.answerMark !== undefined) return false;
     for (const part of parts)
       for (const writer of this.writersOf([part])) mapLink.seen.set(writer, part.last);
     if (!resumes) this.confirm(mapLink, parts);
     if (more) return true;
-    const delta = replica.deltaAfter(mapLink.seen, kind === 'audit');
+    const delta = this.copy.withPastHorizon().deltaAfter(mapLink.seen, kind === 'audit');
     // The neighbor has lacked these writers, so it gets their next writes from this peer too.
     const lacked = delta.parts.filter(({ after, last }) => after < last);
     for (const writer of this.writersOf(lacked)) {
@@ -474,12 +459,12 @@ export class Replication {
 
   /** @returns the parts that were new. */
   private merge(mapLink: MapLink, delta: Delta, noteDelayMs?: number): Part[] {
-    const { replica, host } = this;
+    const { replica, copy } = this;
     const { sum } = replica;
     const news: Part[] = [];
     const parts: Part[] = [];
     for (const part of delta.parts) {
-      if (!host.accepts(part.writer)) continue;
+      if (!copy.accepts(part.writer)) continue;
       const last = replica.lastOf(part.writer);
       if (this.leavesHole(part)) {
         mapLink.nextFetch = { kind: 'urgent' };
@@ -488,17 +473,22 @@ export class Replication {
       if (part.last > last) news.push(part);
       if (part.last > last || part.outdated.length > 0) parts.push(part);
     }
-    if (parts.length > 0) host.merge({ parts, horizon: delta.horizon });
+    if (parts.length > 0) {
+      const merged = { parts, horizon: delta.horizon };
+      copy.merge(merged);
+      copy.save(merged);
+      this.flushSoon();
+    }
     this.confirm(mapLink, delta.parts);
     if (replica.sum !== sum) this.changed(news, noteDelayMs);
     return news;
   }
 
   private readonly isAhead = ({ writer, last }: Part) =>
-    last > this.replica.lastOf(writer) && this.host.accepts(writer);
+    last > this.replica.lastOf(writer) && this.copy.accepts(writer);
 
   private readonly leavesHole = ({ writer, after }: Part) =>
-    after > this.replica.lastOf(writer) && this.host.accepts(writer);
+    after > this.replica.lastOf(writer) && this.copy.accepts(writer);
 
   private readonly hasSource = (writer: Writer) => this.sources.has(writer);
 
@@ -509,7 +499,7 @@ export class Replication {
   }
 
   private get level(): number {
-    return this.host.catchUp.level;
+    return this.catchUp.level;
   }
 
   private get nowMs(): number {

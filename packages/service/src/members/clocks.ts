@@ -33,7 +33,8 @@ export class Clocks {
   problem: string | undefined;
   /** The neighbors that must step back, unless this peer does. */
   readonly refused = new Set<NodeId>();
-  onChange: (() => void) | undefined;
+  /** These are called when `problem` or `refused` may have changed. */
+  readonly listeners = new Set<() => void>();
   private readonly readings = new Map<NodeId, Reading>();
   /** How much earlier than this process each neighbor has started. */
   private readonly olderMs = new WeakMap<Neighbor, number>();
@@ -123,7 +124,8 @@ export class Clocks {
     // The warning waits, because the requests that arrived during a pause have old times.
     if (winner && !this.problem) this.warningTimer.after(settings.livenessIntervalMs);
     this.problem = winner && problemOf(winner);
-    if (mattered || winner || this.refused.size > 0) this.onChange?.();
+    if (mattered || winner || this.refused.size > 0)
+      for (const listener of this.listeners) listener();
   }
 
   private losesTo(other: Reading, all: readonly Reading[]): boolean {

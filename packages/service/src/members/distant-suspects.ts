@@ -28,7 +28,6 @@ export class DistantSuspects {
       if (change === 'suspect' && context.mayBeCongested(address) && this.defer(address))
         this.announce(address);
     });
-    list.deferVerdict = (entry) => this.deferVerdict(entry);
   }
 
   /** A link to this member is congested. That matters here only while the member is suspected. */
@@ -37,7 +36,7 @@ export class DistantSuspects {
   }
 
   /** @returns whether the verdict, which is due now, must wait. */
-  private deferVerdict({ claim }: MemberEntry): boolean {
+  deferVerdict({ claim }: MemberEntry): boolean {
     const neighbors = [...this.context.neighbors.list()];
     const isCutOff = neighbors.length > 0 && neighbors.every(({ patience }) => patience.isWaiting);
     if (isCutOff) this.defer(claim.address);

@@ -16,13 +16,7 @@ import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
 import { isLive, type MemberEntry } from './member-entry.js';
-
-interface Entries {
-  readonly own: { readonly claim: MemberClaim };
-  readonly entries: ReadonlyMap<NodeId, MemberEntry>;
-  readonly live: ReadonlySet<MemberEntry>;
-  readonly former: ReadonlySet<MemberEntry>;
-}
+import type { OwnRecord } from './own-record.js';
 
 export class ListExchange {
   private readonly compareTimer: Timer;
@@ -35,7 +29,10 @@ export class ListExchange {
 
   constructor(
     private readonly context: ServiceContext,
-    private readonly list: Entries,
+    private readonly own: OwnRecord,
+    private readonly entries: ReadonlyMap<NodeId, MemberEntry>,
+    private readonly live: ReadonlySet<MemberEntry>,
+    private readonly former: ReadonlySet<MemberEntry>,
   ) {
     const { timers, limits } = context.peer;
     this.listRates = new RateLimiter(2, 1, limits.countedNeighborsMax);
@@ -62,7 +59,7 @@ export class ListExchange {
       (isDialed && this.newNeighborRate.take(runtime.monotonicMs()));
     // If the checksum goes first, the echo of the record marks the end of the neighbor's list.
     if (compares && settings.announcesAtStart) this.sendSum(neighbor);
-    this.send(neighbor, this.list.own.claim);
+    this.send(neighbor, this.own.claim);
     if (compares && !settings.announcesAtStart) this.sendSum(neighbor);
     if (!neighbor.isInRing) return;
     this.newest = neighbor;
@@ -78,7 +75,7 @@ export class ListExchange {
 
   /** A neighbor has sent an outdated claim about itself. It must learn what it has to refute. */
   correct(neighbor: Neighbor, sent: MemberClaim): void {
-    const known = this.list.entries.get(neighbor.id)?.claim;
+    const known = this.entries.get(neighbor.id)?.claim;
     if (!neighbor.isInRing || known === undefined) return;
     if (known.incarnation !== sent.incarnation || known.status !== sent.status)
       this.send(neighbor, known);
@@ -97,8 +94,8 @@ export class ListExchange {
     const { runtime, limits } = this.context.peer;
     if (sum === this.sum() || !this.listRates.take(neighbor.id, runtime.monotonicMs())) return;
     // A peer that has missed an earlier end finds it by its own probes.
-    const untold = new Set([...this.list.former].slice(0, -limits.toldFormerMembersMax));
-    for (const [address, entry] of this.list.entries)
+    const untold = new Set([...this.former].slice(0, -limits.toldFormerMembersMax));
+    for (const [address, entry] of this.entries)
       if (!untold.has(entry) || address === neighbor.id) this.send(neighbor, entry.claim);
   }
 
@@ -116,7 +113,7 @@ export class ListExchange {
 
   /** The checksum covers only live members, since peers forget the others at different times. */
   private sum(): string {
-    const lines = [...this.list.live]
+    const lines = [...this.live]
       .filter(({ claim }) => isLive(claim.status))
       .map(({ claim }) => `${claim.address} ${claim.incarnation} ${claim.status}`);
     return hash('sha256', lines.sort().join('\n'), 'hex').slice(0, 8);

@@ -61,12 +61,26 @@ import {
   memberOf,
   NameIndex,
 } from './member-entry.js';
-import { OwnRecord } from './own-record.js';
+import { type DescribeTopics, OwnRecord } from './own-record.js';
 
 /** The memory of an entry with the longest record. */
 const entryBytes = 4_000;
 /** For this long after a member's end, older claims that it lives may still be on their way. */
 const inFlightMs = 10_000;
+
+export interface MemberListOptions {
+  readonly profile: Profile;
+  readonly describeTopics: DescribeTopics;
+  /** How far this clock is known to be behind the other members. */
+  readonly lagMs: () => number;
+  /** @returns whether a suspect that is no neighbor gets more time. */
+  readonly deferVerdict: (entry: MemberEntry) => boolean;
+  readonly onActivated: () => void;
+  /** This gets each live member that may be the former run of a namesake. */
+  readonly onContested: (entry: MemberEntry) => void;
+  /** This gets each claim about this peer's address that must be refuted. */
+  readonly onOwnClaim: (claim: MemberClaim) => void;
+}
 
 export class MemberList {
   /** This peer comes first. */
@@ -82,31 +96,21 @@ export class MemberList {
   revision = 0;
   /** The parts of the service that follow the members. A change of topics never reaches them. */
   readonly listeners = new Set<(change: MemberEventName, member: MemberInfo) => void>();
-  /** `DistantSuspects` sets this. @returns whether a suspect that is no neighbor gets more time. */
-  deferVerdict: (entry: MemberEntry) => boolean = () => false;
-  /** `Members` sets this. It gets each claim about this peer's address that must be refuted. */
-  ownClaimReceived: (claim: MemberClaim) => void = () => {};
   readonly own: OwnRecord;
   readonly exchange: ListExchange;
   readonly names = new NameIndex();
   private readonly changeRates: RateLimiter;
 
-  /**
-   * @param lagMs says how far this clock is known to be behind the other members.
-   * @param onContested gets each live member that may be the former run of a namesake.
-   */
   constructor(
     private readonly context: ServiceContext,
-    profile: Profile,
-    lagMs: () => number,
-    private readonly onActivated: () => void,
-    private readonly onContested: (entry: MemberEntry) => void,
+    private readonly options: MemberListOptions,
   ) {
     const { timers, limits, selfId: address } = context.peer;
+    const { profile, describeTopics, lagMs } = options;
     // The entry of this peer is not charged.
     context.memory.shares.members.owners.push(() => (this.entries.size - 1) * entryBytes);
     // While the clock was behind, this peer has refused the records of all others.
-    const own = new OwnRecord(context, profile, lagMs, () => {
+    const own = new OwnRecord(context, profile, describeTopics, lagMs, () => {
       for (const neighbor of context.partners) {
         this.exchange.sendSum(neighbor);
         context.neighbors.check(neighbor);
@@ -130,7 +134,7 @@ export class MemberList {
     this.names.add(self);
     const { memberClaimsMax: burst, memberClaimsPerSecondMax, countedNeighborsMax } = limits;
     this.changeRates = new RateLimiter(burst, memberClaimsPerSecondMax, countedNeighborsMax);
-    this.exchange = new ListExchange(context, this);
+    this.exchange = new ListExchange(context, own, this.entries, this.live, this.former);
   }
 
   get profile(): Profile {
@@ -163,7 +167,7 @@ export class MemberList {
     this.isActive = true;
     this.own.announce();
     this.exchange.start();
-    this.onActivated();
+    this.options.onActivated();
   }
 
   leave(): void {
@@ -212,7 +216,7 @@ export class MemberList {
     if (this.own.isFromFuture(claim.incarnation)) return 'member from the future';
     if (claim.address === selfId) {
       this.own.announce(claim.incarnation);
-      this.ownClaimReceived(claim);
+      this.options.onOwnClaim(claim);
       // The link to the accuser may be cut, and this end would not notice that while it rests.
       for (const one of this.context.partners) this.context.neighbors.check(one);
       return undefined;
@@ -283,7 +287,7 @@ export class MemberList {
   private endsContest(entry: MemberEntry, { incarnation }: MemberClaim): boolean {
     if (entry.identity !== 'contested') return false;
     const runOf = ({ claim }: MemberEntry) =>
-      claim === this.own.claim ? this.own.run : (claim.profile.run ?? 0);
+      claim === this.own.claim ? this.context.run : (claim.profile.run ?? 0);
     return this.names.namesakesOf(entry).every((one) => runOf(one) <= incarnation);
   }
 
@@ -312,7 +316,7 @@ export class MemberList {
 
   private waitsOutCongestion(entry: MemberEntry): boolean {
     const neighbor = this.context.neighbors.get(entry.claim.address);
-    return neighbor ? neighbor.patience.isWaiting : this.deferVerdict(entry);
+    return neighbor ? neighbor.patience.isWaiting : this.options.deferVerdict(entry);
   }
 
   private declareDead(entry: MemberEntry): void {
@@ -398,7 +402,7 @@ export class MemberList {
         if (entry.identity === 'contested' || entry.claim.address === this.context.peer.selfId)
           continue;
         entry.identity = 'contested';
-        this.onContested(entry);
+        this.options.onContested(entry);
       }
     }
   }

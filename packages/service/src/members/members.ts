@@ -9,10 +9,12 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
+import type { Links } from '../link/links.js';
 import { type MemberStatus, probeAnswers } from '../wire/agent-message.js';
 import { Clocks } from './clocks.js';
+import { DistantSuspects } from './distant-suspects.js';
 import { isLive, type MemberEntry, memberOf, nameOf } from './member-entry.js';
-import { MemberList } from './member-list.js';
+import { MemberList, type MemberListOptions } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 import { UnreachedMembers } from './unreached-members.js';
 
@@ -20,34 +22,40 @@ export class Members {
   readonly list: MemberList;
   readonly clocks: Clocks;
   readonly unreached: UnreachedMembers;
+  readonly distantSuspects: DistantSuspects;
   private readonly probes: MemberProbes;
   /** Former neighbors are remembered while the lists of the seeds may still name them. */
   private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
 
   constructor(
     private readonly context: ServiceContext,
-    profile: Profile,
-    onActivated: () => void,
+    links: Links,
+    options: Pick<MemberListOptions, 'profile' | 'describeTopics' | 'onActivated'>,
   ) {
     this.gone = new BoundedMap(context.peer.limits.removedPeersMax);
     const start = () => {
-      onActivated();
+      options.onActivated();
       this.probes.start();
       context.life.awaitList({
         hasAllNamed: () => this.knownAddresses().every((one) => this.list.entries.has(one)),
         hasAllReceived: () => context.partners.size > 0 && this.list.pendingCount === 0,
       });
     };
-    const lagMs = () => this.clocks.lagMs;
-    const probe = (entry: MemberEntry) => this.probes.probeNow(entry);
-    this.list = new MemberList(context, profile, lagMs, start, probe);
+    this.list = new MemberList(context, {
+      ...options,
+      lagMs: () => this.clocks.lagMs,
+      deferVerdict: (entry) => this.distantSuspects.deferVerdict(entry),
+      onActivated: start,
+      onContested: (entry) => this.probes.probeNow(entry),
+      onOwnClaim: (claim) => this.unreached.ownClaimReceived(claim),
+    });
     this.clocks = new Clocks(context, this.list);
     this.unreached = new UnreachedMembers(context, this.list);
-    this.list.ownClaimReceived = (claim) => this.unreached.ownClaimReceived(claim);
     this.list.listeners.add((change) => {
       if (change === 'join') context.life.memberJoined();
     });
     this.probes = new MemberProbes(context, this.list, this.unreached);
+    this.distantSuspects = new DistantSuspects(context, this.list, links);
   }
 
   /** Whether the wait for the first list is over. */
@@ -89,6 +97,11 @@ export class Members {
   /** The start time by which the record of a member names its process. */
   runAt(address: NodeId): number | undefined {
     return this.list.entries.get(address)?.claim.profile.run;
+  }
+
+  /** Whether a member has started after this peer, which is then owed all its messages. */
+  isYounger(address: NodeId): boolean {
+    return (this.runAt(address) ?? 0) >= this.context.run;
   }
 
   /** A process that is out of reach has ended if it has left, was replaced or has no listener. */
@@ -142,7 +155,7 @@ export class Members {
 
   /** Answers whether a run of a member listens here. */
   answerProbe(connection: Connection, run: number): void {
-    const isHere = run === this.list.own.run;
+    const isHere = run === this.context.run;
     this.context.peer.connections.send(connection, probeAnswers[isHere ? 'here' : 'absent']);
     if (isHere) this.unreached.forgetOwnFailures();
   }

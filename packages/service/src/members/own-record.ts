@@ -4,30 +4,20 @@
  */
 
 import type { Timer } from '@hearsay/common/node/timers';
-import { isKey, type Profile } from '@hearsay/common/protocol/member-profile';
+import type { Profile } from '@hearsay/common/protocol/member-profile';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { ServiceContext } from '../context.js';
 import { encodeAgentMessage, type MemberClaim } from '../wire/agent-message.js';
 import { encodeProfile } from '../wire/member-record.js';
-import type { Terms } from '../wire/topics-frame.js';
 
-/** The topics of this peer. */
-interface CurrentTopics {
-  readonly own: {
-    readonly version: number;
-    readonly size: number;
-    keys(): Iterable<string>;
-    termsOf(topic: string): Terms;
-  };
-}
+/** Gives the fields of a record that describe this peer's topics in so many bytes. */
+export type DescribeTopics = (
+  roomBytes: number,
+) => Pick<Profile, 'topics' | 'topicsVersion' | 'hasMoreTopics'>;
 
 export class OwnRecord {
   /** Only this class changes the claim. Its profile may be newer than its record. */
   claim: MemberClaim;
-  /** `Subscriptions` sets this before the first record is written. */
-  currentTopics!: () => CurrentTopics;
-  /** Tells this process from others that have had its address. */
-  readonly run: number;
   /** The highest incarnation of this peer that others may know. */
   private knownIncarnation = 0;
   private readonly announceRate: TokenBucket;
@@ -43,12 +33,12 @@ export class OwnRecord {
   constructor(
     private readonly context: ServiceContext,
     profile: Profile,
+    private readonly describeTopics: DescribeTopics,
     private readonly lagMs: () => number,
     private readonly onClockSet: () => void,
   ) {
-    const { timers, limits, runtime, selfId: address } = context.peer;
+    const { timers, limits, selfId: address } = context.peer;
     this.claim = { kind: 'member', status: 'alive', incarnation: 0, record: '', address, profile };
-    this.run = Math.floor(runtime.wallMs());
     this.announceRate = new TokenBucket(limits.ownClaimsMax, limits.ownClaimsPerSecondMax);
     this.announceTimer = timers.create(() => this.announce());
     this.clockTimer = timers.create(() => this.checkClock());
@@ -66,9 +56,11 @@ export class OwnRecord {
     // The clock was set back. Other members refuse its earlier time, so that need not be beaten.
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const profile = { ...this.claim.profile, ...this.describeTopics() };
+    const profile = { ...this.claim.profile, ...this.describeTopics(this.topicRoomBytes) };
     const recordOf = (one: Profile) =>
-      this.context.signed(`${selfId}:${incarnation}:${encodeProfile({ ...one, run: this.run })}`);
+      this.context.signed(
+        `${selfId}:${incarnation}:${encodeProfile({ ...one, run: this.context.run })}`,
+      );
     let record = recordOf(profile);
     // The longest address and tags leave no room, so readers then take the version from the log.
     if (Buffer.byteLength(`Member:suspect:${record}`) > limits.messageBytesMax)
@@ -97,22 +89,10 @@ export class OwnRecord {
     return incarnation > runtime.wallMs() + this.lagMs() + limits.clockSkewMs;
   }
 
-  /** A record has the topics that fit, so that a short list needs no further message. */
-  private describeTopics() {
+  private get topicRoomBytes(): number {
     const { version, name, tags } = this.claim.profile;
-    const { own } = this.currentTopics();
     const others = Buffer.byteLength(JSON.stringify({ version, name, tags, topics: {} })) - 1;
-    let roomBytes = this.context.peer.limits.profileBytesMax - others;
-    const kept: [string, Terms][] = [];
-    for (const topic of own.keys()) {
-      const entry: (typeof kept)[number] = [topic, own.termsOf(topic)];
-      roomBytes -= Buffer.byteLength(JSON.stringify(entry)) - 1;
-      if (roomBytes < 0 || !isKey(topic)) break;
-      kept.push(entry);
-    }
-    const topics = kept.length > 0 ? Object.fromEntries(kept) : undefined;
-    const hasMoreTopics = kept.length < own.size || undefined;
-    return { topics, hasMoreTopics, topicsVersion: own.version };
+    return this.context.peer.limits.profileBytesMax - others;
   }
 
   private checkClock(): void {

@@ -13,7 +13,7 @@ export class Owners {
 
   constructor(private readonly members: Members) {
     members.list.listeners.add(() => this.check());
-    members.clocks.onChange = () => this.check();
+    members.clocks.listeners.add(() => this.check());
   }
 
   /** Reports the first owner once the members are known, and then each change. */

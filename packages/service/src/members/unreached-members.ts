@@ -81,7 +81,7 @@ export class UnreachedMembers {
   /** The records of a former run end with one refutation, but a running process writes more. */
   ownClaimReceived({ status, profile: { run } }: MemberClaim): void {
     const { runtime, settings } = this.context.peer;
-    if (status !== 'alive' || run === this.list.own.run) return;
+    if (status !== 'alive' || run === this.context.run) return;
     const nowMs = runtime.monotonicMs();
     if (this.rival === undefined || this.rival.run !== run) this.rival = { run, sinceMs: nowMs };
     if (nowMs > this.rival.sinceMs + settings.strikesMax * settings.livenessIntervalMs)

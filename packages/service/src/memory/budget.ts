@@ -70,8 +70,6 @@ export class MemoryBudget {
   readonly shares: Readonly<Record<MemoryShare, Share>>;
   /** The load of each byte of objects. It is a multiple of a quarter, so that sums are exact. */
   readonly objectFactor: number;
-  /** This is called when the retention may have to give way. */
-  onGrowth: (() => void) | undefined;
   /** Each of these drops what no reader is taking, until the condition holds. */
   readonly reclaimers: ((isEnough: () => boolean) => void)[] = [];
   /** The load of all shares but `retained`, and its lowest value since the last `onGrowth`. */
@@ -79,9 +77,11 @@ export class MemoryBudget {
   private lowestLoad = 0;
   private readonly others: readonly Share[];
 
+  /** @param onGrowth is called when the retention may have to give way. */
   constructor(
     { memoryBudgetBytes: bytes, heapBytes }: Pick<Limits, 'memoryBudgetBytes' | 'heapBytes'>,
     retentionBytes: number,
+    private readonly onGrowth?: () => void,
   ) {
     this.bytes = bytes;
     // A heap that is smaller than the budget holds fewer objects, but as many buffers.

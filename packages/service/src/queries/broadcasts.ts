@@ -8,7 +8,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { KeptLine, Neighbor } from '@hearsay/common/node/service';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
 import type { ServiceContext } from '../context.js';
-import type { Step } from '../turn.js';
+import { steps } from '../turn.js';
 import type { Envelope } from '../types.js';
 import {
   type Broadcast,
@@ -24,10 +24,9 @@ export class Broadcasts {
     string,
     { kept: KeptLine; alreadyHave: NodeId[]; isDirect: boolean }
   >();
-  private readonly step: Step;
 
   constructor(private readonly context: ServiceContext) {
-    this.step = context.turn.step('broadcasts', () => this.forwardPending());
+    context.turn.define(steps.broadcasts, () => this.forwardPending());
   }
 
   /** The line of this peer's next query, or undefined if it does not fit into a message. */
@@ -79,7 +78,7 @@ export class Broadcasts {
     }
     const kept = added.value;
     this.pending.set(text, { kept, alreadyHave: [from, author], isDirect: body.direct === true });
-    this.context.turn.request(this.step);
+    this.context.turn.request(steps.broadcasts);
     const signer = this.context.signer && this.context.readSigned(text)?.signer;
     return { author, receivedFrom: from, sentAt, id: kept.id, signer };
   }

@@ -18,7 +18,7 @@ import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Share } from '../memory/budget.js';
-import type { Step } from '../turn.js';
+import { steps } from '../turn.js';
 import {
   type DirectMessage,
   decodeAgentMessage,
@@ -45,7 +45,6 @@ export class Detours {
   /** When a message to or from a member has last needed a detour. */
   private readonly failedMs: BoundedMap<NodeId, number>;
   private readonly rates: RateLimiter;
-  private readonly step: Step;
 
   constructor(
     private readonly context: ServiceContext,
@@ -54,7 +53,7 @@ export class Detours {
     private readonly onMessage: OnMessage,
   ) {
     const { neighborMessagesPerSecondMax: rate, countedNeighborsMax } = context.peer.limits;
-    this.step = context.turn.step('detours', () => this.flush());
+    context.turn.define(steps.detours, () => this.flush());
     this.partTimer = context.peer.timers.create(() => this.sendPart());
     this.share = context.memory.shares.responding;
     this.share.owners.push(() => sumOf(this.parts, ({ line }) => line.length));
@@ -90,7 +89,7 @@ export class Detours {
       // A character takes up to three bytes.
       if (3 * lines.length >= limits.framePartBytesMax) this.flush();
     }
-    this.context.turn.request(this.step);
+    this.context.turn.request(steps.detours);
     return true;
   }
 

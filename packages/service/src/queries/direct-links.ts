@@ -19,6 +19,7 @@ import type { Share } from '../memory/budget.js';
 import type { DirectMessage } from '../wire/agent-message.js';
 import { type Direct, DirectWriter, decodeDirectFrame } from '../wire/direct-frame.js';
 import { decodeStreamMessage, type Frame } from '../wire/stream-message.js';
+import type { AwaitedAnswers } from './awaited-answers.js';
 import type { Detours } from './detours.js';
 import { kept } from './parts.js';
 import { SpareFrames } from './spare-frames.js';
@@ -31,14 +32,6 @@ type Flight = { readonly frames: DirectFrame[]; bytes: number; pieces: number; a
 
 /** A frame that waits for the window is charged as a part of this peer's answers or requests. */
 type Waiting = { readonly frame: DirectFrame; readonly endMs: number; readonly share: Share };
-
-/** The owner of the calls decides what becomes of a message whose route has failed. */
-export interface Resending {
-  /** The message is about to take another route. @returns false if it is no longer wanted. */
-  readonly takes: (message: DirectMessage) => boolean;
-  /** The route has failed before this copy of the message was written. */
-  neverSent(message: DirectMessage): void;
-}
 
 /** A link that confirms a long frame this quickly gets a wider window, until it is slower again. */
 const fastLink = { confirmedMs: 25, windowFactor: 4 };
@@ -57,7 +50,7 @@ export class DirectLinks {
   constructor(
     readonly context: ServiceContext,
     readonly detours: Detours,
-    readonly resending: Resending,
+    readonly awaited: AwaitedAnswers,
     readonly resend: (to: NodeId, message: DirectMessage) => void,
   ) {
     this.spareFrames = new SpareFrames(context.peer.timers);
@@ -182,7 +175,7 @@ class DirectLink implements Producer {
   private reportUnsent(): void {
     this.seal();
     for (const { frame } of this.waiting)
-      for (const message of this.messagesIn(frame)) this.all.resending.neverSent(message);
+      for (const message of this.messagesIn(frame)) this.all.awaited.neverSent(message);
     this.ask();
     this.goOn();
   }
@@ -350,7 +343,7 @@ class DirectLink implements Producer {
   }
 
   private wantedIn(frame: Frame): DirectMessage[] {
-    return this.messagesIn(frame).filter(this.all.resending.takes);
+    return this.messagesIn(frame).filter(this.all.awaited.markResent);
   }
 
   /** The link keeps frames instead of messages, which would keep the garbage collector busy. */

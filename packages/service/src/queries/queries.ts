@@ -24,6 +24,7 @@ import type { Done, Envelope, QueryOptions, Reply, Responder } from '../types.js
 import type { Broadcast, DirectMessage, QueryBody, RequestKey } from '../wire/agent-message.js';
 import { type Direct, decodeDirectFrame } from '../wire/direct-frame.js';
 import type { Answers } from './answers.js';
+import type { AwaitedAnswers } from './awaited-answers.js';
 import type { Broadcasts } from './broadcasts.js';
 import { Assemblies } from './parts.js';
 import { SeenRequests } from './seen-requests.js';
@@ -52,6 +53,7 @@ export class Queries {
     private readonly members: Members,
     private readonly broadcasts: Broadcasts,
     private readonly answers: Answers,
+    private readonly awaited: AwaitedAnswers,
   ) {
     const { queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax } = context.peer.limits;
     this.seen = new SeenRequests(context.peer.limits);
@@ -98,7 +100,7 @@ export class Queries {
     }
     const isAsked = (profile: Profile) => hasTags(profile.tags ?? {}, tags);
     const envelope = this.broadcasts.send(line);
-    this.answers.collect(envelope, {
+    this.awaited.collect(envelope, {
       expected: this.members.select('live', isAsked),
       timeoutMs,
       cancellation,
@@ -149,7 +151,7 @@ export class Queries {
     for (const message of messages) {
       const isAnswer = message.type === 'Answer';
       const problem = isAnswer
-        ? this.answers.receive(message)
+        ? this.awaited.receive(message)
         : this.receiveRequest(message, id, fingerprint);
       if (problem) this.context.peer.log.recordDropped(problem, `Request:${message.id}:${id}`, id);
     }
@@ -162,7 +164,7 @@ export class Queries {
     const { id, from: author, body } = message;
     const { once, part, ms = limits.queryMs } = body;
     // The former process at this address may have run another copy.
-    if (once && once[2] !== this.members.list.own.run) return 'request for another process';
+    if (once && once[2] !== this.context.run) return 'request for another process';
     const request = part ? this.assemblies.add(message, part, runtime.monotonicMs() + ms) : message;
     if (request === undefined) return undefined;
     if (request === 'malformed') return 'malformed part';
@@ -187,7 +189,7 @@ export class Queries {
     const run = this.members.runAt(member);
     if (run === undefined) return undefined;
     const number = this.seen.highestOf(member, run);
-    return number === undefined ? undefined : [run, number, this.members.list.own.run];
+    return number === undefined ? undefined : [run, number, this.context.run];
   }
 
   private answer({ id, author, signer }: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {

@@ -16,10 +16,11 @@ import { type MemberEntry, nameOf } from '../members/member-entry.js';
 import type { MemberList } from '../members/member-list.js';
 import type { Cancellation, Done, Target } from '../types.js';
 import type { DirectMessage } from '../wire/agent-message.js';
-import type { Answers, Attempt } from './answers.js';
+import type { Attempt, AwaitedAnswers } from './awaited-answers.js';
 import { isLongerThan, needsParts, sendInParts } from './parts.js';
 import { isClosing, type Queries } from './queries.js';
 import { type Found, type Receivers, unavailable } from './receivers.js';
+import type { Routes } from './routes.js';
 
 /** IDs share a hash, and differ in their last two digits. */
 const idEnds = Array.from({ length: 256 }, (_, n) => n.toString(16).padStart(2, '0'));
@@ -51,7 +52,8 @@ export class Requests {
     private readonly list: MemberList,
     private readonly receivers: Receivers,
     private readonly queries: Queries,
-    private readonly answers: Answers,
+    private readonly routes: Routes,
+    private readonly awaited: AwaitedAnswers,
   ) {
     const { settings } = context.peer;
     const isOpen = closedBy(settings) === undefined;
@@ -77,7 +79,7 @@ export class Requests {
     const { content, target } = call;
     const id = this.nextId();
     const once =
-      to === from ? undefined : ([this.list.own.run, this.count, profile.run ?? 0] as const);
+      to === from ? undefined : ([this.context.run, this.count, profile.run ?? 0] as const);
     const isForRole = typeof target !== 'string';
     const endMs = isForRole ? (declines?.endMs ?? runtime.monotonicMs() + ms) : 0;
     const tried = () => [...(declines?.members ?? none), member];
@@ -95,7 +97,7 @@ export class Requests {
       },
     };
     this.receivers.countOpen(to, 1);
-    this.answers.expect(id, attempt, ms, call.cancellation);
+    this.awaited.expect(id, attempt, ms, call.cancellation);
     const isText = typeof content === 'string';
     const body = { text: isText ? content : '', ms, once, takesParts: true } as const;
     const data = isText ? undefined : content;
@@ -105,7 +107,7 @@ export class Requests {
   }
 
   private dispatch(to: NodeId, request: DirectMessage): void {
-    if (to !== request.from) this.answers.routes.send(to, request);
+    if (to !== request.from) this.routes.send(to, request);
     else this.queries.receiveRequest(request, to, this.context.signer?.fingerprint);
   }
 
@@ -113,7 +115,7 @@ export class Requests {
     const { selfId } = this.context.peer;
     if (this.count % idEnds.length === 0)
       this.idStart = messageIdOf(
-        hash('sha256', `${selfId} ${this.list.own.run} ${this.count}`),
+        hash('sha256', `${selfId} ${this.context.run} ${this.count}`),
       ).slice(0, -2);
     const id = this.idStart + idEnds[this.count % idEnds.length];
     this.count += 1;

@@ -17,8 +17,9 @@ import type { ServiceContext } from '../context.js';
 import type { MemberList } from '../members/member-list.js';
 import { Charge, type Share } from '../memory/budget.js';
 import { type DirectMessage, encodeAgentMessage, withBase64 } from '../wire/agent-message.js';
+import type { AwaitedAnswers } from './awaited-answers.js';
 import type { Detours } from './detours.js';
-import { DirectLinks, type Resending } from './direct-links.js';
+import { DirectLinks } from './direct-links.js';
 import { kept } from './parts.js';
 
 /** A dial that times out is repeated, since it may only have lost a packet. */
@@ -47,9 +48,9 @@ export class Routes {
     private readonly context: ServiceContext,
     private readonly members: MemberList,
     private readonly detours: Detours,
-    private readonly resending: Resending,
+    private readonly awaited: AwaitedAnswers,
   ) {
-    this.links = new DirectLinks(context, detours, resending, (to, one) => this.send(to, one));
+    this.links = new DirectLinks(context, detours, awaited, (to, one) => this.send(to, one));
     this.share = context.memory.shares.responding;
     this.share.owners.push(() => sumOf(this.parcels.values(), ({ charge }) => charge.bytes));
   }
@@ -97,7 +98,7 @@ export class Routes {
     const parcel = this.parcels.get(peer);
     if (!parcel?.isLate) return isInParcel;
     this.divert(peer, parcel);
-    return isInParcel || this.detours.send(peer, [message].filter(this.resending.takes));
+    return isInParcel || this.detours.send(peer, [message].filter(this.awaited.markResent));
   }
 
   /** Requests that a responder holds must not keep the answers to other requests from leaving. */
@@ -128,7 +129,7 @@ export class Routes {
   private divert(peer: NodeId, parcel: Parcel): void {
     parcel.isLate = this.detours.canReach(peer);
     if (!parcel.isLate) return;
-    this.detours.send(peer, parcel.messages.filter(this.resending.takes));
+    this.detours.send(peer, parcel.messages.filter(this.awaited.markResent));
     parcel.messages = [];
   }
 
@@ -170,7 +171,7 @@ export class Routes {
       if (outcome.kind !== 'failed') return;
       if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
       const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;
-      if (reason === 'refused') for (const one of parcel.messages) this.resending.neverSent(one);
+      if (reason === 'refused') for (const one of parcel.messages) this.awaited.neverSent(one);
       this.divert(peer, parcel);
       for (const { id } of parcel.messages) this.logFailure(id, peer, reason);
     });

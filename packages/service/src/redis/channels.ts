@@ -9,7 +9,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import { type ByteString, bytesOfName, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 import type { Agent } from '../agent.js';
-import type { Run, Sink, Subscription } from '../topics/sink.js';
+import type { Run, Sink, Subscription } from '../delivery/sink.js';
 import { bulk, utf8Of } from './replies.js';
 
 export type Kind = keyof typeof heads;

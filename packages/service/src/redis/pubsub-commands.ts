@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@hearsay/common/limits';
 import { type ByteString, isAscii } from '@hearsay/common/protocol/topic-name';
-import { matchesBytes, weightOfBytes } from '../topics/patterns.js';
+import { matchesBytes, weightOfBytes } from '../topic-lists/patterns.js';
 import { channelOf, isShardTopic, type Kind, nameFor } from './channels.js';
 import type { Client } from './client.js';
 import type { Command, Commands } from './command.js';

@@ -1,12 +1,12 @@
 /** The members that have no link to this peer, and how far each has acknowledged the streams. */
 
 import type { NodeId } from '@hearsay/common/address';
+import { clockOffsetOf } from '../clock.js';
 import type { HostContext } from '../host-context.js';
 import { Holdings } from '../link/holdings.js';
 import type { Departed, Links } from '../link/links.js';
 import type { Members } from '../members/members.js';
 import type { Hello } from '../wire/stream-message.js';
-import { clockOffsetOf } from './start-time.js';
 import type { Stream } from './stream.js';
 
 export class AbsentMembers {

@@ -6,11 +6,11 @@
  * a clock that was set back. So where it matters, this peer asks its source for the ages again.
  */
 
+import { clockOffsetOf, clockToleranceMs } from '../clock.js';
 import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import type { Batch } from '../wire/batch.js';
 import type { AgeList, StreamKey } from '../wire/stream-message.js';
-import { clockOffsetOf, clockToleranceMs } from './start-time.js';
 import type { StreamLog } from './stream-log.js';
 
 interface Dated {
@@ -49,7 +49,7 @@ export class Ages {
 
   /** The latest time at which the batch may have been published, by this peer's monotonic clock. */
   publishedMsOf({ batch, publishedMs }: Dated): number {
-    if (batch.first > (this.told.at(-1)?.[0] ?? 0)) return publishedMs;
+    if (this.told.length === 0) return publishedMs;
     return Math.min(publishedMs, this.told.find(([last]) => last >= batch.first)?.[1] ?? Infinity);
   }
 

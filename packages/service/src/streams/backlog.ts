@@ -6,6 +6,7 @@
  */
 
 import type { HostContext } from '../host-context.js';
+import type { Retention } from './retention.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
@@ -34,6 +35,7 @@ export class Backlog {
   constructor(
     private readonly peer: HostContext,
     private readonly senders: Senders,
+    private readonly retention: Retention,
     private readonly stream: Stream,
     private readonly bufferBytes: number,
   ) {}
@@ -76,7 +78,7 @@ export class Backlog {
 
   private weigh(isAwaitedByAll: boolean): void {
     const { runtime, limits } = this.peer;
-    const { bufferBytes, stream } = this;
+    const { bufferBytes, retention } = this;
     const nowMs = runtime.monotonicMs();
     const behind: Sender[] = [];
     const farBehind: Sender[] = [];
@@ -91,7 +93,7 @@ export class Backlog {
       if (bytes === undefined) continue;
       if (bytes <= bufferBytes) lag.state = 'keeping-up';
       else if (lag.debtMs > limits.holdMs) lag.state = 'left-behind';
-      if (lag.state === 'keeping-up' && bytes > stream.retentionBytes / 4) farBehind.push(sender);
+      if (lag.state === 'keeping-up' && bytes > retention.sizeBytes / 4) farBehind.push(sender);
       // A neighbor that has wanted no message so far loses nothing while the publisher waits. After
       // a long wait it counts as a reader, if a waiting message may be for it.
       const interest = sender.selection?.interest ?? 'shown';

@@ -1,10 +1,11 @@
 /** Makes the `base` frames, which tell a neighbor where it goes on, and what it skips. */
 
 import type { Runtime } from '@hearsay/common/node/runtime';
+import { clockOffsetOf, sleepIn } from '../clock.js';
+import type { Start } from '../link/start-time.js';
 import type { Base } from '../wire/stream-message.js';
-import { clockOffsetOf, type Start, sleepIn } from './start-time.js';
+import { outlineOf, recentTopicsMax, roomIn } from '../wire/topic-outline.js';
 import type { Stream } from './stream.js';
-import { outlineOf, recentTopicsMax, roomIn } from './topic-outline.js';
 
 /**
  * The neighbor is owed the messages since its start, or since an earlier time if it wants the

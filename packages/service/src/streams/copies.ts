@@ -53,7 +53,7 @@ export class Copies {
   }
 
   /** A latecomer has a position in the stream, but not the messages from before its start. */
-  isLatecomer({ held, start }: Sender): boolean {
+  isLatecomer({ held, link: { start } }: Sender): boolean {
     const { log } = this.stream;
     const { publishedMs = Infinity } = log.find(log.first) ?? {};
     return (

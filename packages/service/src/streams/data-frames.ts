@@ -9,9 +9,9 @@ import {
 import type { HostContext } from '../host-context.js';
 import { Excerpts } from '../wire/batch.js';
 import { type Data, type Frame, joinedOf } from '../wire/stream-message.js';
+import { type Outline, outlineOf } from '../wire/topic-outline.js';
 import { bytesOf, viewsOf } from './retention.js';
 import type { Stored, StreamLog } from './stream-log.js';
-import { type Outline, outlineOf } from './topic-outline.js';
 
 /** These are two windows of full frames. */
 const sharedFramesMax = 16;

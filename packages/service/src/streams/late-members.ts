@@ -14,6 +14,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import type { AbsentMembers } from './absent-members.js';
 import type { Copies, Demand } from './copies.js';
+import type { Retention } from './retention.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
@@ -42,6 +43,7 @@ export class LateMembers {
     private readonly peer: HostContext,
     private readonly senders: Senders,
     private readonly absent: AbsentMembers,
+    private readonly retention: Retention,
     private readonly stream: Stream,
     private readonly copies: Copies,
   ) {
@@ -78,14 +80,14 @@ export class LateMembers {
   }
 
   private get isCalm(): boolean {
-    const { log, retentionBytes } = this.stream;
-    return log.offset - this.checked.offset < retentionBytes / 64;
+    return this.stream.log.offset - this.checked.offset < this.retention.sizeBytes / 64;
   }
 
   /** @returns whether the keepers have all that the members may need. */
   private demandCopies(late: ReadonlyMap<NodeId, Debt>): boolean {
     const { stream, copies, demand, isCalm } = this;
-    const { log, retentionBytes } = stream;
+    const { log } = stream;
+    const retentionBytes = this.retention.sizeBytes;
     const { limits } = this.peer;
     if (late.size === 0 && demand.holders === 0) return true;
     for (const one of copies.keepersOf(demand)) {
@@ -93,7 +95,7 @@ export class LateMembers {
       if (late.has(one.link.neighbor.id) || bytes > retentionBytes / 4) this.slow.add(one);
     }
     const able = this.senders.staying.filter(
-      ({ link, start }) => start !== undefined && !late.has(link.neighbor.id),
+      ({ link }) => link.start !== undefined && !late.has(link.neighbor.id),
     );
     const fast = able.filter((one) => !this.slow.has(one));
     const from = Math.max(

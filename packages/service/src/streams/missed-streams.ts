@@ -5,10 +5,9 @@
  */
 
 import { BoundedMap } from '@hearsay/common/bounded-map';
-import type { Timer } from '@hearsay/common/node/timers';
+import type { HostContext } from '../host-context.js';
 import type { StreamKey } from '../wire/stream-message.js';
 import type { AbsentMembers } from './absent-members.js';
-import type { StreamHost } from './stream.js';
 
 /** A stream has come up to this message, which was published at this time. */
 export interface StreamEnd {
@@ -22,70 +21,67 @@ interface Missed extends StreamEnd {
   wait: { readonly next: number; readonly sinceMs: number };
 }
 
-/** The part of `StreamTable` that this class uses. The two files may not import each other. */
-interface Table {
-  /** Whether the messages up to this one were delivered, reported or not owed. */
-  accountsFor(key: StreamKey, last: number): boolean;
-  /** The next message that this peer needs, and the last one that a neighbor offers. */
-  progressIn(key: StreamKey): { readonly next: number; readonly offeredLast: number };
-  giveUp(lost: readonly (readonly [StreamKey, StreamEnd])[]): void;
+/** The next message that this peer needs, and the last one that a neighbor offers. */
+export interface Progress {
+  readonly next: number;
+  readonly offeredLast: number;
 }
 
 export const samplesMax = 256;
 
 export class MissedStreams {
-  /** Invariant: the timer is set while this has entries. */
   private readonly missed = new BoundedMap<StreamKey, Missed>(samplesMax, ({ isOwed }) => {
     this.hasLostTrack ||= isOwed;
   });
   private hasLostTrack = false;
-  private readonly timer: Timer;
 
   constructor(
-    private readonly host: StreamHost,
+    private readonly peer: HostContext,
     private readonly absent: AbsentMembers,
-    private readonly table: Table,
-  ) {
-    this.timer = host.peer.timers.create((nowMs) => this.check(nowMs));
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.missed.size === 0;
   }
 
   add(key: StreamKey, end: StreamEnd, isOwed: boolean): void {
-    const { runtime, limits } = this.host.peer;
+    const { runtime } = this.peer;
     const known = this.missed.get(key);
     const later = known !== undefined && known.last > end.last ? known : end;
     const wait = known?.wait ?? { next: 0, sinceMs: runtime.monotonicMs() };
     this.missed.set(key, { ...later, isOwed: isOwed || known?.isOwed === true, wait });
-    if (!this.timer.isSet) this.timer.after(limits.stallMs);
   }
 
   /** The reader may lack streams that no neighbor can name. */
   addUnnamed(): void {
     this.hasLostTrack = true;
-    if (!this.timer.isSet) this.timer.after(this.host.peer.limits.stallMs);
   }
 
-  private check(nowMs: number): void {
+  /**
+   * Removes the streams for which this peer waits no longer.
+   * @param progressUpTo gives undefined if the messages were delivered, reported or not owed.
+   * @returns the streams that will not come, and whether the reader must hear of a gap.
+   */
+  takeLost(progressUpTo: (key: StreamKey, last: number) => Progress | undefined) {
     const lost: [StreamKey, Missed][] = [];
     for (const [key, entry] of [...this.missed]) {
-      const isOpen = !this.table.accountsFor(key, entry.last);
-      if (isOpen && this.continueWait(key, entry, nowMs)) continue;
-      if (isOpen) lost.push([key, entry]);
+      const progress = progressUpTo(key, entry.last);
+      if (progress !== undefined && this.continueWait(entry, progress)) continue;
+      if (progress !== undefined) lost.push([key, entry]);
       this.missed.delete(key);
     }
-    if (this.missed.size > 0) this.timer.after(this.host.peer.limits.stallMs);
     const hasLostTrack = this.hasLostTrack || lost.some(([, { isOwed }]) => isOwed);
     this.hasLostTrack = false;
-    this.table.giveUp(lost);
-    if (hasLostTrack) this.host.reader.gaps.lostTrack();
+    return { lost, hasLostTrack };
   }
 
   /**
    * Another neighbor may offer the stream, or in a mesh a member may be late. Either gets
    * `holderWaitMs` for each step. @returns false if this peer waits no longer.
    */
-  private continueWait(key: StreamKey, entry: Missed, nowMs: number): boolean {
-    const { settings, limits } = this.host.peer;
-    const { next, offeredLast } = this.table.progressIn(key);
+  private continueWait(entry: Missed, { next, offeredLast }: Progress): boolean {
+    const { settings, limits, runtime } = this.peer;
+    const nowMs = runtime.monotonicMs();
     if (next > entry.wait.next) entry.wait = { next, sinceMs: nowMs };
     const { sinceMs } = entry.wait;
     if (nowMs >= sinceMs + limits.holderWaitMs) return false;

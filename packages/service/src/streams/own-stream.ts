@@ -10,24 +10,27 @@
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
-import type { Step } from '../turn.js';
+import { steps } from '../turn.js';
 import type { NewEntry } from '../wire/batch.js';
+import { add } from '../wire/totals.js';
 import { Backlog } from './backlog.js';
+import type { LateMembers } from './late-members.js';
 import { OpenBatch } from './open-batch.js';
-import type { Ring } from './ring.js';
+import type { Retention } from './retention.js';
+import type { Schedule } from './schedule.js';
 import type { Senders } from './senders.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
-import { add } from './totals.js';
 
 /** This is told how many more bytes of a message a neighbor has acknowledged. */
 export type SentListener = (bytes: number) => void;
 
-/** The part of `PublishQueue` that this class uses. */
-interface Queue {
-  /** Whether the program's next message has no topic, so that every member gets it. */
-  readonly isNextForAll: boolean;
-  sendWaiting(): void;
+interface OwnStreamParts {
+  readonly senders: Senders;
+  readonly retention: Retention;
+  readonly schedule: Schedule;
+  /** This is undefined outside of a mesh. */
+  readonly lateMembers: LateMembers | undefined;
 }
 
 const recheckMs = 50;
@@ -41,9 +44,8 @@ const closeMs = 10;
 const messagesPerReading = 16;
 
 export class OwnStream {
-  /** Whether some messages must wait. The `queue` is called when that may have changed. */
+  /** Whether some messages must wait. The step `room` follows when that may have changed. */
   isFull = false;
-  queue: Queue | undefined;
   /** The time of day on the latest batch. */
   sentAt = 0;
   /** The number of the next message. */
@@ -66,29 +68,25 @@ export class OwnStream {
   private readonly bufferBytes: number;
   /** A small retention needs small batches, because it evicts them whole. */
   private readonly batchBytes: number;
-  private readonly batchStep: Step;
-  readonly roomStep: Step;
   private readonly timer: Timer;
 
-  /** @param onStored gets each batch that has entered the log. */
   constructor(
     private readonly service: ServiceContext,
-    senders: Senders,
+    private readonly parts: OwnStreamParts,
     readonly stream: Stream,
-    ring: Ring,
-    private readonly onStored: (stored: Stored) => void,
   ) {
     const { peer, turn, signer } = service;
     const { limits, settings } = peer;
+    const { senders, retention } = parts;
+    const { ring } = retention.own;
     this.peer = peer;
     this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
     const fittingBytes = Math.max(this.bufferBytes / 8, limits.framePartBytesMax);
     this.batchBytes = Math.min(limits.batchBytesMax, fittingBytes);
     this.batch = new OpenBatch(ring, stream.author, signer && ((text) => service.signed(text)));
-    this.backlog = new Backlog(peer, senders, stream, this.bufferBytes);
-    this.batchStep = turn.step('batch', this.endTurn.bind(this));
-    this.roomStep = turn.step('room', this.checkRoom.bind(this));
-    this.timer = peer.timers.create(() => turn.request(this.roomStep));
+    this.backlog = new Backlog(peer, senders, retention, stream, this.bufferBytes);
+    turn.define(steps.batch, () => this.endTurn());
+    this.timer = peer.timers.create(() => turn.request(steps.room));
   }
 
   // Waiting
@@ -96,7 +94,7 @@ export class OwnStream {
   /** Other topics bring a slow neighbor's messages closer to eviction, so they have a bound. */
   mustWait(topic = ''): boolean {
     if (!this.isFull) return false;
-    const isMuch = this.excessBytes > this.stream.retentionBytes / 4;
+    const isMuch = this.excessBytes > this.parts.retention.sizeBytes / 4;
     if (isMuch || this.turnBytes >= this.bufferBytes / 8) return true;
     return this.backlog.awaited.some(({ selection }) => selection?.mayWant(topic) !== false);
   }
@@ -111,7 +109,7 @@ export class OwnStream {
 
   /** Whether `add` may be called although the message must wait, to save it a copy. */
   takesExcess(bytes: number): boolean {
-    const bytesMax = this.stream.retentionBytes / 8;
+    const bytesMax = this.parts.retention.sizeBytes / 8;
     return this.turnBytes < Infinity && this.excessBytes + bytes <= bytesMax;
   }
 
@@ -119,22 +117,26 @@ export class OwnStream {
   fillTurn(): void {
     this.isFull = true;
     this.turnBytes = Number.POSITIVE_INFINITY;
-    this.service.turn.request(this.roomStep);
+    this.service.turn.request(steps.room);
   }
 
   get unsentBytes(): number {
     return this.backlog.unsentBytes + this.batch.bytes;
   }
 
-  private checkRoom(): void {
+  /**
+   * Decides anew which messages must wait. @returns whether any had to until now.
+   * @param isNextForAll whether the next message has no topic, so that every member gets it.
+   */
+  checkRoom(isNextForAll: boolean): boolean {
     const wasFull = this.isFull;
     this.turnBytes = 0;
     this.turnStartMs = undefined;
-    this.backlog.check(this.queue?.isNextForAll === true);
+    this.backlog.check(isNextForAll);
     this.isFull = this.backlog.awaited.length > 0;
     if (!this.isFull) this.excessBytes = 0;
     else if (!this.timer.isSet) this.timer.after(recheckMs);
-    if (wasFull) this.queue?.sendWaiting();
+    return wasFull;
   }
 
   // Writing
@@ -153,7 +155,7 @@ export class OwnStream {
       this.openedMs = runtime.monotonicMs();
       this.turnStartMs ??= this.openedMs;
       this.topics = topic;
-      this.service.turn.request(this.batchStep);
+      this.service.turn.request(steps.batch);
     } else if (topic !== this.topics) {
       if (typeof this.topics === 'string') this.topics = new Map([[this.topics, batch.count]]);
       add(this.topics, topic, 1);
@@ -190,7 +192,7 @@ export class OwnStream {
     const { unheld } = this;
     if (this.batch.count === 0) return;
     if (unheld.count >= unheld.countMax && this.tryToHoldBatch())
-      return this.service.turn.request(this.batchStep);
+      return this.service.turn.request(steps.batch);
     unheld.count += 1;
     this.seal();
   }
@@ -230,8 +232,11 @@ export class OwnStream {
     const stored = this.stream.log.append(batch, ring, position, publishedMs, headroom);
     if (listeners.length > 0) stored.onSent = reporterFor(listeners.splice(0));
     this.sealedMs = publishedMs;
-    this.onStored(stored);
-    this.service.turn.request(this.roomStep);
+    const { retention, schedule, lateMembers } = this.parts;
+    retention.add(retention.own, stored);
+    schedule.changed(this.stream, undefined);
+    lateMembers?.watch();
+    this.service.turn.request(steps.room);
   }
 }
 

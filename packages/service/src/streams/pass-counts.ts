@@ -5,8 +5,8 @@
 
 import type { ServiceLimits } from '../limits.js';
 import type { Pass } from '../wire/stream-message.js';
+import { add, type Totals } from '../wire/totals.js';
 import { countsOf, type Stored, type StreamLog } from './stream-log.js';
-import { add, type Totals } from './totals.js';
 
 type CountState =
   /** The next counts must be the totals, because the neighbor has none or may have lost them. */

@@ -3,8 +3,8 @@
  * that it can still tell where a stream stood when a neighbor started.
  */
 
-import type { Outline } from './topic-outline.js';
-import { add, type Totals } from './totals.js';
+import type { Outline } from '../wire/topic-outline.js';
+import { add, type Totals } from '../wire/totals.js';
 
 /** What is known about the messages before a position. */
 export interface Past {

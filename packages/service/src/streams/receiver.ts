@@ -4,7 +4,9 @@ import type { Neighbor } from '@hearsay/common/node/service';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { readSigned, type SignedText } from '@hearsay/common/signatures';
+import { clockToleranceMs } from '../clock.js';
 import type { ServiceContext } from '../context.js';
+import { refusedOnTheWay } from '../delivery/received-batch.js';
 import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Batch, decodeBatch, decodeHeader, type Entry, idOf } from '../wire/batch.js';
@@ -17,12 +19,12 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
+import { anyTopic, countedTopicsOf, type Outline } from '../wire/topic-outline.js';
+import { linkToAuthorOf } from './authors.js';
 import type { Past } from './past.js';
 import type { Source, Supplier } from './source.js';
-import { clockToleranceMs } from './start-time.js';
-import { type Arrived, refusedOnTheWay, type Stream } from './stream.js';
+import type { Arrived, Stream } from './stream.js';
 import type { Streams } from './streams.js';
-import { anyTopic, countedTopicsOf, type Outline } from './topic-outline.js';
 
 type Claim = Pick<Base, 'next' | 'proof'>;
 
@@ -37,9 +39,9 @@ export class Receiver {
     private readonly service: ServiceContext,
     private readonly streams: Streams,
   ) {
-    this.peer = streams.peer;
+    this.peer = service.peer;
     this.isSigned = service.signer !== undefined;
-    this.isClosed = closedBy(streams.peer.settings) !== undefined;
+    this.isClosed = closedBy(service.peer.settings) !== undefined;
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
@@ -85,7 +87,7 @@ export class Receiver {
     source.brought(link, bytes.length);
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = refused && new Map(refused.map((index) => [index, refusedOnTheWay]));
-    this.add(link, data.ageMs, { stream, batch, bytes, refusals, signer: proof?.signer });
+    this.add(link, stream, data.ageMs, { batch, bytes, refusals, signer: proof?.signer });
     return undefined;
   }
 
@@ -94,8 +96,7 @@ export class Receiver {
    * A busy process reads many of them at once, and may subscribe again before it reads the answer.
    */
   private dropEarly(link: Link, stream: Stream, source: Source, last: number): void {
-    if (link === source.selectingAuthor)
-      this.streams.reader.positionIn(stream).resendExtended(last);
+    if (link === source.selectingAuthor) stream.reader?.resendExtended(last);
     source.dropped(link, last);
   }
 
@@ -108,11 +109,12 @@ export class Receiver {
 
   private add(
     link: Link,
+    stream: Stream,
     ageMs: number,
-    fields: Pick<Arrived, 'stream' | 'batch' | 'bytes' | 'refusals' | 'signer' | 'passed'>,
+    fields: Pick<Arrived, 'batch' | 'bytes' | 'refusals' | 'signer' | 'passed'>,
   ): void {
-    const { stream, batch, bytes, refusals, signer, passed } = fields;
-    const { inflow } = this.streams;
+    const { batch, bytes, refusals, signer, passed } = fields;
+    const { inflow, intake } = this.streams;
     const { neighbor } = link;
     inflow.charge(link, batch.entries.length);
     // The author reports its progress from the acknowledgements, so this one precedes the receipt.
@@ -120,9 +122,9 @@ export class Receiver {
     // A relay's age leaves out the delays of earlier links, so only the author's tells this time.
     if (neighbor.id === stream.author) link.frameWrittenAt(batch.sentAt + ageMs);
     const arrivedMs = link.connection.lastActiveMs;
-    stream.add({
-      stream,
+    intake.add(stream, {
       batch,
+      idAt: stream.idAt,
       bytes,
       passed,
       arrivedMs,
@@ -165,8 +167,10 @@ export class Receiver {
     const passed = { next, totals, counts, since, proof, firstMs, lastMs, topics, version };
     stream.identifyAuthor(this.streams.members.runAt(stream.author));
     const signer = this.isSigned ? neighbor.fingerprint : undefined;
-    if (batch === undefined || next === stream.position.next) stream.pass(passed);
-    else this.add(link, ageMs, { stream, batch, bytes, refusals: undefined, signer, passed });
+    if (batch === undefined || next === stream.position.next) {
+      stream.pass(passed);
+      this.streams.intake.advance(stream);
+    } else this.add(link, stream, ageMs, { batch, bytes, refusals: undefined, signer, passed });
     if (counts !== undefined && stream.log.open) link.send({ type: 'retell', stream: stream.key });
     return undefined;
   }
@@ -179,12 +183,12 @@ export class Receiver {
 
   /** Asks for left-out messages again if this peer may need them. @returns whether it has asked. */
   private requestResend(stream: Stream, author: Supplier, pass: Pass, topics: Outline): boolean {
-    const { subscriptions, reader, keeper } = this.streams;
-    const position = reader.positionIn(stream);
+    const { topicLists, keeper } = this.streams;
+    const { reader } = stream;
     const whole = keeper.needsWhole(stream) || undefined;
-    if (!position.mayNeed(pass.next - 1, topics, pass.version) && !whole) return false;
-    position.resendRequested(author.last);
-    subscriptions.flush();
+    if (!reader?.mayNeed(pass.next - 1, topics, pass.version) && !whole) return false;
+    reader?.resendRequested(author.last);
+    topicLists.flush();
     author.link.send({ type: 'retell', stream: stream.key, from: stream.position.next, whole });
     return true;
   }
@@ -246,7 +250,8 @@ export class Receiver {
     if (isDoubtful) stream.markGapInexact();
     if (isFirst && !isDoubtful) stream.begin(next, past, base.vague !== true);
     else stream.skipTo(next, past);
-    if (link === this.streams.senders.toAuthorOf(stream)?.link) stream.settle();
+    this.streams.intake.advance(stream);
+    if (link === linkToAuthorOf(this.streams.links, stream)) stream.settle();
     return undefined;
   }
 
@@ -265,7 +270,10 @@ export class Receiver {
       proof,
       skipped: skippedIn(end, lastMs),
     };
-    source?.endsAt(next, () => stream.skipTo(next, past));
+    source?.endsAt(next, () => {
+      stream.skipTo(next, past);
+      this.streams.intake.advance(stream);
+    });
   }
 
   /** A neighbor that has guessed a beginning can prove it only with a later batch. */

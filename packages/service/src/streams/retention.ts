@@ -20,7 +20,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import type { MemoryBudget } from '../memory/budget.js';
-import type { Step } from '../turn.js';
+import { steps } from '../turn.js';
 import { pagesFor, Ring } from './ring.js';
 import type { Stored } from './stream-log.js';
 
@@ -32,7 +32,7 @@ const stepMs = 1_000;
 /** A full shelf makes room for many batches at once: for a share of it, or for so many bytes. */
 const slack = { share: 1 / 32, bytesMax: 131_072 };
 
-export interface Shelf {
+interface Shelf {
   /** Oldest first. */
   readonly batches: Fifo<Stored>;
   readonly ring: Ring;
@@ -53,7 +53,6 @@ export class Retention {
   private largestBytes = 0;
   private readonly peer: HostContext;
   private readonly memory: MemoryBudget;
-  private readonly step: Step;
   private readonly timer: Timer;
 
   /**
@@ -66,13 +65,10 @@ export class Retention {
     private readonly unsentBytes: () => number,
   ) {
     this.peer = service.peer;
-    this.step = service.turn.step('retention', () => this.evict());
+    service.turn.define(steps.retention, () => this.evict());
     this.memory = service.memory;
     for (const { batches } of [...this.large, this.spare])
       this.memory.shares.retained.owners.push(() => sumOf(batches, ({ cost }) => cost));
-    this.memory.onGrowth = () => {
-      if (this.bytes > 0 && !service.isStopped) service.turn.request(this.step);
-    };
     this.timer = this.peer.timers.create(() => {
       this.evict();
       this.pages.length = 0;
@@ -103,13 +99,13 @@ export class Retention {
     const { bytesMax } = this;
     const isSpareFull = this.spare.bytes > Math.min(this.peer.limits.spareBytesMax, bytesMax / 2);
     if (isSpareFull || this.bytes > bytesMax || !this.timer.isSet)
-      this.service.turn.request(this.step);
+      this.service.turn.request(steps.retention);
   }
 
   /** A log has gone on without its batches. */
   dropped(): void {
     if (this.bytes > 0 && [...this.large, this.spare].some((one) => isDropped(one.batches.at(0))))
-      this.service.turn.request(this.step);
+      this.service.turn.request(steps.retention);
   }
 
   private charge({ cost, size }: Stored, sign: 1 | -1): void {

@@ -7,15 +7,19 @@
 
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
+import type { Links } from '../link/links.js';
+import { linkToAuthorOf } from './authors.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
-import type { KnownStream, StreamTable } from './stream-table.js';
+import type { KnownStream } from './source.js';
+import type { StreamTable } from './stream-table.js';
 
 export class Retirement {
   private readonly timer: Timer;
 
   constructor(
     private readonly context: ServiceContext,
+    private readonly links: Links,
     private readonly senders: Senders,
     private readonly table: StreamTable,
   ) {
@@ -31,7 +35,7 @@ export class Retirement {
   private check(): void {
     const { neighbors, isClosing } = this.context;
     const senders = this.senders.all;
-    const ended = this.table.active().filter(({ stream }) => !this.senders.toAuthorOf(stream));
+    const ended = this.table.active().filter(({ stream }) => !linkToAuthorOf(this.links, stream));
     if (ended.length === 0 || isClosing || senders.length !== [...neighbors.ids()].length) return;
     if (neighbors.expectsOthers(new Set())) return;
     for (const known of ended) {
@@ -44,7 +48,7 @@ export class Retirement {
 
 function isComplete({ stream, source }: KnownStream, senders: readonly Sender[]): boolean {
   const last = stream.log.next - 1;
-  const needsNothing = ({ held, start }: Sender) =>
+  const needsNothing = ({ held, link: { start } }: Sender) =>
     (held.get(stream)?.last ?? 0) >= last ||
     stream.facts.activeMs < (start?.earliestMs ?? -Infinity);
   return last >= source.knownLast && !source.isBackfilling && senders.every(needsNothing);

@@ -8,92 +8,77 @@
  */
 
 import type { Timer } from '@hearsay/common/node/timers';
-import type { HostContext } from '../host-context.js';
+import type { ServiceContext } from '../context.js';
+import { steps } from '../turn.js';
+import type { Agenda } from './agenda.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
+import type { Source } from './source.js';
 import type { Stream } from './stream.js';
-import type { StreamTable } from './stream-table.js';
 
 export class Schedule {
+  /** The neighbors that hear of each change of a stream at once, at a revision of the agenda. */
   private readonly eager = new Map<Stream, readonly Sender[]>();
+  private eagerRevision = 0;
   /** The streams that have changed since the last tick, and since their authors were told. */
-  private readonly grown = new Set<Stream>();
-  private readonly unacknowledged = new Set<Stream>();
-  private toldNext = 1;
-  private readonly tickTimer: Timer;
+  private readonly grown = new Map<Stream, Source | undefined>();
+  private readonly unacknowledged = new Map<Stream, Source>();
   private readonly authorsTimer: Timer;
 
   constructor(
-    private readonly peer: HostContext,
+    private readonly context: ServiceContext,
     private readonly senders: Senders,
-    private readonly table: StreamTable,
+    private readonly agenda: Agenda,
   ) {
-    this.tickTimer = peer.timers.create(() => this.tick());
-    this.authorsTimer = peer.timers.create(() => this.tellAuthors());
-  }
-
-  /** The result of `Sender.isEager` may have changed. */
-  forgetEager(): void {
-    if (this.eager.size > 0) this.eager.clear();
+    this.authorsTimer = context.peer.timers.create(() => this.tellAuthors());
+    context.turn.define(steps.tick, () => this.tick());
+    context.turn.define(steps.positions, () => this.tellPosition(agenda.ownPosition));
   }
 
   eagerFor(stream: Stream): readonly Sender[] {
-    const known = this.eager.get(stream);
-    if (known !== undefined) return known;
-    const eager = this.senders.all.filter((one) => one.isEager(stream));
-    this.eager.set(stream, eager);
-    return eager;
+    if (this.eagerRevision !== this.agenda.eagerRevision) this.eager.clear();
+    this.eagerRevision = this.agenda.eagerRevision;
+    return this.eager.getOrInsertComputed(stream, this.findEager);
   }
 
-  /** @param hasAuthor whether this peer has the stream from an author that selects. */
-  changed(stream: Stream, hasAuthor: boolean): void {
+  private readonly findEager = (stream: Stream) =>
+    this.senders.all.filter((one) => one.isEager(stream));
+
+  /** @param source is undefined for this peer's own stream. */
+  changed(stream: Stream, source: Source | undefined): void {
     const eager = this.eagerFor(stream);
     for (let at = 0; at < eager.length; at += 1) (eager[at] as Sender).changed(stream);
-    this.grown.add(stream);
-    if (!this.tickTimer.isSet) this.tickSoon();
-    if (!hasAuthor) return;
-    this.unacknowledged.add(stream);
-    if (!this.authorsTimer.isSet) this.authorsTimer.after(this.peer.limits.keepCheckMs);
+    this.grown.set(stream, source);
+    this.agenda.tickSoon();
+    if (source?.selectingAuthor === undefined) return;
+    this.unacknowledged.set(stream, source);
+    if (!this.authorsTimer.isSet) this.authorsTimer.after(this.context.peer.limits.keepCheckMs);
   }
 
-  /**
-   * One neighbor hears of this position in the peer's own stream without the keys of all topics
-   * before it. If this peer crashed, that neighbor could not tell the others what they lack. So all
-   * that have topics hear of the position too.
-   */
-  tellPosition(own: Stream, next: number, first: Sender): void {
-    if (next <= this.toldNext) return;
-    this.toldNext = next;
+  private tellPosition(next: number): void {
     for (const sender of this.senders.all) {
-      const isBehind = sender !== first && (sender.positionIn(own) ?? next) < next;
-      if (isBehind && sender.selection?.interest !== 'none') sender.hurry(own);
+      const { selection } = sender;
+      if (selection === undefined || selection.interest === 'none') continue;
+      if ((sender.positionIn(selection.stream) ?? next) < next) sender.hurry(selection.stream);
     }
   }
 
-  tickSoon(): void {
-    if (!this.tickTimer.isSet) this.tickTimer.after(this.peer.limits.noteIntervalMs);
-  }
-
   tick(): void {
-    const { senders, table } = this;
+    const { senders } = this;
     this.tellAuthors();
-    for (const stream of this.grown) {
-      const source = table.find(stream.key)?.source;
+    for (const [stream, source] of this.grown) {
       const isQuiet = source?.isAnnounced === true && source.selectingAuthor !== undefined;
       for (const sender of senders.all) sender.grown(stream, isQuiet);
       source?.announced();
     }
     this.grown.clear();
-    this.forgetEager();
+    this.eager.clear();
     for (const sender of senders.all) sender.tick();
   }
 
   private tellAuthors(): void {
-    const { senders, table } = this;
-    for (const stream of this.unacknowledged) {
-      const author = table.find(stream.key)?.source.selectingAuthor;
-      if (author !== undefined) senders.get(author.neighbor)?.grown(stream, false);
-    }
+    for (const [stream, { selectingAuthor }] of this.unacknowledged)
+      if (selectingAuthor) this.senders.get(selectingAuthor.neighbor)?.grown(stream, false);
     this.unacknowledged.clear();
   }
 }

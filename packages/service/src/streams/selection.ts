@@ -10,11 +10,8 @@
 
 import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
+import type { TopicLists } from '../topic-lists/topic-lists.js';
 import { type Frame, frameOf, type Pass } from '../wire/stream-message.js';
-import { type Interests, wants } from './interests.js';
-import { PassCounts } from './pass-counts.js';
-import type { Stream } from './stream.js';
-import { countsOf, type Stored } from './stream-log.js';
 import {
   countedTopicsOf,
   isPrefix,
@@ -22,8 +19,22 @@ import {
   outlineOf,
   recentTopicsMax,
   roomIn,
-} from './topic-outline.js';
-import type { Totals } from './totals.js';
+} from '../wire/topic-outline.js';
+import type { Totals } from '../wire/totals.js';
+import type { Agenda } from './agenda.js';
+import type { DataFrames } from './data-frames.js';
+import { PassCounts } from './pass-counts.js';
+import type { Retention } from './retention.js';
+import type { Stream } from './stream.js';
+import { countsOf, type Stored } from './stream-log.js';
+
+interface SelectionParts {
+  readonly peer: HostContext;
+  readonly topicLists: TopicLists;
+  readonly frames: DataFrames;
+  readonly agenda: Agenda;
+  readonly retention: Retention;
+}
 
 /** The messages that were left out since the last frame. */
 interface LeftOut {
@@ -69,13 +80,11 @@ export class Selection {
   private pastInterest: 'none' | 'shown' = 'none';
 
   constructor(
-    private readonly peer: HostContext,
-    private readonly subscriptions: Interests,
+    private readonly parts: SelectionParts,
     private readonly link: Link,
     readonly stream: Stream,
-    private readonly shortOutlineOf: (from: number, next: number) => Outline,
   ) {
-    this.counts = new PassCounts(peer.limits, stream.log);
+    this.counts = new PassCounts(parts.peer.limits, stream.log);
   }
 
   /** The first message that was left out, and that no frame has named yet. */
@@ -131,11 +140,12 @@ export class Selection {
     return isWhole || this.version === undefined || this.isWanted(topic);
   }
 
-  readonly isWanted = (topic: string): boolean => wants(this.subscriptions, this.link, topic);
+  readonly isWanted = (topic: string): boolean =>
+    this.parts.topicLists.subscribes(this.link.neighbor.id, topic);
 
   /** Chooses how much of the next batch the neighbor gets. */
   chooseShare({ topics, header }: Stored): 'all' | 'some' | 'none' {
-    const { revision } = this.subscriptions.index;
+    const { revision } = this.parts.topicLists.index;
     if (topics === this.wantedTopic && revision === this.wantedRevision) return 'all';
     // A numbered line is also flooded as gossip, so the neighbor has them anyway.
     if (this.version === undefined || !header.startsWith('Batch')) return 'all';
@@ -158,7 +168,7 @@ export class Selection {
   /** Whether the neighbor has wanted messages of this peer, or has topics that it may want. */
   get interest(): 'shown' | 'possible' | 'none' {
     if (this.pastInterest === 'shown' || this.version === undefined) return 'shown';
-    return this.subscriptions.hasTopics(this.link.neighbor.id) ? 'possible' : 'none';
+    return this.parts.topicLists.hasTopics(this.link.neighbor.id) ? 'possible' : 'none';
   }
 
   sentWhole(stored: Stored): void {
@@ -183,7 +193,7 @@ export class Selection {
   get isDue(): boolean {
     const { leftOut, due } = this;
     if (leftOut === undefined) return due === 'counts' && this.lastPass === 'uncounted';
-    const isLong = leftOut.last.offset - leftOut.offset > this.stream.retentionBytes / 16;
+    const isLong = leftOut.last.offset - leftOut.offset > this.parts.retention.sizeBytes / 16;
     // After a crash of this peer, the others must still know the topics that the neighbor lacks.
     const isVaried = leftOut.uncountedTopics > recentTopicsMax / 2 && this.interest !== 'none';
     return due !== 'later' || isLong || isVaried;
@@ -198,7 +208,7 @@ export class Selection {
     const { key } = this.stream;
     // Beside an excerpt, a frame has no room for many counts.
     const isCounted =
-      (due === 'counts' && !excerpt) || counts.topicCount <= this.peer.limits.passedTopicsMax;
+      (due === 'counts' && !excerpt) || counts.topicCount <= this.parts.peer.limits.passedTopicsMax;
     const pass: { -readonly [Name in keyof Pass]: Pass[Name] } = {
       type: 'pass',
       stream: key,
@@ -221,8 +231,9 @@ export class Selection {
 
   private outlineFor(pass: Pass, excerptBytes = 0): Outline {
     const { from, next } = pass;
-    const short = this.shortOutlineOf(from, next);
+    const short = this.parts.frames.outlineOf(this.stream.log, from, next);
     if (!short.some(isPrefix)) return short;
+    this.parts.agenda.tellPosition(next);
     if (this.outlines === 'exact') this.outlines = 'cut';
     if (this.nowMs >= this.detailedUntilMs) return short;
     const topics = this.stream.log.topicsIn(from, next);
@@ -230,7 +241,7 @@ export class Selection {
   }
 
   private count(stored: Stored): void {
-    const { countedTopicsMax } = this.peer.limits;
+    const { countedTopicsMax } = this.parts.peer.limits;
     const totals = this.stream.log.totals as Totals;
     const { leftOut } = this;
     if (leftOut !== undefined && totals.size >= countedTopicsMax)
@@ -239,10 +250,10 @@ export class Selection {
   }
 
   private get version(): number | undefined {
-    return this.subscriptions.versionOf(this.link);
+    return this.parts.topicLists.versionOf(this.link);
   }
 
   private get nowMs(): number {
-    return this.peer.runtime.monotonicMs();
+    return this.parts.peer.runtime.monotonicMs();
   }
 }

@@ -4,10 +4,13 @@
  */
 
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import type { Holdings } from '../link/holdings.js';
 import type { Link } from '../link/link.js';
 import { type Producer, ranks } from '../link/producer.js';
+import type { Start } from '../link/start-time.js';
+import type { TopicLists } from '../topic-lists/topic-lists.js';
 import {
   type Base,
   type Frame,
@@ -16,16 +19,17 @@ import {
   type Retell,
   type Want,
 } from '../wire/stream-message.js';
+import { isPrefix, type Outline } from '../wire/topic-outline.js';
+import type { Agenda } from './agenda.js';
 import { baseAt, firstBase, skippedBefore } from './bases.js';
 import type { DataFrames } from './data-frames.js';
-import { type Interests, wants } from './interests.js';
+import type { Retention } from './retention.js';
 import type { Pin } from './ring.js';
 import { Selection } from './selection.js';
-import type { Start } from './start-time.js';
+import type { Sources } from './sources.js';
 import type { Stream } from './stream.js';
 import type { Stored } from './stream-log.js';
-import { type NotesHost, StreamNotes } from './stream-notes.js';
-import { isPrefix, type Outline } from './topic-outline.js';
+import { StreamNotes } from './stream-notes.js';
 
 /** A neighbor's request for a stream. */
 interface Cursor {
@@ -39,19 +43,14 @@ interface Cursor {
   mayBeEarly: boolean;
 }
 
-/** The part of `Streams` that a sender uses. The two files may not import each other. */
-export interface SenderHost extends NotesHost {
-  readonly subscriptions: Interests;
+/** What the senders of all links share. */
+export interface SenderParts {
+  readonly peer: HostContext;
+  readonly topicLists: TopicLists;
   readonly frames: DataFrames;
-  readonly schedule: NotesHost['schedule'] & {
-    tellPosition(own: Stream, next: number, first: Sender): void;
-  };
-  /** Fetches the messages from `since` up to the log. @returns false if that cannot be done. */
-  backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean;
-  /** Whether this peer waits for the author's messages before its log. A closing peer does not. */
-  awaitsOlder(stream: Stream): boolean;
-  /** Whether the author may still run, and may have the messages just before `next`. */
-  authorMayHave(stream: Stream, next: number): boolean;
+  readonly agenda: Agenda;
+  readonly sources: Sources;
+  readonly retention: Retention;
 }
 
 /** A relay that lags can name only the end of its log, and the next batches may be old as well. */
@@ -64,8 +63,6 @@ export class Sender implements Producer {
   readonly notes: StreamNotes;
   /** This bounds the neighbor's requests for streams. */
   readonly requestRate: TokenBucket;
-  /** Invariant: the neighbor's first `hello` sets this, and no stream is sent before that. */
-  private greeting: { readonly start: Start; readonly wantsHistory: boolean } | undefined;
   /** Invariant: this is set once, when this peer first publishes in a mesh. */
   private ownSelection: Selection | undefined;
   private readonly cursors = new Map<Stream, Cursor>();
@@ -79,30 +76,17 @@ export class Sender implements Producer {
   private pin: Pin | undefined;
 
   constructor(
-    private readonly host: SenderHost,
+    private readonly parts: SenderParts,
     readonly link: Link,
   ) {
-    const { streamRequestsMax, streamRequestsPerSecondMax } = host.peer.limits;
+    const { streamRequestsMax, streamRequestsPerSecondMax } = parts.peer.limits;
     this.held = link.holdings.streams;
-    this.notes = new StreamNotes(host, link);
+    this.notes = new StreamNotes(parts.peer, parts.agenda, parts.sources, link);
     this.requestRate = new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax);
-  }
-
-  /** When the neighbor's process has started. This is undefined until its `hello` has come. */
-  get start(): Start | undefined {
-    return this.greeting?.start;
-  }
-
-  get wantsHistory(): boolean {
-    return this.greeting?.wantsHistory === true;
   }
 
   get selection(): Selection | undefined {
     return this.ownSelection;
-  }
-
-  greeted(start: Start, wantsHistory: boolean): void {
-    this.greeting = { start, wantsHistory };
   }
 
   /** The next message that the neighbor will hear of, if it wants the stream. */
@@ -123,13 +107,7 @@ export class Sender implements Producer {
   }
 
   select(own: Stream): void {
-    const { host, link } = this;
-    const outlineOf = (from: number, next: number) => {
-      const outline = host.frames.outlineOf(own.log, from, next);
-      if (outline.some(isPrefix)) host.schedule.tellPosition(own, next, this);
-      return outline;
-    };
-    this.ownSelection = new Selection(host.peer, host.subscriptions, link, own, outlineOf);
+    this.ownSelection = new Selection(this.parts, this.link, own);
   }
 
   /** A repeated request never moves back, since the batches in between are on their way. */
@@ -145,10 +123,10 @@ export class Sender implements Producer {
     cursor.next = Math.max(want.from, cursor.next);
     cursor.want = want;
     if (want.historyMs > 0 && !this.firstWantMs.has(stream))
-      this.firstWantMs.set(stream, this.host.peer.runtime.monotonicMs() - (want.waitedMs ?? 0));
+      this.firstWantMs.set(stream, this.parts.peer.runtime.monotonicMs() - (want.waitedMs ?? 0));
     cursor.mayBeEarly = cursor.next > 0 && want.awakeMs !== undefined;
     this.cursors.set(stream, cursor);
-    this.host.schedule.forgetEager();
+    this.parts.agenda.eagerChanged();
     this.hurry(stream);
   }
 
@@ -179,7 +157,7 @@ export class Sender implements Producer {
 
   /** Answers the frame `retell`. */
   sendAgain(stream: Stream, { from, whole }: Retell): void {
-    const { runtime, limits } = this.host.peer;
+    const { runtime, limits } = this.parts.peer;
     const [selection, cursor] = [this.selectionOf(stream), this.cursors.get(stream)];
     if (selection === undefined || cursor === undefined) return;
     if (whole) this.sendWhole(runtime.monotonicMs() + limits.wholeBatchesMs);
@@ -238,7 +216,7 @@ export class Sender implements Producer {
     this.cursors.delete(stream);
     if (cursor?.isReady) this.ready.splice(this.ready.indexOf(cursor), 1);
     this.selectionOf(stream)?.reset();
-    this.host.schedule.forgetEager();
+    this.parts.agenda.eagerChanged();
     if (this.current?.stream === stream) this.endTransfer();
   }
 
@@ -260,7 +238,7 @@ export class Sender implements Producer {
   end(stream: Stream): void {
     const { key, log } = stream;
     if (this.positionIn(stream) === log.next && this.link.pacer.isIdle) return;
-    const { runtime } = this.host.peer;
+    const { runtime } = this.parts.peer;
     const base = baseAt(runtime, stream, log.next);
     const { totals, proof } = base;
     const skipped = skippedBefore(runtime, stream, base, (this.held.get(stream)?.last ?? 0) + 1);
@@ -274,7 +252,7 @@ export class Sender implements Producer {
     for (const { stream, next, isReady } of cursors.values())
       invariant(!stream.log.find(next) || isReady, 'a stream with unsent data is ready');
     invariant(!current || current.stored.readers > 0, 'a batch is retained while it is sent');
-    const hasData = this.start !== undefined && (ready.length > 0 || current !== undefined);
+    const hasData = this.link.start !== undefined && (ready.length > 0 || current !== undefined);
     this.link.checkInvariants([...(hasData ? [this] : []), ...(notes.due.size > 0 ? [notes] : [])]);
   }
 
@@ -284,7 +262,7 @@ export class Sender implements Producer {
     const { ready, current, selection } = this;
     if (current !== undefined)
       return this.partOf(current.stream, current.stored, current.offset, bytesMax);
-    while (ready.length > 0 && this.start !== undefined) {
+    while (ready.length > 0 && this.link.start !== undefined) {
       const cursor = ready.shift() as Cursor;
       const { stream, next, want } = cursor;
       const stored = stream.log.find(next);
@@ -318,12 +296,12 @@ export class Sender implements Producer {
     }
     selection.leaveOut(stored);
     if (share === 'none') return undefined;
-    return selection.tell(cursor.next, this.host.frames.excerptOf(stored, selection.isWanted));
+    return selection.tell(cursor.next, this.parts.frames.excerptOf(stored, selection.isWanted));
   }
 
   private partOf(stream: Stream, stored: Stored, offset: number, bytesMax: number): Frame {
     const end = Math.min(stored.size, offset + bytesMax);
-    const frame = this.host.frames.partOf(stored, offset, end);
+    const frame = this.parts.frames.partOf(stored, offset, end);
     const { pin } = this;
     const { position } = frame;
     const to = stored.position + end;
@@ -343,9 +321,9 @@ export class Sender implements Producer {
 
   private duePass(selection: Selection): Frame | undefined {
     const { stream } = selection;
-    const next = this.start && selection.isDue && this.cursors.get(stream)?.next;
+    const next = this.link.start && selection.isDue && this.cursors.get(stream)?.next;
     if (next && next >= stream.log.first) return selection.tell(next);
-    return void this.host.schedule.tickSoon();
+    return void this.parts.agenda.tickSoon();
   }
 
   /** The cursor has no batch that it could simply send. Without a frame, it goes on at once. */
@@ -367,23 +345,22 @@ export class Sender implements Producer {
     }
     if (isMissing) {
       const from = since ?? (cursor.next || (log.spanSince(sinceMs)?.first ?? 1));
-      if (this.host.backfill(stream, (other) => other !== this.link, from)) return 'idle';
-      const isAwaited = since === undefined && this.host.awaitsOlder(stream);
+      if (this.parts.sources.backfill(stream, (other) => other !== this.link, from)) return 'idle';
+      const isAwaited = since === undefined && this.parts.sources.awaitsOlder(stream);
       if (isAwaited && this.mayWantAny(log.topicsIn(from, log.first))) {
         // No timer ends this wait. The neighbor asks again if it knows that this peer is ahead.
         this.notes.grown(stream, false);
         return 'idle';
       }
     }
-    const { runtime } = this.host.peer;
+    const { runtime } = this.parts.peer;
     const base =
       isStart && since === undefined
         ? this.startOf(stream, sinceMs)
         : baseAt(runtime, stream, copied?.first ?? log.first);
     const neededFrom = cursor.next || since;
     const skipped = neededFrom ? skippedBefore(runtime, stream, base, neededFrom) : undefined;
-    if (isStart && this.selectionOf(stream))
-      this.host.schedule.tellPosition(stream, base.next, this);
+    if (isStart && this.selectionOf(stream)) this.parts.agenda.tellPosition(base.next);
     if (isStart && since === undefined) cursor.mayBeEarly = isTentative(stream, base);
     cursor.next = base.next;
     this.selectionOf(stream)?.reset();
@@ -395,17 +372,18 @@ export class Sender implements Producer {
    * each newcomer to a busy stream would get a gap. With a later one, a wait could hide a loss.
    */
   private owedSinceMs({ stream, want }: Cursor): number {
-    const { earliestMs } = this.start as Start;
+    const { earliestMs } = this.link.start as Start;
     if (want.since !== undefined) return Number.NEGATIVE_INFINITY;
     const askedMs = this.firstWantMs.get(stream) ?? Number.POSITIVE_INFINITY;
-    const unexpiredMs = askedMs - this.host.peer.settings.retentionMs + 1;
+    const unexpiredMs = askedMs - this.parts.peer.settings.retentionMs + 1;
     return Math.min(earliestMs, Math.max(earliestMs - want.historyMs, unexpiredMs));
   }
 
   private mayWantAny(topics: Outline): boolean {
-    const { link, host } = this;
-    if (topics.some(isPrefix) || host.subscriptions.versionOf(link) === undefined) return true;
-    return topics.some((topic) => wants(host.subscriptions, link, topic));
+    const { link } = this;
+    const { topicLists } = this.parts;
+    if (topics.some(isPrefix) || topicLists.versionOf(link) === undefined) return true;
+    return topics.some((topic) => topicLists.subscribes(link.neighbor.id, topic));
   }
 
   private correctStart(stream: Stream, cursor: Cursor, sinceMs: number): Frame | undefined {
@@ -418,10 +396,13 @@ export class Sender implements Producer {
   }
 
   private baseFrame(stream: Stream, base: Base): Frame {
-    return frameOf({ ...base, passed: this.host.authorMayHave(stream, base.next) || undefined });
+    return frameOf({
+      ...base,
+      passed: this.parts.sources.authorMayHave(stream, base.next) || undefined,
+    });
   }
 
   private startOf(stream: Stream, sinceMs: number): Base {
-    return firstBase(this.host.peer.runtime, stream, sinceMs, this.start as Start);
+    return firstBase(this.parts.peer.runtime, stream, sinceMs, this.link.start as Start);
   }
 }

@@ -5,14 +5,27 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { HostContext } from '../host-context.js';
 import { invariant } from '../invariant.js';
 import type { Link } from '../link/link.js';
+import type { Links } from '../link/links.js';
 import type { Note } from '../wire/stream-message.js';
 import type { AbsentMembers } from './absent-members.js';
-import type { Senders } from './senders.js';
-import type { Stream, StreamHost } from './stream.js';
+import { linkToAuthorOf, processAt } from './authors.js';
+import { Stream } from './stream.js';
 import type { Transfers } from './transfers.js';
 
-export interface SourceHost extends StreamHost {
-  readonly senders: Senders;
+/** What the sources of all streams share. */
+export interface SourceParts {
+  readonly peer: HostContext;
+  readonly links: Links;
+  readonly transfers: Transfers;
+  readonly absent: AbsentMembers;
+  /** When this peer has started. */
+  readonly startMs: number;
+}
+
+/** A stream of another process. */
+export interface KnownStream {
+  readonly stream: Stream;
+  readonly source: Source;
 }
 
 /** What a neighbor has said about the stream, and how well it has served. */
@@ -20,7 +33,7 @@ export interface Supplier {
   readonly link: Link;
   /**
    * Whether it had the author's address at its last note, and nothing showed it to be a successor.
-   * Its start can show that (`Senders`), and so can a note that seeks a source. An author's
+   * Its start can show that (authors.ts), and so can a note that seeks a source. An author's
    * handover sends a seeking note too, but takes it back at once.
    */
   isAuthor: boolean;
@@ -105,16 +118,18 @@ export class Source {
   private readonly patience: Backoff;
   private readonly timer: Timer;
 
-  /** @param earliestMs no neighbor is asked before this time. */
+  /**
+   * @param earliestMs no neighbor is asked before this time.
+   * @param onBackfilled is called when a backfill has ended, with or without the older messages.
+   */
   constructor(
-    private readonly host: SourceHost,
-    private readonly transfers: Transfers,
-    private readonly absent: AbsentMembers,
+    private readonly parts: SourceParts,
     private readonly stream: Stream,
     private readonly earliestMs: number,
+    private readonly onBackfilled: () => void,
   ) {
-    this.peer = host.peer;
-    const { limits, timers } = host.peer;
+    this.peer = parts.peer;
+    const { limits, timers } = parts.peer;
     this.patience = new Backoff(limits.sourcePatienceMs, limits.sourcePatienceMsMax);
     this.timer = timers.create(() => this.check());
   }
@@ -168,7 +183,7 @@ export class Source {
     const { runtime, limits } = this.peer;
     const supplier = this.suppliers.get(link) ?? this.addSupplier(link);
     const hasAddress = link.neighbor.id === this.stream.author;
-    const mayBeAuthor = hasAddress && this.host.senders.processAt(this.stream) !== 'successor';
+    const mayBeAuthor = hasAddress && processAt(this.parts.links, this.stream) !== 'successor';
     Object.assign(supplier, { first, last, isAuthor: mayBeAuthor && !isSeeking });
     if (hasAddress) this.enter(this.state);
     // A neighbor that has the older messages is better than one that must ask for them itself.
@@ -266,19 +281,20 @@ export class Source {
    */
   private get mayHaveHolder(): boolean {
     const isMesh = this.peer.settings.overlay === 'mesh';
-    const link = this.host.senders.toAuthorOf(this.stream)?.link;
+    const link = linkToAuthorOf(this.parts.links, this.stream);
     const hasAuthor = link !== undefined && this.suppliers.get(link)?.isAuthor === true;
     return this.end !== undefined || (isMesh && !hasAuthor);
   }
 
   private searchHolders(): void {
-    const { absent, stream, nowMs } = this;
+    const { stream, nowMs } = this;
+    const { links, absent } = this.parts;
     if (!this.mayHaveHolder) return;
     const sinceMs = this.wait.search?.sinceMs ?? nowMs;
     const isLate = nowMs >= sinceMs + this.peer.limits.holderWaitMs;
     // A neighbor with many streams may not have named this one yet, but it answers a seeking note.
-    const unasked = this.host.senders.all.filter(({ link }) => !this.suppliers.has(link));
-    for (const { link } of unasked) {
+    const unasked = [...links.open.values()].filter((link) => !this.suppliers.has(link));
+    for (const link of unasked) {
       this.addSupplier(link);
       this.seek(link);
     }
@@ -302,9 +318,9 @@ export class Source {
    * Fetches the messages before the log, and gives each neighbor one try at that.
    * @returns false if no neighbor is left that may have them.
    */
-  backfill({ mayAsk, since, searches }: BackfillRequest, createOlder: () => Stream): boolean {
+  backfill({ mayAsk, since, searches }: BackfillRequest): boolean {
     if (this.state.kind === 'backfilling') return true;
-    const { key, log } = this.stream;
+    const { key, log, author, run } = this.stream;
     const repeatMs = searches ? this.nowMs - this.peer.limits.stallMs : -Infinity;
     const isDue = (one: Supplier) => this.isUnasked(one) || (one.backfilled?.atMs ?? 0) < repeatMs;
     // A source that has joined late too can ask its own source.
@@ -317,7 +333,8 @@ export class Source {
     best.backfilled = { before: log.first, atMs: this.nowMs };
     if (this.current !== undefined) this.seek(this.current.link);
     const former = this.current === best ? undefined : this.current?.link;
-    this.enter({ kind: 'backfilling', from: best, older: createOlder(), since, former });
+    const older = new Stream(this.peer, author, run, { kind: 'copy' });
+    this.enter({ kind: 'backfilling', from: best, older, since, former });
     best.link.send({
       type: 'want',
       stream: key,
@@ -401,7 +418,7 @@ export class Source {
     if (this.state.kind === 'backfilling') {
       this.stop();
       this.seek(this.state.from.link);
-      this.host.changed(this.stream);
+      this.onBackfilled();
     }
     this.enter({ kind: 'seeking' });
     const [best = fallback] = this.ranked().filter((one) => !this.lacksNext(one));
@@ -434,8 +451,8 @@ export class Source {
       historyMs: settings.wantsHistory ? settings.retentionMs : 0,
       waitedMs: awaitsHistory ? Math.floor(this.nowMs - this.firstAskedMs) : undefined,
       acceptsLoss: this.state.kind === 'skipping',
-      awakeMs: position.kind === 'settled' ? undefined : Math.ceil(this.nowMs - this.host.startMs),
-      resume: this.transfers.resumeOf(key, from, supplier.link),
+      awakeMs: position.kind === 'settled' ? undefined : Math.ceil(this.nowMs - this.parts.startMs),
+      resume: this.parts.transfers.resumeOf(key, from, supplier.link),
     });
     this.watch();
   }
@@ -523,7 +540,8 @@ export class Source {
 
   /** This includes the parts of a large batch that the source is still sending. */
   private get arrivedBytes(): number {
-    const { current, stream, transfers } = this;
+    const { current, stream } = this;
+    const { transfers } = this.parts;
     const part = current && transfers.resumeOf(stream.key, stream.position.next, current.link);
     return this.bytes + (part?.[1] ?? 0);
   }

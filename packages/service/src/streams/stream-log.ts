@@ -4,10 +4,13 @@
  */
 
 import { Fifo } from '@hearsay/common/fifo';
+import type { Skipped } from '../delivery/gaps.js';
 import { invariant } from '../invariant.js';
 import type { ServiceLimits } from '../limits.js';
 import type { Batch } from '../wire/batch.js';
 import type { Pass, StreamKey } from '../wire/stream-message.js';
+import { anyTopic, type Outline, PastTopics } from '../wire/topic-outline.js';
+import { add, type Counts, difference, subtract, sumOf, type Totals } from '../wire/totals.js';
 import {
   addSpan,
   emptyPast,
@@ -19,8 +22,6 @@ import {
   unknownPast,
 } from './past.js';
 import type { Ring } from './ring.js';
-import { anyTopic, type Outline, PastTopics } from './topic-outline.js';
-import { add, type Counts, difference, subtract, sumOf, type Totals } from './totals.js';
 
 export interface NewBatch {
   readonly last: number;
@@ -64,22 +65,6 @@ export interface Passed extends Pick<Pass, 'next' | 'proof' | 'totals' | 'counts
   readonly lastMs: number;
   readonly topics: Outline;
   readonly version: number;
-}
-
-/** Messages that this peer will never deliver. */
-export interface Skipped {
-  readonly count: number;
-  /** This is less than `count` if the counts include messages that the peer has passed before. */
-  readonly countMax?: number;
-  /** The number on each counted topic, if that is known. */
-  readonly counts: Totals | undefined;
-  /** The count can be too high for a topic that this version of the peer's list did not cover. */
-  readonly version?: number | undefined;
-  readonly topics: Outline;
-  /** When the first and the last of them were published, and the header of the last batch. */
-  readonly firstMs: number;
-  readonly lastMs: number;
-  readonly proof: string | undefined;
 }
 
 /**

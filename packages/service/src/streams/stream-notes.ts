@@ -4,14 +4,9 @@ import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
 import { type Producer, ranks } from '../link/producer.js';
 import { type Frame, frameOf, type Note } from '../wire/stream-message.js';
+import type { Agenda } from './agenda.js';
+import type { Sources } from './sources.js';
 import type { Stream } from './stream.js';
-
-/** The part of `Streams` that the notes use. The two files may not import each other. */
-export interface NotesHost {
-  readonly peer: HostContext;
-  readonly schedule: { forgetEager(): void; tickSoon(): void };
-  noteOf(stream: Stream, link: Link): Note;
-}
 
 const notesPerFrameMax = 512;
 
@@ -26,13 +21,15 @@ export class StreamNotes implements Producer {
   readonly due = new Set<Stream>();
 
   constructor(
-    private readonly host: NotesHost,
+    private readonly peer: HostContext,
+    private readonly agenda: Agenda,
+    private readonly sources: Sources,
     private readonly link: Link,
   ) {}
 
   /** The neighbor has said whether it has a source for the stream. */
   noted(stream: Stream, isSeeking: boolean): void {
-    if (isSeeking || !this.supplied.has(stream)) this.host.schedule.forgetEager();
+    if (isSeeking || !this.supplied.has(stream)) this.agenda.eagerChanged();
     if (isSeeking) this.supplied.delete(stream);
     else this.supplied.set(stream, 'has-source');
   }
@@ -53,7 +50,7 @@ export class StreamNotes implements Producer {
    */
   grown(stream: Stream, isQuiet: boolean): void {
     if (isQuiet && this.supplied.get(stream) === 'has-source') return;
-    const note = this.host.noteOf(stream, this.link);
+    const note = this.sources.noteOf(stream, this.link);
     const last = this.lastNotes.get(stream);
     if (note.length !== last?.length || note.some((field, at) => field !== last[at]))
       this.sendSoon(stream);
@@ -61,12 +58,12 @@ export class StreamNotes implements Producer {
 
   announceLater(streams: Stream[]): void {
     this.unannounced = streams;
-    if (streams.length > 0) this.host.schedule.tickSoon();
+    if (streams.length > 0) this.agenda.tickSoon();
   }
 
   /** Names more streams, at a pace that leaves the neighbor room for its requests. */
   announceMore(): void {
-    const { streamRequestsPerSecondMax, noteIntervalMs } = this.host.peer.limits;
+    const { streamRequestsPerSecondMax, noteIntervalMs } = this.peer.limits;
     const count = Math.ceil((streamRequestsPerSecondMax * noteIntervalMs) / 1_000 / 3);
     if (this.unannounced.length === 0) return;
     if (this.link.neighbor.isAnswering)
@@ -84,12 +81,12 @@ export class StreamNotes implements Producer {
     const notes: Note[] = [];
     for (const stream of this.due) {
       const wasEager = this.isEager(stream);
-      const note = this.host.noteOf(stream, this.link);
+      const note = this.sources.noteOf(stream, this.link);
       this.due.delete(stream);
       this.lastNotes.set(stream, note);
       // The neighbor now knows that there is more, and will ask for it if it has no source.
       if (stream.log.next > 1 && !this.supplied.has(stream)) this.supplied.set(stream, 'told');
-      if (wasEager !== this.isEager(stream)) this.host.schedule.forgetEager();
+      if (wasEager !== this.isEager(stream)) this.agenda.eagerChanged();
       if (notes.push(note) === notesPerFrameMax) break;
     }
     return frameOf({ type: 'notes', notes });

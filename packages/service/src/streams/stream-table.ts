@@ -17,7 +17,11 @@
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
+import { clockToleranceMs } from '../clock.js';
+import type { Delivery } from '../delivery/delivery.js';
+import type { HostContext } from '../host-context.js';
 import type { Link } from '../link/link.js';
+import type { Start } from '../link/start-time.js';
 import { Charge, type Share } from '../memory/budget.js';
 import {
   type Forgot,
@@ -26,18 +30,19 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '../wire/stream-message.js';
-import type { AbsentMembers } from './absent-members.js';
-import { MissedStreams, type StreamEnd, samplesMax } from './missed-streams.js';
+import { MissedStreams, type Progress, type StreamEnd, samplesMax } from './missed-streams.js';
+import type { Retention } from './retention.js';
+import type { Schedule } from './schedule.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
-import { Source, type SourceHost } from './source.js';
-import { clockToleranceMs, type Start } from './start-time.js';
+import { type KnownStream, Source, type SourceParts } from './source.js';
 import { type Doubt, noDoubt, type SavedPosition, Stream } from './stream.js';
-import type { Transfers } from './transfers.js';
 
-export interface KnownStream {
-  readonly stream: Stream;
-  readonly source: Source;
+interface TableParts extends SourceParts {
+  readonly senders: Senders;
+  readonly schedule: Schedule;
+  readonly retention: Retention;
+  readonly delivery: Delivery;
 }
 
 /** The messages up to its end were delivered, reported or not owed. */
@@ -64,6 +69,8 @@ export class StreamTable {
   private readonly unretired = new Set<KnownStream>();
   private readonly forgotten: BoundedMap<StreamKey, Forgotten>;
   private readonly missed: MissedStreams;
+  /** Invariant: this is set while any stream is missed. */
+  private readonly missedTimer: Timer;
   /** The newest sample that was passed on. Without its name, only this time stops a circle. */
   private passedOnMs = Number.NEGATIVE_INFINITY;
   /** The time of the newest stream that a member may lack, and that is not even a sample. */
@@ -73,25 +80,29 @@ export class StreamTable {
   private readsFromMs: number | undefined;
   private readonly weighTimer: Timer;
   private readonly charge: Charge;
+  private readonly peer: HostContext;
 
   constructor(
-    private readonly host: SourceHost,
-    private readonly senders: Senders,
-    private readonly transfers: Transfers,
-    private readonly absent: AbsentMembers,
+    private readonly parts: TableParts,
     share: Share,
   ) {
-    const { limits, timers } = host.peer;
+    this.peer = parts.peer;
+    const { limits, timers } = parts.peer;
     this.known = new BoundedMap(limits.streamsMax, (one) => this.forget(one));
     this.forgotten = new BoundedMap(limits.forgottenStreamsMax, (entry) => {
       this.doubt = widest(this.doubt, entry.position?.doubt ?? noDoubt);
       if (!entry.wasRetired) this.unnamedMs = Math.max(this.unnamedMs, entry.activeMs);
     });
-    this.missed = new MissedStreams(host, absent, this);
+    this.missed = new MissedStreams(parts.peer, parts.absent);
+    this.missedTimer = timers.create(() => this.checkMissed());
     this.weighTimer = timers.create(() => this.weigh());
     this.charge = new Charge(share);
     // Each weighing counts all streams anew.
     share.owners.push(() => this.charge.bytes);
+  }
+
+  get byKey(): ReadonlyMap<StreamKey, KnownStream> {
+    return this.known;
   }
 
   values(): KnownStream[] {
@@ -123,22 +134,33 @@ export class StreamTable {
     const key = streamKeyOf(author, run);
     const found = this.known.get(key);
     if (found !== undefined) return found;
-    const { settings } = this.host.peer;
+    const { settings } = this.peer;
     const position = this.forgotten.get(key)?.position;
     this.forgotten.delete(key);
     const doubt = position?.isGapExact ? noDoubt : this.doubt;
-    const stream = new Stream(this.host, author, run, { doubt, identity: position?.identity });
+    const reader = position?.reader ?? this.parts.delivery.newReader(author);
+    const stream = new Stream(this.peer, author, run, { kind: 'read', reader, doubt });
     this.readsFromMs ??= this.nowMs + (settings.wantsHistory ? historyDelayMs : 0);
-    const source = new Source(this.host, this.transfers, this.absent, stream, this.readsFromMs);
+    const source = new Source(this.parts, stream, this.readsFromMs, () => this.changed(stream));
     const known = { stream, source };
     this.known.set(key, known);
     this.unretired.add(known);
     this.weighSoon();
-    if (position !== undefined) stream.restore(position);
+    if (position === undefined) return known;
+    stream.restore(position);
+    this.changed(stream);
     return known;
   }
 
-  changed(known: KnownStream): void {
+  /** The log of a stream or of its copy has other messages. */
+  changed(stream: Stream): void {
+    const known = this.known.get(stream.key);
+    if (stream.kind === 'copy') return known?.source.olderChanged();
+    if (known !== undefined) this.markNewest(known);
+    this.parts.schedule.changed(stream, known?.source);
+  }
+
+  private markNewest(known: KnownStream): void {
     const { stream } = known;
     this.weighSoon();
     if (stream === this.newest) return;
@@ -159,13 +181,13 @@ export class StreamTable {
 
   /** A new neighbor hears of the newest streams at once, and later of all that it is owed. */
   announce(sender: Sender): void {
-    const isHistory = (activeMs: number) => sender.wantsHistory && this.isUnexpired(activeMs);
+    const isHistory = (activeMs: number) => sender.link.wantsHistory && this.isUnexpired(activeMs);
     const isOwed = ({ facts: { activeMs } }: Stream) =>
-      activeMs >= (sender.start as Start).earliestMs || isHistory(activeMs);
+      activeMs >= (sender.link.start as Start).earliestMs || isHistory(activeMs);
     const isNamed = (one: KnownStream) => this.unretired.has(one) || isOwed(one.stream);
     const all = oldestFirst(this.values().filter(isNamed));
     const retired = this.values().filter((one) => !isNamed(one));
-    for (const stream of all.splice(-this.host.peer.limits.announcedStreamsMax))
+    for (const stream of all.splice(-this.peer.limits.announcedStreamsMax))
       sender.notes.sendSoon(stream);
     sender.notes.announceLater(all.filter(isOwed));
     // A neighbor that is too young for the other streams may meet a peer that is not.
@@ -176,7 +198,7 @@ export class StreamTable {
     );
     this.tell(sender, [...forgotten, ...omitted.map(sampleOf)]);
     this.passedOnMs = -Infinity;
-    if (this.unnamedMs < (sender.start as Start).earliestMs) return;
+    if (this.unnamedMs < (sender.link.start as Start).earliestMs) return;
     const unnamedAgeMs = Math.floor(this.nowMs - this.unnamedMs);
     sender.link.send({ type: 'forgot', streams: [], unnamedAgeMs });
   }
@@ -184,7 +206,7 @@ export class StreamTable {
   /** The newest streams without messages in which none of these neighbors has a position yet. */
   unknownTo(senders: readonly Sender[]): Stream[] {
     return oldestFirst(this.active())
-      .slice(-this.host.peer.limits.announcedStreamsMax)
+      .slice(-this.peer.limits.announcedStreamsMax)
       .filter(({ log }) => log.isEmpty && log.next > 1)
       .filter((stream) => !senders.some(({ held }) => held.get(stream)));
   }
@@ -198,7 +220,7 @@ export class StreamTable {
     const retired = this.values().filter((one) => !this.unretired.has(one));
     const forgotten = [...this.forgotten].filter(([, { wasRetired }]) => wasRetired);
     for (const sender of staying) {
-      const startMs = sender.start?.earliestMs ?? -Infinity;
+      const startMs = sender.link.start?.earliestMs ?? -Infinity;
       const isNews = ([, { activeMs }]: [StreamKey, Forgotten]) =>
         activeMs < startMs && this.isUnexpired(activeMs);
       this.tell(sender, retired.map(({ stream }) => sampleOf(stream)).filter(isNews));
@@ -209,10 +231,11 @@ export class StreamTable {
 
   /** Whether a message of that time belongs to the history. */
   private isUnexpired(publishedMs: number): boolean {
-    return publishedMs > this.nowMs - this.host.peer.settings.retentionMs;
+    return publishedMs > this.nowMs - this.peer.settings.retentionMs;
   }
 
-  private tell({ link, start }: Sender, all: readonly (readonly [StreamKey, StreamEnd])[]): void {
+  private tell({ link }: Sender, all: readonly (readonly [StreamKey, StreamEnd])[]): void {
+    const { start } = link;
     if (start === undefined) return;
     const streams = all
       .filter(([, { last, activeMs }]) => last > 0 && activeMs > -Infinity)
@@ -246,7 +269,7 @@ export class StreamTable {
   /** The member list has the other half of the memory for ended processes. */
   private forgetRetired(): void {
     const retired = this.values().filter((one) => !this.unretired.has(one));
-    let roomBytes = this.host.peer.limits.endedBytesMax / 2;
+    let roomBytes = this.peer.limits.endedBytesMax / 2;
     for (const known of retired.reverse()) {
       // The counters of retained messages must not cost a newcomer the history of other authors.
       roomBytes -= known.stream.log.isEmpty ? memoryOf(known) : overheadBytes.known;
@@ -255,7 +278,8 @@ export class StreamTable {
   }
 
   private makeRoom(): void {
-    const { charge, senders } = this;
+    const { charge } = this;
+    const { senders } = this.parts;
     let bytes = this.values().reduce((sum, one) => sum + memoryOf(one), 0);
     for (const { position } of this.forgotten.values())
       bytes += overheadBytes.forgotten + overheadBytes.counter * (position?.past.totals?.size ?? 0);
@@ -274,10 +298,9 @@ export class StreamTable {
   }
 
   private condense(): void {
-    if (this.known.size <= this.host.peer.limits.detailedStreamsMax) return;
+    if (this.known.size <= this.peer.limits.detailedStreamsMax) return;
     const silent = oldestFirst(this.values().filter(({ stream }) => stream.log.isEmpty));
-    for (const { log } of silent.slice(0, -this.host.peer.limits.detailedStreamsMax))
-      log.condense();
+    for (const { log } of silent.slice(0, -this.peer.limits.detailedStreamsMax)) log.condense();
   }
 
   private forget(known: KnownStream): void {
@@ -289,16 +312,16 @@ export class StreamTable {
     const { next } = log;
     // The neighbor that has named the last messages may have left since.
     const last = Math.max(source.knownLast, acknowledged, stream.position.next - 1);
-    if (last > 0 && last >= next) this.missed.add(key, { last, activeMs: this.nowMs }, true);
+    if (last > 0 && last >= next) this.miss(key, { last, activeMs: this.nowMs }, true);
     source.release();
     stream.stop();
     // The batches would keep the whole log in memory until they expire.
     if (wasRetired) log.dropBatches();
-    this.host.retention.dropped();
-    if (wasRetired || log.counterCount > this.host.peer.limits.passedTopicsMax) log.dropCounters();
+    this.parts.retention.dropped();
+    if (wasRetired || log.counterCount > this.peer.limits.passedTopicsMax) log.dropCounters();
     const entry = { last: next - 1, activeMs, position: stream.save(), wasRetired };
     if (next > 0) this.forgotten.setNewest(key, entry);
-    for (const sender of this.senders.all) {
+    for (const sender of this.parts.senders.all) {
       sender.forget(stream);
       if (!wasRetired && (sender.held.get(stream)?.last ?? 0) < entry.last)
         this.tell(sender, [[key, entry]]);
@@ -307,29 +330,51 @@ export class StreamTable {
 
   /** A neighbor can no longer serve these streams. */
   receiveSamples(link: Link, { streams, unnamedAgeMs = Infinity }: Forgot): void {
-    const { selfId, settings } = this.host.peer;
-    if (this.nowMs - unnamedAgeMs > (link.silentSinceMs ?? Infinity)) this.missed.addUnnamed();
+    const { selfId, settings } = this.peer;
+    if (this.nowMs - unnamedAgeMs > (link.silentSinceMs ?? Infinity)) {
+      this.missed.addUnnamed();
+      this.checkMissedSoon();
+    }
     for (const [key, last, ageMs, isSinceStart] of streams) {
       const author = parseStreamKey(key)?.author;
       if (author === undefined || this.accountsFor(key, last)) continue;
       const activeMs = this.nowMs - ageMs;
       const isOwed = isSinceStart || (settings.wantsHistory && this.isUnexpired(activeMs));
-      this.missed.add(key, { last, activeMs }, isOwed && author !== selfId);
+      this.miss(key, { last, activeMs }, isOwed && author !== selfId);
     }
   }
 
-  accountsFor(key: StreamKey, last: number): boolean {
+  private miss(key: StreamKey, end: StreamEnd, isOwed: boolean): void {
+    this.missed.add(key, end, isOwed);
+    this.checkMissedSoon();
+  }
+
+  private checkMissedSoon(): void {
+    if (!this.missedTimer.isSet) this.missedTimer.after(this.peer.limits.stallMs);
+  }
+
+  private checkMissed(): void {
+    const { lost, hasLostTrack } = this.missed.takeLost((key, last) =>
+      this.accountsFor(key, last) ? undefined : this.progressIn(key),
+    );
+    if (!this.missed.isEmpty) this.checkMissedSoon();
+    this.giveUp(lost);
+    if (hasLostTrack) this.parts.delivery.gaps.lostTrack();
+  }
+
+  /** Whether the messages up to this one were delivered, reported or not owed. */
+  private accountsFor(key: StreamKey, last: number): boolean {
     const next = this.known.get(key)?.stream.position.next ?? 0;
     return last < next || last <= (this.forgotten.get(key)?.last ?? 0);
   }
 
-  progressIn(key: StreamKey) {
+  private progressIn(key: StreamKey): Progress {
     const { stream, source } = this.known.get(key) ?? {};
     return { next: stream?.position.next ?? 0, offeredLast: source?.knownLast ?? 0 };
   }
 
   /** These streams will not come, so the other neighbors must hear of them too. */
-  giveUp(lost: readonly (readonly [StreamKey, StreamEnd])[]): void {
+  private giveUp(lost: readonly (readonly [StreamKey, StreamEnd])[]): void {
     for (const [key, { last, activeMs }] of lost) {
       const position = this.forgotten.get(key)?.position;
       this.forgotten.setNewest(key, { last, activeMs, position });
@@ -338,11 +383,11 @@ export class StreamTable {
     // A sample that is still among the forgotten streams is not given up twice.
     if (newestMs <= Math.min(this.passedOnMs, this.unnamedMs) + clockToleranceMs) return;
     this.passedOnMs = Math.max(this.passedOnMs, newestMs);
-    for (const sender of this.senders.all) this.tell(sender, lost);
+    for (const sender of this.parts.senders.all) this.tell(sender, lost);
   }
 
   private get nowMs(): number {
-    return this.host.peer.runtime.monotonicMs();
+    return this.peer.runtime.monotonicMs();
   }
 }
 

@@ -24,7 +24,7 @@
  *    the first message that was published after the newcomer's start, or within the history
  *    that it wants. If some of those are evicted, step 6 follows (`Sender`).
  * 4. The peer verifies each batch and its signature (`Receiver`). It lets the validators judge it,
- *    appends it to the log with their refusals marked, and delivers it (`Stream`). It then serves
+ *    appends it to the log with their refusals marked, and delivers it (`Intake`). It then serves
  *    the neighbors whose source it is.
  * 5. If the link closes, or the source sends too little for `sourcePatienceMs` while a neighbor
  *    is ahead, the peer asks the neighbor that is ahead and has failed least. It stops the former
@@ -45,6 +45,10 @@
  * 11. A peer that has passed messages, or has begun after them, lets no neighbor give them up while
  *    their author may return. Meanwhile it repeats its backfill.
  *
+ * The calls run one way. A published message goes from `OwnStream` through the `Schedule` to each
+ * `Sender`. A received one goes from the `Receiver` through the `Intake` to `Delivery`, and then
+ * to the `Schedule` too. This class builds those parts, and answers the neighbors' requests.
+ *
  * Limits: A peer reports only the loss of messages that some member has heard of. So the last
  * messages of an author that crashes can vanish without a gap.
  *
@@ -54,12 +58,16 @@
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { closedBy } from '@hearsay/common/options/node-options';
 import type { ServiceContext } from '../context.js';
-import type { HostContext } from '../host-context.js';
+import type { BatchValidation } from '../delivery/batch-validation.js';
+import type { Delivery } from '../delivery/delivery.js';
 import { SERVICE_LIMITS } from '../limits.js';
-import type { Inflow } from '../link/inflow.js';
+import { Inflow } from '../link/inflow.js';
 import type { Link } from '../link/link.js';
 import type { Links } from '../link/links.js';
+import { StartTime } from '../link/start-time.js';
 import type { Members } from '../members/members.js';
+import type { TopicLists } from '../topic-lists/topic-lists.js';
+import { steps } from '../turn.js';
 import {
   type Hello,
   type Keep,
@@ -72,10 +80,11 @@ import {
   type Want,
 } from '../wire/stream-message.js';
 import { AbsentMembers } from './absent-members.js';
+import { Agenda } from './agenda.js';
 import { agesIn } from './ages.js';
 import { Copies } from './copies.js';
 import { DataFrames } from './data-frames.js';
-import type { Interests } from './interests.js';
+import { Intake } from './intake.js';
 import { Keeper } from './keeper.js';
 import { LateMembers } from './late-members.js';
 import { OwnStream } from './own-stream.js';
@@ -83,20 +92,19 @@ import { emptyPast } from './past.js';
 import { Retention } from './retention.js';
 import { Retirement } from './retirement.js';
 import { Schedule } from './schedule.js';
-import { Sender } from './sender.js';
+import { Sender, type SenderParts } from './sender.js';
 import { Senders } from './senders.js';
-import { StartTime } from './start-time.js';
-import { Stream, type StreamReader } from './stream.js';
-import type { Stored } from './stream-log.js';
+import { Sources } from './sources.js';
+import { Stream } from './stream.js';
 import { StreamTable } from './stream-table.js';
 import { Transfers } from './transfers.js';
 
-export interface StreamsOptions {
-  readonly reader: StreamReader;
-  readonly members: Members;
-  readonly subscriptions: Interests;
+interface StreamsOptions {
   readonly links: Links;
-  readonly inflow: Inflow;
+  readonly members: Members;
+  readonly topicLists: TopicLists;
+  readonly validation: BatchValidation;
+  readonly delivery: Delivery;
 }
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
@@ -104,24 +112,23 @@ const runsMax = 999_983;
 
 /** Keeps the streams, and a sender for each link. */
 export class Streams {
-  readonly peer: HostContext;
+  readonly links: Links;
+  readonly members: Members;
+  readonly topicLists: TopicLists;
   readonly senders: Senders;
-  readonly frames: DataFrames;
-  readonly schedule: Schedule;
-  readonly keeper: Keeper;
   readonly absent: AbsentMembers;
-  readonly subscriptions: Interests;
   readonly table: StreamTable;
+  readonly keeper: Keeper;
+  readonly intake: Intake;
+  readonly inflow: Inflow;
   readonly transfers: Transfers;
   readonly retention: Retention;
-  readonly inflow: Inflow;
-  readonly members: Members;
-  readonly reader: StreamReader;
   readonly startMs: number;
-  readonly links: Links;
   /** This is undefined until the peer publishes. */
   own: OwnStream | undefined;
   private readonly copies = new WeakMap<Stream, Copies>();
+  private readonly schedule: Schedule;
+  private readonly senderParts: SenderParts;
   private readonly retirement: Retirement;
   private readonly startTime: StartTime;
   /** Neighbors have named these runs of the earlier processes at this address. */
@@ -131,67 +138,87 @@ export class Streams {
 
   constructor(
     private readonly service: ServiceContext,
-    options: StreamsOptions,
+    { links, members, topicLists, validation, delivery }: StreamsOptions,
   ) {
-    const { peer, signer } = service;
-    const { runtime, settings } = peer;
-    this.peer = peer;
-    this.reader = options.reader;
-    this.members = options.members;
+    const { peer, signer, memory } = service;
+    this.links = links;
+    this.members = members;
+    this.topicLists = topicLists;
     this.senders = new Senders(service);
-    this.startTime = new StartTime(runtime);
+    this.absent = new AbsentMembers(peer, members, links);
+    this.startTime = new StartTime(peer.runtime);
     this.startMs = this.startTime.ms;
-    this.subscriptions = options.subscriptions;
-    this.links = options.links;
-    this.inflow = options.inflow;
-    this.keeper = new Keeper(service, this);
     this.retention = new Retention(
       service,
-      ({ log, storedMs }) => {
-        const stream = this.table.find(log.key)?.stream;
-        return (
-          stream?.log === log && this.keeper.shelfFor(stream, storedMs) === this.retention.spare
-        );
-      },
+      (stored) => this.keeper.isStillSpare(stored),
       () => this.own?.unsentBytes ?? 0,
     );
-    this.frames = new DataFrames(peer);
-    this.absent = new AbsentMembers(peer, this.members, this.links);
-    const mayMix = signer === undefined || closedBy(settings) !== undefined;
+    this.inflow = new Inflow(peer, (link) => this.intake.isPaused || !this.transfers.admits(link));
+    const mayMix = signer === undefined || closedBy(peer.settings) !== undefined;
     this.transfers = new Transfers(service, mayMix, () => this.inflow.retry());
-    const { members: share } = service.memory.shares;
-    this.table = new StreamTable(this, this.senders, this.transfers, this.absent, share);
-    this.schedule = new Schedule(peer, this.senders, this.table);
-    this.retirement = new Retirement(service, this.senders, this.table);
-    this.links.listeners.push({
+    const { senders, absent, startMs, retention, inflow, transfers } = this;
+    const agenda = new Agenda(service);
+    const schedule = new Schedule(service, senders, agenda);
+    const table = new StreamTable(
+      { peer, links, transfers, absent, startMs, senders, schedule, retention, delivery },
+      memory.shares.members,
+    );
+    const keeper = new Keeper(service, members, table, schedule, validation);
+    const sources = new Sources(service, table.byKey, absent);
+    const { budget } = topicLists;
+    this.schedule = schedule;
+    this.table = table;
+    this.keeper = keeper;
+    this.intake = new Intake(service, {
+      validation,
+      inflow,
+      keeper,
+      retention,
+      delivery,
+      budget,
+      table,
+      members,
+      startMs,
+    });
+    this.senderParts = {
+      peer,
+      topicLists,
+      frames: new DataFrames(peer),
+      agenda,
+      sources,
+      retention,
+    };
+    this.retirement = new Retirement(service, links, senders, table);
+    links.listeners.push({
       opened: (link) => this.linkOpened(link),
       closed: (link) => this.linkClosed(link),
     });
-    this.links.onRun = () => {
-      this.frames.clear();
-      if (this.own?.isFull === true) service.turn.request(this.own.roomStep);
-    };
+  }
+
+  /** The links have sent the frames of this turn, which may have made room for the publisher. */
+  linksRan(): void {
+    this.senderParts.frames.clear();
+    if (this.own?.isFull === true) this.service.turn.request(steps.room);
   }
 
   /** Begins the stream of this peer, if it has none yet. */
   openOwn(): OwnStream {
     if (this.own !== undefined) return this.own;
-    const { peer, service, senders, absent } = this;
+    const { service, senders, absent, retention, schedule } = this;
+    const { peer } = service;
     const { runtime, selfId, settings } = peer;
     let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
     while (this.formerRuns.has(run) || this.table.find(streamKeyOf(selfId, run)))
       run = 1 + (run % runsMax);
-    const stream = new Stream(this, selfId, run);
+    const stream = new Stream(peer, selfId, run, { kind: 'own' });
     stream.log.restart(1, emptyPast());
     stream.beganAt(runtime.monotonicMs());
-    const { retention, schedule } = this;
-    this.own = new OwnStream(service, senders, stream, retention.own.ring, (stored) => {
-      retention.add(retention.own, stored);
-      schedule.changed(stream, false);
-      this.lateMembers?.watch();
-    });
-    if (settings.overlay === 'mesh')
-      this.lateMembers = new LateMembers(peer, senders, absent, stream, this.copiesOf(stream));
+    const lateMembers =
+      settings.overlay === 'mesh'
+        ? new LateMembers(peer, senders, absent, retention, stream, this.copiesOf(stream))
+        : undefined;
+    this.lateMembers = lateMembers;
+    this.own = new OwnStream(service, { senders, retention, schedule, lateMembers }, stream);
     // The neighbors would ask for it anyway, and a program may end right after its first message.
     for (const sender of this.senders.all) {
       this.introduce(stream, sender);
@@ -202,56 +229,13 @@ export class Streams {
   }
 
   copiesOf(stream: Stream): Copies {
-    const copies = this.copies.get(stream) ?? new Copies(this.peer, this.senders, stream);
-    this.copies.set(stream, copies);
-    return copies;
+    const create = () => new Copies(this.service.peer, this.senders, stream);
+    return this.copies.getOrInsertComputed(stream, create);
   }
 
   private introduce(own: Stream, sender: Sender): void {
     if (this.lateMembers !== undefined) sender.select(own);
     sender.notes.sendSoon(own);
-  }
-
-  changed(stream: Stream, stored?: Stored): void {
-    const known = this.table.find(stream.key);
-    if (stream.isCopy) return known?.source.olderChanged();
-    if (known !== undefined) this.table.changed(known);
-    this.schedule.changed(stream, known?.source.selectingAuthor !== undefined);
-    if (stored === undefined) this.retention.dropped();
-  }
-
-  noteOf(stream: Stream, link: Link): Note {
-    const source = this.table.find(stream.key)?.source;
-    // A source skips the messages that a note names, which would end a backfill.
-    if (source?.olderFrom(link)) return [stream.key, stream.log.first, 0, false];
-    return stream.noteOf(source?.current === undefined && stream !== this.own?.stream);
-  }
-
-  /** A peer gets the older messages that it has not read. Those that it evicted would go again. */
-  backfill(stream: Stream, mayAsk: (link: Link) => boolean, since: number): boolean {
-    const source = this.table.find(stream.key)?.source;
-    const { before, first } = stream.log;
-    if (source === undefined || before === 'evicted' || since >= first) return false;
-    const createCopy = () => new Stream(this, stream.author, stream.run, { isCopy: true });
-    // Outside of a mesh, the way to the messages may lead through several peers that joined late.
-    const isMesh = this.peer.settings.overlay === 'mesh';
-    const searches = !isMesh && this.awaitsOlder(stream);
-    return source.backfill({ mayAsk, since, searches }, createCopy);
-  }
-
-  awaitsOlder(stream: Stream): boolean {
-    return !this.service.isClosing && this.authorMayHave(stream, stream.log.first);
-  }
-
-  authorMayHave(stream: Stream, next: number): boolean {
-    const { log } = stream;
-    const { runtime, settings, limits } = this.peer;
-    // Outside of a mesh a relay has all later messages, which must not expire during the wait.
-    const relayWaitMs = Math.min(limits.relayWaitMs, settings.retentionMs / 2);
-    const waitMs = settings.overlay === 'mesh' ? settings.retentionMs : relayWaitMs;
-    const isAwaited = log.before === 'passed' && runtime.monotonicMs() - log.evictedMs < waitMs;
-    if (next <= log.first && !isAwaited) return false;
-    return stream === this.own?.stream || !this.absent.hasAuthorEnded(stream);
   }
 
   /** A closing peer sends all that could wait, and tells the authors what it has received. */
@@ -275,10 +259,10 @@ export class Streams {
 
   private linkOpened(link: Link): void {
     const { neighbor } = link;
-    const sender = new Sender(this, link);
+    const sender = new Sender(this.senderParts, link);
     this.senders.add(sender);
     const runs = this.table.runsAt(neighbor.id);
-    const { wantsHistory, overlay } = this.peer.settings;
+    const { wantsHistory, overlay } = this.service.peer.settings;
     const awaited = overlay === 'mesh' ? this.absent.awaited : [];
     link.greet({
       ...this.startTime.greeting,
@@ -286,19 +270,19 @@ export class Streams {
       ...(runs.length > 0 && { runs }),
       ...(awaited.length > 0 && { awaited }),
     });
-    this.schedule.forgetEager();
+    this.senderParts.agenda.eagerChanged();
     if (this.own !== undefined) this.introduce(this.own.stream, sender);
   }
 
   /** Only the first `hello` of a neighbor counts. */
   greeted(sender: Sender, hello: Hello): void {
-    if (sender.start !== undefined) return;
-    sender.link.greeted(hello);
+    const { link } = sender;
+    if (link.start !== undefined) return;
+    link.greeted(hello, this.startTime.read(hello, link.offeredMs));
     this.absent.named(hello.awaited);
-    sender.greeted(this.startTime.read(hello, sender.link.offeredMs), hello.noHistory !== true);
     if (this.own === undefined) for (const run of hello.runs ?? []) this.formerRuns.set(run, true);
     this.table.announce(sender);
-    sender.link.wake(sender);
+    link.wake(sender);
   }
 
   private linkClosed(link: Link): void {
@@ -309,7 +293,8 @@ export class Streams {
     for (const { source } of this.table.values()) source.removed(link);
     this.lateMembers?.watch();
     this.retirement.checkSoon();
-    this.schedule.forgetEager();
+    this.inflow.closed(link);
+    this.senderParts.agenda.eagerChanged();
   }
 
   // Requests
@@ -317,7 +302,7 @@ export class Streams {
   /** This method and the next return why the frame was dropped, if it was. */
   receiveWant(sender: Sender, want: Want): string | undefined {
     if (!this.takeRequest(sender)) return 'too many requests for streams';
-    if (want.awakeMs !== undefined) sender.start?.correctByUptime(want.awakeMs);
+    if (want.awakeMs !== undefined) sender.link.start?.correctByUptime(want.awakeMs);
     const stream = this.find(want.stream);
     if (stream !== undefined) sender.wanted(stream, want);
     // This peer has forgotten the stream since its last note, so the neighbor must not wait for it.
@@ -333,8 +318,8 @@ export class Streams {
     const stream = this.table.find(key)?.stream;
     if (stream === undefined) return;
     this.keeper.keep(stream);
-    this.backfill(stream, (one) => one === sender.link, from);
-    for (const member of behind.slice(0, this.peer.limits.absentHoldersMax))
+    this.senderParts.sources.backfill(stream, (one) => one === sender.link, from);
+    for (const member of behind.slice(0, this.service.peer.limits.absentHoldersMax))
       this.senders.to(member)?.grown(stream, false);
   }
 
@@ -347,7 +332,7 @@ export class Streams {
   private tellAges(sender: Sender, key: StreamKey, from: number): void {
     const log = this.find(key)?.log;
     if (log === undefined || !this.takeRequest(sender)) return;
-    const ages = agesIn(log, from, this.peer.runtime.monotonicMs());
+    const ages = agesIn(log, from, this.service.peer.runtime.monotonicMs());
     sender.link.send({ type: 'notes', notes: [], ages: [key, ages] });
   }
 
@@ -374,6 +359,6 @@ export class Streams {
   }
 
   private takeRequest({ requestRate }: Sender): boolean {
-    return requestRate.take(this.peer.runtime.monotonicMs());
+    return requestRate.take(this.service.peer.runtime.monotonicMs());
   }
 }

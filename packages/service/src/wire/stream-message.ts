@@ -61,7 +61,7 @@ const mapKinds = [
 const isName = (value: unknown): value is string => typeof value === 'string' && value.length <= 64;
 const isAddress = is.where(isName, is.address);
 const areTotals = is.listOf(is.tupleOf(is.either(is.oneOf(''), isTopicKey), is.count));
-/** An outline covers the topics of some messages. streams/topic-outline.ts explains it. */
+/** An outline covers the topics of some messages. topic-outline.ts explains it. */
 const isOutline = is.listOf(is.where(is.text, (text) => /^[\w.:/-]{0,128}\*?$/.test(text)));
 
 /** The position in a stream that lies before the message `next`. */

@@ -19,14 +19,14 @@ export class TopicCluster extends LanCluster {
 
   /** Those of the topics to which a member subscribes, as a peer knows it. */
   knownAt(port: number, about: number, topics: readonly string[]): string[] {
-    const { subscriptions } = this.serviceAt(port);
-    return topics.filter((topic) => subscriptions.subscribes(idAt(about), topic));
+    const { topicLists } = this.serviceAt(port);
+    return topics.filter((topic) => topicLists.subscribes(idAt(about), topic));
   }
 
   versionAt(port: number, about: number): number | undefined {
-    const { subscriptions, links } = this.serviceAt(port);
+    const { topicLists, links } = this.serviceAt(port);
     const link = links.to(idAt(about));
-    return link && subscriptions.versionOf(link);
+    return link && topicLists.versionOf(link);
   }
 
   /** From now on, counts the writes and the bytes of member records and topic lists. */

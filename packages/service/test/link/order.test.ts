@@ -33,7 +33,7 @@ describe.each(['free', 'full'])('on a connection that is %s', (state) => {
     during(cluster, 2, state, () => {
       cluster.agent(2).afterRoundTrip(() => {});
       cluster.agent(2).subscribe('b');
-      cluster.serviceAt(2).subscriptions.flush();
+      cluster.serviceAt(2).topicLists.flush();
       linkOf(cluster, 2).send({ type: 'retell', stream: 'any' });
     });
     expect(orderOf(frames, 'topics', 'retell', 'sync')).toEqual(['topics', 'retell', 'sync']);

@@ -68,12 +68,7 @@ class Router {
     const parts = { runtime, timers, limits: ALL_LIMITS, health, connections: { sendBytes } };
     const context = parts as unknown as HostContext;
     const known = this.isOnePeer ? this.limits : [];
-    const uplink = {
-      get seemsNarrow() {
-        return known.some(({ seemsNarrow }) => seemsNarrow);
-      },
-    };
-    const limit = new SendLimit(context, uplink);
+    const limit = new SendLimit(context, () => known.some(({ seemsNarrow }) => seemsNarrow));
     limit.path.recordGreeting(this.roundTripMs + this.queueMs);
     known.push(limit);
     const pacer: Pacer = new Pacer(context, {} as Connection, limit, () => {

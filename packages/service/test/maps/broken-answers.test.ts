@@ -28,14 +28,14 @@ function slowTransfer(sources: number[]) {
 
 test('a slow answer is not given up for another neighbor', () => {
   const { cluster, sentBytes, maps } = slowTransfer([1, 2]);
-  cluster.until(() => maps.replica.count === 100);
+  cluster.until(() => maps.copy.replica.count === 100);
   expect(sentBytes()).toBeLessThan(1.05 * mapBytes);
 });
 
 test('an answer that makes progress causes no timeout and no warning', () => {
   const { cluster, maps } = slowTransfer([1]);
   expect(cluster.finish((done) => maps.whenReady(done))).toMatchObject({ ok: true });
-  expect(maps.replica.count).toBe(100);
+  expect(maps.copy.replica.count).toBe(100);
   expect(recordsOf(cluster.peerAt(3), 'not-ready')).toEqual([]);
 });
 
@@ -44,7 +44,11 @@ test.each([[[1]], [[1, 2]]])(
   { tags: 'slow' },
   (sources) => {
     const { cluster, sentBytes, maps } = slowTransfer(sources);
-    for (let breaks = 0; breaks < 5 && cluster.wait(4_000) && maps.replica.count === 0; breaks += 1)
+    for (
+      let breaks = 0;
+      breaks < 5 && cluster.wait(4_000) && maps.copy.replica.count === 0;
+      breaks += 1
+    )
       for (const link of [...maps.replication.links.keys()]) link.close();
     expect(cluster.entriesAt(3)).toEqual(cluster.entriesAt(1));
     expect(sentBytes()).toBeLessThan(1.4 * mapBytes);

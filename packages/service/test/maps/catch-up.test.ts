@@ -17,7 +17,7 @@ class Cluster extends MapCluster {
   /** This does not use the maps. */
   countWhenReady(port: number, withinMs = 60_000): number {
     this.until(() => this.isReady(port), withinMs);
-    return this.serviceAt(port).maps?.replica.count ?? 0;
+    return this.serviceAt(port).maps?.copy.replica.count ?? 0;
   }
 
   staysReady(ports: number[], forMs: number): boolean {
@@ -74,7 +74,7 @@ test('newcomers that have used no service yet wait for their contact when they u
   expect([2, 3].map((port) => cluster.isReady(port))).toEqual([true, true]);
   cluster.simulator.at(cluster.simulator.nowMs + 5_000, () => cluster.heal());
   cluster.finish((done) => cluster.maps(3).whenReady(done));
-  expect(cluster.maps(3).replica.count).toBe(30);
+  expect(cluster.maps(3).copy.replica.count).toBe(30);
 });
 
 test('a source that ends in the middle makes a read fail, and is given up with a warning', () => {

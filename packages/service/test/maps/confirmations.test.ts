@@ -50,7 +50,7 @@ test('an answer that was sent confirms nothing, but a later fetch does', () => {
   const script = cluster.script(9, 1, 'streams');
   const left = cluster.maps(1).handOver();
   sendFrame(script, { kind: 'fetch' });
-  const [writer] = cluster.wait(10).maps(1).replica.writers.keys();
+  const [writer] = cluster.wait(10).maps(1).copy.replica.writers.keys();
   expect(left()).toBe(1);
   sendFrame(script, { kind: 'fetch' }, [['writer', writer, 1, 1, 0]]);
   cluster.wait(10);

@@ -16,7 +16,7 @@ function withScript(limits: Partial<AllLimits> = {}) {
     sendFrame(script, { kind: 'push' }, rows);
     cluster.wait(10);
   };
-  return { cluster, script, push, replica: cluster.maps(1).replica };
+  return { cluster, script, push, replica: cluster.maps(1).copy.replica };
 }
 
 test('mapEntriesMax: full maps refuse a new key, but accept a new value and a deletion', () => {
@@ -29,7 +29,9 @@ test('mapEntriesMax: full maps refuse a new key, but accept a new value and a de
 
 test('mapBytesMax: full maps refuse a value that is one byte larger', () => {
   const probe = new MapCluster().start(1).write(1, ['a'], 'xx');
-  const cluster = new MapCluster({ limits: { mapBytesMax: probe.maps(1).replica.bytes } }).start(1);
+  const cluster = new MapCluster({
+    limits: { mapBytesMax: probe.maps(1).copy.replica.bytes },
+  }).start(1);
   expect(cluster.errorOfWrite(1, 'a', 'xx')).toBeUndefined();
   expect(cluster.errorOfWrite(1, 'a', 'xxx')?.message).toContain('delete some keys first');
   expect(cluster.entriesAt(1)).toEqual({ a: 'xx' });
@@ -61,8 +63,12 @@ test.each<Partial<AllLimits>>([{ mapEntriesMax: 10 }, { mapBytesMax: 1_000 }])(
       push([writerRow('x', number - 1, number), [number, 1, 'm', `${number}`, 'x'.repeat(100)]]);
     const { mapEntriesMax, mapBytesMax, mapOverfillMax } = { ...ALL_LIMITS, ...limits };
     for (const port of [1, 2]) {
-      expect(cluster.maps(port).replica.count).toBeLessThanOrEqual(mapOverfillMax * mapEntriesMax);
-      expect(cluster.maps(port).replica.bytes).toBeLessThanOrEqual(mapOverfillMax * mapBytesMax);
+      expect(cluster.maps(port).copy.replica.count).toBeLessThanOrEqual(
+        mapOverfillMax * mapEntriesMax,
+      );
+      expect(cluster.maps(port).copy.replica.bytes).toBeLessThanOrEqual(
+        mapOverfillMax * mapBytesMax,
+      );
       expect(cluster.entriesAt(port)).toMatchObject({ a: 1, b: 1, 1: 'x'.repeat(100) });
     }
   },
@@ -102,7 +108,7 @@ test.each<[string, unknown[]]>([
 ])('a push with %s is dropped and logged', (_, rows) => {
   const { cluster, push } = withScript();
   push(rows);
-  expect(cluster.maps(1).replica.writers.size).toBe(1);
+  expect(cluster.maps(1).copy.replica.writers.size).toBe(1);
   expect(recordsOf(cluster.peerAt(1), 'dropped')).toMatchObject([
     { reason: 'malformed map message' },
   ]);

@@ -20,7 +20,7 @@ test('changes of topics in logs and records choose no owner again, but a change 
   cluster.agent(2).subscribe('news');
   announce({ topics: { news: {} }, topicsVersion: 1 });
   for (const port of [2, 3]) {
-    expect(cluster.serviceAt(1).subscriptions.subscribes(idAt(port), 'news')).toBe(true);
+    expect(cluster.serviceAt(1).topicLists.subscribes(idAt(port), 'news')).toBe(true);
     expect(cluster.changesAt(1, port)).toEqual(['join', 'update']);
   }
   expect([choose.mock.calls.length, list.revision]).toEqual([0, revision]);

@@ -7,10 +7,11 @@ import { expect, test } from 'vitest';
 import { detached, detachedBytes, memoryOfText, NameCache } from '../../src/text-memory.js';
 
 const mebibyte = 2 ** 20;
-const budgetOf = (megabytes: number, heapMegabytes = megabytes) =>
+const budgetOf = (megabytes: number, heapMegabytes = megabytes, onGrowth?: () => void) =>
   new MemoryBudget(
     { memoryBudgetBytes: megabytes * mebibyte, heapBytes: heapMegabytes * mebibyte },
     128 * mebibyte,
+    onGrowth,
   );
 const container = () => budgetOf(128);
 const timers = new Timers({ monotonicMs: () => 0, wakeAt() {} });
@@ -58,9 +59,8 @@ test('a backlog leaves room for state, and a full budget still passes the larges
 });
 
 test('retained batches do not hinder the other shares, and are asked to give way', () => {
-  const budget = container();
   let calls = 0;
-  budget.onGrowth = () => (calls += 1);
+  const budget = budgetOf(128, 128, () => (calls += 1));
   budget.shares.retained.add(10 * mebibyte, 100 * mebibyte);
   expect([calls, fill(budget.shares.unread, 0, 10_000)]).toEqual([0, 64]);
   expect(calls).toBeGreaterThan(60);

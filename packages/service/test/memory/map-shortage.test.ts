@@ -24,7 +24,7 @@ describe.each(['mesh', 'ranked'] as const)('with the overlay %s', (overlay) => {
       for (const key of some) cluster.write(1, [key], given).wait(10);
       cluster.wait(2_000);
     };
-    const countAt = (port: number) => cluster.maps(port).replica.count;
+    const countAt = (port: number) => cluster.maps(port).copy.replica.count;
     const whyNotAt = (port: number) => cluster.serviceAt(port).catchUp.whyNot();
     cluster.wait(5_000);
     return { cluster, start, takeMemory, write, countAt, whyNotAt };

@@ -70,7 +70,7 @@ test.each([
   const usual = { runs: 0, key: 'run 1', text: 'true', signedFor: 2, runShift: 0 };
   const { runs, key, text, signedFor, runShift } = { ...usual, ...change };
   const { cluster, asked } = mesh('tls');
-  const once = [1, 1, cluster.memberListAt(2).own.run + runShift];
+  const once = [1, 1, cluster.serviceAt(2).context.run + runShift];
   const line = `Request:${'0'.repeat(16)}:${idAt(1)}:${JSON.stringify({ text: 'true', once })}\n`;
   const signature = testSigner(key).sign(`Detour:${idAt(1)}:${idAt(signedFor)}\n${line}`);
   const body = Buffer.from(line.replace('true', text) + signature);

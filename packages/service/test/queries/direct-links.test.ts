@@ -1,7 +1,9 @@
 /** Requests and answers between neighbors: their frames, and their bounds under load. */
+
 import type { Answer } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Result } from '@hearsay/common/result';
+import type { AwaitedAnswers } from '@hearsay/service/queries/awaited-answers';
 import type { AgentError, Reply } from '@hearsay/service/types';
 import { frameOf } from '@hearsay/service/wire/stream-message';
 import type { AllLimits } from '@hearsay/simulator/all-limits';
@@ -232,7 +234,7 @@ test.each<[unknown, string?]>([
   [['answer', id, 4], 'four'],
 ])('a frame with a malformed item is dropped as a whole (%#)', (item, part = '') => {
   const { cluster, asked } = mesh(2);
-  const runs = [1, cluster.memberListAt(2).own.run];
+  const runs = [1, cluster.serviceAt(2).context.run];
   const items = [['request', id, 'sound', 1, 3_000], item];
   const frame = frameOf({ type: 'direct', runs, items } as never, Buffer.from(part));
   for (const link of cluster.serviceAt(1).links.open.values()) link.forward(frame);
@@ -252,7 +254,7 @@ test('a request to a role stays with its member if an earlier copy may have arri
     .wait(100)
     .agent(1)
     .request({ tags }, 'q', {}, () => {});
-  const { resending } = cluster.wait(50).serviceAt(1).answers.routes.links;
+  const awaited: AwaitedAnswers = Reflect.get(cluster.wait(50).serviceAt(1), 'awaited');
   // The connection breaks, and so does the next one before it has sent the second copy.
   const copy = {
     kind: 'direct',
@@ -261,8 +263,8 @@ test('a request to a role stays with its member if an earlier copy may have arri
     from: idAt(1),
     body: { text: 'q' },
   } as const;
-  expect(resending.takes(copy)).toBe(true);
-  resending.neverSent(copy);
+  expect(awaited.markResent(copy)).toBe(true);
+  awaited.neverSent(copy);
   cluster.wait(1_000);
   expect(ids).toHaveLength(1);
 });

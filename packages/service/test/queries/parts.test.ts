@@ -160,7 +160,7 @@ test(
 function sendParts(...parts: [part: unknown[], bytes: number][]) {
   const cluster = new LanCluster().form(2, { logEvents: 'all' });
   const { asked } = echoing(cluster, 2);
-  const runs = [1, cluster.memberListAt(2).own.run];
+  const runs = [1, cluster.serviceAt(2).context.run];
   const received: Uint8Array[] = [];
   cluster
     .agent(2)

@@ -1,7 +1,9 @@
 /** Requests to one member, and receipts for runs of messages. */
+
 import type { Answer, Query } from '@hearsay/common/api';
 import type { Result } from '@hearsay/common/result';
 import type { Answers } from '@hearsay/service/queries/answers';
+import type { AwaitedAnswers } from '@hearsay/service/queries/awaited-answers';
 import type { AgentError } from '@hearsay/service/types';
 import { addressAt, idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
@@ -163,17 +165,18 @@ describe('a request', () => {
 
 test('receiptMessagesMax: a few receipts confirm thousands of consecutive messages', () => {
   const cluster = new AgentCluster().line(...named);
-  const answersAt = (port: number): Answers => Reflect.get(cluster.serviceAt(port), 'answers');
+  const awaited: AwaitedAnswers = Reflect.get(cluster.serviceAt(1), 'awaited');
+  const answers: Answers = Reflect.get(cluster.serviceAt(3).queries, 'answers');
   const idOf = (number: number) => `abcdef${number.toString(16).padStart(10, '0')}`;
   const confirmed: number[] = [];
   const expected = [cluster.agent(3).self];
   for (let number = 1; number <= 3_000; number += 1) {
     const onAnswer = () => confirmed.push(number);
     const options = { expected, timeoutMs: 9_000, onAnswer, onEnd: () => {} };
-    answersAt(1).collect({ id: idOf(number) }, options);
+    awaited.collect({ id: idOf(number) }, options);
   }
   const lines = cluster.tapLines();
-  answersAt(3).send({ id: idOf(2), author: idAt(1) }, { text: '' }, 2_500);
+  answers.send({ id: idOf(2), author: idAt(1) }, { text: '' }, 2_500);
   cluster.wait(2_000);
   expect(confirmed).toEqual(Array.from({ length: 2_500 }, (_, index) => index + 2));
   expect(lines.filter((line) => line.startsWith('Answer:'))).toHaveLength(3);

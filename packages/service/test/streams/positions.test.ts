@@ -204,7 +204,7 @@ test('a relay that sends a note while it fetches older messages still gets them 
   const loss = cluster.finish((done) => {
     cluster.agent(1).handOver(done);
     const { streams } = cluster.wait(1_000).serviceAt(3);
-    for (const { stream } of streams.table.values()) streams.changed(stream);
+    for (const { stream } of streams.table.values()) streams.table.changed(stream);
     cluster.wait(3_000).agent(3).setBusy(false);
   });
   expect(loss).toBeUndefined();

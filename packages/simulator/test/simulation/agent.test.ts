@@ -6,6 +6,10 @@
 
 import type { Gap } from '@hearsay/common/api';
 import { Agent } from '@hearsay/service/agent';
+import { Delivery } from '@hearsay/service/delivery/delivery';
+import { Gaps } from '@hearsay/service/delivery/gaps';
+import type { Run } from '@hearsay/service/delivery/sink';
+import { SubscriptionTable } from '@hearsay/service/delivery/subscription-table';
 import { ListExchange } from '@hearsay/service/members/list-exchange';
 import { MemberList } from '@hearsay/service/members/member-list';
 import { Answers } from '@hearsay/service/queries/answers';
@@ -14,10 +18,6 @@ import { Sender } from '@hearsay/service/streams/sender';
 import { Source } from '@hearsay/service/streams/source';
 import type { Arrived } from '@hearsay/service/streams/stream';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
-import { Delivery } from '@hearsay/service/topics/delivery';
-import { Gaps } from '@hearsay/service/topics/gaps';
-import type { Run } from '@hearsay/service/topics/sink';
-import { SubscriptionTable } from '@hearsay/service/topics/subscription-table';
 import type { Reply } from '@hearsay/service/types';
 import { type Plan, type PlanInput, parsePlan, peerLies } from '@hearsay/simulator/plans/plan';
 import { randomPlan } from '@hearsay/simulator/plans/random-plan';

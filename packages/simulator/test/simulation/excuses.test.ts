@@ -6,9 +6,9 @@
 import type { Gap } from '@hearsay/common/api';
 import { Patience } from '@hearsay/peer/neighbors/patience';
 import { Agent } from '@hearsay/service/agent';
+import { SubscriptionTable } from '@hearsay/service/delivery/subscription-table';
 import { Sender } from '@hearsay/service/streams/sender';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
-import { SubscriptionTable } from '@hearsay/service/topics/subscription-table';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import type { Excuse } from '@hearsay/simulator/properties/excuses';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';

@@ -23,14 +23,8 @@ const plan = parsePlan({
 
 const defects: Record<string, () => void> = {
   'only a verdict or a reader delays a stream': () =>
-    vi.spyOn(Stream.prototype, 'add').mockImplementation(function (this: Stream, arrived) {
-      Reflect.get(this, 'enqueue').call(
-        this,
-        { ...arrived, isJudged: true },
-        arrived.batch.last + 1,
-      );
-    }),
-  'a log follows the position': () => replace(Stream.prototype, 'commit', () => {}),
+    replace(Stream.prototype, 'takeStep', () => undefined),
+  'a log follows the position': () => replace(Stream.prototype, 'takeStep', (real) => void real()),
   'the batches reach the end of their log': () =>
     replace(StreamLog.prototype, 'append', (real, ...args) =>
       Object.assign(real(...args) as object, { last: 99 }),

@@ -4,7 +4,7 @@
  * @module-tag slow
  */
 import { CatchUp } from '@hearsay/service/maps/catch-up';
-import { Maps } from '@hearsay/service/maps/maps';
+import { MapCopy } from '@hearsay/service/maps/map-copy';
 import { Replica } from '@hearsay/service/maps/replica';
 import { Replication } from '@hearsay/service/maps/replication';
 import { Clocks } from '@hearsay/service/members/clocks';
@@ -57,16 +57,20 @@ test.each<[Property, string, () => void]>([
       replace(Replica.prototype, 'deltaAfter', (real) => real(new Map()));
       replace(Replica.prototype, 'lastOf', () => 0);
       const { merge } = Replica.prototype;
-      vi.spyOn(Replica.prototype, 'merge').mockImplementation(function (this: Replica, delta) {
+      vi.spyOn(Replica.prototype, 'merge').mockImplementation(function (
+        this: Replica,
+        delta,
+        stampNow,
+      ) {
         for (const writer of this.writers.values()) writer.last = 0;
-        merge.call(this, delta);
+        return merge.call(this, delta, stampNow);
       });
     },
   ],
   [
     'ephemeral-if-held',
     'keep the entries of dead members',
-    () => replace(Maps.prototype, 'accepts', () => true),
+    () => replace(MapCopy.prototype, 'accepts', () => true),
   ],
   [
     'last-writer-wins',
@@ -107,7 +111,7 @@ test.each<[Property, string, PlanInput, () => void]>([
     'last-writer-wins',
     'let a future deletion raise the stamps of all keys',
     { limits: { mapTombstonesMax: 8 }, faults: [{ ...ahead, forMs: 2_000 }, apart] },
-    () => replace(Replica.prototype, 'useClock', (real) => real(() => Infinity)),
+    () => replace(MapCopy.prototype, 'stampNow', () => Infinity),
   ],
   [
     'ephemeral-if-held',

@@ -6,13 +6,13 @@
 
 import { ExtendedLiveness } from '@hearsay/peer/liveness/extended-liveness';
 import { PeerMonitor } from '@hearsay/peer/with-service/peer-monitor';
+import { Gaps } from '@hearsay/service/delivery/gaps';
 import { Handover } from '@hearsay/service/handover/handover';
 import { StreamHandover } from '@hearsay/service/handover/stream-handover';
 import { Pacer } from '@hearsay/service/link/pacer';
 import { SendLimit } from '@hearsay/service/link/send-limit';
 import { Detours } from '@hearsay/service/queries/detours';
 import { StreamLog } from '@hearsay/service/streams/stream-log';
-import { Gaps } from '@hearsay/service/topics/gaps';
 import { busyProcessPlan } from '@hearsay/simulator/plans/busy-process';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';

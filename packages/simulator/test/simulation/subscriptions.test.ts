@@ -1,8 +1,8 @@
 /** Short runs with changing subscriptions, and the defects that their oracle finds. */
 import { Agent } from '@hearsay/service/agent';
+import { SubscriptionTable } from '@hearsay/service/delivery/subscription-table';
 import { Client } from '@hearsay/service/redis/client';
 import { Ages } from '@hearsay/service/streams/ages';
-import { SubscriptionTable } from '@hearsay/service/topics/subscription-table';
 import { type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
 import { afterEach, expect, test, vi } from 'vitest';

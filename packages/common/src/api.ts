@@ -406,8 +406,8 @@ export interface PeerCalls {
     options?: RequestOptions,
   ): Promise<Answer>;
   /**
-   * Sets or removes tags of the peer, and resolves to all its tags. The name and tags of a
-   * peer may have 768 bytes together.
+   * Sets or removes tags of the peer, and resolves to all its tags. For their size, see
+   * docs/reference/limits.md#sizes.
    */
   setTags(changes: TagChanges): Promise<Tags>;
   /**

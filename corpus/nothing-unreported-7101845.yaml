@@ -32,10 +32,10 @@
     "announcedStreamsMax": 1,
     "pastSpansMax": 1,
     "batchMessagesMax": 3,
-    "countedMakersMax": 1,
+    "countedAuthorsMax": 1,
     "mapIdleWritersMax": 3,
     "sendBufferBytes": 5736,
-    "answerLinksMax": 4,
+    "answerConnectionsMax": 4,
     "forgottenStreamsMax": 2
   },
   "network": {

@@ -49,7 +49,7 @@ function bytesOfComparison(one: Ids, other: Ids, prefix: string, digits: 0 | 1 |
   const answers = parts.map((part) => {
     const [requester, owner] = [one, other].map((ids) => ids.filter((id) => id.startsWith(part)));
     if (requester === undefined || owner === undefined || `${requester}` === `${owner}`) return 0;
-    const isNamed = digits === 0 || owner.length <= PEER_LIMITS.namedMessagesMax;
+    const isNamed = digits === 0 || owner.length <= PEER_LIMITS.idsPerRepairMax;
     return isNamed
       ? bytesOfExchange(owner, requester, part)
       : bytesOfComparison(owner, requester, part, digits);
@@ -64,13 +64,13 @@ function bytesOfExchange(owner: Ids, requester: Ids, prefix: string): number {
   const [held, known] = [new Set(owner), new Set(requester)];
   const lacked = owner.filter((id) => !known.has(id));
   const offered = requester.filter((id) => !held.has(id));
-  const holding = chunksOf(owner, PEER_LIMITS.namedMessagesMax);
+  const holding = chunksOf(owner, PEER_LIMITS.idsPerRepairMax);
   return total([
     ...(holding.length === 0 ? [[]] : holding).map((ids) =>
       sizeOf({ kind: 'holding', ...range, prefix, ids }),
     ),
-    ...chunksOf(lacked, PEER_LIMITS.namedMessagesMax).map((ids) => sizeOf({ kind: 'wanted', ids })),
-    ...chunksOf(offered, PEER_LIMITS.namedMessagesMax).flatMap((ids) => [
+    ...chunksOf(lacked, PEER_LIMITS.idsPerRepairMax).map((ids) => sizeOf({ kind: 'wanted', ids })),
+    ...chunksOf(offered, PEER_LIMITS.idsPerRepairMax).flatMap((ids) => [
       sizeOf({ kind: 'offered', ids }),
       sizeOf({ kind: 'wanted', ids }),
     ]),

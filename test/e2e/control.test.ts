@@ -106,7 +106,7 @@ test('files in any encoding, standard input and 16 MiB arrive unchanged', async 
     Buffer.from(`\ufeff${text}`),
     Buffer.from(text, 'latin1'),
     Buffer.from(`\ufeff${text}`, 'utf16le'),
-    Buffer.alloc(LIMITS.contentBytesMax, Buffer.from([0, 255, 10])),
+    Buffer.alloc(LIMITS.largeMessageBytesMax, Buffer.from([0, 255, 10])),
   ];
   await startPeer(6001);
   await startPeer(6002, '--topic files');
@@ -244,7 +244,7 @@ test('a monitor that is not read is disconnected, and the peer goes on', async (
   await startPeer(6001);
   const monitor = session.start('hearsay monitor --json | sleep 300');
   await expect.poll(() => monitor.stderr).toContain('watching');
-  writeFileSync(join(session.folder, 'file'), Buffer.alloc(LIMITS.contentBytesMax));
+  writeFileSync(join(session.folder, 'file'), Buffer.alloc(LIMITS.largeMessageBytesMax));
   const log = join(session.folder, session.localize('logs/peerlog_6001.txt'));
   const publish = async () => {
     await expectRun('hearsay publish --file file', 1, 'no neighbor');

@@ -6,11 +6,8 @@
  * The name contains the unit, and the comment gives the reason for the value. Tests use smaller
  * values; users never need to change them.
  *
- * Plan files of the simulator can set each limit by its name, so a name never changes. Some names
- * are therefore older than the terms in their comments. In names and in logs, a *link* is a
- * connection, a *visitor* an unidentified connection, a *maker* an author, a *stranger* an unlisted
- * peer, an *errand* a message to a classic peer, a *quick look* a fast probe, and a *sweep* a
- * seed's probe without a report. *Shut out* means banned.
+ * Plan files of the simulator can set each limit by its name. If you rename or remove a limit, add
+ * a row to simulator/src/migrations/former-limits.ts.
  *
  * A *burst* is the amount that a rate limit allows at once. An *unidentified* connection belongs to
  * no neighbor and no registered peer. When a list is full, the node refuses the newest entry or
@@ -28,9 +25,9 @@ export const LIMITS = {
    * may be the beginning of `…:5001`. This is several times the delay of a LAN, and too short for a
    * classic program to notice.
    */
-  stillnessMs: 150,
+  validTextSilenceMs: 150,
   /** Milliseconds of silence after which an invalid text without a line end is dropped. */
-  unfinishedMs: 5_000,
+  invalidTextSilenceMs: 5_000,
   /**
    * Characters of an unknown message that the log quotes. Of a message that is too long, incomplete
    * or not text, the log quotes only the first 64 bytes.
@@ -45,9 +42,9 @@ export const LIMITS = {
    * Burst of log records for each event that A13 requires (registrations, dead-node reports and
    * their outcomes), and for incoming neighbors. Ten thousand peers can join at once.
    */
-  wantedRecordsMax: 10_000,
+  requiredRecordsMax: 10_000,
   /** Such records per second after the burst: 25 kB, less than 3 GB per day. */
-  wantedRecordsPerSecondMax: 100,
+  requiredRecordsPerSecondMax: 100,
 
   // Log file and screen
 
@@ -57,36 +54,36 @@ export const LIMITS = {
    */
   outputQueueBytesMax: 16_777_216,
   /** Milliseconds for which log lines are batched: not noticeable with `tail -f`. */
-  gatheredLinesMs: 50,
+  logBatchMs: 50,
   /** Milliseconds to write the last lines before the process ends. A pager may never read them. */
-  lastLinesMs: 2_000,
+  logFlushMs: 2_000,
 
   // Connections
 
   /** Connections of a seed: the registrations of all listed peers, and unidentified clients. */
-  seedLinksMax: 104_096,
+  seedConnectionsMax: 104_096,
   /** Connections of a seed that do not belong to a listed peer. */
-  seedVisitorLinksMax: 4_096,
+  seedUnidentifiedMax: 4_096,
   /** Connections of a peer: neighbors, seeds, and a class of clients that connect at once. */
-  peerLinksMax: 1_024,
+  peerConnectionsMax: 1_024,
   /**
    * Bytes queued for one slow connection, not counting the message that filled its socket. Further
    * messages are dropped, and counted as `lost` in the status record. An unidentified connection
    * has no queue.
    */
-  linkQueueBytesMax: 1_048_576,
+  sendQueueBytesMax: 1_048_576,
   /** Bytes above which forwarded messages are dropped; the rest is for the node's own messages. */
-  linkQueueRelayedBytesMax: 786_432,
+  sendQueueRelayedBytesMax: 786_432,
   /** Bytes queued for all connections: sixty full queues. */
   nodeQueueBytesMax: 67_108_864,
   /** Bytes in all queues above which forwarded messages are dropped. */
   nodeQueueRelayedBytesMax: 50_331_648,
   /** Milliseconds until a client must send its first bytes; a user of `nc` has to type them. */
-  firstWordMs: 60_000,
+  firstBytesMs: 60_000,
   /** Milliseconds for which a new silent connection is not evicted. */
-  wordlessSparedMs: 1_000,
+  evictionGraceMs: 1_000,
   /** Milliseconds of silence after which an unidentified connection is closed. */
-  visitorSilenceMs: 300_000,
+  unidentifiedSilenceMs: 300_000,
   /**
    * Milliseconds to open a connection, including the TLS handshake. One lost SYN costs a second.
    */
@@ -106,15 +103,15 @@ export const LIMITS = {
   /** Milliseconds for which a node with TLS then counts as overloaded. */
   overloadMs: 3_000,
   /** Concurrent connect requests or probes of an overloaded node. */
-  slowHandshakesMax: 1,
+  overloadHandshakesMax: 1,
   /** Milliseconds for the other side to read the last bytes and close a connection. */
   lingerMs: 2_000,
   /**
    * Closed connections that still wait for the other side. Beyond this, the oldest is destroyed.
    */
-  lingeringLinksMax: 1_024,
+  lingeringConnectionsMax: 1_024,
   /** Bytes up to which a chunk is handled at once, ahead of the connections that send a lot. */
-  briefBytesMax: 4_096,
+  smallChunkBytesMax: 4_096,
   /** Bytes of a larger chunk that are handled in one turn; a classic list fits. */
   sliceBytesMax: 16_384,
   /**
@@ -128,14 +125,14 @@ export const LIMITS = {
   /** Peers on a seed's list, about a kilobyte each, and on a peer's merged list. */
   peersMax: 100_000,
   /** Peers in one list message. If more are listed, each peer gets a sample. */
-  namedPeersMax: 1_000,
+  peersPerListMax: 1_000,
   /**
    * Burst of lists per connection. A peer without enough neighbors asks after 250 ms, 500 ms, 1 s,
    * then every 1.5 s (minus up to 20 percent), and starts again when it loses neighbors.
    */
-  listsAtOnceMax: 10,
+  listRequestsMax: 10,
   /** Lists per connection and second after the burst. Further requests are dropped. */
-  listsPerSecondMax: 4,
+  listRequestsPerSecondMax: 4,
   /**
    * Milliseconds for a seed's probe to connect, and as long again for the answer. A listed peer has
    * `dialMs` to accept the connection.
@@ -151,7 +148,7 @@ export const LIMITS = {
   // Data files
 
   /** Milliseconds between two attempts to write a data file after an error. */
-  saveAgainMs: 1_000,
+  saveRetryMs: 1_000,
   /** Characters of changes that wait for such an attempt. More need a rewrite of the whole file. */
   unsavedCharactersMax: 16_777_216,
   /**
@@ -166,17 +163,17 @@ export const LIMITS = {
    * Milliseconds before a lost seed is dialed again, varied by 20 percent. The pause is doubled
    * each time up to the next value, and is reset when another seed answers.
    */
-  seedPauseMs: 1_000,
-  seedPauseMsMax: 30_000,
+  seedBackoffMs: 1_000,
+  seedBackoffMsMax: 30_000,
   /** Milliseconds for a seed to answer a registration or a list request. */
   registerAnswerMs: 3_000,
   /** Milliseconds between two messages to a classic seed, which would read them as one. */
   classicSpacingMs: 200,
   /**
    * Milliseconds between refreshes with too few neighbors, once the pause has grown from
-   * `refreshFirstMs`. This is also the first backoff of a full candidate.
+   * `refreshBackoffMs`. This is also the first backoff of a full candidate.
    */
-  refreshFewMs: 1_500,
+  refreshBackoffMsMax: 1_500,
   /** Liveness intervals between refreshes with enough neighbors. */
   refreshIntervals: 5,
   /** Seeds in a config file. */
@@ -204,9 +201,9 @@ export const LIMITS = {
    * Burst of new messages from all unlisted peers together: ten seconds of normal traffic. Classic
    * neighbors count here, since they use a new connection for each message.
    */
-  strangerMessagesMax: 500,
+  unlistedMessagesMax: 500,
   /** Such messages per second after the burst: a classic network of 250 peers. */
-  strangerMessagesPerSecondMax: 50,
+  unlistedMessagesPerSecondMax: 50,
   /**
    * New messages per second from one neighbor, after a burst of `neighborMessagesMax`: about what
    * the message list is sized for.
@@ -220,7 +217,7 @@ export const LIMITS = {
    * Pairs of author and neighbor for which a peer keeps a rate limit with `--transport udp`. Each
    * pair has the limit of `ownMessagesMax` and `ownMessagesPerSecondMax`.
    */
-  countedMakersMax: 4_096,
+  countedAuthorsMax: 4_096,
   /** Current and past neighbors for which a peer keeps a rate limit: far more than is normal. */
   countedNeighborsMax: 1_024,
   /** Messages stored with text and connections, about 2 MB. Neighbors can request them. */
@@ -240,7 +237,7 @@ export const LIMITS = {
    * to this long between two retransmissions, and two windows of data take about as long at
    * 64 kbit/s.
    */
-  patienceMs: 120_000,
+  congestionGraceMs: 120_000,
 
   // Data for the next run
 
@@ -255,7 +252,7 @@ export const LIMITS = {
    * Bytes of the `--known-peers` file. A third of this holds `rememberedMessagesMax` messages. The
    * file is rewritten whenever a third has been appended, and then keeps at most a third.
    */
-  memoryFileBytesMax: 69_206_016,
+  knownPeersFileBytesMax: 69_206_016,
   /** The highest accepted message number: the largest safe integer of a float64. */
   messageNumberMax: Number.MAX_SAFE_INTEGER,
 
@@ -311,7 +308,7 @@ export const LIMITS = {
    */
   streamWindowBytes: 524_288,
   /** Bytes of a large message. Peers hold it in memory. */
-  contentBytesMax: 16_777_216,
+  largeMessageBytesMax: 16_777_216,
 } as const;
 
 /** The names of a table, with any values. */

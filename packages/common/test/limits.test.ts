@@ -25,24 +25,24 @@ describe('limits are consistent', () => {
   });
 
   test('the backoff for a lost seed starts below its maximum', () => {
-    expect(LIMITS.seedPauseMs).toBeLessThan(LIMITS.seedPauseMsMax);
+    expect(LIMITS.seedBackoffMs).toBeLessThan(LIMITS.seedBackoffMsMax);
   });
 
   test('a quote is shorter than a message, and a send queue holds many messages', () => {
     expect(LIMITS.quotedCharactersMax).toBeLessThan(LIMITS.messageBytesMax);
-    expect(LIMITS.linkQueueBytesMax).toBeGreaterThan(100 * LIMITS.messageBytesMax);
+    expect(LIMITS.sendQueueBytesMax).toBeGreaterThan(100 * LIMITS.messageBytesMax);
   });
 
   test('the pause that ends a message is shorter than all answer timeouts', () => {
-    const { stillnessMs, unfinishedMs, probeMs, registerAnswerMs } = LIMITS;
-    for (const waitMs of [unfinishedMs, probeMs, registerAnswerMs]) {
-      expect(waitMs).toBeGreaterThan(2 * stillnessMs);
+    const { validTextSilenceMs, invalidTextSilenceMs, probeMs, registerAnswerMs } = LIMITS;
+    for (const waitMs of [invalidTextSilenceMs, probeMs, registerAnswerMs]) {
+      expect(waitMs).toBeGreaterThan(2 * validTextSilenceMs);
     }
   });
 
   test('invalid bytes are dropped before a silent connection is closed, and that before an idle one', () => {
-    expect(LIMITS.unfinishedMs).toBeLessThan(LIMITS.firstWordMs);
-    expect(LIMITS.firstWordMs).toBeLessThan(LIMITS.visitorSilenceMs);
+    expect(LIMITS.invalidTextSilenceMs).toBeLessThan(LIMITS.firstBytesMs);
+    expect(LIMITS.firstBytesMs).toBeLessThan(LIMITS.unidentifiedSilenceMs);
   });
 
   test('dialing survives one lost SYN, which costs a second', () => {
@@ -50,8 +50,8 @@ describe('limits are consistent', () => {
   });
 
   test('a seed has room for connections of all listed peers and of unidentified clients', () => {
-    expect(LIMITS.seedLinksMax).toBeGreaterThanOrEqual(
-      LIMITS.peersMax + LIMITS.seedVisitorLinksMax,
+    expect(LIMITS.seedConnectionsMax).toBeGreaterThanOrEqual(
+      LIMITS.peersMax + LIMITS.seedUnidentifiedMax,
     );
   });
 

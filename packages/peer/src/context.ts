@@ -41,7 +41,7 @@ export function createContext(
   const { runtime, timers, connections, lookups, health, log, random, limits, self } = node;
   const isClosed = closedBy(settings) !== undefined;
   const knownKeys = new KnownKeys({ log, limits, isClosed, ...keys });
-  const ways = new BoundedMap<NodeId, Way>(limits.namedPeersMax);
+  const ways = new BoundedMap<NodeId, Way>(limits.peersPerListMax);
   connections.identityMismatch = ({ from, fingerprint }) =>
     ways.has(from) && knownKeys.isInUse(fingerprint)
       ? undefined
@@ -63,7 +63,7 @@ export function createContext(
     selfId: formatAddress(self),
     banList: new BanList(runtime, limits),
     knownKeys,
-    connectFailures: new BoundedMap(limits.namedPeersMax),
+    connectFailures: new BoundedMap(limits.peersPerListMax),
     ways,
     peerStore: keys.peerStore,
   };

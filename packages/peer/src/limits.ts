@@ -7,16 +7,16 @@ import type { Limits, LimitsOf } from '@hearsay/common/limits';
 export const PEER_LIMITS = {
   // Seeds and registration
 
-  /** Bytes of a peer list from a seed: `namedPeersMax` IPv6 addresses and the receiver's own. */
+  /** Bytes of a peer list from a seed: `peersPerListMax` IPv6 addresses and the receiver's own. */
   listBytesMax: 50_000,
   /**
    * Milliseconds of the longest pause if the seed is too busy for a TLS handshake. It is shorter,
    * so that the lists are complete soon after the overload.
    */
-  busySeedPauseMsMax: 8_000,
+  busySeedBackoffMsMax: 8_000,
   /**
    * Milliseconds for the rest of a classic seed's list. Its pieces follow closely, but one that
-   * starts inside an address is only read after `unfinishedMs`.
+   * starts inside an address is only read after `invalidTextSilenceMs`.
    */
   classicListMs: 10_000,
   /** Pieces of a classic seed's list. They are limited because each piece copies the list. */
@@ -35,9 +35,9 @@ export const PEER_LIMITS = {
   reachedByAnyMs: 80_000,
   /**
    * Milliseconds before the first refresh with too few neighbors; doubled each time up to
-   * `refreshFewMs`.
+   * `refreshBackoffMsMax`.
    */
-  refreshFirstMs: 250,
+  refreshBackoffMs: 250,
   /** Dead-peer reports that are kept while no seed can be reached. */
   reportsPendingMax: 64,
 
@@ -74,30 +74,31 @@ export const PEER_LIMITS = {
    * The pause is doubled each time up to the next value, which is short because a place may become
    * free at any time.
    */
-  candidateRestMs: 5_000,
-  candidateRestMsMax: 30_000,
+  candidateBackoffMs: 5_000,
+  candidateBackoffMsMax: 30_000,
   /**
    * Milliseconds before a load balancer is asked for further members. The pause doubles up to
-   * `candidateRestMs`, and begins so short because peers that start together form separate groups.
+   * `candidateBackoffMs`, and begins so short because peers that start together form separate
+   * groups.
    */
-  wayFirstMs: 50,
+  balancerBackoffMs: 50,
   /** Probes in a row that may all lead back to this peer, before it takes itself to be alone. */
-  wayProbesMax: 8,
+  balancerProbesMax: 8,
   /**
    * Milliseconds of the longest backoff for a neighbor that was lost before it had answered a
    * liveness request and stayed connected for an interval. Such a neighbor only blocks a place.
    */
-  unprovenRestMsMax: 300_000,
+  unprovenBackoffMsMax: 300_000,
   /**
    * Consecutive connections to a neighbor that may break within an interval before it is removed.
    */
-  brokenLinksMax: 3,
+  brokenConnectionsMax: 3,
   /**
    * Milliseconds between two probes of a neighbor whose connection has closed, with `--detect
    * fast`. Three refusals then rule out a brief failure, and all seeds know of a death within a
    * second.
    */
-  quickLookPauseMs: 100,
+  fastProbePauseMs: 100,
   /**
    * The same pause after a hang-up, and the wait before a live peer dials back. Six hang-ups leave
    * that peer a quarter of a second to connect, and a death is still known within a second.
@@ -111,24 +112,24 @@ export const PEER_LIMITS = {
    */
   repeatedRefusalMs: 1_750,
   /** Burst of fast probes, which equals the default maximum number of neighbors. */
-  quickLooksMax: 64,
+  fastProbesMax: 64,
   /**
    * Fast probes per second after the burst, so that short-lived peers cannot flood the log. Further
    * deaths are found by the regular liveness requests.
    */
-  quickLooksPerSecondMax: 4,
+  fastProbesPerSecondMax: 4,
   /** Candidates with a backoff that are remembered. */
-  candidatesRestingMax: 4_096,
+  candidateBackoffsMax: 4_096,
   /** Milliseconds for which lost neighbors are retried, one per interval. This heals partitions. */
   lostNeighborMs: 3_600_000,
   /** Lost neighbors that are remembered in order to be retried. */
   lostNeighborsMax: 64,
   /** Messages queued for one classic neighbor; each needs its own connection. */
-  errandsPerNeighborMax: 64,
+  classicQueueMax: 64,
   /** Forwarded messages in that queue. The rest of it is for the peer's own messages. */
-  errandsRelayedPerNeighborMax: 48,
+  classicQueueRelayedMax: 48,
   /** Concurrent connections to one classic neighbor, which starts a thread for each. */
-  errandsAtOnceMax: 4,
+  classicConnectionsMax: 4,
 
   // Gossip
 
@@ -153,19 +154,19 @@ export const PEER_LIMITS = {
   /** Such offences that are forgiven per second. */
   offencesPerSecondMax: 1,
   /** Milliseconds of a ban; doubled each time up to the next value. */
-  shutOutMs: 60_000,
-  shutOutMsMax: 3_600_000,
+  banMs: 60_000,
+  banMsMax: 3_600_000,
   /** Hashes in the message list: 1,000 per second for the window and the clock skew. */
-  digestsMax: 1_048_576,
+  messageHashesMax: 1_048_576,
   /**
    * Texts of the newest messages, sometimes twice as many, to recognize copies without hashing.
    * Copies arrive soon, and few texts stay in the CPU cache.
    */
   recentTextsMin: 1_024,
   /** Burst of indirect probes for neighbors that cannot reach a peer themselves. */
-  inquiriesMax: 64,
+  indirectProbesMax: 64,
   /** Indirect probes per second after the burst; each needs a connection. */
-  inquiriesPerSecondMax: 2,
+  indirectProbesPerSecondMax: 2,
   /** Liveness intervals by which witnesses can delay a report, as many as the default strikes. */
   suspicionIntervals: 3,
   /**
@@ -180,11 +181,11 @@ export const PEER_LIMITS = {
   /** Milliseconds before a message counts as missing: it may still be on its way. */
   repairSettleMs: 5_000,
   /** Message IDs in one repair message, as many as fit. */
-  namedMessagesMax: 50,
+  idsPerRepairMax: 50,
   /** Burst of messages sent to one neighbor for repair: twice all that are stored. */
-  handedMessagesMax: 8_192,
+  repairedMessagesMax: 8_192,
   /** Such messages per second after the burst: a tenth of `neighborMessagesPerSecondMax`. */
-  handedMessagesPerSecondMax: 100,
+  repairedMessagesPerSecondMax: 100,
   /** Burst of comparisons that are answered; each reads all stored messages. */
   comparisonRequestsMax: 200,
   /** Comparisons per second after the burst: far more than repair after a partition needs. */
@@ -193,7 +194,7 @@ export const PEER_LIMITS = {
    * Comparisons that a new peer has forwarded and remembers, two per neighbor. The same number is
    * accepted as a burst from one neighbor, then one per `repairSettleMs`.
    */
-  passedRequestsMax: 128,
+  forwardedComparisonsMax: 128,
 
   // Liveness in a mesh
 

@@ -65,7 +65,7 @@ export function preparePeer(values: PeerValues, start: PeerStart): PeerOptions {
 function commandRules(values: PeerValues, start: PeerStart): Partial<PeerSettings> {
   const { seeds, neighbors = [], connect = [], limits = LIMITS } = start;
   // Seeds and clients need connections too.
-  const neighborsMax = Math.min(neighborsMaxOf(values), Math.ceil(limits.peerLinksMax / 2));
+  const neighborsMax = Math.min(neighborsMaxOf(values), Math.ceil(limits.peerConnectionsMax / 2));
   // With fixed neighbors the peer connects to all of them, and looks for no others.
   const wanted = seeds !== undefined || connect.length > 0 ? values.neighborsMin : 1;
   // In these modes people type, so automatic messages are sent only on request. They also go on

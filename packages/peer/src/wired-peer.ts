@@ -67,7 +67,7 @@ export abstract class WiredPeer extends BaseNode {
     const { runtime, random, self, peerStore } = options;
     const settings = completeSettings(options.settings ?? {});
     const limits = limitsFor(settings, withDefaults(PEER_LIMITS, options.limits ?? LIMITS));
-    super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
+    super(runtime, limits, limits.peerConnectionsMax, settings.livenessIntervalMs);
     const { timers, connections, lookups, health, log, networkGate } = this;
     const node = { runtime, timers, connections, lookups, health, log, random, limits, self };
     const context = createContext(node, settings, {

@@ -22,13 +22,13 @@ describe('listBytesMax: a list from a seed', () => {
   });
 });
 
-describe('peerLinksMax: unlisted peers at a peer', () => {
+describe('peerConnectionsMax: unlisted peers at a peer', () => {
   test.each([
     ['below', 4, 0],
     ['at', 5, 0],
     ['above', 8, 3],
   ])('%s the limit, the connections that were silent longest are evicted', (_, count, evicted) => {
-    const cluster = new TestCluster({ seeds: 1, limits: { peerLinksMax: 6 } });
+    const cluster = new TestCluster({ seeds: 1, limits: { peerConnectionsMax: 6 } });
     new ScriptedListener(cluster.simulator, '127.0.0.1:5001', hearsaySeed());
     const peer = cluster.startPeer();
     cluster.simulator.run({ forMs: 100 });
@@ -51,8 +51,11 @@ test('leaveMs: a peer that leaves ends after exactly that time', () => {
   expect(peer.hasExited).toBe(true);
 });
 
-test('seedPauseMs, seedPauseMsMax: pauses for an unavailable seed double up to the limit', () => {
-  const cluster = new TestCluster({ seeds: 1, limits: { seedPauseMs: 100, seedPauseMsMax: 800 } });
+test('seedBackoffMs, seedBackoffMsMax: pauses for an unavailable seed double up to the limit', () => {
+  const cluster = new TestCluster({
+    seeds: 1,
+    limits: { seedBackoffMs: 100, seedBackoffMsMax: 800 },
+  });
   const peer = cluster.startPeer();
   cluster.simulator.run({ forMs: 10_000 });
   const pauses = recordsOf(peer, 'seed-lost').map(({ retryMs }) => retryMs);

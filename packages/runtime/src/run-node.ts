@@ -168,7 +168,7 @@ class NodeRun {
       this.setup = await orExit(this.setup.role, move.setUp());
     };
     const startAgain = () => this.startNode().then(() => this.openControl());
-    return new NodeMover({ canMove, leave, startAgain }, this.setup.limits.refreshFewMs);
+    return new NodeMover({ canMove, leave, startAgain }, this.setup.limits.refreshBackoffMsMax);
   }
 
   private async openControl(): Promise<void> {
@@ -274,12 +274,12 @@ class NodeRun {
     process.exit(0);
   }
 
-  /** Resolves when all output has been written, or after `lastLinesMs`. */
+  /** Resolves when all output has been written, or after `logFlushMs`. */
   private async flushOutput(): Promise<void> {
     const errors = new Promise((resolve) => process.stderr.write('', resolve));
     const lines = Promise.all([this.log?.close(), this.screen.flushed(), errors]);
     // This timer also keeps the process alive. Otherwise Node could exit here with code 0 after a
     // crash.
-    await Promise.race([lines, elapsed(this.setup.limits.lastLinesMs)]);
+    await Promise.race([lines, elapsed(this.setup.limits.logFlushMs)]);
   }
 }

@@ -125,13 +125,13 @@ describe('a file that is refused and not changed', () => {
     expect(refusal()).toBe('FILE: this is not a file: name another with --known-peers');
   });
 
-  test('one larger than memoryFileBytesMax', () => {
+  test('one larger than knownPeersFileBytesMax', () => {
     open();
     const { size } = statSync(path);
-    expect(refusal({ memoryFileBytesMax: size - 1 })).toBe(
+    expect(refusal({ knownPeersFileBytesMax: size - 1 })).toBe(
       `FILE: larger than ${size - 1} bytes: name another with --known-peers`,
     );
-    expect(open({ memoryFileBytesMax: size }).peers).toEqual([]);
+    expect(open({ knownPeersFileBytesMax: size }).peers).toEqual([]);
   });
 
   test('one that another process is writing, but not if its process ID was reused', async () => {
@@ -162,9 +162,9 @@ describe('a file that is refused and not changed', () => {
 describe('a growing file', () => {
   afterEach(() => void vi.useRealTimers());
 
-  test('is rewritten after a third of memoryFileBytesMax was appended, and keeps that third', () => {
-    const memoryFileBytesMax = 30_000;
-    const store = open({ memoryFileBytesMax });
+  test('is rewritten after a third of knownPeersFileBytesMax was appended, and keeps that third', () => {
+    const knownPeersFileBytesMax = 30_000;
+    const store = open({ knownPeersFileBytesMax });
     store.savePeer(one);
     store.savePeer(two);
     store.removePeer(one.id);
@@ -172,10 +172,10 @@ describe('a growing file', () => {
       store.saveMessage(messageOfNow(n));
       return statSync(path).size;
     });
-    expect(Math.max(...sizes)).toBeLessThan(memoryFileBytesMax);
-    const next = open({ memoryFileBytesMax });
+    expect(Math.max(...sizes)).toBeLessThan(knownPeersFileBytesMax);
+    const next = open({ knownPeersFileBytesMax });
     const numbers = next.messages.map(({ hash }) => Number(hash));
-    expect(numbers.length).toBeGreaterThan(memoryFileBytesMax / 3 / 100);
+    expect(numbers.length).toBeGreaterThan(knownPeersFileBytesMax / 3 / 100);
     expect(numbers).toEqual(numbers.map((_, index) => 1_000 - numbers.length + index));
     expect([next.peers, warnings]).toEqual([[two], []]);
   });
@@ -198,7 +198,7 @@ describe('a growing file', () => {
   });
 
   test('that was replaced meanwhile is not touched, which is reported once; the peer continues', () => {
-    const store = open({ memoryFileBytesMax: 3_000 });
+    const store = open({ knownPeersFileBytesMax: 3_000 });
     writeFileSync(`${path}.mine`, 'mine');
     renameSync(`${path}.mine`, path);
     for (let n = 0; n < 100; n += 1) store.saveMessage(messageOfNow(n));

@@ -43,7 +43,7 @@ export interface SpawnedNodeOptions {
 }
 
 /** Limits of a node whose last lines and bytes the test reads, however busy the machine is. */
-export const patientLimits = { lastLinesMs: 60_000, lingerMs: 60_000 };
+export const patientLimits = { logFlushMs: 60_000, lingerMs: 60_000 };
 
 /** Starts a node, which is killed when the test ends. */
 export function spawnNode(behaviour: Behaviour, options: SpawnedNodeOptions = {}): SpawnedNode {

@@ -10,8 +10,8 @@ export const SEED_LIMITS = {
   /** Bytes of a peer list for a classic peer, which reads 10,240 bytes once. */
   classicListBytesMax: 10_240,
   /**
-   * `registered` records per address and second, after a burst of `linksPerPeerMax`. The status
-   * record counts all registrations.
+   * `registered` records per address and second, after a burst of `connectionsPerPeerMax`. The
+   * status record counts all registrations.
    */
   registeredRecordsPerSecondMax: 1,
   /**
@@ -30,35 +30,35 @@ export const SEED_LIMITS = {
    * Registration connections per advertised address: its own, and a newer one after a restart.
    * With more, the second-oldest is closed.
    */
-  linksPerPeerMax: 2,
+  connectionsPerPeerMax: 2,
   /**
    * Milliseconds for the answer of a listed peer that has not been reported, so that one packet may
    * be lost. This is less than the two seconds within which a new report must be decided.
    */
-  sweepAnswerMs: 1_500,
+  routineProbeAnswerMs: 1_500,
   /**
    * Milliseconds for a reported classic peer. Many of these programs get slower with each
    * connection and take seconds. A dead one refuses the connection at once.
    */
-  slowAnswerMs: 5_000,
+  classicAnswerMs: 5_000,
   /** Milliseconds before retrying a probe that failed because the seed had no resources. */
-  probeAgainMs: 1_000,
+  probeRetryMs: 1_000,
   /** Milliseconds for a new peer to start listening and answer the dial-back. */
   dialBackMs: 20_000,
   /** Milliseconds before the dial-back is repeated; doubled each time up to the next value. */
   dialBackPauseMs: 250,
   dialBackPauseMsMax: 4_000,
   /** Consecutive probes that a listed, unreported peer may miss before it is removed. */
-  sweepStrikesMax: 3,
+  routineProbeStrikesMax: 3,
   /** Milliseconds after an answered probe in which further reports do not start a new probe. */
   refutedMs: 500,
   /** Reports on one peer that wait for the same probe. */
-  accusationsMax: 64,
+  waitingReportsMax: 64,
   /**
    * Milliseconds after a report without a port during which further ones for that IP are refused.
    * All peers at the IP have just been probed.
    */
-  inquiryRestMs: 2_000,
+  portlessReportPauseMs: 2_000,
   /**
    * Milliseconds after a removal during which a report without a port may still mean that peer. In
    * the assignment, all neighbors find a death within four intervals of 13 s.
@@ -67,7 +67,7 @@ export const SEED_LIMITS = {
   /** Milliseconds for another seed to identify itself by an answer. */
   seedAnswerMs: 1_500,
   /** Reports queued for another seed until it is connected and its kind is known. */
-  forwardsMax: 256,
+  forwardedReportsMax: 256,
 
   // Majority decisions and the data file
 

@@ -108,7 +108,13 @@ export class Seed extends BaseNode {
 
   constructor(private readonly options: SeedOptions) {
     const limits = withDefaults(SEED_LIMITS, options.limits ?? LIMITS);
-    super(options.runtime, limits, limits.seedLinksMax, limits.probeMs, limits.seedVisitorLinksMax);
+    super(
+      options.runtime,
+      limits,
+      limits.seedConnectionsMax,
+      limits.probeMs,
+      limits.seedUnidentifiedMax,
+    );
     const { runtime, random, self, seeds, majority } = options;
     this.settings = { ...seedDefaults, ...options.settings };
     const { timers, connections, lookups, health, log } = this;
@@ -244,8 +250,8 @@ export class Seed extends BaseNode {
   /** Logs the first registration over a connection, which from now on belongs to the peer. */
   private attach(connection: Connection, peer: RegisteredPeer, message: string): void {
     const listRate = new TokenBucket(
-      this.context.limits.listsAtOnceMax,
-      this.context.limits.listsPerSecondMax,
+      this.context.limits.listRequestsMax,
+      this.context.limits.listRequestsPerSecondMax,
     );
     connection.handler = {
       messageReceived: (_, text) => this.onMessage(connection, text, { peer, listRate }),

@@ -35,19 +35,19 @@ describe('A12: the seed removes a peer that is reported dead and does not answer
     expect(harness.removals).toEqual([`${one} reported`]);
   });
 
-  test('slowAnswerMs: a paused classic one later, because many classic peers are slow', () => {
+  test('classicAnswerMs: a paused classic one later, because many classic peers are slow', () => {
     const harness = new SeedHarness();
     const peer = harness.join(one, 'bare');
     harness.run(1_000);
     peer.pause();
     harness.report(one);
-    harness.run(harness.limits.slowAnswerMs - 50);
+    harness.run(harness.limits.classicAnswerMs - 50);
     peer.resume();
     harness.run(1_000);
     expect(harness.refusals).toEqual([`${one} it answers ${reporter}`]);
     peer.pause();
     harness.report(one);
-    harness.run(harness.limits.slowAnswerMs + 20);
+    harness.run(harness.limits.classicAnswerMs + 20);
     expect(harness.removals).toEqual([`${one} reported`]);
   });
 
@@ -70,7 +70,7 @@ describe('A12: the seed removes a peer that is reported dead and does not answer
     const { harness, peers } = harnessWithPeers([one]);
     peers[0]?.kill();
     harness.connectAndSend(report);
-    harness.run(harness.limits.stillnessMs + 20);
+    harness.run(harness.limits.validTextSilenceMs + 20);
     expect(harness.removals).toEqual([`${one} reported`]);
   });
 
@@ -305,7 +305,7 @@ describe('A15: a seed cannot be used to flood a peer', () => {
     ['below', 63, 0],
     ['at', 64, 0],
     ['above', 70, 6],
-  ])('accusationsMax: %s the limit', (_, count, refused) => {
+  ])('waitingReportsMax: %s the limit', (_, count, refused) => {
     const { harness, peers } = harnessWithPeers([one]);
     peers[0]?.pause();
     const client = harness.connectAndSend('');

@@ -8,7 +8,7 @@ test('a list for a classic peer has the size that classic programs read at once'
 });
 
 test("the pause that ends a message is shorter than the timeout of another seed's answer", () => {
-  expect(SEED_LIMITS.seedAnswerMs).toBeGreaterThan(2 * LIMITS.stillnessMs);
+  expect(SEED_LIMITS.seedAnswerMs).toBeGreaterThan(2 * LIMITS.validTextSilenceMs);
 });
 
 test('the backoff of a dial-back starts below its maximum, which is below its timeout', () => {

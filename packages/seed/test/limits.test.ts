@@ -204,7 +204,7 @@ describe('a flood leaves a real peer registered and served', () => {
     harness.run(1_100);
     expectServed(harness, peer);
     expect(harness.records('seed-status').at(-1)?.links).toBeGreaterThan(1_000);
-    harness.run(harness.limits.firstWordMs + 2_000);
+    harness.run(harness.limits.firstBytesMs + 2_000);
     expect(harness.records('seed-status').at(-1)?.links).toBeLessThan(10);
   });
 
@@ -213,8 +213,8 @@ describe('a flood leaves a real peer registered and served', () => {
     ['connections of garbage', 'garbage\n'],
     ['half a registration', '127.0.0.1'],
     ['false reports', `Dead Node:${one}:1700000000.5:127.0.0.1:6099\n`],
-  ])('of more %s than seedLinksMax', (_, text) => {
-    const harness = new SeedHarness({ limits: { seedLinksMax: 40 } });
+  ])('of more %s than seedConnectionsMax', (_, text) => {
+    const harness = new SeedHarness({ limits: { seedConnectionsMax: 40 } });
     const peer = harness.join(one);
     const flood = Array.from({ length: 200 }, () => {
       harness.run(1);
@@ -226,10 +226,10 @@ describe('a flood leaves a real peer registered and served', () => {
     expect(harness.removals).toEqual([]);
   });
 
-  test('of more false registrations than seedLinksMax, held open and repeated', {
+  test('of more false registrations than seedConnectionsMax, held open and repeated', {
     tags: 'slow',
   }, () => {
-    const harness = new SeedHarness({ limits: { seedLinksMax: 40 } });
+    const harness = new SeedHarness({ limits: { seedConnectionsMax: 40 } });
     const peer = harness.join(one);
     harness.run(10_000);
     for (let port = 1; port <= 400; port += 1) {
@@ -248,8 +248,8 @@ describe('a flood leaves a real peer registered and served', () => {
     ['below', 39, 0],
     ['at', 40, 0],
     ['above', 41, 1],
-  ])('seedLinksMax: %s the limit', (_, count, evicted) => {
-    const harness = new SeedHarness({ limits: { seedLinksMax: 40 } });
+  ])('seedConnectionsMax: %s the limit', (_, count, evicted) => {
+    const harness = new SeedHarness({ limits: { seedConnectionsMax: 40 } });
     const connections = Array.from({ length: count }, () => harness.connectAndSend(''));
     harness.run(10);
     expect(harness.records('evicted')).toHaveLength(evicted);

@@ -5,7 +5,7 @@ import { SeedHarness } from './seed-harness.js';
 const one = '127.0.0.1:6001';
 
 describe('A13: log records that unknown nodes can cause are limited, and the rest is counted', () => {
-  const limits = { wantedRecordsMax: 100, wantedRecordsPerSecondMax: 10 };
+  const limits = { requiredRecordsMax: 100, requiredRecordsPerSecondMax: 10 };
   const reported = 'Dead Node:127.0.0.1:6055:1700000000.5:127.0.0.1:6099\n';
 
   test.each<[string, string, readonly EventName[]]>([
@@ -63,14 +63,14 @@ describe('A13: log records that unknown nodes can cause are limited, and the res
       harness.run(10);
     }
     harness.run(1_000);
-    const { linksPerPeerMax } = harness.limits;
-    expect(harness.records('registered').length).toBeLessThanOrEqual(linksPerPeerMax + 6);
-    expect(harness.records('registered').length).toBeGreaterThanOrEqual(linksPerPeerMax + 4);
+    const { connectionsPerPeerMax } = harness.limits;
+    expect(harness.records('registered').length).toBeLessThanOrEqual(connectionsPerPeerMax + 6);
+    expect(harness.records('registered').length).toBeGreaterThanOrEqual(connectionsPerPeerMax + 4);
     expect(harness.records('seed-status').at(-1)?.registrations).toBe(501);
     expect(harness.records('evicted').length).toBeLessThanOrEqual(20 * 6);
     const written = harness.records('registered').length + harness.records('evicted').length;
     const counted = harness.records('dropped-more').reduce((sum, { count }) => sum + count, 0);
-    const evictions = 501 - linksPerPeerMax;
+    const evictions = 501 - connectionsPerPeerMax;
     expect(written + counted).toBe(501 + evictions);
   });
 });
@@ -100,16 +100,16 @@ describe('registeredRecordsPerSecondMax: of one address that is registered again
     ['at twice', 1_000, 2],
   ])('%s the limit: after %i ms so many more are logged', (_, afterMs, count) => {
     const harness = new SeedHarness({ limits: { registeredRecordsPerSecondMax: 2 } });
-    const { linksPerPeerMax } = harness.limits;
+    const { connectionsPerPeerMax } = harness.limits;
     const announce = (times: number) => {
       for (let n = 0; n < times; n += 1) harness.connectAndSend(`${one}\n`);
     };
-    announce(linksPerPeerMax + 1);
+    announce(connectionsPerPeerMax + 1);
     harness.run(10);
-    expect(harness.records('registered')).toHaveLength(linksPerPeerMax);
+    expect(harness.records('registered')).toHaveLength(connectionsPerPeerMax);
     harness.run(afterMs - 10);
     announce(count + 1);
     harness.run(10);
-    expect(harness.records('registered')).toHaveLength(linksPerPeerMax + count);
+    expect(harness.records('registered')).toHaveLength(connectionsPerPeerMax + count);
   });
 });

@@ -55,17 +55,19 @@ describe('Membership: periodic probes', () => {
     ['killed', (peer: ScriptedPeer) => peer.kill()],
     ['stopped', (peer: ScriptedPeer) => peer.pause()],
   ])(
-    'one that was %s is removed after sweepStrikesMax missed probes, an interval apart, not before',
+    'one that was %s is removed after routineProbeStrikesMax missed probes, an interval apart, not before',
     (_, end) => {
       const harness = new SeedHarness({ settings });
       const peer = harness.join(one);
       end(peer);
-      const { sweepStrikesMax, sweepAnswerMs } = harness.limits;
+      const { routineProbeStrikesMax, routineProbeAnswerMs } = harness.limits;
       // The first probe comes after a whole interval, each other at least 0.8 intervals later.
-      harness.run(10_000 + (sweepStrikesMax - 1) * 8_000 - 10);
+      harness.run(10_000 + (routineProbeStrikesMax - 1) * 8_000 - 10);
       expect(harness.removals).toEqual([]);
       harness.run(
-        sweepStrikesMax * (12_000 + sweepAnswerMs) + 100 - (10_000 + (sweepStrikesMax - 1) * 8_000),
+        routineProbeStrikesMax * (12_000 + routineProbeAnswerMs) +
+          100 -
+          (10_000 + (routineProbeStrikesMax - 1) * 8_000),
       );
       expect(harness.removals).toEqual([`${one} silent`]);
       expect(peer.connection?.ended).toBe(true);
@@ -75,23 +77,26 @@ describe('Membership: periodic probes', () => {
   test.each([
     ['below', -20, []],
     ['above', 20, [`${one} silent`]],
-  ])('one without a report against it has more time to answer: %s sweepAnswerMs', (_, by, gone) => {
-    const begin = () => {
-      const harness = new SeedHarness({ settings, limits: { sweepStrikesMax: 1 } });
-      return { harness, peer: harness.join(one) };
-    };
-    // The same random numbers each time, so that a first run shows the time of the probe.
-    const rehearsal = begin();
-    rehearsal.harness.runUntil(() => rehearsal.peer.requests.length === 2);
-    const askedMs = rehearsal.peer.requests[1]?.atMs as number;
-    const { harness, peer } = begin();
-    harness.run(askedMs - 10 - harness.simulator.nowMs);
-    peer.pause();
-    harness.run(10 + harness.limits.sweepAnswerMs + by);
-    peer.resume();
-    harness.run(100);
-    expect(harness.removals).toEqual(gone);
-  });
+  ])(
+    'one without a report against it has more time to answer: %s routineProbeAnswerMs',
+    (_, by, gone) => {
+      const begin = () => {
+        const harness = new SeedHarness({ settings, limits: { routineProbeStrikesMax: 1 } });
+        return { harness, peer: harness.join(one) };
+      };
+      // The same random numbers each time, so that a first run shows the time of the probe.
+      const rehearsal = begin();
+      rehearsal.harness.runUntil(() => rehearsal.peer.requests.length === 2);
+      const askedMs = rehearsal.peer.requests[1]?.atMs as number;
+      const { harness, peer } = begin();
+      harness.run(askedMs - 10 - harness.simulator.nowMs);
+      peer.pause();
+      harness.run(10 + harness.limits.routineProbeAnswerMs + by);
+      peer.resume();
+      harness.run(100);
+      expect(harness.removals).toEqual(gone);
+    },
+  );
 
   test.each([1, 2, 3, 4, 5])(
     'one that missed two probes and answers the third stays, and its misses are forgotten: %i',

@@ -90,7 +90,7 @@ test('A15: a seed that lacks the resources for a probe removes no peer; it probe
   expect(limitedRuntime.events('removed')).toMatchObject([{ reason: 'reported' }]);
 });
 
-describe('probeAgainMs: a seed that lacked resources', () => {
+describe('probeRetryMs: a seed that lacked resources', () => {
   test.each([
     ['below', -1, 1],
     ['at', 0, 2],
@@ -105,7 +105,7 @@ describe('probeAgainMs: a seed that lacked resources', () => {
       }),
     ).toBe(true);
     limitedRuntime.failRefusedDials();
-    limitedRuntime.simulator.run({ forMs: SEED_LIMITS.probeAgainMs + moreMs });
+    limitedRuntime.simulator.run({ forMs: SEED_LIMITS.probeRetryMs + moreMs });
     expect(limitedRuntime.refusedCount).toBe(tries);
   });
 });

@@ -70,14 +70,14 @@ describe('the groups of a long list', () => {
   });
 });
 
-describe('namedPeersMax, sampledPeersMax: a seed', () => {
+describe('peersPerListMax, sampledPeersMax: a seed', () => {
   const ids = Array.from({ length: 24 }, (_, n) => `127.0.0.1:${6_001 + n}`);
 
   test.each([
     ['at', 24, 24],
     ['above', 10, 8],
-  ])('with as many peers as a list holds, or more (%s the limit)', (_, namedPeersMax, most) => {
-    const harness = new SeedHarness({ limits: { namedPeersMax, sampledPeersMax: 8 } });
+  ])('with as many peers as a list holds, or more (%s the limit)', (_, peersPerListMax, most) => {
+    const harness = new SeedHarness({ limits: { peersPerListMax, sampledPeersMax: 8 } });
     const peers = ids.map((id) => harness.join(id));
     const lists = peers.map(({ connection }) => {
       const before = connection?.received.length ?? 0;
@@ -91,7 +91,7 @@ describe('namedPeersMax, sampledPeersMax: a seed', () => {
     expect(lists.map((list) => list.at(-1))).toEqual(ids);
     harness.run(1_000);
     const status = harness.records('seed-status').at(-1);
-    expect(status?.peers).toEqual(ids.slice(0, namedPeersMax));
+    expect(status?.peers).toEqual(ids.slice(0, peersPerListMax));
     expect(status?.listed).toBe(most === 24 ? undefined : 24);
   });
 });
@@ -100,9 +100,9 @@ test.each([
   ['at', 5, 0],
   ['above', 6, 1],
 ])(
-  'seedVisitorLinksMax: %s the limit of visitors the registered peers stay connected',
+  'seedUnidentifiedMax: %s the limit of visitors the registered peers stay connected',
   (_, count, evicted) => {
-    const harness = new SeedHarness({ limits: { seedVisitorLinksMax: 5 } });
+    const harness = new SeedHarness({ limits: { seedUnidentifiedMax: 5 } });
     const peers = ['127.0.0.1:6001', '127.0.0.1:6002'].map((id) => harness.join(id));
     harness.run(10);
     const unidentified = Array.from({ length: count }, () => harness.connectAndSend(''));

@@ -71,7 +71,7 @@ describe('A12, A15: a report without a port about several peers is one report', 
     expect(harness.refusals).toEqual([]);
   });
 
-  test('during the probes, and inquiryRestMs after them, further ones are refused with a short reason', () => {
+  test('during the probes, and portlessReportPauseMs after them, further ones are refused with a short reason', () => {
     const { harness, peers } = harnessWithPeers(3);
     peers[2]?.pause();
     for (let n = 0; n < 4; n += 1) harness.connectAndSend(report);
@@ -82,7 +82,7 @@ describe('A12, A15: a report without a port about several peers is one report', 
     harness.run(10);
     expect(harness.refusals.at(-1)).toBe(refused);
     expect(peers[0]?.requests).toHaveLength(2);
-    harness.run(harness.limits.inquiryRestMs);
+    harness.run(harness.limits.portlessReportPauseMs);
     peers[0]?.kill();
     harness.connectAndSend(report);
     harness.run(1_000);
@@ -93,13 +93,13 @@ describe('A12, A15: a report without a port about several peers is one report', 
     ['below', -1, 'the peers at this IP were just probed'],
     ['at', 0, '3 of 3 peers at this IP answered'],
     ['above', 1, '3 of 3 peers at this IP answered'],
-  ])('inquiryRestMs after the probes, %s the limit: %i ms', (_, moreMs, reason) => {
+  ])('portlessReportPauseMs after the probes, %s the limit: %i ms', (_, moreMs, reason) => {
     const { harness } = harnessWithPeers(3);
     const second = harness.connectAndSend('');
     harness.connectAndSend(report);
     harness.runUntil(() => harness.refusals.length === 1);
     // A message takes a millisecond to arrive.
-    harness.run(harness.limits.inquiryRestMs + moreMs - 1);
+    harness.run(harness.limits.portlessReportPauseMs + moreMs - 1);
     second.send(report);
     harness.run(100);
     expect(harness.refusals).toEqual([
@@ -108,8 +108,8 @@ describe('A12, A15: a report without a port about several peers is one report', 
     ]);
   });
 
-  test('accusationsMax reports of Hearsay nodes wait for the next probes, and more are refused', () => {
-    const { harness, peers } = harnessWithPeers(3, { limits: { accusationsMax: 2 } });
+  test('waitingReportsMax reports of Hearsay nodes wait for the next probes, and more are refused', () => {
+    const { harness, peers } = harnessWithPeers(3, { limits: { waitingReportsMax: 2 } });
     harness.connectAndSend(report.replace('\n', ':Hearsay/1\n').repeat(4));
     harness.run(100);
     expect(harness.refusals).toEqual([
@@ -117,7 +117,7 @@ describe('A12, A15: a report without a port about several peers is one report', 
       `${ip} 3 of 3 peers at this IP answered ${ip}`,
     ]);
     peers[1]?.kill();
-    harness.run(3 * harness.limits.inquiryRestMs);
+    harness.run(3 * harness.limits.portlessReportPauseMs);
     expect(harness.removals).toEqual([`${ip}:6002 reported`]);
     expect(harness.refusals.slice(2)).toEqual([`${ip}:6002 already removed ${ip}`]);
   });
@@ -159,7 +159,7 @@ describe('A12, A15: a report without a port about several peers is one report', 
     harness.run(1_000);
     expect(harness.removals.slice(1)).toEqual([`${ip}:6002 reported`]);
     expect(harness.refusals).toEqual([]);
-    harness.run(harness.limits.inquiryRestMs);
+    harness.run(harness.limits.portlessReportPauseMs);
     harness.join(`${ip}:6004`).kill();
     harness.connectAndSend(report);
     harness.run(2_000);

@@ -98,7 +98,7 @@ describe.each([
   function flooded(rng: number) {
     const harness = new SeedHarness({
       rng,
-      limits: { wantedRecordsMax: 1_000_000 },
+      limits: { requiredRecordsMax: 1_000_000 },
       settings: { probeIntervalMs: 5_000 },
     });
     const listedPeers = Array.from({ length: 20 }, (_, n) => harness.join(`127.0.0.1:${6001 + n}`));

@@ -22,7 +22,7 @@ describe('A2, A4: a registration is answered with the list at once, in the same 
     const client = harness.connectAndSend('127.0.0.1:600');
     harness.run(100);
     client.send('1');
-    harness.run(harness.limits.stillnessMs - 1);
+    harness.run(harness.limits.validTextSilenceMs - 1);
     expect(client.received).toBe('');
     harness.run(5);
     expect(client.received).toBe('127.0.0.1:6001,127.0.0.1:6001');
@@ -49,7 +49,7 @@ describe('A2, A4: a registration is answered with the list at once, in the same 
       client.send(byte);
       harness.run(20);
     }
-    harness.run(harness.limits.stillnessMs);
+    harness.run(harness.limits.validTextSilenceMs);
     expect(client.received).toBe(received);
     expect(harness.records('registered').map(({ peer }) => peer)).toEqual([one]);
   });
@@ -85,7 +85,7 @@ describe('Classic peers at a seed', () => {
     const harness = new SeedHarness();
     const client = harness.connectAndSend('UPDATE:127.0.0.1:6001:0');
     const user = harness.connectAndSend('what?\n');
-    harness.run(harness.limits.unfinishedMs + 200);
+    harness.run(harness.limits.invalidTextSilenceMs + 200);
     expect([client.ended, user.ended]).toEqual([true, false]);
     expect(harness.records('dropped')).toHaveLength(2);
   });
@@ -263,7 +263,7 @@ describe('linksPerPeerMax', () => {
   });
 
   test('registrations of all listed peers by others leave places for other peers', () => {
-    const harness = new SeedHarness({ limits: { seedLinksMax: 40 } });
+    const harness = new SeedHarness({ limits: { seedConnectionsMax: 40 } });
     const peers = Array.from({ length: 12 }, (_, n) => harness.join(`127.0.0.1:${6001 + n}`));
     for (let round = 0; round < 3; round += 1) {
       for (const { id } of peers) harness.register(id);
@@ -292,7 +292,7 @@ describe('lists are long, and a request for one is short', () => {
     ['below', 9, 0],
     ['at', 10, 0],
     ['above', 30, 20],
-  ])('listsAtOnceMax: %s the limit; further requests are dropped', (_, count, dropped) => {
+  ])('listRequestsMax: %s the limit; further requests are dropped', (_, count, dropped) => {
     const harness = new SeedHarness();
     const peer = harness.join(one);
     peer.connection?.send(`${one}\n`.repeat(count));
@@ -305,17 +305,17 @@ describe('lists are long, and a request for one is short', () => {
     expect(harness.records('seed-status').at(-1)?.dropped).toBe(dropped);
   });
 
-  test('listsPerSecondMax: after that so many per second are answered, for each connection', () => {
+  test('listRequestsPerSecondMax: after that so many per second are answered, for each connection', () => {
     const harness = new SeedHarness();
     const peer = harness.join(one);
     for (let n = 0; n < 200; n += 1) {
       peer.connection?.send(`${one}\n`);
       harness.run(50);
     }
-    const { listsAtOnceMax, listsPerSecondMax } = harness.limits;
+    const { listRequestsMax, listRequestsPerSecondMax } = harness.limits;
     const lists = (peer.connection?.received.split('\n').length ?? 0) - 2;
-    expect(lists).toBeGreaterThanOrEqual(listsAtOnceMax + 10 * listsPerSecondMax - 2);
-    expect(lists).toBeLessThanOrEqual(listsAtOnceMax + 10 * listsPerSecondMax + 1);
+    expect(lists).toBeGreaterThanOrEqual(listRequestsMax + 10 * listRequestsPerSecondMax - 2);
+    expect(lists).toBeLessThanOrEqual(listRequestsMax + 10 * listRequestsPerSecondMax + 1);
     expect(harness.register(one).received).toBe(`${one}\n`);
   });
 

@@ -305,16 +305,19 @@ describe('Membership: another seed that is unavailable does no harm', () => {
     ['below', 3],
     ['at', 4],
     ['above', 9],
-  ])('forwardsMax: reports wait for a seed that answers slowly, %s the limit', (_, waiting) => {
-    const harness = new SeedHarness({ seeds, limits: { forwardsMax: 4 } });
-    const otherSeed = classicSeed(harness, '127.0.0.1:5002');
-    reportDeadPeers(harness, 1);
-    harness.run(20);
-    const reports = reportDeadPeers(harness, waiting, 6_101);
-    harness.run(5_000);
-    const marked = reports.slice(0, 4).map((each) => `Dead Node:${each}:Hearsay/1\n`);
-    expect(otherSeed.texts.slice(1)).toEqual(marked);
-  });
+  ])(
+    'forwardedReportsMax: reports wait for a seed that answers slowly, %s the limit',
+    (_, waiting) => {
+      const harness = new SeedHarness({ seeds, limits: { forwardedReportsMax: 4 } });
+      const otherSeed = classicSeed(harness, '127.0.0.1:5002');
+      reportDeadPeers(harness, 1);
+      harness.run(20);
+      const reports = reportDeadPeers(harness, waiting, 6_101);
+      harness.run(5_000);
+      const marked = reports.slice(0, 4).map((each) => `Dead Node:${each}:Hearsay/1\n`);
+      expect(otherSeed.texts.slice(1)).toEqual(marked);
+    },
+  );
 });
 
 describe('three real seeds', () => {

@@ -68,8 +68,8 @@ export function publishRefusal(
   }
   if (content.length === 0 && options.topic === undefined)
     return invalid('the text is empty: give at least one character, or publish it on a topic');
-  if (bytes > limits.contentBytesMax) {
-    const limit = exactBytesText(limits.contentBytesMax);
+  if (bytes > limits.largeMessageBytesMax) {
+    const limit = exactBytesText(limits.largeMessageBytesMax);
     const remedy = 'compress or split it, or offer it as a file with --share';
     const message = `the message has ${bytes} bytes, but the limit is ${limit}: ${remedy}`;
     return refusal('TEXT_TOO_LONG', message);

@@ -33,7 +33,7 @@ export const SERVICE_LIMITS = {
   /** Milliseconds between two warnings that other members cannot connect to this peer. */
   unreachableWarningMs: 600_000,
   /** Former members that a peer names when the lists differ: those that have ended last. */
-  toldFormerMembersMax: 64,
+  sentFormerMembersMax: 64,
   /** Milliseconds for which a member that is dead or has left stays on the list. */
   formerMemberMs: 3_600_000,
   /**
@@ -72,9 +72,9 @@ export const SERVICE_LIMITS = {
   /** Messages that wait for a verdict; further ones are refused. */
   validatedMessagesMax: 1_024,
   /** Rejected messages after which their sender is slowed to one message a second. */
-  slowingMessagesMax: 5,
+  rejectionsUntilThrottle: 5,
   /** Rejected messages after which their sender is banned. */
-  rejectedMessagesMax: 10,
+  rejectionsUntilBan: 10,
   /** Milliseconds without a rejected message after which a sender is forgiven. */
   rejectionMs: 60_000,
 
@@ -97,7 +97,7 @@ export const SERVICE_LIMITS = {
   /** Bytes of the latest messages that a subscriber in a mesh retains besides their author. */
   spareBytesMax: 4_194_304,
   /** Bytes of `--retention-size` above which it also leaves room for the messages on their way. */
-  roomyRetentionBytes: 33_554_432,
+  largeRetentionBytes: 33_554_432,
   /** Milliseconds without progress after which a publisher no longer waits for a neighbor. */
   stallMs: 2_000,
   /** Milliseconds for which one slow neighbor may hold up a publisher and its other neighbors. */
@@ -111,8 +111,8 @@ export const SERVICE_LIMITS = {
   /** Milliseconds for which an author leaves nothing out after a neighbor has asked for all. */
   wholeBatchesMs: 2_000,
   /** Milliseconds for a source to catch up with another neighbor; doubled up to the next value. */
-  sourcePatienceMs: 500,
-  sourcePatienceMsMax: 8_000,
+  sourceTimeoutMs: 500,
+  sourceTimeoutMsMax: 8_000,
   /**
    * Milliseconds for which the gap of an author that has ended waits for a silent member, which may
    * hold the messages. This outlasts a false death and the new connection after it.
@@ -124,7 +124,7 @@ export const SERVICE_LIMITS = {
    */
   relayWaitMs: 60_000,
   /** Milliseconds for repair to bring a numbered line that a classic program has not forwarded. */
-  holeMs: 35_000,
+  missingLineMs: 35_000,
   /** Numbered lines of one stream that wait for an earlier one: as many as repair can bring. */
   earlyMessagesMax: 4_096,
   /** Streams whose positions a peer remembers. Beyond this, it forgets the one idle longest. */
@@ -148,7 +148,7 @@ export const SERVICE_LIMITS = {
   /** Topics that a `pass` counts at once. More would outweigh the data, and wait for the tick. */
   passedTopicsMax: 32,
   /** Bytes per second from which a source counts as working. 16 MiB then take five minutes. */
-  contentBytesPerSecondMin: 65_536,
+  sourceBytesPerSecondMin: 65_536,
 
   // Shared maps
 
@@ -196,7 +196,7 @@ export const SERVICE_LIMITS = {
   /** Bytes of one part of these. A part fits into a frame, even in Base64. */
   requestPartBytes: 122_880,
   /** Peers that are dialed at once to send them answers. */
-  answerLinksMax: 256,
+  answerConnectionsMax: 256,
   /** Milliseconds until a request or an answer also takes a detour: TCP has resent it by then. */
   detourMs: 250,
   /** Remembered groups of 30 request numbers, so that no copy runs. Older ones are refused. */

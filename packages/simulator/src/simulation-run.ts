@@ -290,7 +290,7 @@ export class SimulationRun {
       if (classic) {
         const checks = components.map((one) => agent.sendFinalTexts(cluster.servicePartsOf(one)));
         // A peer may wait for the beginning of a stream, and then for the messages before the text.
-        const textMs = 2 * cluster.limits.holeMs + finalMessageMs;
+        const textMs = 2 * cluster.limits.missingLineMs + finalMessageMs;
         yield { withinMs: textMs, unmet: () => checks.flatMap((check) => check()) };
       }
       if (endsHere) return;

@@ -21,7 +21,7 @@ interface Owner {
 }
 
 const owners: Owner[] = [
-  { owner: 'common', table: LIMITS, plan: {}, changed: { namedPeersMax: 1 } },
+  { owner: 'common', table: LIMITS, plan: {}, changed: { peersPerListMax: 1 } },
   { owner: 'the seed', table: SEED_LIMITS, plan: {}, changed: { unlistedPeersMax: 1 } },
   { owner: 'the peer', table: PEER_LIMITS, plan: {}, changed: { gossipSettleMs: 900 } },
   {

@@ -129,5 +129,5 @@ test('shrinking without any runs returns the original plan', async () => {
 
 test('a plan with queries has room for a long answer and a receipt on each connection', () => {
   // This random seed draws a queue of 2,105 bytes, which one answer fills.
-  expect(randomPlan(17_062_820).limits.linkQueueBytesMax).toBeGreaterThan(4_000);
+  expect(randomPlan(17_062_820).limits.sendQueueBytesMax).toBeGreaterThan(4_000);
 });

@@ -65,7 +65,7 @@ export function isRoutineReason(reason: string): boolean {
 export class OperatorEvents {
   private readonly rates = new RateLimiter(1, 1 / 60, LIMITS.countedNeighborsMax);
   /** The last logged failure at each address, or `neighbor`. */
-  private readonly outcomes = new BoundedMap<string, string>(LIMITS.namedPeersMax);
+  private readonly outcomes = new BoundedMap<string, string>(LIMITS.peersPerListMax);
   private readonly gapRate = new TokenBucket(20, 0.1);
   private readonly gaps = new Map<string, RecordOf<'gap'>>();
 

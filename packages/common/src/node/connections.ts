@@ -249,12 +249,12 @@ export class Connections {
 
   /** Whether a full connection may queue more bytes. Unidentified clients get no queue. */
   private canQueue(connection: Connection, bytes: number, isForwarded: boolean): boolean {
-    const { linkQueueBytesMax, linkQueueRelayedBytesMax } = this.limits;
+    const { sendQueueBytesMax, sendQueueRelayedBytesMax } = this.limits;
     const { nodeQueueBytesMax, nodeQueueRelayedBytesMax } = this.limits;
     return (
       connection.evictionClass === 'retained' &&
       connection.sendQueue.bytes + bytes <=
-        (isForwarded ? linkQueueRelayedBytesMax : linkQueueBytesMax) &&
+        (isForwarded ? sendQueueRelayedBytesMax : sendQueueBytesMax) &&
       this.queuedBytes + bytes <= (isForwarded ? nodeQueueRelayedBytesMax : nodeQueueBytesMax)
     );
   }
@@ -320,7 +320,7 @@ export class Connections {
     const isBulk = chunk.length >= bulkBytesMin || decoder.binary !== undefined;
     connection.frameHandler?.chunkReceived(isBulk);
     if (!decoder.isLineFramed || connection.messageEndTimer !== undefined)
-      this.awaitMessageEnd(connection, nowMs + this.limits.stillnessMs);
+      this.awaitMessageEnd(connection, nowMs + this.limits.validTextSilenceMs);
   }
 
   /** Without line ends, only the handler can tell that a text is complete. */
@@ -434,7 +434,7 @@ export class Connections {
   private endBareMessage(connection: Connection, nowMs: number): void {
     const text = connection.decoder.pendingText;
     const isMessage = text !== undefined && decode(text).ok;
-    const giveUpMs = connection.lastActiveMs + this.limits.unfinishedMs;
+    const giveUpMs = connection.lastActiveMs + this.limits.invalidTextSilenceMs;
     if (isMessage || nowMs >= giveUpMs) this.deliver(connection, connection.decoder.take());
     else connection.messageEndTimer?.set(giveUpMs);
   }

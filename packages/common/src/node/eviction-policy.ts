@@ -54,15 +54,15 @@ export class EvictionPolicy<Connection extends Evictable> {
   victimForIncoming(nowMs: number): Connection | undefined {
     const first = this.longestSilent('neverSent');
     const isGraceOver =
-      first !== undefined && first.lastActiveMs + this.limits.wordlessSparedMs <= nowMs;
+      first !== undefined && first.lastActiveMs + this.limits.evictionGraceMs <= nowMs;
     if (isGraceOver) return first;
     return this.longestSilent('unidentified') ?? first ?? this.longestSilentRetained();
   }
 
   /** The monotonic time at which an unidentified connection is closed if it stays silent. */
   silenceEndMs({ lastActiveMs, evictionClass }: Connection): number {
-    const { firstWordMs, visitorSilenceMs } = this.limits;
-    return lastActiveMs + (evictionClass === 'neverSent' ? firstWordMs : visitorSilenceMs);
+    const { firstBytesMs, unidentifiedSilenceMs } = this.limits;
+    return lastActiveMs + (evictionClass === 'neverSent' ? firstBytesMs : unidentifiedSilenceMs);
   }
 
   longestSilent(evictionClass: 'neverSent' | 'unidentified'): Connection | undefined {

@@ -31,7 +31,7 @@ export class FailedHandshakes {
     private readonly log: RateLimitedLog,
     limits: Limits,
   ) {
-    this.timeouts = new BoundedMap(limits.namedPeersMax);
+    this.timeouts = new BoundedMap(limits.peersPerListMax);
   }
 
   /** Why other nodes fail to connect although they reach this node's port, if that is the case. */

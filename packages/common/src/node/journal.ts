@@ -97,7 +97,7 @@ export class JournalWriter {
     if (isSaved) this.unsaved = '';
     this.isFailing = !isSaved;
     this.needsSync = false;
-    if (!isSaved) this.retryTimer.after(this.context.limits.saveAgainMs);
+    if (!isSaved) this.retryTimer.after(this.context.limits.saveRetryMs);
     this.content.finished?.(isSaved);
   }
 }

@@ -28,8 +28,8 @@ export class RateLimitedLog {
     private readonly limits: Limits,
     timers: Timers,
   ) {
-    const { wantedRecordsMax, wantedRecordsPerSecondMax } = limits;
-    this.requiredRates = new RateLimiter(wantedRecordsMax, wantedRecordsPerSecondMax, Infinity);
+    const { requiredRecordsMax, requiredRecordsPerSecondMax } = limits;
+    this.requiredRates = new RateLimiter(requiredRecordsMax, requiredRecordsPerSecondMax, Infinity);
     this.admissionRates = new RateLimiter(1, 1 / 60, limits.countedNeighborsMax);
     this.secondTimer = timers.create(() => {
       this.writtenThisSecond = 0;

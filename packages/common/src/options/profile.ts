@@ -139,7 +139,7 @@ export function topicProblem(topic: unknown, limits: TopicLimits = {}): string |
     return `the topic ${shown(topic)} has an invalid rate: use 0.001 to ${max} messages per second`;
   }
   if (limits.size === undefined || isSize(limits.size)) return undefined;
-  const sizeMax = exactBytesText(LIMITS.contentBytesMax);
+  const sizeMax = exactBytesText(LIMITS.largeMessageBytesMax);
   return `the topic ${shown(topic)} has an invalid size: use 1 byte to ${sizeMax}`;
 }
 

@@ -51,7 +51,7 @@ export function isRate(value: unknown): value is number {
 }
 
 export function isSize(value: unknown): value is number {
-  return isIntegerUpTo(value, LIMITS.contentBytesMax);
+  return isIntegerUpTo(value, LIMITS.largeMessageBytesMax);
 }
 
 export function isIntegerUpTo(value: unknown, max: number): value is number {

@@ -84,11 +84,11 @@ describe('a node requests one wake', () => {
     expect(node.calls.at(-1)).toBe('rang at 100');
     const id = runtime.acceptConnection();
     node.opened(id, incomingInfo(id));
-    expect(runtime.wakeRequests.at(-1)).toBe(100 + LIMITS.firstWordMs);
+    expect(runtime.wakeRequests.at(-1)).toBe(100 + LIMITS.firstBytesMs);
     node.bytesReceived(id, Buffer.from('127.0.0.1:6001'));
-    expect(runtime.wakeRequests.at(-1)).toBe(100 + LIMITS.stillnessMs);
+    expect(runtime.wakeRequests.at(-1)).toBe(100 + LIMITS.validTextSilenceMs);
     node.closed(id);
-    expect(runtime.wakeRequests.at(-1)).toBe(100 + LIMITS.firstWordMs);
+    expect(runtime.wakeRequests.at(-1)).toBe(100 + LIMITS.firstBytesMs);
     const owner = new RecordingHandler();
     owner.onClosed = () => node.timer.set(200);
     const { id: dialed } = node.dial(owner);

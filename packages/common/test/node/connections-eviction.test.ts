@@ -42,7 +42,7 @@ describe('linksMax', () => {
       retained2.id,
       retained1.id,
     ];
-    harness.advance(LIMITS.wordlessSparedMs);
+    harness.advance(LIMITS.evictionGraceMs);
     for (let gone = 1; gone <= order.length; gone += 1) {
       harness.advance(10);
       harness.connections.retain(harness.acceptAndReceive());
@@ -51,11 +51,11 @@ describe('linksMax', () => {
     }
   });
 
-  test('a silent client is safe for wordlessSparedMs if an unidentified one can be evicted', () => {
+  test('a silent client is safe for evictionGraceMs if an unidentified one can be evicted', () => {
     const harness = new ConnectionsHarness({ connectionsMax: 2 });
     const unidentified = harness.acceptAndReceive();
     const silent = harness.accept();
-    harness.advance(LIMITS.wordlessSparedMs - 1);
+    harness.advance(LIMITS.evictionGraceMs - 1);
     const newest = harness.accept();
     expect(harness.closedAmong([unidentified.id, silent])).toEqual([unidentified.id]);
     harness.advance(1);
@@ -134,11 +134,11 @@ describe('linksMax', () => {
   });
 });
 
-describe('firstWordMs', () => {
+describe('firstBytesMs', () => {
   test('limits how long a client may send nothing', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();
-    harness.advance(LIMITS.firstWordMs - 1);
+    harness.advance(LIMITS.firstBytesMs - 1);
     expect(harness.runtime.isClosed(id)).toBe(false);
     harness.advance(1);
     expect(harness.runtime.isClosed(id)).toBe(true);
@@ -153,7 +153,7 @@ describe('firstWordMs', () => {
     const first = harness.accept();
     harness.advance(20_000);
     const second = harness.accept();
-    harness.advance(LIMITS.firstWordMs - 20_000);
+    harness.advance(LIMITS.firstBytesMs - 20_000);
     expect(harness.closedAmong([first, second])).toEqual([first]);
     harness.advance(20_000 - 1);
     expect(harness.closedAmong([second])).toEqual([]);
@@ -164,37 +164,37 @@ describe('firstWordMs', () => {
   test('applies even if an unidentified connection with a later timeout exists', () => {
     const harness = new ConnectionsHarness();
     const unidentified = harness.acceptAndReceive();
-    harness.advance(LIMITS.firstWordMs);
+    harness.advance(LIMITS.firstBytesMs);
     const silent = harness.accept();
-    harness.advance(LIMITS.firstWordMs);
+    harness.advance(LIMITS.firstBytesMs);
     expect(harness.closedAmong([unidentified.id, silent])).toEqual([silent]);
   });
 
   test('ends with the first byte', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();
-    harness.advance(LIMITS.firstWordMs - 1);
+    harness.advance(LIMITS.firstBytesMs - 1);
     harness.receive(id, 'x');
-    harness.advance(LIMITS.firstWordMs);
+    harness.advance(LIMITS.firstBytesMs);
     expect(harness.runtime.isClosed(id)).toBe(false);
   });
 });
 
-describe('visitorSilenceMs', () => {
+describe('unidentifiedSilenceMs', () => {
   test('limits how long an unidentified client may be silent, from its last byte', () => {
     const harness = new ConnectionsHarness();
     const { id } = harness.acceptAndReceive();
-    harness.advance(LIMITS.visitorSilenceMs - 1);
+    harness.advance(LIMITS.unidentifiedSilenceMs - 1);
     harness.receive(id, 'again\n');
-    harness.advance(LIMITS.visitorSilenceMs - 1);
+    harness.advance(LIMITS.unidentifiedSilenceMs - 1);
     expect(harness.runtime.isClosed(id)).toBe(false);
     harness.advance(1);
     expect(harness.runtime.isClosed(id)).toBe(true);
     expect(harness.initialHandler.events.at(-1)).toBe('closed silent');
   });
 
-  test('can be shorter than firstWordMs', () => {
-    const harness = new ConnectionsHarness({ firstWordMs: 1_000, visitorSilenceMs: 100 });
+  test('can be shorter than firstBytesMs', () => {
+    const harness = new ConnectionsHarness({ firstBytesMs: 1_000, unidentifiedSilenceMs: 100 });
     harness.accept();
     harness.advance(500);
     const { id } = harness.acceptAndReceive();
@@ -209,7 +209,7 @@ describe('visitorSilenceMs', () => {
     const retained = harness.acceptAndReceive();
     harness.connections.retain(retained);
     const dialed = harness.dial();
-    harness.advance(100 * LIMITS.visitorSilenceMs);
+    harness.advance(100 * LIMITS.unidentifiedSilenceMs);
     expect(harness.closedAmong([retained.id, dialed.id])).toEqual([]);
   });
 
@@ -221,9 +221,9 @@ describe('visitorSilenceMs', () => {
       harness.acceptAndReceive().id,
       harness.acceptAndReceive().id,
     ];
-    harness.advance(LIMITS.visitorSilenceMs);
+    harness.advance(LIMITS.unidentifiedSilenceMs);
     expect([harness.closedAmong(ids), harness.connections.count]).toEqual([ids, 0]);
-    harness.advance(LIMITS.visitorSilenceMs);
+    harness.advance(LIMITS.unidentifiedSilenceMs);
     expect(harness.timers.nextDueMs()).toBeUndefined();
   });
 });

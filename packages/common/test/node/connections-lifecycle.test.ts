@@ -52,7 +52,7 @@ describe('when the other side ends its stream', () => {
     harness.receive(id, register);
     harness.connections.ended(id);
     expect(harness.initialHandler.events).toEqual([`message ${register}`]);
-    harness.advance(LIMITS.unfinishedMs);
+    harness.advance(LIMITS.invalidTextSilenceMs);
     expect(harness.initialHandler.events).toHaveLength(1);
   });
 
@@ -129,7 +129,7 @@ describe('a closed connection', () => {
     harness.connections.drained(connection.id);
     harness.connections.close(connection);
     expect(harness.connections.send(connection, 'late')).toBe(false);
-    harness.advance(2 * LIMITS.visitorSilenceMs);
+    harness.advance(2 * LIMITS.unidentifiedSilenceMs);
     expect([harness.initialHandler.events, harness.connections.count]).toEqual([before, 0]);
     expect(harness.runtime.calls.get(connection.id)).toEqual(['close']);
   });
@@ -149,7 +149,7 @@ describe('a closed connection', () => {
     other.handler = handler;
     harness.initialHandler.onClosed = () => harness.connections.close(other);
     harness.accept();
-    harness.advance(LIMITS.wordlessSparedMs);
+    harness.advance(LIMITS.evictionGraceMs);
     harness.accept();
     expect([handler.events, harness.connections.count]).toEqual([[], 1]);
   });
@@ -173,11 +173,11 @@ test('closeAll closes all connections without notifying the handlers', () => {
 });
 
 describe('a full connection', () => {
-  function fullConnection(linkQueueBytesMax: number): {
+  function fullConnection(sendQueueBytesMax: number): {
     harness: ConnectionsHarness;
     connection: Connection;
   } {
-    const harness = new ConnectionsHarness({ linkQueueBytesMax });
+    const harness = new ConnectionsHarness({ sendQueueBytesMax });
     const connection = harness.dial();
     harness.runtime.fullConnections.add(connection.id);
     expect(harness.connections.send(connection, 'a')).toBe(true);
@@ -206,7 +206,7 @@ describe('a full connection', () => {
     ['below', 'x'.repeat(8), true],
     ['at', 'x'.repeat(9), true],
     ['above', 'x'.repeat(10), false],
-  ])('with a queue %s linkQueueBytesMax accepts or drops the message', (_, text, isTaken) => {
+  ])('with a queue %s sendQueueBytesMax accepts or drops the message', (_, text, isTaken) => {
     const { harness, connection } = fullConnection(10);
     expect(harness.connections.send(connection, 'b')).toBe(true);
     expect([harness.connections.send(connection, text), harness.connections.lostMessages]).toEqual([
@@ -291,9 +291,9 @@ describe('a full connection', () => {
     ['at', 6, true],
     ['above', 7, false],
   ])(
-    'with a queue %s linkQueueRelayedBytesMax forwards or drops, and still sends own messages',
+    'with a queue %s sendQueueRelayedBytesMax forwards or drops, and still sends own messages',
     (_, size, is) => {
-      const harness = new ConnectionsHarness({ linkQueueRelayedBytesMax: 6, linkQueueBytesMax: 8 });
+      const harness = new ConnectionsHarness({ sendQueueRelayedBytesMax: 6, sendQueueBytesMax: 8 });
       const connection = harness.dial();
       harness.runtime.fullConnections.add(connection.id);
       harness.connections.send(connection, 'a');

@@ -5,14 +5,14 @@ import { ConnectionsHarness, RecordingHandler } from './connections-harness.js';
 
 const register = '127.0.0.1:6001';
 
-describe('stillnessMs', () => {
+describe('validTextSilenceMs', () => {
   test('is the pause after which an unterminated message is complete', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();
     harness.receive(id, '127.0.0.1:50');
-    harness.advance(LIMITS.stillnessMs - 1);
+    harness.advance(LIMITS.validTextSilenceMs - 1);
     harness.receive(id, '01');
-    harness.advance(LIMITS.stillnessMs - 1);
+    harness.advance(LIMITS.validTextSilenceMs - 1);
     expect(harness.initialHandler.events).toEqual([]);
     harness.advance(1);
     expect(harness.initialHandler.events).toEqual(['message 127.0.0.1:5001']);
@@ -22,10 +22,10 @@ describe('stillnessMs', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();
     harness.receive(id, 'Dead Node:127.0.0.1:6001:17');
-    harness.advance(10 * LIMITS.stillnessMs);
+    harness.advance(10 * LIMITS.validTextSilenceMs);
     harness.receive(id, '00000000.1:127.0.0.1');
     expect(harness.initialHandler.events).toEqual([]);
-    harness.advance(LIMITS.stillnessMs);
+    harness.advance(LIMITS.validTextSilenceMs);
     expect(harness.initialHandler.events).toEqual([
       'message Dead Node:127.0.0.1:6001:1700000000.1:127.0.0.1',
     ]);
@@ -35,7 +35,7 @@ describe('stillnessMs', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();
     harness.receive(id, `hello\n${register}`);
-    harness.advance(10 * LIMITS.unfinishedMs);
+    harness.advance(10 * LIMITS.invalidTextSilenceMs);
     expect(harness.initialHandler.events).toEqual(['message hello']);
     harness.receive(id, '\n');
     expect(harness.initialHandler.events).toEqual(['message hello', `message ${register}`]);
@@ -52,11 +52,11 @@ describe('stillnessMs', () => {
   });
 });
 
-describe('unfinishedMs', () => {
+describe('invalidTextSilenceMs', () => {
   test('is the time after which undecodable text is passed to the handler', () => {
     const harness = new ConnectionsHarness();
     harness.receive(harness.accept(), 'half a mess');
-    harness.advance(LIMITS.unfinishedMs - 1);
+    harness.advance(LIMITS.invalidTextSilenceMs - 1);
     expect(harness.initialHandler.events).toEqual([]);
     harness.advance(1);
     expect(harness.initialHandler.events).toEqual(['message half a mess']);
@@ -66,7 +66,7 @@ describe('unfinishedMs', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();
     harness.receive(id, Buffer.from([0xff, 0xfe]));
-    harness.advance(LIMITS.unfinishedMs - 1);
+    harness.advance(LIMITS.invalidTextSilenceMs - 1);
     expect(harness.runtime.records).toEqual([]);
     harness.advance(1);
     const from = `127.0.0.1:${40_000 + id}`;
@@ -187,7 +187,7 @@ describe('an answer', () => {
     harness.initialHandler.onMessage = (connection) => harness.connections.send(connection, 'yes');
     const id = harness.accept();
     harness.receive(id, asked);
-    harness.advance(LIMITS.stillnessMs);
+    harness.advance(LIMITS.validTextSilenceMs);
     expect(harness.runtime.sentTo(id)).toEqual([answered]);
   });
 
@@ -196,7 +196,7 @@ describe('an answer', () => {
     harness.initialHandler.onMessage = (connection) => harness.connections.send(connection, 'yes');
     const id = harness.accept();
     harness.receive(id, register);
-    harness.advance(LIMITS.stillnessMs);
+    harness.advance(LIMITS.validTextSilenceMs);
     harness.receive(id, `${register}\n${register}\n`);
     expect(harness.runtime.sentTo(id)).toEqual(['yes', 'yes\n', 'yes\n']);
   });
@@ -211,7 +211,7 @@ describe('an answer', () => {
 });
 
 test('the parts of a frame stay adjacent in the queue, and count with all their bytes', () => {
-  const harness = new ConnectionsHarness({ linkQueueRelayedBytesMax: 10 });
+  const harness = new ConnectionsHarness({ sendQueueRelayedBytesMax: 10 });
   const { connections, runtime } = harness;
   const connection = harness.dial();
   const frame = [Buffer.from('head'), Buffer.from('body')];

@@ -35,7 +35,7 @@ class RandomHarness extends ConnectionsHarness {
   private numbers = 0;
 
   constructor() {
-    super({ connectionsMax, linkQueueBytesMax: 12, firstWordMs: 100, visitorSilenceMs: 200 });
+    super({ connectionsMax, sendQueueBytesMax: 12, firstBytesMs: 100, unidentifiedSilenceMs: 200 });
     this.initialHandler.onMessage = (connection) =>
       this.tracked.push(new TrackedConnection(connection));
   }

@@ -120,7 +120,7 @@ test('all records that other nodes can cause share the limit', () => {
 });
 
 describe('records required by A13', () => {
-  const { wantedRecordsMax, wantedRecordsPerSecondMax } = LIMITS;
+  const { requiredRecordsMax, requiredRecordsPerSecondMax } = LIMITS;
   const writeReports = (log: RateLimitedLog, count: number) => {
     for (let n = 0; n < count; n += 1)
       log.writeRequired({ event: 'dead-reported', peer: `${n}`, message: 'm', from: 'f' });
@@ -129,37 +129,37 @@ describe('records required by A13', () => {
   test('are written for a whole network at once, even during a flood of invalid messages', () => {
     const { runtime, log, dropMany } = createLog();
     dropMany(5 * perSecond);
-    writeReports(log, wantedRecordsMax);
-    expect(runtime.recordsOf('dead-reported')).toHaveLength(wantedRecordsMax);
+    writeReports(log, requiredRecordsMax);
+    expect(runtime.recordsOf('dead-reported')).toHaveLength(requiredRecordsMax);
   });
 
   test('above the burst are suppressed, counted, and limited per second', () => {
     const { runtime, log, advance } = createLog();
-    writeReports(log, wantedRecordsMax + 7);
-    expect(runtime.recordsOf('dead-reported')).toHaveLength(wantedRecordsMax);
+    writeReports(log, requiredRecordsMax + 7);
+    expect(runtime.recordsOf('dead-reported')).toHaveLength(requiredRecordsMax);
     advance(1_000);
     expect(runtime.recordsOf('dropped-more')).toEqual([{ event: 'dropped-more', count: 7 }]);
     writeReports(log, 1_000);
     expect(runtime.recordsOf('dead-reported')).toHaveLength(
-      wantedRecordsMax + wantedRecordsPerSecondMax,
+      requiredRecordsMax + requiredRecordsPerSecondMax,
     );
     advance(1_000);
     expect(runtime.recordsOf('dropped-more').at(-1)).toEqual({
       event: 'dropped-more',
-      count: 1_000 - wantedRecordsPerSecondMax,
+      count: 1_000 - requiredRecordsPerSecondMax,
     });
   });
 
   test('have one limit per event, so that a flood of one hides no other', () => {
     const { runtime, log } = createLog();
-    writeReports(log, 2 * wantedRecordsMax);
+    writeReports(log, 2 * requiredRecordsMax);
     log.writeRequired({ event: 'removed', peer: 'p', reason: 'reported', listed: 0 });
     expect(runtime.recordsOf('removed')).toHaveLength(1);
   });
 
   test('do not count towards the common limit', () => {
     const { runtime, log, dropMany } = createLog();
-    writeReports(log, 2 * wantedRecordsMax);
+    writeReports(log, 2 * requiredRecordsMax);
     dropMany(perSecond);
     expect(runtime.recordsOf('dropped')).toHaveLength(perSecond);
   });

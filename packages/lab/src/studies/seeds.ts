@@ -1,7 +1,7 @@
 /**
  * The load of the seeds by the size of the network. A seed lists two thirds of the peers here, so
- * its list reaches `namedPeersMax` at 1,500 peers. Up to there the traffic grows with the square of
- * the number of peers. Beyond it, each peer gets a sample.
+ * its list reaches `peersPerListMax` at 1,500 peers. Up to there the traffic grows with the square
+ * of the number of peers. Beyond it, each peer gets a sample.
  */
 
 import { formatNumber } from '@hearsay/common/number-format';

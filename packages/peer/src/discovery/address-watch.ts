@@ -18,7 +18,7 @@ export function watchAddress(context: NodeContext, ip: string, machine: Interfac
   let hasIp = true;
   let lastRemedy: string | undefined;
   const timer = timers.create(() => {
-    timer.aboutAfter(limits.refreshFewMs);
+    timer.aboutAfter(limits.refreshBackoffMsMax);
     // The result is logged at the next check, since the peer may have ended before it arrives.
     void canBind(ip).then((result) => {
       hasIp = result;
@@ -31,7 +31,7 @@ export function watchAddress(context: NodeContext, ip: string, machine: Interfac
       remedy ? { event: 'address-lost', ip, remedy } : { event: 'address-restored', ip },
     );
   });
-  timer.after(limits.refreshFewMs);
+  timer.after(limits.refreshBackoffMsMax);
 }
 
 function remedyFor(lostIp: string, ips: readonly string[]): string {

@@ -19,7 +19,7 @@ export class ListRefresh {
     private readonly events: DiscoveryEvents,
     private readonly registrations: readonly Registration[],
   ) {
-    this.backoff = new Backoff(context.limits.refreshFirstMs, context.limits.refreshFewMs);
+    this.backoff = new Backoff(context.limits.refreshBackoffMs, context.limits.refreshBackoffMsMax);
     this.refreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
     this.earlyRefreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
   }
@@ -43,9 +43,9 @@ export class ListRefresh {
   refreshSoon(): void {
     if (this.earlyRefreshTimer.isSet) return;
     const { runtime, random, limits } = this.context;
-    const soonMs = runtime.monotonicMs() + random.jitter(limits.refreshFirstMs);
+    const soonMs = runtime.monotonicMs() + random.jitter(limits.refreshBackoffMs);
     // Other peers can trigger a refresh, so it comes no sooner than a regular one could.
-    this.earlyRefreshTimer.set(Math.max(soonMs, this.refreshedAtMs + limits.refreshFewMs));
+    this.earlyRefreshTimer.set(Math.max(soonMs, this.refreshedAtMs + limits.refreshBackoffMsMax));
   }
 
   private scheduleRefresh(): void {
@@ -59,7 +59,7 @@ export class ListRefresh {
   private refreshAll(nowMs: number): void {
     if (this.isRefreshing) {
       // Wait for the pending answers. Otherwise two slow seeds could delay the merge forever.
-      this.earlyRefreshTimer.set(nowMs + this.context.limits.refreshFewMs);
+      this.earlyRefreshTimer.set(nowMs + this.context.limits.refreshBackoffMsMax);
     } else {
       this.earlyRefreshTimer.clear();
       this.refreshedAtMs = nowMs;

@@ -19,8 +19,8 @@ export class NeighborLists {
     private readonly discovery: Discovery,
     private readonly neighbors: Neighbors,
   ) {
-    const { strangerMessagesMax, strangerMessagesPerSecondMax } = context.limits;
-    this.answerRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);
+    const { unlistedMessagesMax, unlistedMessagesPerSecondMax } = context.limits;
+    this.answerRate = new TokenBucket(unlistedMessagesMax, unlistedMessagesPerSecondMax);
   }
 
   /** Lists as many neighbors as fit into one message. */

@@ -55,7 +55,7 @@ export class Registration implements ConnectionHandler {
     private readonly location: SeedAddress,
     private readonly discovery: RegistrationEvents,
   ) {
-    this.backoff = new Backoff(context.limits.seedPauseMs, context.limits.seedPauseMsMax);
+    this.backoff = new Backoff(context.limits.seedBackoffMs, context.limits.seedBackoffMsMax);
     this.answerTimer = context.timers.create(() => this.handleLoss('unanswered'));
     this.retryTimer = context.timers.create(() => this.dial());
     this.sendTimer = context.timers.create(() => this.sendPending());
@@ -88,7 +88,7 @@ export class Registration implements ConnectionHandler {
     if (this.state !== 'retrying') return;
     const { runtime, random, limits } = this.context;
     this.backoff.reset();
-    const soonMs = runtime.monotonicMs() + random.jitter(limits.seedPauseMs);
+    const soonMs = runtime.monotonicMs() + random.jitter(limits.seedBackoffMs);
     this.retryTimer.set(Math.min(this.retryTimer.atMs ?? soonMs, soonMs));
   }
 
@@ -232,10 +232,10 @@ export class Registration implements ConnectionHandler {
     this.sendTimer.clear();
     // Pending reports are kept for the next connection. If this one held long, the pause is short.
     const hasHeld =
-      this.state === 'registered' && nowMs - this.registeredAtMs > limits.seedPauseMsMax;
+      this.state === 'registered' && nowMs - this.registeredAtMs > limits.seedBackoffMsMax;
     if (hasHeld) this.backoff.reset();
     const isSeedBusy = reason === 'handshake-timed-out';
-    const longestMs = isSeedBusy ? limits.busySeedPauseMsMax : limits.seedPauseMsMax;
+    const longestMs = isSeedBusy ? limits.busySeedBackoffMsMax : limits.seedBackoffMsMax;
     const retryMs = Math.round(random.jitter(this.backoff.next(longestMs)));
     this.state = 'retrying';
     this.hasFailed = true;

@@ -25,11 +25,11 @@ export class GossipRateLimits {
     private readonly limits: PeerLimits,
     private readonly limitsAuthors = false,
   ) {
-    const { strangerMessagesMax, strangerMessagesPerSecondMax } = limits;
-    const { ownMessagesMax, ownMessagesPerSecondMax, countedMakersMax } = limits;
-    this.unlistedRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);
+    const { unlistedMessagesMax, unlistedMessagesPerSecondMax } = limits;
+    const { ownMessagesMax, ownMessagesPerSecondMax, countedAuthorsMax } = limits;
+    this.unlistedRate = new TokenBucket(unlistedMessagesMax, unlistedMessagesPerSecondMax);
     this.neighborRates = new BoundedMap(limits.countedNeighborsMax);
-    this.authorRates = new RateLimiter(ownMessagesMax, ownMessagesPerSecondMax, countedMakersMax);
+    this.authorRates = new RateLimiter(ownMessagesMax, ownMessagesPerSecondMax, countedAuthorsMax);
   }
 
   /** Whether to accept one more new message. @param sender undefined if it is not a neighbor. */

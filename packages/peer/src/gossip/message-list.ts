@@ -60,7 +60,7 @@ export class MessageList {
   ) {
     this.history = new MessageHistory(limits);
     this.recentNumbers = new SlidingBitSet(2 * limits.recentTextsMin);
-    this.digests = new DigestSet(limits.digestsMax);
+    this.digests = new DigestSet(limits.messageHashesMax);
   }
 
   get size(): number {

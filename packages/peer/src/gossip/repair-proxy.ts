@@ -23,7 +23,7 @@ export class RepairProxy {
   private lastRequester: Neighbor | undefined;
 
   constructor(limits: PeerLimits) {
-    this.pairsByRange = new BoundedMap(limits.passedRequestsMax);
+    this.pairsByRange = new BoundedMap(limits.forwardedComparisonsMax);
     this.messageHolders = new BoundedMap(limits.recentMessagesMax);
   }
 

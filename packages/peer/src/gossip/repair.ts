@@ -137,14 +137,14 @@ export class Repair implements ProtocolExtension {
 
   private createPartner(neighbor: Neighbor): RepairPartner {
     const { timers, limits } = this.context;
-    const { handedMessagesMax, handedMessagesPerSecondMax } = limits;
+    const { repairedMessagesMax, repairedMessagesPerSecondMax } = limits;
     const { comparisonRequestsMax, comparisonRequestsPerSecondMax } = limits;
-    const { passedRequestsMax, repairSettleMs } = limits;
+    const { forwardedComparisonsMax, repairSettleMs } = limits;
     return {
       compareTimer: timers.create(() => this.compare(neighbor)),
-      messageRate: new TokenBucket(handedMessagesMax, handedMessagesPerSecondMax),
+      messageRate: new TokenBucket(repairedMessagesMax, repairedMessagesPerSecondMax),
       comparisonRate: new TokenBucket(comparisonRequestsMax, comparisonRequestsPerSecondMax),
-      forwardRate: new TokenBucket(passedRequestsMax, 1_000 / repairSettleMs),
+      forwardRate: new TokenBucket(forwardedComparisonsMax, 1_000 / repairSettleMs),
       correctedAtMs: Number.NEGATIVE_INFINITY,
     };
   }
@@ -199,7 +199,7 @@ export class Repair implements ProtocolExtension {
       if (sum === sums[digit]) continue;
       const inner = { ...range, prefix: range.prefix + digit.toString(16) };
       const held = this.history.messagesIn(inner, isWithheld);
-      if (held.length > limits.namedMessagesMax) this.sendSums(neighbor, inner);
+      if (held.length > limits.idsPerRepairMax) this.sendSums(neighbor, inner);
       else {
         const ids = held.map(({ hash }) => messageIdOf(hash));
         neighbor.send(encode({ kind: 'holding', ...toWireRange(inner), ids }));
@@ -225,7 +225,7 @@ export class Repair implements ProtocolExtension {
     this.requestMissing(neighbor, holding.ids);
     const ids = own.map(({ hash }) => messageIdOf(hash)).filter((id) => !theirs.has(id));
     // One answer offers a limited number of messages; the next comparison offers the rest.
-    this.sendIds(neighbor, 'offered', ids.slice(0, 2 * this.context.limits.namedMessagesMax));
+    this.sendIds(neighbor, 'offered', ids.slice(0, 2 * this.context.limits.idsPerRepairMax));
   }
 
   private isWithinRate(neighbor: Neighbor): boolean {
@@ -255,9 +255,9 @@ export class Repair implements ProtocolExtension {
   }
 
   private sendIds(neighbor: Neighbor, kind: 'offered' | 'wanted', all: readonly MessageId[]): void {
-    const { namedMessagesMax } = this.context.limits;
-    for (let at = 0; at < all.length; at += namedMessagesMax) {
-      neighbor.send(encode({ kind, ids: all.slice(at, at + namedMessagesMax) }));
+    const { idsPerRepairMax } = this.context.limits;
+    for (let at = 0; at < all.length; at += idsPerRepairMax) {
+      neighbor.send(encode({ kind, ids: all.slice(at, at + idsPerRepairMax) }));
     }
   }
 

@@ -27,8 +27,8 @@ export class FastProbes {
     private readonly suspicions: Suspicions | undefined,
     private readonly peer: LivenessEvents,
   ) {
-    const { quickLooksMax, quickLooksPerSecondMax } = context.limits;
-    this.rate = new TokenBucket(quickLooksMax, quickLooksPerSecondMax);
+    const { fastProbesMax, fastProbesPerSecondMax } = context.limits;
+    this.rate = new TokenBucket(fastProbesMax, fastProbesPerSecondMax);
   }
 
   start(watch: Watch): void {
@@ -38,7 +38,7 @@ export class FastProbes {
     const probe = () => this.probeFast(watch, 0, settings.strikesMax + 1);
     if (!watch.neighbor.isFarInRing) return probe();
     // The adjacent members go first. Otherwise all would find the death, and each tell the others.
-    this.probeAfter(watch, (settings.strikesMax + 3) * limits.quickLookPauseMs, () =>
+    this.probeAfter(watch, (settings.strikesMax + 3) * limits.fastProbePauseMs, () =>
       this.probeAfter(watch, this.randomTurnMs(), probe),
     );
   }
@@ -47,7 +47,7 @@ export class FastProbes {
   private randomTurnMs(): number {
     const { random, limits } = this.context;
     const connected = [...this.neighbors.list()].filter(({ connection }) => connection);
-    return random.fraction() * connected.length * limits.quickLookPauseMs;
+    return random.fraction() * connected.length * limits.fastProbePauseMs;
   }
 
   private probeAfter(watch: Watch, pauseMs: number, step: () => void): void {
@@ -86,7 +86,7 @@ export class FastProbes {
         if (isConfirmed || !this.suspicions?.ask(neighbor)) this.peer.reportDead(neighbor);
       } else if (attemptsLeft > 1) {
         const isHangUp = reason !== 'refused' && counted > 0;
-        const pauseMs = isHangUp ? limits.hangUpPauseMs : limits.quickLookPauseMs;
+        const pauseMs = isHangUp ? limits.hangUpPauseMs : limits.fastProbePauseMs;
         this.probeAfter(watch, pauseMs, () => this.probeFast(watch, strikes, attemptsLeft - 1));
       }
     };

@@ -36,8 +36,8 @@ abstract class IndirectProbes {
     protected readonly context: PeerContext,
     protected readonly extensionName: string,
   ) {
-    const { inquiriesMax, inquiriesPerSecondMax } = context.limits;
-    this.probeRate = new TokenBucket(inquiriesMax, inquiriesPerSecondMax);
+    const { indirectProbesMax, indirectProbesPerSecondMax } = context.limits;
+    this.probeRate = new TokenBucket(indirectProbesMax, indirectProbesPerSecondMax);
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {

@@ -12,8 +12,8 @@ export function livenessLog({ limits, settings, log }: PeerContext): TrafficObse
   // Any node can send requests, so the records are limited. The limit leaves room for the four
   // messages that each neighbor causes in an interval.
   const ofNeighbors = (4 * settings.neighborsMax * 1_000) / settings.livenessIntervalMs;
-  const perSecond = limits.wantedRecordsPerSecondMax + ofNeighbors;
-  const rate = new TokenBucket(limits.wantedRecordsMax, perSecond);
+  const perSecond = limits.requiredRecordsPerSecondMax + ofNeighbors;
+  const rate = new TokenBucket(limits.requiredRecordsMax, perSecond);
   return (way, connection, message) => {
     if (!livenessPattern.test(message)) return;
     const { nodeId } = connection.handler;

@@ -43,7 +43,7 @@ export class CandidatePool {
   ) {
     const { connectRequestsMax, connectRequestsPerSecondMax } = context.limits;
     this.lost = new ReconnectQueue(context.limits);
-    this.rests = new BoundedMap(context.limits.candidatesRestingMax);
+    this.rests = new BoundedMap(context.limits.candidateBackoffsMax);
     this.requestRate = new TokenBucket(connectRequestsMax, connectRequestsPerSecondMax);
     this.retryTimer = context.timers.create(retry);
     this.earlyRetryTimer = context.timers.create(retry);
@@ -91,7 +91,7 @@ export class CandidatePool {
 
   /** Leaves a peer alone for a short time, without counting a failure. */
   pause(id: NodeId): void {
-    this.startRest(id, this.context.limits.candidateRestMs, this.failuresOf(id));
+    this.startRest(id, this.context.limits.candidateBackoffMs, this.failuresOf(id));
   }
 
   /** Tries an address again after this pause, whatever has failed there before. */
@@ -113,7 +113,7 @@ export class CandidatePool {
     recordRefusedBy(this.context, id, reason);
     if (reason === 'duplicate') return this.pause(id);
     // A full peer may accept soon, once it has asked its seeds whether this peer is listed.
-    this.backOff(id, reason === 'full' ? limits.refreshFewMs : limits.candidateRestMs);
+    this.backOff(id, reason === 'full' ? limits.refreshBackoffMsMax : limits.candidateBackoffMs);
   }
 
   /** @param isAlone whether this peer has no neighbors: the other peer may still be starting. */
@@ -131,7 +131,7 @@ export class CandidatePool {
   /** No peer is at this address now. */
   recordAbsence(id: NodeId, isAlone: boolean): void {
     const { limits } = this.context;
-    this.backOff(id, isAlone ? limits.refreshFewMs : limits.candidateRestMs);
+    this.backOff(id, isAlone ? limits.refreshBackoffMsMax : limits.candidateBackoffMs);
   }
 
   /** Counts a further connection of an attempt. @returns whether the rate limit allows it. */
@@ -148,7 +148,7 @@ export class CandidatePool {
     const { runtime, limits } = this.context;
     const rests = ids.flatMap((id) => this.rests.get(id) ?? []);
     for (const rest of rests)
-      rest.untilMs = Math.min(rest.untilMs, rest.sinceMs + limits.candidateRestMs);
+      rest.untilMs = Math.min(rest.untilMs, rest.sinceMs + limits.candidateBackoffMs);
     const lastMs = Math.max(...rests.map(({ untilMs }) => untilMs));
     if (lastMs > runtime.monotonicMs()) this.earlyRetryTimer.set(lastMs);
   }
@@ -160,9 +160,9 @@ export class CandidatePool {
 
   /** A neighbor that never proved itself has only blocked a place, so it is left alone longer. */
   recordLeft({ id, isProven }: Neighbor): void {
-    const { candidateRestMs, unprovenRestMsMax } = this.context.limits;
+    const { candidateBackoffMs, unprovenBackoffMsMax } = this.context.limits;
     if (isProven) this.pause(id);
-    else this.backOff(id, candidateRestMs, unprovenRestMsMax);
+    else this.backOff(id, candidateBackoffMs, unprovenBackoffMsMax);
   }
 
   /** A dead neighbor is retried if it was reachable before, as a partition may have cut it off. */
@@ -178,7 +178,7 @@ export class CandidatePool {
   }
 
   /** Counts a failure, which doubles the pause. */
-  private backOff(id: NodeId, firstMs: number, maxMs = this.context.limits.candidateRestMsMax) {
+  private backOff(id: NodeId, firstMs: number, maxMs = this.context.limits.candidateBackoffMsMax) {
     const failures = this.failuresOf(id);
     this.startRest(id, backoffMs(firstMs, failures, maxMs), failures + 1);
   }

@@ -24,9 +24,9 @@ export class ClassicPeers {
     private readonly context: PeerContext,
     private readonly discovery: Discovery,
   ) {
-    this.requesters = new BoundedMap(context.limits.candidatesRestingMax);
-    this.untagged = new BoundedMap(context.limits.candidatesRestingMax);
-    this.taggedMs = new BoundedMap(context.limits.candidatesRestingMax);
+    this.requesters = new BoundedMap(context.limits.candidateBackoffsMax);
+    this.untagged = new BoundedMap(context.limits.candidateBackoffsMax);
+    this.taggedMs = new BoundedMap(context.limits.candidateBackoffsMax);
   }
 
   recordForm(id: NodeId, isPlainLine: boolean): void {

@@ -26,10 +26,10 @@ export class ClassicSender {
 
   /** Queues a message, and returns false if the queue is full. */
   send(text: string, isOwn: boolean): boolean {
-    const { errandsPerNeighborMax, errandsRelayedPerNeighborMax } = this.context.limits;
+    const { classicQueueMax, classicQueueRelayedMax } = this.context.limits;
     const forwarded = this.forwardedMessages.length;
-    if (this.ownMessages.length + forwarded >= errandsPerNeighborMax) return false;
-    if (!isOwn && forwarded >= errandsRelayedPerNeighborMax) return false;
+    if (this.ownMessages.length + forwarded >= classicQueueMax) return false;
+    if (!isOwn && forwarded >= classicQueueRelayedMax) return false;
     (isOwn ? this.ownMessages : this.forwardedMessages).push(text);
     this.sendNext();
     return true;
@@ -57,7 +57,7 @@ export class ClassicSender {
   }
 
   private sendNext(): void {
-    if (this.inFlight >= this.context.limits.errandsAtOnceMax) return;
+    if (this.inFlight >= this.context.limits.classicConnectionsMax) return;
     const text = this.ownMessages.shift() ?? this.forwardedMessages.shift();
     if (text === undefined) return;
     this.inFlight += 1;

@@ -55,7 +55,9 @@ export class Dialer {
     const { table, candidates } = this;
     if (wanted === 0) return [];
     const isEligible = (id: NodeId) => !table.isNeighborOrPending(id) && !this.isBanned(id);
-    const dialsLeft = health.isOverloaded ? limits.slowHandshakesMax - table.attempts.size : wanted;
+    const dialsLeft = health.isOverloaded
+      ? limits.overloadHandshakesMax - table.attempts.size
+      : wanted;
     const picks = candidates.pick(isEligible, Math.min(wanted - table.pendingCount(), dialsLeft));
     // An ended member's address that is known again gets the usual attempts.
     if (settings.overlay === 'mesh') for (const id of picks) candidates.lost.delete(id);

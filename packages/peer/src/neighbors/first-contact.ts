@@ -89,7 +89,7 @@ export class FirstContact implements ConnectionHandler {
       const hangUpMs = runtime.monotonicMs() - this.startedAtMs;
       // A port proxy (`ssh -L`, Docker) also hangs up while the node behind it is down. It does so
       // during this pause, because it does not wait for a text.
-      return this.stepAfter(limits.stillnessMs + hangUpMs, () => {
+      return this.stepAfter(limits.validTextSilenceMs + hangUpMs, () => {
         this.send(connection, form);
         this.stepAfter(limits.reactionMs + hangUpMs, () => this.replace(connection));
       });

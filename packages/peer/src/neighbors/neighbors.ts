@@ -160,7 +160,7 @@ export class Neighbors extends NeighborTable {
    */
   private connectionClosed(neighbor: Neighbor, hasHeld: boolean): void {
     if (!neighbor.hasAnswered) return this.remove(neighbor, 'closed before it answered');
-    if (neighbor.shortConnections >= this.context.limits.brokenLinksMax)
+    if (neighbor.shortConnections >= this.context.limits.brokenConnectionsMax)
       return this.remove(neighbor, 'connection breaks again and again');
     // A connection that closed soon is dialed again only at the next liveness request.
     if (neighbor.isDialedByUs && hasHeld) this.dialer.redial(neighbor);

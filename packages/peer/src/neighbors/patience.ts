@@ -2,8 +2,8 @@
  * Decides whether a neighbor's silence may be due to a congested path. If a router's queue is full,
  * TCP can deliver nothing on a connection for many seconds, which looks like a frozen neighbor.
  *
- * After a sign of congestion, a peer waits for up to `patienceMs` before it counts strikes. A
- * prompt reply shows that the path has no queue, and ends this patience. Without a sign there is
+ * After a sign of congestion, a peer waits for up to `congestionGraceMs` before it counts strikes.
+ * A prompt reply shows that the path has no queue, and ends this patience. Without a sign there is
  * none, so a link that was fast until it fell silent gets its strikes at once.
  *
  * The service finds the signs (service/src/link/congestion.ts), and only with `--profile lan`.
@@ -40,7 +40,7 @@ export class Patience {
   /** Whether the neighbor's silence says nothing about its life. */
   get isWaiting(): boolean {
     const sinceMs = Math.min(this.signMs, this.waivedMs ?? Infinity);
-    return this.context.runtime.monotonicMs() < sinceMs + this.context.limits.patienceMs;
+    return this.context.runtime.monotonicMs() < sinceMs + this.context.limits.congestionGraceMs;
   }
 
   /** The path to this neighbor is congested. */

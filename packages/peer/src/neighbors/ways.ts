@@ -67,7 +67,7 @@ export class Ways {
   probe(id: NodeId, done: (outcome: ConnectOutcome) => void, otherwise?: ConnectOutcome): Attempt {
     const { selfId, ways, limits, random } = this.context;
     // With a fixed number, a round robin could give each peer the same answer every time.
-    let triesLeft = ways.has(id) ? 1 + random.below(2) : limits.wayProbesMax;
+    let triesLeft = ways.has(id) ? 1 + random.below(2) : limits.balancerProbesMax;
     let found: NodeId | undefined;
     const answered = (outcome: OneShotRequestOutcome, isOwn: boolean): void => {
       const peer = responderOf(outcome);
@@ -102,7 +102,10 @@ export class Ways {
     const isNews = peer !== before?.peer && this.isStranger(peer) && !connectFailures.has(peer);
     const repeats = before === undefined || isNews ? 0 : before.repeats + 1;
     ways.setNewest(id, { peer, isEntrance: false, repeats });
-    this.candidates.retryAfter(id, backoffMs(limits.wayFirstMs, repeats, limits.candidateRestMs));
+    this.candidates.retryAfter(
+      id,
+      backoffMs(limits.balancerBackoffMs, repeats, limits.candidateBackoffMs),
+    );
   }
 
   /** A neighbor is probed and redialed through its way, unless its own address leads to it too. */

@@ -26,7 +26,7 @@ import { type Behavior, behaviorOf } from './behavior.js';
 
 /** The defaults of the two options whose default depends on other options. */
 const usualGossipCount = 10;
-const usualNeighborsMax = { ranked: 64, mesh: LIMITS.peerLinksMax / 2 };
+const usualNeighborsMax = { ranked: 64, mesh: LIMITS.peerConnectionsMax / 2 };
 
 const gossipInterval = orOff(duration({ min: 1, max: 3_600_000, example: 5_000 }));
 

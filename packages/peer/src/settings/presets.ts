@@ -30,7 +30,7 @@ const lanValues = {
 
 const lanLimits = {
   // Six refused probes and the time to refute a death take less than a second together.
-  quickLookPauseMs: 20,
+  fastProbePauseMs: 20,
   refuteMs: 500,
   // A single late answer is common under load, and each suspicion adds two floods to that load.
   suspectStrikes: 3,

@@ -47,7 +47,7 @@ export class BanList {
    * @returns the duration of the ban, if this offence led to one.
    */
   recordOffence(banKey: string, isSevere = false): number | undefined {
-    const { offencesMax, offencesPerSecondMax, shutOutMs, shutOutMsMax } = this.limits;
+    const { offencesMax, offencesPerSecondMax, banMs, banMsMax } = this.limits;
     const nowMs = this.runtime.monotonicMs();
     const known = this.records.getOrInsertComputed(banKey, () => ({
       offences: new TokenBucket(offencesMax, offencesPerSecondMax),
@@ -56,8 +56,8 @@ export class BanList {
     }));
     if (!isSevere && known.offences.take(nowMs)) return undefined;
     // After a long time without a ban, the next one is short again.
-    if (known.bannedUntilMs + shutOutMsMax < nowMs) known.banCount = 0;
-    const forMs = backoffMs(shutOutMs, known.banCount, shutOutMsMax);
+    if (known.bannedUntilMs + banMsMax < nowMs) known.banCount = 0;
+    const forMs = backoffMs(banMs, known.banCount, banMsMax);
     known.bannedUntilMs = nowMs + forMs;
     known.banCount += 1;
     return forMs;

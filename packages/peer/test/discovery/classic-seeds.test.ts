@@ -55,8 +55,11 @@ describe('a classic seed', () => {
     expect(recordsOf(peer, 'union')).toMatchObject([{ peers: [] }]);
   });
 
-  test('stillnessMs: any other list is complete only after a pause', () => {
-    const { simulator, peer } = peerAtClassicSeed(classicSeed(...peers), LIMITS.stillnessMs - 5);
+  test('validTextSilenceMs: any other list is complete only after a pause', () => {
+    const { simulator, peer } = peerAtClassicSeed(
+      classicSeed(...peers),
+      LIMITS.validTextSilenceMs - 5,
+    );
     expect(recordsOf(peer, 'list')).toEqual([]);
     simulator.run({ forMs: 20 });
     expect(recordsOf(peer, 'list')).toMatchObject([{ peers }]);

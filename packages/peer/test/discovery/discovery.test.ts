@@ -29,7 +29,7 @@ describe('refreshSoon', () => {
     const { simulator, seeds, instance } = startDiscoveryNode([hearsaySeed(), hearsaySeed()]);
     simulator.run({ forMs: 1_000 });
     instance.type('soon');
-    simulator.run({ forMs: 1.2 * PEER_LIMITS.refreshFirstMs + 10 });
+    simulator.run({ forMs: 1.2 * PEER_LIMITS.refreshBackoffMs + 10 });
     expect(seeds.map((seed) => refreshesAt(seed).length)).toEqual([1, 1]);
     simulator.run({ forMs: 30_000 });
     expect(seeds.map((seed) => refreshesAt(seed).length)).toEqual([1, 1]);
@@ -44,7 +44,7 @@ describe('refreshSoon', () => {
     const times = refreshesAt(seeds[0]);
     const gaps = times.slice(1).map((ms, n) => ms - (times[n] as number));
     expect(gaps.length).toBeGreaterThan(9);
-    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(LIMITS.refreshFewMs);
+    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(LIMITS.refreshBackoffMsMax);
   });
 
   test('not even with too few neighbors are seeds asked more often than that', () => {
@@ -59,7 +59,7 @@ describe('refreshSoon', () => {
     const times = refreshesAt(seeds[0]).filter((ms) => ms > 5_000);
     const gaps = times.slice(1).map((ms, n) => ms - (times[n] as number));
     expect(gaps.length).toBeGreaterThan(5);
-    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0.8 * LIMITS.refreshFewMs);
+    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0.8 * LIMITS.refreshBackoffMsMax);
   });
 
   test('stays pending when there are enough neighbors in the meantime', () => {
@@ -74,21 +74,21 @@ describe('refreshSoon', () => {
   });
 });
 
-describe('refreshFirstMs: with too few neighbors, seeds are asked', () => {
+describe('refreshBackoffMs: with too few neighbors, seeds are asked', () => {
   test.each([100, 250, 1_000])(
     'for the first time after %i ms, give or take a fifth',
-    (refreshFirstMs) => {
+    (refreshBackoffMs) => {
       const { simulator, seeds, instance } = startDiscoveryNode([hearsaySeed()], {
-        refreshFirstMs,
+        refreshBackoffMs,
       });
       simulator.run({ forMs: 10 });
       const startMs = simulator.nowMs;
       instance.type('lacking');
-      simulator.run({ forMs: 1.2 * refreshFirstMs + 5 });
+      simulator.run({ forMs: 1.2 * refreshBackoffMs + 5 });
       const [firstMs = 0, ...more] = refreshesAt(seeds[0]);
-      expect(firstMs - startMs).toBeGreaterThanOrEqual(0.8 * refreshFirstMs);
+      expect(firstMs - startMs).toBeGreaterThanOrEqual(0.8 * refreshBackoffMs);
       // The request takes a millisecond to reach the seed.
-      expect(firstMs - startMs).toBeLessThanOrEqual(1.2 * refreshFirstMs + 2);
+      expect(firstMs - startMs).toBeLessThanOrEqual(1.2 * refreshBackoffMs + 2);
       expect(more).toEqual([]);
     },
   );

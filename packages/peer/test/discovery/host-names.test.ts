@@ -114,7 +114,7 @@ describe.each(['mesh', 'ranked'] as const)(
       simulator.run({ forMs: 15_000 });
       expect(neighborsOf(12)).toEqual([idAt(31)]);
       const old = simulator.listen(toAddress(idAt(11)));
-      simulator.run({ forMs: 2 * PEER_LIMITS.candidateRestMsMax });
+      simulator.run({ forMs: 2 * PEER_LIMITS.candidateBackoffMsMax });
       expect(old.accepted).toEqual([]);
     });
 

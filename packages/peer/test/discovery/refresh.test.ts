@@ -36,7 +36,7 @@ test('a refresh that is requested while an answer is pending follows that answer
   simulator.run({ forMs: 1_000 });
   expect(quick.received).toHaveLength(askedBefore + 1);
   instance.type('soon');
-  simulator.run({ forMs: LIMITS.registerAnswerMs + LIMITS.refreshFewMs });
+  simulator.run({ forMs: LIMITS.registerAnswerMs + LIMITS.refreshBackoffMsMax });
   expect(quick.received).toHaveLength(askedBefore + 2);
 });
 

@@ -137,12 +137,12 @@ describe('refreshing the peer list', () => {
     }
   });
 
-  test('refreshFewMs: with too few neighbors, after 250 ms, and then every one or two seconds', () => {
+  test('refreshBackoffMsMax: with too few neighbors, after 250 ms, and then every one or two seconds', () => {
     const { simulator, seeds } = withOthers(3);
     simulator.run({ forMs: 20_000 });
     const times = refreshesAt(seeds[0]);
     const gaps = gapsOf(times);
-    expect(times[0]).toBeLessThan(1.2 * PEER_LIMITS.refreshFirstMs + 20);
+    expect(times[0]).toBeLessThan(1.2 * PEER_LIMITS.refreshBackoffMs + 20);
     expect(gaps.slice(3).every((ms) => ms >= 1_200 && ms <= 1_800)).toBe(true);
     expect(gaps.length).toBeGreaterThan(10);
   });

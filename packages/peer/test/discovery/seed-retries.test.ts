@@ -27,7 +27,7 @@ test('once one seed has answered, the peer soon tries the others again', { tags:
   }
 });
 
-test('seedPauseMs: an unavailable seed is retried after about 1 s, then 2 s, up to 30 s', () => {
+test('seedBackoffMs: an unavailable seed is retried after about 1 s, then 2 s, up to 30 s', () => {
   const { cluster, simulator } = clusterWithSeeds(1, () => undefined);
   const peer = cluster.startPeer();
   simulator.run({ forMs: 300_000 });

@@ -13,8 +13,8 @@ const listedSender = (id: string) => ({ id, isUnlisted: false, kind: 'hearsay' }
 const a = listedSender('a');
 
 const limits = {
-  strangerMessagesMax: 5,
-  strangerMessagesPerSecondMax: 2,
+  unlistedMessagesMax: 5,
+  unlistedMessagesPerSecondMax: 2,
   neighborMessagesMax: 60,
   neighborMessagesPerSecondMax: 20,
 };
@@ -44,7 +44,7 @@ describe('new messages from peers that are not neighbors', () => {
     ['below', 4, 4],
     ['at', 5, 5],
     ['above', 6, 5],
-  ])('strangerMessagesMax: %s the limit: of %d at once %d are accepted', (_, count, taken) => {
+  ])('unlistedMessagesMax: %s the limit: of %d at once %d are accepted', (_, count, taken) => {
     const { peer, messages } = visited(count);
     expect(numbersOf(peer)).toHaveLength(taken);
     expect(recordsOf(peer, 'gossip-refused')).toMatchObject(
@@ -52,7 +52,7 @@ describe('new messages from peers that are not neighbors', () => {
     );
   });
 
-  test('strangerMessagesPerSecondMax: after that, so many per second over all connections together', () => {
+  test('unlistedMessagesPerSecondMax: after that, so many per second over all connections together', () => {
     const { simulator, peer } = visited(5);
     for (let n = 0; n < 100; n += 1) {
       simulator.connect(peer.address).send(`${forgedMessage(simulator, 100 + n)}\n`);
@@ -242,7 +242,7 @@ test('A8: a flood of invented messages over forty connections loses no real mess
   const cluster = startNetwork(10, {
     latencyMs: [1, 30],
     peer: { gossipCount: 0 },
-    limits: { digestsMax: 1_024, strangerMessagesMax: 100, strangerMessagesPerSecondMax: 10 },
+    limits: { messageHashesMax: 1_024, unlistedMessagesMax: 100, unlistedMessagesPerSecondMax: 10 },
   });
   const { simulator } = cluster;
   const [target] = cluster.peers.values() as Iterable<SimulatedProcess<Peer>>;

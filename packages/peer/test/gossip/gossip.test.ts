@@ -213,10 +213,10 @@ describe('refused messages', () => {
     },
   );
 
-  test('digestsMax: a flood that evicts the whole message list does not stop the peer’s own messages', () => {
+  test('messageHashesMax: a flood that evicts the whole message list does not stop the peer’s own messages', () => {
     const { simulator, peer, dialers } = peerWithDialers(
       2,
-      { limits: { digestsMax: 1_024 } },
+      { limits: { messageHashesMax: 1_024 } },
       true,
     );
     for (let n = 1; n <= 1_500; n += 1)
@@ -258,9 +258,12 @@ describe('connections to a classic neighbor', () => {
     [3, 3],
     [4, 3],
   ])(
-    'errandsAtOnceMax: %d messages use at most so many connections at a time: %d',
+    'classicConnectionsMax: %d messages use at most so many connections at a time: %d',
     (messages, most) => {
-      expect(burst(messages, { errandsAtOnceMax: 3 })).toMatchObject({ most, delivered: messages });
+      expect(burst(messages, { classicConnectionsMax: 3 })).toMatchObject({
+        most,
+        delivered: messages,
+      });
     },
   );
 
@@ -269,9 +272,9 @@ describe('connections to a classic neighbor', () => {
     [7, 7],
     [8, 7],
   ])(
-    'errandsPerNeighborMax: five may wait besides two in progress: of %d messages %d arrive',
+    'classicQueueMax: five may wait besides two in progress: of %d messages %d arrive',
     (messages, delivered) => {
-      const limits = { errandsAtOnceMax: 2, errandsPerNeighborMax: 5 };
+      const limits = { classicConnectionsMax: 2, classicQueueMax: 5 };
       expect(burst(messages, limits)).toMatchObject({ delivered });
     },
   );

@@ -117,7 +117,7 @@ test('dropped messages are not kept in memory', { tags: 'slow' }, async () => {
 });
 
 test('a message that is kept with its text still has its digest', () => {
-  expect(PEER_LIMITS.digestsMax).toBeGreaterThanOrEqual(LIMITS.recentMessagesMax);
+  expect(PEER_LIMITS.messageHashesMax).toBeGreaterThanOrEqual(LIMITS.recentMessagesMax);
 });
 
 test('a row with rowNotesMax notes takes no further neighbor, but updates those that it has', () => {

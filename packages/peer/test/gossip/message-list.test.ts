@@ -134,7 +134,7 @@ describe('no message is accepted twice', () => {
   const limits = {
     messageWindowMs: 60_000,
     clockSkewMs: 30_000,
-    digestsMax: 1_024,
+    messageHashesMax: 1_024,
     // Few texts are kept, so that the test depends on the digests.
     recentMessagesMax: 100,
     recentTextsMin: 50,
@@ -209,7 +209,7 @@ describe('no message is accepted twice', () => {
     }
   });
 
-  test('digestsMax: a message whose digest may have been evicted early is refused, a newer one is not', () => {
+  test('messageHashesMax: a message whose digest may have been evicted early is refused, a newer one is not', () => {
     const harness = new MessageListHarness(limits);
     harness.nowMs = 10_900;
     const stampMs = harness.wallMs - 400;
@@ -221,7 +221,7 @@ describe('no message is accepted twice', () => {
     expect(harness.statusOf('a later one', harness.wallMs + 5_000)).toBe('new');
   });
 
-  test('digestsMax: own messages are accepted even if a flood from the future has evicted others', () => {
+  test('messageHashesMax: own messages are accepted even if a flood from the future has evicted others', () => {
     const harness = new MessageListHarness(limits);
     for (let n = 0; n < 1_100; n += 1) harness.add(`f${n}`, harness.wallMs + limits.clockSkewMs);
     const now = { monotonicMs: harness.nowMs, wallMs: harness.wallMs };

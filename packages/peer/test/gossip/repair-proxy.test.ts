@@ -119,9 +119,9 @@ describe('a new peer', () => {
     expect(dialers[0].texts('Compare:')).not.toEqual([]);
   });
 
-  test('passedRequestsMax: accepts no more at a time from one neighbor', () => {
+  test('forwardedComparisonsMax: accepts no more at a time from one neighbor', () => {
     const { simulator, dialers, rangeFrom, receiversOf } = peerWithRepairNeighbors({
-      passedRequestsMax: 3,
+      forwardedComparisonsMax: 3,
     });
     const passed = () => dialers[1].texts('Compare:').length;
     for (let agoS = 10; agoS < 20; agoS += 1) dialers[0].sendLine(rangeFrom(agoS).compare);
@@ -134,8 +134,8 @@ describe('a new peer', () => {
     expect(receiversOf(2, rangeFrom(30).compare)).toEqual([0]);
   });
 
-  test('passedRequestsMax: remembers the routes of only the newest requests', () => {
-    const { rangeFrom, receiversOf } = peerWithRepairNeighbors({ passedRequestsMax: 2 });
+  test('forwardedComparisonsMax: remembers the routes of only the newest requests', () => {
+    const { rangeFrom, receiversOf } = peerWithRepairNeighbors({ forwardedComparisonsMax: 2 });
     expect(receiversOf(0, rangeFrom(60).compare)).toEqual([1]);
     expect(receiversOf(2, rangeFrom(61).compare)).toEqual([0]);
     expect(receiversOf(3, rangeFrom(62).compare)).toEqual([2]);

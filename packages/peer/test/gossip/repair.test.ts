@@ -281,8 +281,8 @@ describe('a peer with a neighbor that supports repair', () => {
 
   test('requests a message again that it refused for lack of space', () => {
     const { simulator, dialer } = peerWithRepairNeighbor({
-      strangerMessagesMax: 1,
-      strangerMessagesPerSecondMax: 0.001,
+      unlistedMessagesMax: 1,
+      unlistedMessagesPerSecondMax: 0.001,
     });
     dialer.sendLine('Extensions:repair');
     const [first, second] = [dialer.message(1), dialer.message(2)];
@@ -299,7 +299,7 @@ describe('a peer with a neighbor that supports repair', () => {
   });
 
   test('does not request it twice if another neighbor sent it during the lack of space', () => {
-    const limits = { strangerMessagesMax: 1, strangerMessagesPerSecondMax: 0.001 };
+    const limits = { unlistedMessagesMax: 1, unlistedMessagesPerSecondMax: 0.001 };
     const silent = { ...quietSettings.peer, forwardsOnly: true };
     const { simulator, dialers } = peerWithDialers(2, { peer: silent, limits });
     const [asked, other] = dialers as unknown as [ScriptedDialer, ScriptedDialer];
@@ -319,7 +319,7 @@ describe('a peer with a neighbor that supports repair', () => {
   test.each([
     ['at', 50, 1],
     ['above', 51, 2],
-  ])('namedMessagesMax: %s the limit it uses so many lines to name them', (_, count, messages) => {
+  ])('idsPerRepairMax: %s the limit it uses so many lines to name them', (_, count, messages) => {
     const { simulator, dialer } = peerWithRepairNeighbor();
     const ids = Array.from({ length: count }, (_id, n) => idOf(`${n}`));
     for (let at = 0; at < count; at += 50) dialer.sendLine(`Offered:${ids.slice(at, at + 50)}`);
@@ -330,10 +330,10 @@ describe('a peer with a neighbor that supports repair', () => {
     expect(wanted.flatMap((text) => text.slice(7).split(','))).toEqual(ids);
   });
 
-  test('handedMessagesMax, handedMessagesPerSecondMax: sends no more, whatever is requested', () => {
+  test('repairedMessagesMax, repairedMessagesPerSecondMax: sends no more, whatever is requested', () => {
     const { simulator, peer, dialer } = peerWithRepairNeighbor({
-      handedMessagesMax: 5,
-      handedMessagesPerSecondMax: 2,
+      repairedMessagesMax: 5,
+      repairedMessagesPerSecondMax: 2,
     });
     peer.type('again and again');
     simulator.run({ forMs: 10 });

@@ -182,7 +182,7 @@ test('A8: the digest set behaves like a set in order of arrival, with any collis
   );
 });
 
-test('digestsMax: the set holds exactly its limit, and evicts the oldest', () => {
+test('messageHashesMax: the set holds exactly its limit, and evicts the oldest', () => {
   const set = new DigestSet(1_024);
   for (let n = 0; n < 1_024; n += 1) expect(set.add(n, n, 1_000 * n, 77_001 + n)).toBeUndefined();
   expect(set.size).toBe(1_024);
@@ -193,7 +193,7 @@ test('digestsMax: the set holds exactly its limit, and evicts the oldest', () =>
   expect([set.has(0, 0), set.has(1, 1), set.has(5_000, 5_000)]).toEqual([false, true, true]);
 });
 
-test('digestsMax: a limit that is not a power of two is rounded up', () => {
+test('messageHashesMax: a limit that is not a power of two is rounded up', () => {
   const set = new DigestSet(1_500);
   for (let n = 0; n < 2_048; n += 1) expect(set.add(n, n, 0, 0)).toBeUndefined();
   expect(set.add(9_999, 9_999, 0, 0)).toEqual({ stampMs: 0, addedAtMs: 1_000 });

@@ -38,7 +38,7 @@ export class DiscoveryNode extends BaseNode {
   readonly foundAfterPartition: NodeId[] = [];
 
   constructor(runtime: Runtime, seeds: readonly NodeId[], limits: AllLimits, seedCount: number) {
-    super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
+    super(runtime, limits, limits.peerConnectionsMax, settings.livenessIntervalMs);
     const { timers, connections, lookups, health, log } = this;
     const self = toAddress('127.0.0.1:6001');
     const selfId = formatAddress(self);
@@ -55,7 +55,7 @@ export class DiscoveryNode extends BaseNode {
       settings,
       self,
       selfId,
-      ways: new BoundedMap(limits.namedPeersMax),
+      ways: new BoundedMap(limits.peersPerListMax),
       banList: new BanList(runtime, limits),
       knownKeys: new KnownKeys({
         log,

@@ -53,7 +53,7 @@ describe('a neighbor that is killed', () => {
     ['had accepted the link', 'reset', 1],
     ['had accepted the link', 'ended', 1],
   ] as const)(
-    'A11, quickLookPauseMs: and %s (%s) has its three strikes within 207 ms, and is reported then',
+    'A11, fastProbePauseMs: and %s (%s) has its three strikes within 207 ms, and is reported then',
     (_, death: KillMode, watching) => {
       const { simulator, peers } = peerPair();
       const [watcher, victim] = [peers[watching], peers[1 - watching]] as typeof peers;
@@ -190,8 +190,8 @@ describe('a neighbor that closes its connection although its process runs', () =
   });
 });
 
-test('quickLooksMax, quickLooksPerSecondMax: of many lost neighbors the first are probed at once, then so many per second', () => {
-  const limits = { quickLooksMax: 3, quickLooksPerSecondMax: 1 };
+test('fastProbesMax, fastProbesPerSecondMax: of many lost neighbors the first are probed at once, then so many per second', () => {
+  const limits = { fastProbesMax: 3, fastProbesPerSecondMax: 1 };
   const { simulator, peer, dialers } = peerWithNeighbors(6, { limits });
   for (const dialer of dialers.slice(0, 5)) dialer.client.reset();
   simulator.run({ forMs: 1_000 });

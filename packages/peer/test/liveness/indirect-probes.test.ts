@@ -238,11 +238,11 @@ describe('a witness', () => {
     expect(asker.texts('Liveness Silence')).toHaveLength(1);
   });
 
-  test('A16: answers no more inquiries at once than inquiriesMax', () => {
+  test('A16: answers no more inquiries at once than indirectProbesMax', () => {
     const { simulator, dialers } = peerWithDialers(1, { peer: on });
     dialers[0].sendLine(`Extensions:suspicion${`\nLiveness Inquiry:${id}`.repeat(200)}`);
     simulator.run({ forMs: 2_000 });
-    expect(dialers[0].texts('Liveness Silence')).toHaveLength(PEER_LIMITS.inquiriesMax);
+    expect(dialers[0].texts('Liveness Silence')).toHaveLength(PEER_LIMITS.indirectProbesMax);
   });
 
   test.each([

@@ -40,7 +40,7 @@ test('A10: the messages to and from a classic neighbor are logged too', () => {
 });
 
 test('a flood of requests is counted instead of logged', () => {
-  const limits = { wantedRecordsMax: 10 };
+  const limits = { requiredRecordsMax: 10 };
   const { simulator, peer } = peerWithDialers(0, { ...logging, limits });
   simulator.connect(peer.address, {}).send(`${request}\n`.repeat(100));
   simulator.run({ forMs: 1_500 });
@@ -51,7 +51,7 @@ test('a flood of requests is counted instead of logged', () => {
 
 test('many neighbors with a short interval are no flood', () => {
   const peer = { logsLiveness: true, livenessIntervalMs: 50 };
-  const network = peerWithDialers(20, { peer, limits: { wantedRecordsMax: 100 } });
+  const network = peerWithDialers(20, { peer, limits: { requiredRecordsMax: 100 } });
   network.simulator.run({ forMs: 3_000 });
   expect(recordsOf(network.peer, 'liveness-received').length).toBeGreaterThan(1_000);
   expect(recordsOf(network.peer, 'dropped-more')).toEqual([]);

@@ -21,7 +21,7 @@ function peerWithSlowClassicNeighbor() {
   return { simulator, peer, listener, dialer };
 }
 
-describe('errandsRelayedPerNeighborMax: a classic neighbor with a long queue', () => {
+describe('classicQueueRelayedMax: a classic neighbor with a long queue', () => {
   test('still gets this peer’s own messages, ahead of forwarded ones', () => {
     const { simulator, peer, listener, dialer } = peerWithSlowClassicNeighbor();
     simulator.options.latencyMs = 100;
@@ -33,9 +33,9 @@ describe('errandsRelayedPerNeighborMax: a classic neighbor with a long queue', (
     const texts = listener.texts().filter((text) => /^\d/.test(text) && isAwaited(text));
     const place = texts.findIndex((text) => text.endsWith(':my own words'));
     expect(place).toBeGreaterThanOrEqual(0);
-    expect(place).toBeLessThan(2 * PEER_LIMITS.errandsAtOnceMax);
+    expect(place).toBeLessThan(2 * PEER_LIMITS.classicConnectionsMax);
     expect(texts).toHaveLength(
-      PEER_LIMITS.errandsAtOnceMax + PEER_LIMITS.errandsRelayedPerNeighborMax + 1,
+      PEER_LIMITS.classicConnectionsMax + PEER_LIMITS.classicQueueRelayedMax + 1,
     );
   });
 });
@@ -45,11 +45,11 @@ test.each([
   ['at', 0, 0],
   ['above', 1, 1],
 ])(
-  'errandsRelayedPerNeighborMax: %s the limit: a queued message is forwarded or lost',
+  'classicQueueRelayedMax: %s the limit: a queued message is forwarded or lost',
   (_, more, lost) => {
     const { simulator, listener, dialer } = peerWithSlowClassicNeighbor();
     simulator.options.latencyMs = 100;
-    const count = PEER_LIMITS.errandsAtOnceMax + PEER_LIMITS.errandsRelayedPerNeighborMax + more;
+    const count = PEER_LIMITS.classicConnectionsMax + PEER_LIMITS.classicQueueRelayedMax + more;
     for (let number = 1; number <= count; number += 1) dialer.sendLine(dialer.message(number));
     simulator.run({ forMs: 20_000 });
     expect(listener.texts().filter((text) => text.includes(`:${dialer.id}:`))).toHaveLength(

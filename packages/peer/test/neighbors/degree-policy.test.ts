@@ -130,20 +130,20 @@ test('neighborsMax: a peer with all places taken does not ask its seeds for more
 
 describe('resting candidates', () => {
   const refusing: Script = () => 'New Connect Refused:leaving\n';
-  const asksOf = (count: number, candidatesRestingMax: number, forMs = 3_900) => {
+  const asksOf = (count: number, candidateBackoffsMax: number, forMs = 3_900) => {
     const { simulator, others } = peerWithCandidates(idsOf(count), () => refusing, {
-      limits: { candidatesRestingMax },
+      limits: { candidateBackoffsMax },
     });
     simulator.run({ forMs });
     return others.map((other) => requestsAt(other).length);
   };
 
-  test('candidateRestMs: one that refused is left alone for about five seconds, and then asked again', () => {
+  test('candidateBackoffMs: one that refused is left alone for about five seconds, and then asked again', () => {
     expect(asksOf(1, 4_096, 3_900)).toEqual([1]);
     expect(asksOf(1, 4_096, 8_500)).toEqual([2]);
   });
 
-  test('candidatesRestingMax: so many are remembered; above the limit the oldest are asked again sooner', () => {
+  test('candidateBackoffsMax: so many are remembered; above the limit the oldest are asked again sooner', () => {
     expect(asksOf(2, 3)).toEqual([1, 1]);
     expect(asksOf(3, 3)).toEqual([1, 1, 1]);
     expect(Math.max(...asksOf(4, 3))).toBeGreaterThan(1);

@@ -133,7 +133,7 @@ describe('a classic peer that asks first and listens later gets no request in re
     simulator.run({ forMs: 100 });
     const client = simulator.connect(peer.address, { onData: (own) => own.end() });
     client.send(`New Connect Request From:${address}${lineEnd}`);
-    simulator.run({ forMs: LIMITS.stillnessMs + 300 });
+    simulator.run({ forMs: LIMITS.validTextSilenceMs + 300 });
     const classic = new ScriptedListener(simulator, address, acceptingClassicPeer(address));
     simulator.run({ forMs: 30_000 });
     expect(requestsAt(classic)).toEqual([]);

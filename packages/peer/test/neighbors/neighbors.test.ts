@@ -178,15 +178,15 @@ describe('connect requests of others', () => {
       simulator.run({ forMs: 5 });
       if (n % 2 === 1) client.reset();
       // A text without a line end is complete only after a moment of silence.
-      if (n % 2 === 0) simulator.run({ forMs: LIMITS.stillnessMs });
+      if (n % 2 === 0) simulator.run({ forMs: LIMITS.validTextSilenceMs });
     }
     expect(neighborsOf(peer)).toEqual(['127.0.0.1:7001']);
     // A new kind, and a new neighbor, at most once per interval.
     expect(recordsOf(peer, 'neighbor').length).toBeLessThan(20);
   });
 
-  test('wantedRecordsMax: joins and leaves of peers that connected are logged up to a limit, then counted', () => {
-    const limits = { wantedRecordsMax: 30, wantedRecordsPerSecondMax: 5 };
+  test('requiredRecordsMax: joins and leaves of peers that connected are logged up to a limit, then counted', () => {
+    const limits = { requiredRecordsMax: 30, requiredRecordsPerSecondMax: 5 };
     const { simulator, peer } = peerWithoutNeighbors({ limits });
     for (let n = 0; n < 500; n += 1) {
       const { client } = new ScriptedDialer(simulator, peer, `127.0.0.1:${7_001 + n}`);

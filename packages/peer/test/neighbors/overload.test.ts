@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { AgentCluster } from '../../../service/test/helpers/agent-cluster.js';
 import { ScriptedListener } from '../helpers/scripted-nodes.js';
 
-test('overloadLateMs, slowHandshakesMax: a peer that woke late dials one peer at a time, and the others later', () => {
+test('overloadLateMs, overloadHandshakesMax: a peer that woke late dials one peer at a time, and the others later', () => {
   const mesh = new TestCluster({ transport: 'tls' });
   const { simulator } = mesh;
   const ports = [8081, 8082, 8083, 8084, 8085, 8086];
@@ -39,7 +39,7 @@ test('tlsAnswerMs: a peer waits for a slow answer once the handshake is done', (
   expect(recordsOf(peer, 'neighbor')).toMatchObject([{ neighbor: idAt(8080) }]);
 });
 
-test('busySeedPauseMsMax: a peer retries a seed that is too busy at least every ten seconds', () => {
+test('busySeedBackoffMsMax: a peer retries a seed that is too busy at least every ten seconds', () => {
   const cluster = new TestCluster();
   const peer = cluster.startPeer();
   // The simulator has no handshakes, so its refused dials are given that reason.

@@ -233,7 +233,7 @@ describe('when all places are taken', () => {
     expect([...neighborsOf(peer)].sort()).toEqual(dialers.map(({ id }) => id));
   });
 
-  test('refreshFewMs: by unlisted peers, a new peer is refused once, and accepted as soon as the seeds list it', () => {
+  test('refreshBackoffMsMax: by unlisted peers, a new peer is refused once, and accepted as soon as the seeds list it', () => {
     for (let rng = 1; rng <= 5; rng += 1) {
       const peerSettings = { neighborsMin: 2, neighborsMax: 4, livenessIntervalMs: 13_000 };
       const cluster = new TestCluster({ rng, peer: peerSettings }).startSeeds();

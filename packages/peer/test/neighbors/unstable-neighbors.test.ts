@@ -185,7 +185,7 @@ describe('a neighbor with a broken connection', () => {
     expect(recordsOf(peer, 'neighbor-lost')).toEqual([]);
   });
 
-  test('brokenLinksMax: is removed at the third break in a row soon after connecting, without a report', () => {
+  test('brokenConnectionsMax: is removed at the third break in a row soon after connecting, without a report', () => {
     const cluster = new TestCluster({ seeds: 1, peer: { livenessIntervalMs: 13_000 } });
     const { simulator } = cluster;
     const seed = new ScriptedListener(simulator, '127.0.0.1:5001', hearsaySeed());
@@ -205,7 +205,7 @@ describe('a neighbor with a broken connection', () => {
     expect(seed.texts('Dead Node:')).toEqual([]);
   });
 
-  test('brokenLinksMax: gets a new count after one connection that lasts an interval', () => {
+  test('brokenConnectionsMax: gets a new count after one connection that lasts an interval', () => {
     const cluster = new TestCluster({ seeds: 1 });
     const { simulator } = cluster;
     const peer = cluster.startPeer();
@@ -229,16 +229,20 @@ describe('rest times', () => {
     return (times ?? []).slice(1).map((atMs, n) => atMs - (times?.[n] as number));
   }
 
-  const limits = { candidateRestMs: 5_000, candidateRestMsMax: 30_000, unprovenRestMsMax: 300_000 };
+  const limits = {
+    candidateBackoffMs: 5_000,
+    candidateBackoffMsMax: 30_000,
+    unprovenBackoffMsMax: 300_000,
+  };
 
   test.each([
     [
-      'unprovenRestMsMax: of one that closes at once',
+      'unprovenBackoffMsMax: of one that closes at once',
       'close at once',
       [5, 10, 20, 40, 80, 160, 300, 300],
     ],
-    ['candidateRestMsMax: of one that refuses', 'leaving', [5, 10, 20, 30, 30, 30, 30, 30]],
-    ['refreshFewMs: of one that is full', 'full', [1.5, 3, 6, 12, 24, 30, 30, 30]],
+    ['candidateBackoffMsMax: of one that refuses', 'leaving', [5, 10, 20, 30, 30, 30, 30, 30]],
+    ['refreshBackoffMsMax: of one that is full', 'full', [1.5, 3, 6, 12, 24, 30, 30, 30]],
   ])('%s double up to the limit', (_, way, seconds) => {
     const script: Script = () => `New Connect Refused:${way}\n`;
     const { simulator, others } = peerWithCandidates(
@@ -259,7 +263,7 @@ describe('rest times', () => {
     });
   });
 
-  test('candidateRestMs: one with a broken connection that refuses has one reason for a rest, and one record', () => {
+  test('candidateBackoffMs: one with a broken connection that refuses has one reason for a rest, and one record', () => {
     const { simulator, others, peer } = peerWithCandidates(['127.0.0.1:7001'], acceptingPeer, {
       limits,
       peer: { livenessIntervalMs: 13_000 },
@@ -282,7 +286,7 @@ describe('rest times', () => {
     );
   });
 
-  test('candidateRestMs: one that has proven itself as a neighbor has a short rest again', () => {
+  test('candidateBackoffMs: one that has proven itself as a neighbor has a short rest again', () => {
     const { simulator, others } = peerWithCandidates(
       ['127.0.0.1:7001'],
       unstableScripts['close at once'] as () => Script,
@@ -302,7 +306,7 @@ describe('rest times', () => {
     ['never answer', 1],
     ['answer once', 2],
   ])(
-    'unprovenRestMsMax: dead ones that accept and %s are asked less and less often',
+    'unprovenBackoffMsMax: dead ones that accept and %s are asked less and less often',
     (_, count) => {
       const script: Script = (text, client) => {
         const isLink = client.received.startsWith('New Connect');

@@ -38,7 +38,7 @@ export function openPeerStoreFile(
   limits: Limits = LIMITS,
 ): Result<PeerStore & { close(): void }, string> {
   try {
-    const found = readJournal(path, limits.memoryFileBytesMax, alternative);
+    const found = readJournal(path, limits.knownPeersFileBytesMax, alternative);
     if (!found.ok) return found;
     const { path: file, text = Buffer.alloc(0) } = found.value;
     const writer = runningWriterOf(found.value);
@@ -121,7 +121,7 @@ class PeerStoreFile implements PeerStore {
   }
 
   private get isFull(): boolean {
-    return this.bytes - this.rewrittenBytes > this.limits.memoryFileBytesMax / 3;
+    return this.bytes - this.rewrittenBytes > this.limits.knownPeersFileBytesMax / 3;
   }
 
   /** Removes old messages. The rest is copied without parsing, so that the peer is not blocked. */

@@ -54,7 +54,7 @@ export class LineOutput {
     // the end of this turn: a test or a user who sees the line may signal the process, which must
     // be ready.
     this.firstFlush ??= realTime.setImmediate(() => this.flush());
-    this.flushTimer ??= realTime.setTimeout(() => this.flush(), LIMITS.gatheredLinesMs);
+    this.flushTimer ??= realTime.setTimeout(() => this.flush(), LIMITS.logBatchMs);
     this.batch.push(line);
     this.characters += line.text.length;
     // The screen must get a peer's last Message List together with `stopped`, which follows it.

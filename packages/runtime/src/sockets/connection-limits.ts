@@ -24,9 +24,9 @@ export function limitsForOpenFiles(openFilesMax: number | undefined): Limits {
   const quarter = Math.max(1, Math.floor((openFilesMax - reservedFiles) / 4));
   return {
     ...LIMITS,
-    seedLinksMax: Math.min(LIMITS.seedLinksMax, 2 * quarter),
-    peerLinksMax: Math.min(LIMITS.peerLinksMax, 2 * quarter),
-    lingeringLinksMax: Math.min(LIMITS.lingeringLinksMax, Math.ceil(quarter / 2)),
+    seedConnectionsMax: Math.min(LIMITS.seedConnectionsMax, 2 * quarter),
+    peerConnectionsMax: Math.min(LIMITS.peerConnectionsMax, 2 * quarter),
+    lingeringConnectionsMax: Math.min(LIMITS.lingeringConnectionsMax, Math.ceil(quarter / 2)),
     handshakesMax: Math.min(LIMITS.handshakesMax, Math.ceil(quarter / 2)),
     probesMax: Math.min(LIMITS.probesMax, quarter),
     newcomerProbesMax: Math.min(LIMITS.newcomerProbesMax, Math.floor(quarter / 4)),
@@ -46,9 +46,9 @@ export function openFilesMax(): number | undefined {
 export function limitsOrWarn(role: NodeRole, warn: (line: string) => void): Limits {
   const openFiles = openFilesMax();
   const limits = limitsForOpenFiles(openFiles);
-  const limitName = role === 'seed' ? 'seedLinksMax' : 'peerLinksMax';
+  const limitName = role === 'seed' ? 'seedConnectionsMax' : 'peerConnectionsMax';
   // Only warn if the difference can be noticed.
-  if (limits[limitName] < Math.min(LIMITS[limitName], LIMITS.seedVisitorLinksMax)) {
+  if (limits[limitName] < Math.min(LIMITS[limitName], LIMITS.seedUnidentifiedMax)) {
     warn(
       `this process may open ${openFiles} files, ` +
         `so it takes ${limits[limitName]} connections instead of ${LIMITS[limitName]}: ` +

@@ -14,7 +14,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { realTime } from '../system/real-time.js';
 import type { EventLoop } from './event-loop.js';
 
-const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
+const { smallChunkBytesMax, sliceBytesMax, turnMs } = LIMITS;
 /** For this part of a turn, the large chunks of long frames are delivered at once. */
 const bulkMs = turnMs / 10;
 /** Until chunks have taken this long, no turn is scheduled only to start the count again. */
@@ -63,7 +63,7 @@ export class FairReader {
 
   private mayPass({ isBulk = false }: ReadSource, chunk: Uint8Array): boolean {
     if (this.eventLoop?.isCatchingUp) return true;
-    if (chunk.length <= briefBytesMax) return this.spentMs < turnMs;
+    if (chunk.length <= smallChunkBytesMax) return this.spentMs < turnMs;
     return isBulk && this.spentMs < bulkMs && this.pending.size === 0 && !this.hasAccepted;
   }
 

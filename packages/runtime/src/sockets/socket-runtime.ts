@@ -33,7 +33,7 @@ import { WakeTimer } from './wake-timer.js';
 
 type SocketLimits = Pick<
   Limits,
-  'dialMs' | 'lingerMs' | 'lingeringLinksMax' | 'handshakeMs' | 'handshakesMax'
+  'dialMs' | 'lingerMs' | 'lingeringConnectionsMax' | 'handshakeMs' | 'handshakesMax'
 >;
 
 export interface SocketRuntimeOptions {
@@ -101,7 +101,9 @@ export class SocketRuntime implements Runtime {
     this.datagramPort = listening.datagrams?.port;
     this.listenAddress = listening.listenAddress;
     this.limits = { ...LIMITS, ...options.limits };
-    this.lingering = new BoundedMap(this.limits.lingeringLinksMax, (_, oldest) => oldest.destroy());
+    this.lingering = new BoundedMap(this.limits.lingeringConnectionsMax, (_, oldest) =>
+      oldest.destroy(),
+    );
     const { credentials } = options;
     const events: TrustEvents = {
       record: (record) => this.record(record),

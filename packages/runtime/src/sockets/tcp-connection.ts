@@ -9,7 +9,7 @@ import type { FairReader, ReadSource } from './fair-reader.js';
 import { readIntoSharedBuffer } from './read-buffer.js';
 import { dialFailureOf } from './socket-address.js';
 
-const { briefBytesMax } = LIMITS;
+const { smallChunkBytesMax } = LIMITS;
 /** Bytes of long frames that share a write. Node's own limit would allow one frame in each turn. */
 const bulkWriteBytesMax = LIMITS.streamWindowBytes / 2;
 
@@ -217,7 +217,7 @@ export class TcpConnection implements ReadSource {
 /** Joining is faster for small chunks that follow each other, but a costly copy of large ones. */
 function joinSmall(chunks: Uint8Array[]): Uint8Array[] {
   const joined: Uint8Array[] = [];
-  const isSmall = (chunk?: Uint8Array) => chunk !== undefined && chunk.length <= briefBytesMax;
+  const isSmall = (chunk?: Uint8Array) => chunk !== undefined && chunk.length <= smallChunkBytesMax;
   for (let start = 0, end = 1; start < chunks.length; end += 1) {
     if (isSmall(chunks[start]) && isSmall(chunks[end])) continue;
     const run = chunks.slice(start, end);

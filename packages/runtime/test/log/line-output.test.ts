@@ -32,7 +32,7 @@ function createOutput() {
     complaints: () => complaints,
     log: (text: string) =>
       output.add({ record: { event: 'stopped', reason: text }, wallMs: 0, text }),
-    pass: () => vi.advanceTimersByTime(LIMITS.gatheredLinesMs),
+    pass: () => vi.advanceTimersByTime(LIMITS.logBatchMs),
     taken: (bytes: number) => {
       waiting = Math.max(0, waiting - bytes);
     },
@@ -55,7 +55,7 @@ test('lines of one batch are written together', () => {
   const { written, log, pass } = createOutput();
   log('one');
   log('two');
-  vi.advanceTimersByTime(LIMITS.gatheredLinesMs - 1);
+  vi.advanceTimersByTime(LIMITS.logBatchMs - 1);
   expect(written).toEqual([]);
   vi.advanceTimersByTime(1);
   expect(written).toEqual(['one\ntwo\n']);

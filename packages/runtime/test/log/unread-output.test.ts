@@ -67,14 +67,14 @@ describe('a node that prints into a pipe that is not read (`peer | less`)', () =
     expect(kept.length).toBeLessThan(2 * limits.outputQueueBytesMax);
   });
 
-  test('lastLinesMs: the node waits as long for its last lines to be read, then ends', async () => {
+  test('logFlushMs: the node waits as long for its last lines to be read, then ends', async () => {
     const node = spawnNode('chatter', { unread: true, limits });
     await until(() => node.err() !== '');
     const startMs = performance.now();
     node.child.kill('SIGTERM');
     expect(await node.ended).toBe(0);
     // Timers may fire a millisecond early.
-    expect(performance.now() - startMs).toBeGreaterThanOrEqual(LIMITS.lastLinesMs - 1);
+    expect(performance.now() - startMs).toBeGreaterThanOrEqual(LIMITS.logFlushMs - 1);
     // Node reads the rest of a child's pipe when the child has ended.
     await until(() => node.child.stdout.readableEnded);
     expect(node.out()).not.toContain('stopped reason=SIGTERM');

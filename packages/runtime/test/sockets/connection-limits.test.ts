@@ -10,17 +10,24 @@ describe('the limits of a process with a maximum number of open files', () => {
 
   test.each([64, 128, 256, 1_024, 4_096])('leave some of %i files for other purposes', (files) => {
     const limits = limitsForOpenFiles(files);
-    for (const linksMax of [limits.seedLinksMax, limits.peerLinksMax]) {
-      const passing = limits.lingeringLinksMax + limits.handshakesMax;
+    for (const linksMax of [limits.seedConnectionsMax, limits.peerConnectionsMax]) {
+      const passing = limits.lingeringConnectionsMax + limits.handshakesMax;
       const most = linksMax + passing + limits.probesMax;
       expect(most).toBeLessThanOrEqual(Math.max(files - 60, 5));
     }
   });
 
   test('are always positive, and other limits do not change', () => {
-    const { seedLinksMax, peerLinksMax, lingeringLinksMax, ...others } = limitsForOpenFiles(8);
+    const { seedConnectionsMax, peerConnectionsMax, lingeringConnectionsMax, ...others } =
+      limitsForOpenFiles(8);
     const { handshakesMax, probesMax, newcomerProbesMax, ...rest } = others;
-    const lowered = [seedLinksMax, peerLinksMax, lingeringLinksMax, handshakesMax, probesMax];
+    const lowered = [
+      seedConnectionsMax,
+      peerConnectionsMax,
+      lingeringConnectionsMax,
+      handshakesMax,
+      probesMax,
+    ];
     expect(Math.min(...lowered)).toBeGreaterThan(0);
     // Otherwise new peers could use all probes.
     expect(newcomerProbesMax).toBeLessThan(probesMax);

@@ -6,7 +6,7 @@ import { FairReader, type ReadSource } from '../../src/sockets/fair-reader.js';
 
 followFakeTimers();
 
-const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
+const { smallChunkBytesMax, sliceBytesMax, turnMs } = LIMITS;
 
 /** A reader with its own clock, which records what it delivers. */
 function createFairReader(costMs = 0) {
@@ -30,10 +30,10 @@ function createFairReader(costMs = 0) {
 
 describe('a small chunk', () => {
   test.each([
-    ['below', briefBytesMax - 1, true],
-    ['at', briefBytesMax, true],
-    ['above', briefBytesMax + 1, false],
-  ])('is delivered at once: %s briefBytesMax, or not', (_, bytes, isHeard) => {
+    ['below', smallChunkBytesMax - 1, true],
+    ['at', smallChunkBytesMax, true],
+    ['above', smallChunkBytesMax + 1, false],
+  ])('is delivered at once: %s smallChunkBytesMax, or not', (_, bytes, isHeard) => {
     const { reader, delivered, source } = createFairReader();
     expect(reader.take(source('a'), Buffer.alloc(bytes))).toBe(isHeard);
     expect(delivered).toEqual(isHeard ? [`a ${bytes}`] : []);
@@ -208,7 +208,7 @@ test('a chunk that arrives although its source is paused follows the held one', 
   const { reader } = createFairReader();
   let text = '';
   const source: ReadSource = { deliver: (bytes) => (text += bytes), resume: () => {} };
-  const buffer = Buffer.alloc(briefBytesMax + 1, 'a');
+  const buffer = Buffer.alloc(smallChunkBytesMax + 1, 'a');
   reader.take(source, buffer);
   expect(reader.take(source, buffer.fill('b').subarray(0, 1))).toBe(false);
   await nextTurn();

@@ -9,7 +9,10 @@ followFakeTimers();
 
 /** A node that may have two closing connections, and three clients. */
 async function threeConnections() {
-  const { runtime, node } = await openNode(() => {}, { lingerMs: 60_000, lingeringLinksMax: 2 });
+  const { runtime, node } = await openNode(() => {}, {
+    lingerMs: 60_000,
+    lingeringConnectionsMax: 2,
+  });
   const gone: number[] = [];
   const callers: Awaited<ReturnType<typeof connectClient>>[] = [];
   for (const connection of [1, 2, 3]) {

@@ -43,7 +43,7 @@ export class BulkProbes {
     const running = this.byIp.get(ip);
     if (running === undefined) return this.start(ip, [accusation]);
     // The report may be about a second peer, which has died since it answered.
-    if (accusation.isAmbiguous && running.waiting.length < this.context.limits.accusationsMax)
+    if (accusation.isAmbiguous && running.waiting.length < this.context.limits.waitingReportsMax)
       running.waiting.push(accusation);
     else this.events.refuse(formatIp(ip), 'the peers at this IP were just probed', accusation);
   }
@@ -90,6 +90,6 @@ export class BulkProbes {
       this.byIp.delete(ip);
       if (waiting.length > 0) this.start(ip, waiting);
     });
-    restTimer.after(this.context.limits.inquiryRestMs);
+    restTimer.after(this.context.limits.portlessReportPauseMs);
   }
 }

@@ -119,7 +119,7 @@ export class Membership {
     // A classic peer registers before it listens, so its neighbors may take it for dead. Until it
     // is listed, only the dial-back decides.
     if (!peer.isListed) return this.rejectReport(peer.id, 'not listed yet', accusation);
-    if (peer.accusations.length >= this.context.limits.accusationsMax) {
+    if (peer.accusations.length >= this.context.limits.waitingReportsMax) {
       return this.rejectReport(peer.id, 'too many reports at once', accusation);
     }
     peer.accusations.push(accusation);
@@ -233,7 +233,7 @@ export class Membership {
   ): void {
     const { runtime, random, limits, settings } = this.context;
     // This says nothing about the peer: the seed had no resources, or was paused.
-    if (outcome === 'unknown') return peer.probeTimer.after(limits.probeAgainMs);
+    if (outcome === 'unknown') return peer.probeTimer.after(limits.probeRetryMs);
     const accusations = peer.accusations;
     peer.accusations = [];
     const isAlive = outcome === 'alive';
@@ -246,7 +246,7 @@ export class Membership {
       this.remove(peer, 'a different key answers there');
     } else if (peer.isListed) {
       peer.missedProbes += 1;
-      if (peer.missedProbes >= limits.sweepStrikesMax) this.foundDead(peer, outcome, []);
+      if (peer.missedProbes >= limits.routineProbeStrikesMax) this.foundDead(peer, outcome, []);
       else this.probeLater(peer);
     } else if (runtime.monotonicMs() >= peer.dialBackUntilMs) {
       this.remove(peer, 'never answered');

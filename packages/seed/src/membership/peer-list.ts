@@ -96,7 +96,7 @@ export class PeerList {
 
   /** The oldest listed peers, as many as fit into one list. */
   get firstIds(): readonly NodeId[] {
-    return firstIdsOf(this.peers.values(), true, this.limits.namedPeersMax);
+    return firstIdsOf(this.peers.values(), true, this.limits.peersPerListMax);
   }
 
   /**
@@ -104,7 +104,7 @@ export class PeerList {
    * listed, the requester gets a sample of them.
    */
   listTextFor(requester: NodeId): string {
-    const fits = this.listed.size <= this.limits.namedPeersMax;
+    const fits = this.listed.size <= this.limits.peersPerListMax;
     const text = fits
       ? this.currentSnapshot.text
       : joinWithCommas(this.sampler.sampleFor(requester));

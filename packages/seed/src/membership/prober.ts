@@ -93,7 +93,7 @@ export class Prober<T extends ProbeTarget> {
 
   private startPending(): void {
     const { health, limits } = this.context;
-    const runningMax = health.isOverloaded ? limits.slowHandshakesMax : limits.probesMax;
+    const runningMax = health.isOverloaded ? limits.overloadHandshakesMax : limits.probesMax;
     while (this.running.size < runningMax) {
       const next = this.takeNext();
       if (next === undefined) return;
@@ -132,7 +132,7 @@ export class Prober<T extends ProbeTarget> {
     const timestamp = formatTimestamp(runtime.wallMs());
     const isUrgent = !peer.isListed || this.isAccused(peer);
     const urgentMs =
-      peer.isListed && peer.kind === 'classic' ? limits.slowAnswerMs : limits.probeMs;
+      peer.isListed && peer.kind === 'classic' ? limits.classicAnswerMs : limits.probeMs;
     const request = new OneShotRequest(
       this.context,
       {
@@ -141,7 +141,7 @@ export class Prober<T extends ProbeTarget> {
         isLineFramed: peer.kind === 'hearsay',
         // A listed peer gets time for a lost first packet, which TCP sends again after a second.
         connectTimeoutMs: peer.isListed ? limits.dialMs : limits.probeMs,
-        answerTimeoutMs: isUrgent ? urgentMs : limits.sweepAnswerMs,
+        answerTimeoutMs: isUrgent ? urgentMs : limits.routineProbeAnswerMs,
         isAnswer: (text) => isReply(text, timestamp, peer.address.port),
       },
       (outcome) => this.finish(peer, ...findingOf(outcome, health.isOverloaded)),

@@ -57,7 +57,10 @@ export class RegisteredPeer {
   ) {
     const { limits, timers } = context;
     this.id = formatAddress(address);
-    this.logBudget = new TokenBucket(limits.linksPerPeerMax, limits.registeredRecordsPerSecondMax);
+    this.logBudget = new TokenBucket(
+      limits.connectionsPerPeerMax,
+      limits.registeredRecordsPerSecondMax,
+    );
     this.probeTimer = timers.create(onProbeDue);
     this.dialBackPauses = new Backoff(limits.dialBackPauseMs, limits.dialBackPauseMsMax);
   }
@@ -78,7 +81,7 @@ export class RegisteredPeer {
     this.isTagged ||= endsWithTag(message);
     if (this.isListed) connections.retain(connection);
     const [, secondOldest] = this.connections.keys();
-    if (secondOldest === undefined || this.connections.size <= limits.linksPerPeerMax) return;
+    if (secondOldest === undefined || this.connections.size <= limits.connectionsPerPeerMax) return;
     log.write({ event: 'evicted', bound: 'linksPerPeerMax', from: secondOldest.from });
     this.close(secondOldest);
   }

@@ -31,7 +31,7 @@ export class ReportForwarder implements ConnectionHandler {
 
   /** If the seed is down, the report is dropped, since that seed will start with an empty list. */
   forward(report: DeadNodeMessage): void {
-    if (this.pending.length >= this.context.limits.forwardsMax) return;
+    if (this.pending.length >= this.context.limits.forwardedReportsMax) return;
     this.pending.push(report);
     this.seed.locate((address) => this.deliver(address));
   }

@@ -156,15 +156,15 @@ export class Ballot implements ProbeTarget {
    * Takes the result of the ballot's own probe. A few timeouts are retried, as packets get lost.
    */
   probed(outcome: ProbeOutcome): void {
-    const { sweepStrikesMax } = this.context.limits;
+    const { routineProbeStrikesMax } = this.context.limits;
     this.timeouts = outcome === 'silent' && this.isListed ? this.timeouts + 1 : 0;
-    if (this.timeouts > 0 && this.timeouts < sweepStrikesMax) this.voting.prober.probe(this);
+    if (this.timeouts > 0 && this.timeouts < routineProbeStrikesMax) this.voting.prober.probe(this);
     else this.found(outcome);
   }
 
   private found(outcome: ProbeOutcome): void {
     const { runtime, limits } = this.context;
-    if (outcome === 'unknown') return this.pauseTimer.after(limits.probeAgainMs);
+    if (outcome === 'unknown') return this.pauseTimer.after(limits.probeRetryMs);
     this.probeTimer.clear();
     this.outcome = outcome;
     this.foundAtMs = runtime.monotonicMs();
@@ -233,7 +233,7 @@ export class Ballot implements ProbeTarget {
     health.check((isHealthy) => {
       this.advance('checked');
       // No probe takes this long, so the process was paused meanwhile.
-      if (runtime.monotonicMs() > this.foundAtMs + 2 * limits.slowAnswerMs) prober.probe(this);
+      if (runtime.monotonicMs() > this.foundAtMs + 2 * limits.classicAnswerMs) prober.probe(this);
       else if (isHealthy || this.outcome !== 'silent') this.vote();
       else this.abstain();
     });

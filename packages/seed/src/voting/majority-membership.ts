@@ -65,7 +65,7 @@ export class MajorityMembership extends Membership {
     outcome: ProbeOutcome,
     accusations: Accusation[],
   ): void {
-    peer.accusations = accusations.slice(0, this.context.limits.accusationsMax);
+    peer.accusations = accusations.slice(0, this.context.limits.waitingReportsMax);
     this.bulkProbes.recordOutcome(peer, 'silent');
     this.probeLater(peer);
     this.voting.propose(peer, outcome);

@@ -73,7 +73,7 @@ export class VoterLink implements ConnectionHandler {
     const { timers, limits } = context;
     this.key = context.store?.data.get('voter', this.id);
     this.probeRate = new TokenBucket(limits.voterProbesMax, limits.voterProbesPerSecondMax);
-    this.dialPauses = new Backoff(limits.seedPauseMs, limits.seedPauseMsMax);
+    this.dialPauses = new Backoff(limits.seedBackoffMs, limits.seedBackoffMsMax);
     this.dialTimer = timers.create(() => this.dial());
     this.greetingTimer = timers.create(() => this.markAbsent(absences.classic));
     this.digestTimer = timers.create(() => {

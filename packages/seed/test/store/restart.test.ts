@@ -78,7 +78,7 @@ describe.each(['alone', 'majority'] as const)('a seed that decides %s', (decide)
       Array(2).fill({ reason: 'the data file cannot be written' }),
     );
     net.diskOf(1).isFull = false;
-    net.run(LIMITS.saveAgainMs);
+    net.run(LIMITS.saveRetryMs);
     net.send(1, `${third}\n`);
     net.run(100);
     net.seed(1).kill();
@@ -95,7 +95,7 @@ test('a disk without room for a second file still takes registrations, also afte
   Object.assign(net.diskOf(1), { isNearlyFull: true, isFull: true });
   net.join(1);
   net.diskOf(1).isFull = false;
-  net.run(LIMITS.saveAgainMs);
+  net.run(LIMITS.saveRetryMs);
   for (let number = 2; number < 600; number += 1) {
     net.send(1, `${peerId(number)}\n`).end();
     net.run(2);
@@ -110,10 +110,10 @@ test('changes that were too many to keep wait until the whole file can be writte
   const disk = Object.assign(net.diskOf(1), { isNearlyFull: true, isFull: true });
   net.join(1);
   disk.isFull = false;
-  net.run(LIMITS.saveAgainMs);
+  net.run(LIMITS.saveRetryMs);
   net.join(2);
   disk.isNearlyFull = false;
-  net.run(LIMITS.saveAgainMs);
+  net.run(LIMITS.saveRetryMs);
   net.join(3);
   expect(net.records(1, 'register-refused')).toHaveLength(2);
   expect(disk.open().data.get('peer', third)).toBe('hearsay');

@@ -115,7 +115,7 @@ describe('a round', () => {
       peer.answer = (text, own) =>
         text.endsWith(seedId(2)) && count++ >= misses ? answer(text, own) : undefined;
       net.report(1, first);
-      net.run(1_000 + 3 * SEED_LIMITS.sweepAnswerMs);
+      net.run(1_000 + 3 * SEED_LIMITS.routineProbeAnswerMs);
       expect(net.lists()).toEqual([list, list]);
     },
   );
@@ -302,7 +302,7 @@ describe('a seed that finds most peers silent', () => {
     const { net, peers } = fivePeers();
     for (const peer of peers.slice(0, count)) peer[how]();
     net.report(1, first);
-    net.run(1_000 + 3 * SEED_LIMITS.sweepAnswerMs);
+    net.run(1_000 + 3 * SEED_LIMITS.routineProbeAnswerMs);
     expect(net.lists().flat()).not.toContain(first);
   });
 });

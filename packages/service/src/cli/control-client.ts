@@ -274,7 +274,7 @@ export class ControlClient {
 
 function bodyOf(content: string | Uint8Array): Params<'publish' | 'request'> {
   const bytes = Buffer.byteLength(content);
-  if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
+  if (bytes > LIMITS.largeMessageBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
   if (typeof content !== 'string') return { base64: base64Of(content) };
   return content.length <= textCharactersMax ? { text: content } : bodyOf(Buffer.from(content));
 }
@@ -285,7 +285,7 @@ export function asUnconfirmed({ code, message }: ControlError): ControlError {
 }
 
 export function tooLargeError(cause: string): ControlError {
-  const limit = `a message may have ${exactBytesText(LIMITS.contentBytesMax)}`;
+  const limit = `a message may have ${exactBytesText(LIMITS.largeMessageBytesMax)}`;
   const remedy = 'split or compress it, or share it as a file (peer --share)';
   return new ControlError('TEXT_TOO_LONG', `${cause}; ${limit}: ${remedy}`);
 }

@@ -94,7 +94,7 @@ export async function readBytes(file: string, bytesMax: number): Promise<Buffer 
 
 async function readMessage(file: string, topic: string | undefined): Promise<Buffer> {
   const name = nameOf(file);
-  const bytes = await readBytes(file, LIMITS.contentBytesMax);
+  const bytes = await readBytes(file, LIMITS.largeMessageBytesMax);
   if (bytes === undefined) throw tooLargeError(`${name} is too large`);
   if (bytes.length > 0 || topic !== undefined) return bytes;
   const rule = 'a message without a topic needs at least one byte';

@@ -17,7 +17,9 @@ export interface ReceivedBatch {
   readonly signer: string | undefined;
   /** The reason for each message that is refused, by its index. `BatchValidation` adds to it. */
   refusals: Map<number, string> | undefined;
-  /** The subscriptions up to this serial may begin at the batch. `Intake` sets it at the arrival. */
+  /**
+   * The subscriptions up to this serial may begin at the batch. `Intake` sets it at the arrival.
+   */
   serial: number;
 }
 

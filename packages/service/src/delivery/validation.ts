@@ -33,7 +33,7 @@ export class Validation {
   private isStarting = false;
 
   constructor(private readonly context: ServiceContext) {
-    this.rejections = new BoundedMap(context.peer.limits.countedMakersMax);
+    this.rejections = new BoundedMap(context.peer.limits.countedAuthorsMax);
   }
 
   /** Whether a peer has nothing to check, which is the usual case. */
@@ -44,7 +44,7 @@ export class Validation {
   check(message: Message, neighbor: Neighbor | undefined, done: Done): void {
     const { runtime, limits } = this.context.peer;
     const known = neighbor && this.rejectionsOf(`${neighbor.id} ${message.author}`);
-    const isSlowed = known !== undefined && known.count >= limits.slowingMessagesMax;
+    const isSlowed = known !== undefined && known.count >= limits.rejectionsUntilThrottle;
     if (isSlowed && !known.slowRate.take(runtime.monotonicMs()))
       return done(this.refuse(message, 'its sender is slowed'));
     if (!this.validators.has(message.topic ?? '')) return done(undefined);
@@ -108,12 +108,12 @@ export class Validation {
     known.count += 1;
     known.lastMs = runtime.monotonicMs();
     this.rejections.setNewest(key, known);
-    if (known.count === limits.slowingMessagesMax) {
+    if (known.count === limits.rejectionsUntilThrottle) {
       log.writeRequired({ event: 'slowed', author, from: neighbor.id });
     }
     // Verdicts that come after the ban must not prolong it.
     const isConnected = this.context.partners.has(neighbor);
-    if (known.count >= limits.rejectedMessagesMax && author === neighbor.id && isConnected) {
+    if (known.count >= limits.rejectionsUntilBan && author === neighbor.id && isConnected) {
       this.context.trust.recordOffence(neighbor, 'rejected messages', true);
     }
   }

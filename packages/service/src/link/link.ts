@@ -167,7 +167,7 @@ export class Link implements FrameHandler {
     if (this.isClosed) return;
     this.notices.add(frameOf(message, part));
     this.sendNow(this.notices);
-    if (this.notices.bytes > this.peer.limits.linkQueueBytesMax) this.closeSoon();
+    if (this.notices.bytes > this.peer.limits.sendQueueBytesMax) this.closeSoon();
   }
 
   /** The neighbor reads nothing. The connection's handler must not run inside the present call. */

@@ -364,7 +364,7 @@ export class Replication {
     const isOnItsWay = this.writersOf(ahead).filter(this.hasSource).length === ahead.length;
     const mayWait =
       parts.length > 0 && mapLink.nextFetch.kind === 'none' && this.level === readyLevel;
-    const waitMs = isOnItsWay ? this.peer.limits.sourcePatienceMs : 0;
+    const waitMs = isOnItsWay ? this.peer.limits.sourceTimeoutMs : 0;
     mapLink.nextFetch = mayWait
       ? { kind: 'planned', atMs: nowMs + waitMs, unless: ahead }
       : { kind: 'planned', atMs: nowMs };

@@ -49,7 +49,7 @@ export class DistantSuspects {
     const claim = this.list.entries.get(member)?.claim;
     if (!settings.waitsOutCongestion || claim?.status !== 'suspect') return false;
     if (this.deferredUntilMs.has(claim)) return false;
-    this.deferredUntilMs.set(claim, runtime.monotonicMs() + limits.patienceMs);
+    this.deferredUntilMs.set(claim, runtime.monotonicMs() + limits.congestionGraceMs);
     return true;
   }
 

@@ -94,7 +94,7 @@ export class ListExchange {
     const { runtime, limits } = this.context.peer;
     if (sum === this.sum() || !this.listRates.take(neighbor.id, runtime.monotonicMs())) return;
     // A peer that has missed an earlier end finds it by its own probes.
-    const untold = new Set([...this.former].slice(0, -limits.toldFormerMembersMax));
+    const untold = new Set([...this.former].slice(0, -limits.sentFormerMembersMax));
     for (const [address, entry] of this.entries)
       if (!untold.has(entry) || address === neighbor.id) this.send(neighbor, entry.claim);
   }

@@ -26,7 +26,7 @@ import type { Publisher } from './publisher.js';
 /** A waiting message takes about this much memory besides its content. */
 const overheadBytes = 384;
 /** Four messages of the largest size may always wait. */
-const waitingBytesMin = 4 * LIMITS.contentBytesMax;
+const waitingBytesMin = 4 * LIMITS.largeMessageBytesMax;
 
 /** A message waits for its own readers, or for something that concerns all messages. */
 type Hold = 'readers' | 'all' | undefined;

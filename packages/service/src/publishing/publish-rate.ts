@@ -77,7 +77,7 @@ export function publishRates(values: RateOptions) {
   const isUdp = values.transport === 'udp';
   const [burst, perSecond] = isUdp
     ? [LIMITS.ownMessagesMax, LIMITS.ownMessagesPerSecondMax]
-    : [LIMITS.strangerMessagesMax, LIMITS.strangerMessagesPerSecondMax];
+    : [LIMITS.unlistedMessagesMax, LIMITS.unlistedMessagesPerSecondMax];
   const max = isUdp ? perSecond : messageRateOf(values);
   const isRaised = max > LIMITS.neighborMessagesPerSecondMax;
   const usual = values.overlay === 'mesh' || isRaised ? max : Math.min(perSecond, max);

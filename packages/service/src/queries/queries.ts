@@ -55,15 +55,15 @@ export class Queries {
     private readonly answers: Answers,
     private readonly awaited: AwaitedAnswers,
   ) {
-    const { queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax } = context.peer.limits;
+    const { queryRequestsMax, queryRequestsPerSecondMax, countedAuthorsMax } = context.peer.limits;
     this.seen = new SeenRequests(context.peer.limits);
-    this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax);
+    this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedAuthorsMax);
     this.unanswered = new Unanswered(context.peer, context.memory.shares.responding);
     this.assemblies = new Assemblies(context.peer, context.memory.shares.responding);
     const { settings } = context.peer;
     const rate = settings.messageRate;
     if (closedBy(settings) === undefined)
-      this.requestRates = new RateLimiter(2 * rate, rate, countedMakersMax);
+      this.requestRates = new RateLimiter(2 * rate, rate, countedAuthorsMax);
   }
 
   /** This check is quick, and `ask` makes the exact one. */

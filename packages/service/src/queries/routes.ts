@@ -104,20 +104,20 @@ export class Routes {
   /** Requests that a responder holds must not keep the answers to other requests from leaving. */
   private get isBacklogged(): boolean {
     const { share, context } = this;
-    return share.isOverfull(share.objects + context.peer.limits.linkQueueBytesMax);
+    return share.isOverfull(share.objects + context.peer.limits.sendQueueBytesMax);
   }
 
   private addToParcel(peer: NodeId, message: DirectMessage, text: string): boolean {
     const { limits, settings, runtime } = this.context.peer;
     const parcel = this.parcels.get(peer);
     if (parcel === undefined) {
-      if (this.parcels.size >= limits.answerLinksMax) return false;
+      if (this.parcels.size >= limits.answerConnectionsMax) return false;
       // In a mesh, the link to a member that is not connected has failed already.
       const [isLate, charge] = [settings.overlay === 'mesh', new Charge(this.share)];
       const sinceMs = runtime.monotonicMs();
       this.dial(peer, { text, messages: [kept(message)], isLate, charge, sinceMs }, 1);
     } else {
-      const isFull = parcel.text.length >= limits.linkQueueBytesMax && !message.body.part;
+      const isFull = parcel.text.length >= limits.sendQueueBytesMax && !message.body.part;
       if (isFull || this.share.isOverfull()) return false;
       parcel.text += `\n${text}`;
       parcel.messages.push(kept(message));

@@ -77,7 +77,7 @@ export class Client {
   lastCommand = 'NULL';
   readonly openedMs: number;
   heardMs: number;
-  isStranger = false;
+  isAnonymous = false;
   /** The number of requests, from the present one on, whose reply the client does not want. */
   unansweredCount = 0;
   transaction: Transaction | undefined;
@@ -179,7 +179,7 @@ export class Client {
   }
 
   private get phase(): Phase {
-    if (this.isStranger) return 'stranger';
+    if (this.isAnonymous) return 'anonymous';
     return this.transaction === undefined ? 'runs-requests' : 'keeps-requests';
   }
 

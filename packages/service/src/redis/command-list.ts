@@ -22,10 +22,10 @@ const subcommandsOf = (table: Table, family: string) =>
 /** The ten fields of Redis 7. The categories, tips and key specifications are empty. */
 function describe(table: Table, name: string): ByteString {
   // A family without a command of its own needs a second word.
-  const { words = [2], shardWords = [0, 0], isForStrangers } = table.get(name) ?? {};
+  const { words = [2], shardWords = [0, 0], needsNoPassword } = table.get(name) ?? {};
   const subcommands = subcommandsOf(table, name);
   const isExact = words[0] === words[1] && subcommands.length === 0;
-  const flags = [name in pubsubCommands && 'pubsub', isForStrangers && 'no_auth'];
+  const flags = [name in pubsubCommands && 'pubsub', needsNoPassword && 'no_auth'];
   return array([
     bulk(name),
     integer(isExact ? words[0] : -words[0]),

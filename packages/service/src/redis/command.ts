@@ -10,7 +10,7 @@ export interface Command {
   /** The words that name shard channels, by which clients find a slot. -1 is the last word. */
   readonly shardWords?: readonly [first: number, last: number];
   /** A client may send it before the password. */
-  readonly isForStrangers?: true;
+  readonly needsNoPassword?: true;
   /** A subscriber may send it even with RESP 2, which cannot tell replies from messages. */
   readonly isForSubscribers?: true;
   /** At a new peer, it waits for the first member list. */

@@ -38,7 +38,7 @@ const wrongLogin = {
 function authenticate(client: Client, user: ByteString, password: ByteString): boolean {
   const { port } = client;
   const isRight = user === 'default' && port.isPassword?.(password) !== false;
-  if (isRight) client.isStranger = false;
+  if (isRight) client.isAnonymous = false;
   else port.loginFailed(client, user === 'default' ? wrongLogin.password : wrongLogin.user);
   return isRight;
 }
@@ -71,7 +71,7 @@ function hello(client: Client, [, version, ...options]: Words): ByteString {
   const invalid = labelError('Client names', name);
   if (invalid !== undefined) return invalid;
   if (login !== undefined && !authenticate(client, ...login)) return wrongPassword;
-  if (client.isStranger) {
+  if (client.isAnonymous) {
     return error(
       'HELLO must be called with the client already authenticated, otherwise the HELLO <proto> ' +
         'AUTH <user> <pass> option can be used to authenticate the client and select the RESP ' +
@@ -116,7 +116,7 @@ function unsubscribeAll(client: Client): void {
 function reset(client: Client): ByteString {
   unsubscribeAll(client);
   [client.protocol, client.name, client.database, client.unansweredCount] = [2, '', 0, 0];
-  [client.transaction, client.isStranger] = [undefined, client.port.isPassword !== undefined];
+  [client.transaction, client.isAnonymous] = [undefined, client.port.isPassword !== undefined];
   return '+RESET\r\n';
 }
 
@@ -147,15 +147,15 @@ function info({ protocol, port }: Client, [, ...given]: Words): ByteString {
 }
 
 const always = {
-  isForStrangers: true,
+  needsNoPassword: true,
   isForSubscribers: true,
   followsMessages: true,
   isImmediate: true,
 } as const;
 
 export const connectionCommands: Commands = {
-  auth: { words: [2], isForStrangers: true, run: auth },
-  hello: { words: [1], isForStrangers: true, run: hello },
+  auth: { words: [2], needsNoPassword: true, run: auth },
+  hello: { words: [1], needsNoPassword: true, run: hello },
   quit: { words: [1], ...always, run: quit },
   reset: { words: [1, 1], ...always, run: reset },
   ping: { words: [1], isForSubscribers: true, followsMessages: true, run: ping },

@@ -125,7 +125,7 @@ function unknown(name: string, [first = '', second = '']: Words): ByteString {
 
 function refusalOf(client: Client, name: string, command: Command, { length }: Words) {
   if (length < command.words[0] || length > (command.words[1] ?? length)) return wrongCount(name);
-  if (client.isStranger && !command.isForStrangers)
+  if (client.isAnonymous && !command.needsNoPassword)
     return error('Authentication required.', 'NOAUTH');
   if (client.protocol === 3 || command.isForSubscribers) return undefined;
   if (!client.isSubscriber || client.isCommitting) return undefined;

@@ -12,12 +12,12 @@ export const REDIS_LIMITS = {
   clientsMax: 10_000,
   /** The words of a request, and the bytes of one word. */
   wordsMax: 131_072,
-  wordBytesMax: LIMITS.contentBytesMax,
+  wordBytesMax: LIMITS.largeMessageBytesMax,
   /** The same before the client has given the password, as in Redis. */
-  strangerWordsMax: 10,
-  strangerWordBytesMax: 16_384,
+  anonymousWordsMax: 10,
+  anonymousWordBytesMax: 16_384,
   /** Bytes that such a client may leave unread, as in Redis. */
-  strangerBytesMax: 1_024,
+  anonymousBytesMax: 1_024,
   /** Bytes of a request that is typed as one line. */
   lineBytesMax: 65_536,
   /** Bytes of an unfinished request and of the requests that wait in a transaction. */

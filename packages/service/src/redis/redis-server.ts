@@ -98,7 +98,7 @@ export class RedisServer implements Port {
     const hasMemory = this.buffers.share.fits(connectionBytes);
     this.lastId += 1;
     const client = new Client(this.lastId, socket, this);
-    client.isStranger = this.isPassword !== undefined;
+    client.isAnonymous = this.isPassword !== undefined;
     this.clients.add(client);
     if (this.clients.size > clientsMax) this.makeRoom(client, `the port has ${clientsMax} clients`);
     else if (!hasMemory) this.makeRoom(client, "the peer's memory for clients is full");
@@ -107,7 +107,7 @@ export class RedisServer implements Port {
 
   /** Connections without the password must not keep the others out. */
   private makeRoom(newest: Client, reason: string): void {
-    const leaving = [...this.clients].find(({ isStranger }) => isStranger) ?? newest;
+    const leaving = [...this.clients].find(({ isAnonymous }) => isAnonymous) ?? newest;
     leaving.reply(error('max number of clients reached'));
     leaving.close({ reason, remedy: 'close unused connections, or spread them over more peers' });
   }
@@ -163,10 +163,10 @@ export class RedisServer implements Port {
   }
 
   checkBuffers(client: Client): void {
-    const { inputBytesMax, lagBytes, strangerBytesMax, wordBytesMax, lineBytesMax } = this.limits;
+    const { inputBytesMax, lagBytes, anonymousBytesMax, wordBytesMax, lineBytesMax } = this.limits;
     const { share } = this.buffers;
-    const isBarred = client.isStranger && (client.outbox.isFull || share.bytes > roomyBytes);
-    if (isBarred && client.heldBytes > strangerBytesMax) {
+    const isBarred = client.isAnonymous && (client.outbox.isFull || share.bytes > roomyBytes);
+    if (isBarred && client.heldBytes > anonymousBytesMax) {
       const reason = `it holds ${bytesText(client.heldBytes)} without having given the password`;
       client.drop({ reason, remedy: 'let it send AUTH first, or keep it away from the port' });
     } else if (client.inputBytes > inputBytesMax) {
@@ -181,9 +181,9 @@ export class RedisServer implements Port {
   /** @returns false if no client holds anything. */
   private dropLargest(): boolean {
     const holders = [...this.clients].filter(({ heldBytes }) => heldBytes > 0);
-    const strangers = holders.filter(({ isStranger }) => isStranger);
+    const anonymous = holders.filter(({ isAnonymous }) => isAnonymous);
     if (holders.length === 0) return false;
-    const largest = (strangers.length > 0 ? strangers : holders).reduce((a, b) =>
+    const largest = (anonymous.length > 0 ? anonymous : holders).reduce((a, b) =>
       b.heldBytes > a.heldBytes ? b : a,
     );
     const reason = `it holds ${bytesText(largest.heldBytes)}, and the memory for clients is full`;

@@ -20,7 +20,7 @@ export type Words = readonly ByteString[] & {
 };
 
 /** What the client may send at present. Only a request that runs at once can borrow its bytes. */
-export type Phase = 'stranger' | 'keeps-requests' | 'runs-requests';
+export type Phase = 'anonymous' | 'keeps-requests' | 'runs-requests';
 
 const code = { newline: 10, return: 13, tlsHandshake: 22, dollar: 36, star: 42, zero: 48 };
 const noBytes: Buffer = Buffer.alloc(0);
@@ -113,12 +113,12 @@ export class RequestParser {
 
   private readArray(phase: Phase): Words | Malformed | undefined {
     const { buffer, limits } = this;
-    const isStranger = phase === 'stranger';
+    const isAnonymous = phase === 'anonymous';
     if (this.missingWords === 0) {
       const count = this.readHeader();
       if (count === undefined) return undefined;
       if (!(count <= limits.wordsMax)) return { problem: 'invalid multibulk length' };
-      if (isStranger && count > limits.strangerWordsMax)
+      if (isAnonymous && count > limits.anonymousWordsMax)
         return { problem: 'unauthenticated multibulk length' };
       this.at = this.headerEnd;
       this.missingWords = Math.max(0, count);
@@ -131,7 +131,7 @@ export class RequestParser {
       const length = this.readHeader();
       if (length === undefined) return undefined;
       if (!(length >= 0)) return { problem: 'invalid bulk length' };
-      if (isStranger && length > limits.strangerWordBytesMax)
+      if (isAnonymous && length > limits.anonymousWordBytesMax)
         return { problem: 'unauthenticated bulk length' };
       if (length > limits.wordBytesMax)
         return { problem: `invalid bulk length, since the limit is ${limits.wordBytesMax} bytes` };

@@ -60,7 +60,11 @@ export class EarlyLines {
     const isFull = lines.length >= limits.earlyMessagesMax;
     const canComeAgain = this.known.source.current !== undefined || arrived.link !== undefined;
     if (lines[before]?.first === first || (isFull && canComeAgain)) return false;
-    lines.splice(before + 1, 0, { first, arrived, dueMs: runtime.monotonicMs() + limits.holeMs });
+    lines.splice(before + 1, 0, {
+      first,
+      arrived,
+      dueMs: runtime.monotonicMs() + limits.missingLineMs,
+    });
     if (isFull) this.giveUpHole();
     return true;
   }
@@ -77,7 +81,7 @@ export class EarlyLines {
     }
     if (lines.length === 0) timer.clear();
     else if (position.next !== this.watchedNext || !timer.isSet)
-      timer.after(this.peer.limits.holeMs);
+      timer.after(this.peer.limits.missingLineMs);
     this.watchedNext = position.next;
   }
 
@@ -100,7 +104,7 @@ export class EarlyLines {
         if (source.knownLast === 0) return this.guessBeginning();
         // A neighbor that knows the stream has connected since the first line came.
         stream.markGapInexact();
-        return this.timer.after(peer.limits.holeMs);
+        return this.timer.after(peer.limits.missingLineMs);
       }
       stream.begin();
       this.release();

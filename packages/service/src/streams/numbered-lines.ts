@@ -64,7 +64,8 @@ export class NumberedLines {
     const seemsOwed = head.sentAt >= owedFrom;
     if (stream.position.kind === 'unknown') {
       // Classic programs do not keep the order, and repair brings the history only after a while.
-      const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
+      const waitMs =
+        canAsk || settings.wantsHistory ? limits.missingLineMs : limits.sourceTimeoutMs;
       // Repair also brings lines from before this peer's start, which a neighbor can rule out.
       const isStart = canAsk
         ? first === 1 && seemsOwed

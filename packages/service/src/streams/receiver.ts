@@ -53,7 +53,7 @@ export class Receiver {
       return this.receiveBatch(link, message, part, false);
     }
     const transfer = transfers.add(link, message, part);
-    if (transfer.bytes > limits.contentBytesMax + limits.frameBytesMax) {
+    if (transfer.bytes > limits.largeMessageBytesMax + limits.frameBytesMax) {
       transfers.end(link, transfer);
       return 'too long';
     }

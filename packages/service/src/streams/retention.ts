@@ -130,10 +130,10 @@ export class Retention {
 
   /** Some of the memory is left for the messages that are on their way, and for their garbage. */
   private partOf(sizeBytes: number, waitingBytes: number): number {
-    const { sendBufferBytes, roomyRetentionBytes } = this.peer.limits;
+    const { sendBufferBytes, largeRetentionBytes } = this.peer.limits;
     const framesBytes = Math.min(sizeBytes / 8, sendBufferBytes);
     const otherBytes = waitingBytes + 3 * this.largestBytes;
-    const roomBytes = Math.max(0, sizeBytes - roomyRetentionBytes);
+    const roomBytes = Math.max(0, sizeBytes - largeRetentionBytes);
     return sizeBytes - framesBytes - Math.min(roomBytes, otherBytes + 8 * sendBufferBytes);
   }
 

@@ -130,7 +130,7 @@ export class Source {
   ) {
     this.peer = parts.peer;
     const { limits, timers } = parts.peer;
-    this.patience = new Backoff(limits.sourcePatienceMs, limits.sourcePatienceMsMax);
+    this.patience = new Backoff(limits.sourceTimeoutMs, limits.sourceTimeoutMsMax);
     this.timer = timers.create(() => this.check());
   }
 
@@ -190,7 +190,7 @@ export class Source {
     const asked = this.isBackfilling ? this.current : undefined;
     if (asked && !this.hasOlder(asked) && this.hasOlder(supplier) && this.isUnasked(supplier))
       this.replace();
-    const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourcePatienceMsMax;
+    const isForgiven = runtime.monotonicMs() - supplier.failedMs > limits.sourceTimeoutMsMax;
     const isAuthor = supplier.isAuthor && isForgiven;
     const isAhead = this.isAhead(supplier);
     if (isAuthor && last > 0 && !isAhead) this.stream.settle();
@@ -213,9 +213,9 @@ export class Source {
     supplier.lackedMs = this.nowMs;
     this.replace();
     // The timer has grown for a silent source, but now all neighbors have answered.
-    const { sourcePatienceMs } = this.peer.limits;
-    if (isNews && this.current === undefined && this.watched.ms > sourcePatienceMs)
-      this.timer.after(sourcePatienceMs);
+    const { sourceTimeoutMs } = this.peer.limits;
+    if (isNews && this.current === undefined && this.watched.ms > sourceTimeoutMs)
+      this.timer.after(sourceTimeoutMs);
   }
 
   removed(link: Link): void {
@@ -257,7 +257,7 @@ export class Source {
   acceptLoss(link: Link, cause: 'refused' | 'missing'): boolean {
     const { state, stream, current } = this;
     if (current?.link !== link) return false;
-    const sinceMs = this.nowMs - this.peer.limits.sourcePatienceMsMax;
+    const sinceMs = this.nowMs - this.peer.limits.sourceTimeoutMsMax;
     const mayHave = (one: Supplier) =>
       one !== current &&
       one.first <= stream.position.next &&
@@ -473,7 +473,7 @@ export class Source {
 
   private check(): void {
     const { current, watched } = this;
-    const bytesMin = (this.peer.limits.contentBytesPerSecondMin * watched.ms) / 1_000;
+    const bytesMin = (this.peer.limits.sourceBytesPerSecondMin * watched.ms) / 1_000;
     const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
     // A source that this peer has just let go on has had no time to send more.
     const isHeldBack = current !== undefined && (watched.isHeldBack || current.link.isHeldBack);

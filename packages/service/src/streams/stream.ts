@@ -22,7 +22,9 @@ import { type Passed, StreamLog } from './stream-log.js';
 
 /** A verified batch with the facts of its arrival. */
 export interface Arrived extends ReceivedBatch {
-  /** The buffers of its messages are parts of these bytes, which are stored before users get them. */
+  /**
+   * The buffers of its messages are parts of these bytes, which are stored before users get them.
+   */
   readonly bytes: Buffer;
   /** This is given if the batch is an excerpt, which is delivered but not stored. */
   readonly passed?: Passed | undefined;

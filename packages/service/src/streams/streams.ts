@@ -26,7 +26,7 @@
  * 4. The peer verifies each batch and its signature (`Receiver`). It lets the validators judge it,
  *    appends it to the log with their refusals marked, and delivers it (`Intake`). It then serves
  *    the neighbors whose source it is.
- * 5. If the link closes, or the source sends too little for `sourcePatienceMs` while a neighbor
+ * 5. If the link closes, or the source sends too little for `sourceTimeoutMs` while a neighbor
  *    is ahead, the peer asks the neighbor that is ahead and has failed least. It stops the former
  *    source with a note that says that it seeks one.
  * 6. A source that lacks the next message, or has refused it, answers `lacks`. When no better
@@ -38,7 +38,7 @@
  *    `end` to the neighbors that are behind. Any member may hold the rest, so they report a gap
  *    only when all members have answered a probe, or after `holderWaitMs` (`Source`).
  * 9. A message may also come from any neighbor as a flooded line (`NumberedLines`). It waits for
- *    the messages before it, and after `holeMs` the hole becomes a gap (`EarlyLines`).
+ *    the messages before it, and after `missingLineMs` the hole becomes a gap (`EarlyLines`).
  * 10. In a mesh, the author sends `pass` in place of the messages that a neighbor does not want
  *    (`Selection`). The neighbor has them sent again if a new subscription may match (`Receiver`).
  *    While a member is behind or away, a few neighbors get all messages (`Copies`).

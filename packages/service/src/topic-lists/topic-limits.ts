@@ -32,13 +32,13 @@ export class TopicLimiter {
     private readonly members: MemberList,
     private readonly index: TopicIndex,
   ) {
-    const { topicMessagesPerSecondMax, contentBytesMax } = peer.limits;
+    const { topicMessagesPerSecondMax, largeMessageBytesMax } = peer.limits;
     this.unlimited = {
       rate: { value: topicMessagesPerSecondMax },
-      size: { value: contentBytesMax },
+      size: { value: largeMessageBytesMax },
     };
-    this.ownRates = new RateLimiter(1, 1, peer.limits.countedMakersMax);
-    this.otherRates = new RateLimiter(1, 1, peer.limits.countedMakersMax);
+    this.ownRates = new RateLimiter(1, 1, peer.limits.countedAuthorsMax);
+    this.otherRates = new RateLimiter(1, 1, peer.limits.countedAuthorsMax);
   }
 
   /** Counts a message of this peer, unless it exceeds a limit. */

@@ -114,7 +114,7 @@ describe('the methods', () => {
 
   test('16 MiB of content fit into a request, and arrive unchanged', { tags: 'slow' }, () => {
     const { connect, run, received } = setUp();
-    const content = Buffer.alloc(LIMITS.contentBytesMax, Buffer.from([0, 255, 10, 13, 200]));
+    const content = Buffer.alloc(LIMITS.largeMessageBytesMax, Buffer.from([0, 255, 10, 13, 200]));
     const client = connect().request('publish', { base64: content.toString('base64') });
     run(30_000);
     expect(client.lines[1]).toMatchObject({ update: { deliveredTo: 0, recipients: 1 } });

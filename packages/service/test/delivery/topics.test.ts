@@ -157,7 +157,7 @@ describe('the limits of a topic', () => {
   test('A8: a flood of topics does not use up the limit of the gossip from that neighbor', () => {
     const cluster = new StreamCluster().line(subscriber);
     const flooder = cluster.script(9, 1, 'agent,streams');
-    const count = LIMITS.strangerMessagesMax + 100;
+    const count = LIMITS.unlistedMessagesMax + 100;
     cluster.sendBatch(flooder, 9, Array(count).fill([topic, 'x']));
     flooder.sendLine(flooder.message(1));
     expect(cluster.wait(10).textsAt(1)).toHaveLength(count);
@@ -195,17 +195,17 @@ describe('a validator', () => {
     ]);
   });
 
-  test('slowingMessagesMax, rejectedMessagesMax: a sender of rejected messages is slowed, then disconnected', () => {
+  test('rejectionsUntilThrottle, rejectionsUntilBan: a sender of rejected messages is slowed, then disconnected', () => {
     const cluster = validated();
     const records = (event: 'slowed' | 'shut-out') => recordsOf(cluster.peerAt(2), event);
-    for (let n = 0; n < SERVICE_LIMITS.slowingMessagesMax; n += 1)
+    for (let n = 0; n < SERVICE_LIMITS.rejectionsUntilThrottle; n += 1)
       cluster.publish(1, 'reject', { topic });
     for (const text of ['accept 1', 'accept 2']) cluster.publish(1, text, { topic });
     expect(cluster.wait(50).textsAt(2)).toEqual(['accept 1']);
     expect(records('slowed')).toEqual([{ event: 'slowed', author: idAt(1), from: idAt(1) }]);
     for (
-      let n = SERVICE_LIMITS.slowingMessagesMax;
-      n < SERVICE_LIMITS.rejectedMessagesMax;
+      let n = SERVICE_LIMITS.rejectionsUntilThrottle;
+      n < SERVICE_LIMITS.rejectionsUntilBan;
       n += 1
     ) {
       expect(records('shut-out')).toEqual([]);

@@ -77,10 +77,10 @@ describe('on a congested link', () => {
     expect(mesh.deathsAt(1, 2, 3)).toEqual([]);
   });
 
-  test('patienceMs: a frozen member is dead after that time, although hints keep coming', () => {
+  test('congestionGraceMs: a frozen member is dead after that time, although hints keep coming', () => {
     const mesh = new Mesh(3).congest(1).send(6);
     mesh.peerAt(3).suspend();
-    expect(mesh.wait(LIMITS.patienceMs - usualMs).deathsAt(1)).toEqual([]);
+    expect(mesh.wait(LIMITS.congestionGraceMs - usualMs).deathsAt(1)).toEqual([]);
     expect(mesh.wait(2 * usualMs + 2_000).deathsAt(1)).toEqual(['dead m3']);
   });
 
@@ -153,9 +153,9 @@ describe('in a mesh whose congested member cannot connect to member 3', () => {
     expect(send.mock.calls.filter(([{ type }]) => type === 'congested')).toEqual([]);
   });
 
-  test('patienceMs: both sides call the other dead if the stall lasts', () => {
+  test('congestionGraceMs: both sides call the other dead if the stall lasts', () => {
     const mesh = congestedMesh().cut([1], [2]);
-    mesh.wait(LIMITS.patienceMs + 2 * usualMs);
+    mesh.wait(LIMITS.congestionGraceMs + 2 * usualMs);
     expect([mesh.deathsAt(1).sort(), mesh.deathsAt(3)]).toEqual([
       ['dead m2', 'dead m3'],
       ['dead m1'],
@@ -190,10 +190,10 @@ describe('in a line whose first member has a congested link', () => {
     expect(deathsIn(line)).toEqual([[], [], [], []]);
   });
 
-  test('patienceMs: distant members call it dead themselves if its neighbor dies', () => {
+  test('congestionGraceMs: distant members call it dead themselves if its neighbor dies', () => {
     const line = congestedLine().cut([1], [2, 3, 4]).wait(15_000);
     line.peerAt(2).kill();
-    expect(line.wait(LIMITS.patienceMs + usualMs).toldAt(4)).toContain('dead m1');
+    expect(line.wait(LIMITS.congestionGraceMs + usualMs).toldAt(4)).toContain('dead m1');
   });
 
   test('distant members learn of its death as soon as its neighbor does', () => {

@@ -79,7 +79,7 @@ describe('a slow or silent neighbor', () => {
     cluster.peerAt(2).suspend();
     cluster
       .write(1, ['key'], 2)
-      .wait(SERVICE_LIMITS.noteIntervalMs + SERVICE_LIMITS.sourcePatienceMs + 50);
+      .wait(SERVICE_LIMITS.noteIntervalMs + SERVICE_LIMITS.sourceTimeoutMs + 50);
     expect(cluster.entriesAt(4)).toEqual({ key: 2 });
     expect(cluster.write(1, ['key'], 3).wait(20).entriesAt(4)).toEqual({ key: 3 });
   });

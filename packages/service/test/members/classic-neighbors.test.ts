@@ -131,9 +131,9 @@ describe('at a raised rate, beside a classic program', () => {
 
   test('texts without a topic keep to the rate that it takes, which is logged once', () => {
     const { cluster } = besideClassic();
-    const { strangerMessagesPerSecondMax: perSecond } = LIMITS;
+    const { unlistedMessagesPerSecondMax: perSecond } = LIMITS;
     const burst = cluster.burst(1, numbered(1, 1_000), plain).wait(10).acceptedCount;
-    expect(burst).toBeLessThan(LIMITS.strangerMessagesMax);
+    expect(burst).toBeLessThan(LIMITS.unlistedMessagesMax);
     expect(cluster.wait(2_000).acceptedCount - burst).toBe(2 * perSecond);
     expect(recordsOf(cluster.peerAt(1), 'old-version')).toMatchObject([{ perSecond }]);
   });

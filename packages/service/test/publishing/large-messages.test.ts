@@ -64,9 +64,11 @@ describe('the size of a message', () => {
     ]);
   });
 
-  test('contentBytesMax: 16 MB arrive, and one byte more is an error', { tags: 'slow' }, () => {
+  test('largeMessageBytesMax: 16 MB arrive, and one byte more is an error', {
+    tags: 'slow',
+  }, () => {
     const cluster = new AgentCluster().line({}, {});
-    const largest = Buffer.alloc(LIMITS.contentBytesMax, content);
+    const largest = Buffer.alloc(LIMITS.largeMessageBytesMax, content);
     expect(cluster.publish(1, largest).deliveredTo).toBe(1);
     expect(hashesAt(cluster, 2)).toEqual([hashOf(largest)]);
     expect(errorOf(cluster.tryPublish(1, Buffer.alloc(largest.length + 1)))).toEqual({
@@ -137,7 +139,7 @@ describe('the way of the content', () => {
 });
 
 describe('a slow link', () => {
-  test('below contentBytesPerSecondMin brings the content if there is no better one', () => {
+  test('below sourceBytesPerSecondMin brings the content if there is no better one', () => {
     const peer = { livenessIntervalMs: 13_000 };
     const cluster = new AgentCluster({ bytesPerSecond: 30_000, peer }).line({}, {});
     expect(cluster.publish(1, patternBytes(1_000_000), { timeoutMs: 60_000 }).deliveredTo).toBe(1);

@@ -11,7 +11,7 @@ function exhaustedPeer() {
   const cluster = new AgentCluster().line({ publishLimit: { publishRate: 10 } }, {}).wait(2_000);
   const agent = cluster.agent(1);
   // Typed messages count against the rate, but never wait for it.
-  for (let n = 0; n < LIMITS.strangerMessagesMax; n += 1) cluster.serviceAt(1).peerChanged('typed');
+  for (let n = 0; n < LIMITS.unlistedMessagesMax; n += 1) cluster.serviceAt(1).peerChanged('typed');
   const outcomes: string[] = [];
   const publish = (content: string | Uint8Array, options: PublishOptions = {}) =>
     agent.publish(content, { waitsForTurn: true, ...options }, (result) =>

@@ -186,8 +186,8 @@ describe('limits of queries', () => {
     expect(errorOf(cluster.tryAsk(1, 'load', big))?.message).toMatch(/role has 10000 bytes/);
   });
 
-  test('queryRequestsMax, queryRequestsPerSecondMax, answerLinksMax: a flood gets few answers', () => {
-    const limits = { queryRequestsMax: 3, queryRequestsPerSecondMax: 1, answerLinksMax: 4 };
+  test('queryRequestsMax, queryRequestsPerSecondMax, answerConnectionsMax: a flood gets few answers', () => {
+    const limits = { queryRequestsMax: 3, queryRequestsPerSecondMax: 1, answerConnectionsMax: 4 };
     const cluster = new AgentCluster({ limits }).line(web(1)).wait(2_000);
     expect([1, 2, 3, 4].map(() => cluster.tryAsk(1, 'q').ok)).toEqual([true, true, true, false]);
     const victim = cluster.simulator.listen(addressAt(8));

@@ -344,7 +344,7 @@ describe('the limits', () => {
     cluster.client(1, `subscribe ${longest}`);
     const client = cluster.client(1);
     expect(client.call(`publish ${longest} a`)).toEqual(['1']);
-    for (const channel of [`${longest}\xff`, '\xff'.repeat(LIMITS.contentBytesMax)])
+    for (const channel of [`${longest}\xff`, '\xff'.repeat(LIMITS.largeMessageBytesMax)])
       expect(client.call(`publish ${channel} a`)[0]).toMatch(/^-ERR .* 4096 bytes/s);
     expect(nameFor('channel', longest.repeat(2))).toHaveLength(LIMITS.topicBytesMax + 1);
   });
@@ -357,7 +357,7 @@ describe('the limits', () => {
     expect(client.send(...publishes('n', numbered(1, 5, 1_000))).state).toBe('destroyed');
   });
 
-  test('strangerBytesMax: a client without the password keeps no backlog', () => {
+  test('anonymousBytesMax: a client without the password keeps no backlog', () => {
     const cluster = new RedisCluster([]);
     cluster.serve(1, {}, 'right');
     const clients = [cluster.client(1), cluster.client(1, 'auth right')];

@@ -5,12 +5,12 @@ import { expect, test } from 'vitest';
 import { request } from '../../../../test/kit/resp.js';
 
 /** Each chunk is overwritten after its turn, as the shared buffer of the sockets is. */
-function parsed(chunks: readonly Buffer[], { isStranger = false, readsMax = Infinity } = {}) {
+function parsed(chunks: readonly Buffer[], { isAnonymous = false, readsMax = Infinity } = {}) {
   const parser = new RequestParser(REDIS_LIMITS);
   const results: unknown[] = [];
   const read = (count: number) => {
     for (let left = count; left > 0; left -= 1) {
-      const result = parser.next(isStranger ? 'stranger' : 'runs-requests');
+      const result = parser.next(isAnonymous ? 'anonymous' : 'runs-requests');
       const lent = result && 'content' in result && result.content?.toString('latin1');
       if (result !== undefined) results.push(lent ? (result as string[]).with(2, lent) : result);
       if (!Array.isArray(result)) return result !== undefined;
@@ -27,8 +27,8 @@ function parsed(chunks: readonly Buffer[], { isStranger = false, readsMax = Infi
   return results;
 }
 
-const parsedText = (text: string, isStranger = false) =>
-  parsed([Buffer.from(text, 'latin1')], { isStranger });
+const parsedText = (text: string, isAnonymous = false) =>
+  parsed([Buffer.from(text, 'latin1')], { isAnonymous });
 
 test('requests with any bytes arrive whole and in order, however they are cut and put off', async () => {
   const words = fc.oneof(

@@ -74,9 +74,9 @@ describe('a line that a classic relay drops', () => {
     return cluster;
   }
 
-  test('holeMs: becomes a gap when repair has had its time', () => {
+  test('missingLineMs: becomes a gap when repair has had its time', () => {
     const cluster = holed([1, 3, 4]);
-    expect(cluster.wait(SERVICE_LIMITS.holeMs - 2_100).streamAt(1)).toEqual(['1']);
+    expect(cluster.wait(SERVICE_LIMITS.missingLineMs - 2_100).streamAt(1)).toEqual(['1']);
     expect(cluster.wait(200).streamAt(1)).toEqual(['1', 1, '3', '4']);
   });
 
@@ -84,8 +84,8 @@ describe('a line that a classic relay drops', () => {
     expect(holed([1, 3, 4], { earlyMessagesMax: 1 }).streamAt(1)).toEqual(['1', 1, '3', '4']);
   });
 
-  test('holeMs: delays the later lines only once, even if further ones are missing', () => {
-    const cluster = holed([1, 3, 5, 7]).wait(SERVICE_LIMITS.holeMs);
+  test('missingLineMs: delays the later lines only once, even if further ones are missing', () => {
+    const cluster = holed([1, 3, 5, 7]).wait(SERVICE_LIMITS.missingLineMs);
     expect(cluster.streamAt(1)).toEqual(['1', 1, '3', 1, '5', 1, '7']);
   });
 });

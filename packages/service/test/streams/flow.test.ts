@@ -38,12 +38,12 @@ describe('the tree of a stream', () => {
     expect(frames).toEqual([]);
   });
 
-  test('noteIntervalMs, sourcePatienceMs: leaves a frozen source for a neighbor that is ahead', () => {
+  test('noteIntervalMs, sourceTimeoutMs: leaves a frozen source for a neighbor that is ahead', () => {
     const cluster = diamond();
     cluster.peerAt(2).suspend();
     cluster
       .burst(1, ['1'])
-      .wait(SERVICE_LIMITS.noteIntervalMs + SERVICE_LIMITS.sourcePatienceMs + 50);
+      .wait(SERVICE_LIMITS.noteIntervalMs + SERVICE_LIMITS.sourceTimeoutMs + 50);
     cluster.peerAt(2).resume();
     expect(cluster.messagesAt(4).at(-1)).toMatchObject({ text: '1', receivedFrom: idAt(3) });
     expect(cluster.burst(1, ['2']).wait(20).streamAt(4)).toEqual(['0', '1', '2']);
@@ -55,7 +55,7 @@ describe('the tree of a stream', () => {
     expect(cluster.wait(10).burst(1, ['1']).wait(20).streamAt(4)).toEqual(['0', '1']);
   });
 
-  test('sourcePatienceMsMax: is not stalled by a neighbor that claims more and sends nothing', () => {
+  test('sourceTimeoutMsMax: is not stalled by a neighbor that claims more and sends nothing', () => {
     const cluster = new StreamCluster({ peer: patient }).line({}, {}, subscriber);
     const frames = cluster.tapFrames();
     cluster.burst(1, ['0']).wait(500);
@@ -66,7 +66,7 @@ describe('the tree of a stream', () => {
       cluster
         .wait(5_000)
         .burst(1, [text])
-        .wait(SERVICE_LIMITS.sourcePatienceMsMax + 50);
+        .wait(SERVICE_LIMITS.sourceTimeoutMsMax + 50);
       expect(cluster.streamAt(3).at(-1)).toBe(text);
     }
   });

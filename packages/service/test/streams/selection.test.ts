@@ -178,7 +178,7 @@ describe('keepers', () => {
     expect(cluster.send('a1', 'b1').wait(1_500).streamAt(2)).toEqual(['a0', 'a1']);
     cluster
       .heal()
-      .wait(SERVICE_LIMITS.sourcePatienceMsMax)
+      .wait(SERVICE_LIMITS.sourceTimeoutMsMax)
       .send('a2')
       .wait(1_000 + SERVICE_LIMITS.wholeBatchesMs);
     const bytesAt = cluster.countBytes();

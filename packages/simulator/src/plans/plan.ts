@@ -403,7 +403,7 @@ const limitNames = Object.keys(ALL_LIMITS) as (keyof AllLimits)[];
 export const planCharactersMax = 16_777_216;
 
 /** Default maximum neighbors of a peer in a mesh. */
-const meshNeighborsMax = LIMITS.peerLinksMax / 2;
+const meshNeighborsMax = LIMITS.peerConnectionsMax / 2;
 
 export const planSchema = z
   .strictObject({

@@ -47,16 +47,16 @@ const lowLimits: Partial<Record<keyof AllLimits, readonly [min: number, max: num
   recentMessagesMax: [1, 50],
   recentTextsMin: [1, 50],
   neighborMessagesMax: [200, 1_000],
-  linkQueueBytesMax: [2_000, 100_000],
-  candidatesRestingMax: [4, 64],
+  sendQueueBytesMax: [2_000, 100_000],
+  candidateBackoffsMax: [4, 64],
   lostNeighborsMax: [8, 64],
   countedNeighborsMax: [4, 64],
   probesMax: [1, 16],
   newcomerProbesMax: [1, 8],
-  accusationsMax: [1, 8],
+  waitingReportsMax: [1, 8],
   listRecordCharactersMax: [10, 200],
-  seedLinksMax: [100, 200],
-  peerLinksMax: [100, 200],
+  seedConnectionsMax: [100, 200],
+  peerConnectionsMax: [100, 200],
 };
 
 /**
@@ -97,12 +97,12 @@ export function randomPlan(rng: number): Plan {
   if (rng % 5 > 1 || plan.peer.diffusionMs !== undefined) return plan;
   const { oneOf, between } = drawsFrom(rng ^ 0xa6e7);
   // As with the default limits, the queue of a connection must hold a long answer with a receipt.
-  const linkQueueBytesMax = Math.max(limitsOf(plan).linkQueueBytesMax, 4_096);
-  const unitBytes = Math.floor(Math.min(oneOf(1_024, 32_768), linkQueueBytesMax / 32));
+  const sendQueueBytesMax = Math.max(limitsOf(plan).sendQueueBytesMax, 4_096);
+  const unitBytes = Math.floor(Math.min(oneOf(1_024, 32_768), sendQueueBytesMax / 32));
   return parsePlan({
     ...plan,
     peer: { ...plan.peer, startsEarly: plan.seeds > 0 },
-    limits: { ...plan.limits, linkQueueBytesMax },
+    limits: { ...plan.limits, sendQueueBytesMax },
     agent: {
       topics: between(1, 3),
       callIntervalMs: [10, oneOf(1_000, 5_000)],

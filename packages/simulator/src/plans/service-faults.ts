@@ -23,13 +23,13 @@ function smallTables(peers: number) {
     earlyMessagesMax: [1, 8],
     batchMessagesMax: [1, 8],
     validatedMessagesMax: [1, 8],
-    countedMakersMax: [1, 3],
+    countedAuthorsMax: [1, 3],
     mapIdleWritersMax: [1, 3],
     streamWindowBytes: [1_000, 20_000],
     sendBufferBytes: [1_000, 20_000],
     // The members that run must fit, so only former ones overflow these two.
     memberPeersMax: [peers + 1, peers + 2],
-    answerLinksMax: [peers, peers],
+    answerConnectionsMax: [peers, peers],
   } satisfies Partial<Record<keyof AllLimits, [min: number, max: number]>>;
 }
 

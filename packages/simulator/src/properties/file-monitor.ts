@@ -62,11 +62,11 @@ export class FileMonitor {
     const { nowMs } = this.cluster.simulator;
     const client = this.knownAddress(sender, to);
     if ('token' in message && message.token !== undefined) client.tokens.add(message.token);
-    const { unprovenReplyBytesMax, unprovenPauseMs } = this.cluster.limits;
-    if (length <= unprovenReplyBytesMax || client.isProven) return;
+    const { unverifiedReplyBytesMax, unverifiedPauseMs } = this.cluster.limits;
+    if (length <= unverifiedReplyBytesMax || client.isProven) return;
     const pauseMs = nowMs - client.lastLongReplyMs;
     client.lastLongReplyMs = nowMs;
-    if (pauseMs >= unprovenPauseMs / clockRateMax) return;
+    if (pauseMs >= unverifiedPauseMs / clockRateMax) return;
     const found = `${length} bytes to ${to} only ${pauseMs} ms after the last`;
     this.report('no-flood', [sender], found);
   }

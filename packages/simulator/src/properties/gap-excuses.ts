@@ -73,7 +73,7 @@ export class GapExcuses {
   private hasDetourJustFailed(user: User, author: User): boolean {
     const { plan, simulator, limits } = this.cluster;
     const gapMs = user.gapMs.get(author.address) ?? -Infinity;
-    const isRecent = gapMs > simulator.nowMs - limits.sourcePatienceMsMax;
+    const isRecent = gapMs > simulator.nowMs - limits.sourceTimeoutMsMax;
     return isRecent && plan.agent?.settings?.retentionBytes !== undefined;
   }
 
@@ -83,7 +83,7 @@ export class GapExcuses {
     const { nowMs } = this.cluster.simulator;
     if (this.checker.routes.isHindered(route, nowMs - faultGraceMs)) return true;
     // A peer that has found no way while the network formed waits before it searches again.
-    const searchMs = meetingMs + this.cluster.limits.sourcePatienceMsMax;
+    const searchMs = meetingMs + this.cluster.limits.sourceTimeoutMsMax;
     if (!graph && route.some(({ startMs }) => nowMs < startMs + searchMs)) return true;
     const hasLarge = [agent?.largeBytes ?? 0].flat().some((bytes) => bytes > shortBytesMax);
     const isOpenRing = route.some(({ isClassic, stays }) => isClassic || !stays);
@@ -186,7 +186,7 @@ export class GapExcuses {
     if (first?.author.instance?.isDead !== true) return false;
     const { author, index } = first;
     const hasWaitedBy = (atMs: number, line?: Publication) =>
-      line?.topic === '' && line.calledMs + limits.holeMs <= atMs;
+      line?.topic === '' && line.calledMs + limits.missingLineMs <= atMs;
     return (
       later.some((one) => hasWaitedBy(simulator.nowMs, one)) ||
       hasWaitedBy(user.gapMs.get(author.address) ?? 0, author.published[index - 1])

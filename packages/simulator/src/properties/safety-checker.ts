@@ -146,24 +146,24 @@ export class SafetyChecker {
     const { neighbors, ml, links, seeds } = status;
     if (neighbors.includes(member.id)) this.report('not-itself', [member], 'its own neighbor');
     const { neighborsMax } = this.cluster.plan.peer;
-    const { peerLinksMax, connectRequestsMax, digestsMax } = this.cluster.limits;
+    const { peerConnectionsMax, connectRequestsMax, messageHashesMax } = this.cluster.limits;
     this.checkLimit(member, 'neighbors', neighbors.length, neighborsMax);
-    const rowsMax = Math.max(1_024, 2 ** Math.ceil(Math.log2(digestsMax)));
+    const rowsMax = Math.max(1_024, 2 ** Math.ceil(Math.log2(messageHashesMax)));
     this.checkLimit(member, 'message list', ml, rowsMax);
     // Connections that a peer dials itself may exceed the limit.
     const own = neighborsMax + connectRequestsMax + this.cluster.plan.seeds;
-    this.checkLimit(member, 'connections', links, peerLinksMax + own);
+    this.checkLimit(member, 'connections', links, peerConnectionsMax + own);
     this.checkLimit(member, 'seeds', seeds.length, this.cluster.plan.seeds);
   }
 
   private checkSeedStatus(member: Member, status: RecordOf<'seed-status'>): void {
-    const { peersMax, unlistedPeersMax, seedLinksMax, probesMax } = this.cluster.limits;
+    const { peersMax, unlistedPeersMax, seedConnectionsMax, probesMax } = this.cluster.limits;
     this.checkLimit(member, 'listed peers', status.listed ?? status.peers.length, peersMax);
     this.checkLimit(member, 'unlisted peers', status.unlistedCount, unlistedPeersMax);
     const voting = member.role === 'seed' ? member.instance?.node.voting : undefined;
     // A seed that votes also probes for rounds and to check itself, and dials each seed twice.
     const dialed = (voting ? 3 : 1) * (probesMax + this.cluster.plan.seeds);
-    this.checkLimit(member, 'connections', status.links, seedLinksMax + dialed);
+    this.checkLimit(member, 'connections', status.links, seedConnectionsMax + dialed);
     if (voting !== undefined) {
       const { ballotsMax, removalsMax } = this.cluster.limits;
       this.checkLimit(member, 'ballots', voting.ballotCount, ballotsMax + this.cluster.plan.peers);

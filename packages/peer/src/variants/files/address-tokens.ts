@@ -19,15 +19,18 @@ export class AddressTokens {
   private readonly answerTimer: Timer;
 
   constructor(private readonly context: FileContext) {
-    const { unprovenRepliesPerSecondMax, answeredClientsMax } = context.limits;
-    const { unprovenShortRepliesMax: burst, unprovenShortRepliesPerSecondMax } = context.limits;
+    const { unverifiedRepliesPerSecondMax, answeredClientsMax } = context.limits;
+    const { unverifiedShortRepliesMax: burst, unverifiedShortRepliesPerSecondMax } = context.limits;
     this.shortAnswerRates = new RateLimiter(
       burst,
-      unprovenShortRepliesPerSecondMax,
+      unverifiedShortRepliesPerSecondMax,
       answeredClientsMax,
     );
     this.lastLongAnswerMs = new BoundedMap(answeredClientsMax);
-    this.longAnswerRate = new TokenBucket(unprovenRepliesPerSecondMax, unprovenRepliesPerSecondMax);
+    this.longAnswerRate = new TokenBucket(
+      unverifiedRepliesPerSecondMax,
+      unverifiedRepliesPerSecondMax,
+    );
     this.answerTimer = context.timers.create(() => this.answerWaiting());
   }
 
@@ -70,7 +73,7 @@ export class AddressTokens {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
     const lastMs = this.lastLongAnswerMs.get(rateKeyOf(to)) ?? Number.NEGATIVE_INFINITY;
-    if (nowMs - lastMs < limits.unprovenPauseMs || !this.longAnswerRate.take(nowMs)) return false;
+    if (nowMs - lastMs < limits.unverifiedPauseMs || !this.longAnswerRate.take(nowMs)) return false;
     this.lastLongAnswerMs.set(rateKeyOf(to), nowMs);
     return true;
   }

@@ -69,7 +69,7 @@ export class FileServer {
     const base64Bytes = 4 * Math.ceil(size / 3);
     // Two more bytes encode the length of a long text.
     const answerBytes = answerTo(request, {}).length + 2 + base64Bytes;
-    return answerBytes <= this.context.limits.unprovenReplyBytesMax;
+    return answerBytes <= this.context.limits.unverifiedReplyBytesMax;
   }
 
   private sendBlock(request: FileBlockRequest, from: Address, file: SharedFile): void {

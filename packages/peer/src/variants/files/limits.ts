@@ -15,18 +15,18 @@ export const FILE_LIMITS = {
    * Bytes of an answer to an unverified address: fits every network path (RFC 9000, 14), and is too
    * short to amplify an attack.
    */
-  unprovenReplyBytesMax: 1_200,
+  unverifiedReplyBytesMax: 1_200,
   /**
    * Burst of such answers per IP: enough for a classic program to fetch a folder of notes. Each may
    * be thirty times as long as its request.
    */
-  unprovenShortRepliesMax: 100,
+  unverifiedShortRepliesMax: 100,
   /** Such answers per second after the burst: 60 kB. */
-  unprovenShortRepliesPerSecondMax: 50,
+  unverifiedShortRepliesPerSecondMax: 50,
   /** Milliseconds between two longer answers to one IP that has shown no token. */
-  unprovenPauseMs: 1_000,
+  unverifiedPauseMs: 1_000,
   /** Longer answers per second to all unverified addresses: a class that starts at once. */
-  unprovenRepliesPerSecondMax: 64,
+  unverifiedRepliesPerSecondMax: 64,
   /** Requests that wait because of these limits. Their files are read only when they are sent. */
   waitingRepliesMax: 64,
   /** Clients whose last longer answer is remembered: more than a minute of them. */
@@ -68,7 +68,7 @@ export const FILE_LIMITS = {
 
   // Other file peers
 
-  /** Known file peers: as many as fit into a peer list of `unprovenReplyBytesMax`. */
+  /** Known file peers: as many as fit into a peer list of `unverifiedReplyBytesMax`. */
   filePeersMax: 24,
   /** File peers per IP, except for loopback, since one machine could invent many. */
   filePeersPerIpMax: 4,

@@ -77,8 +77,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
       },
       removed: (id) => this.forgetAddress(id),
     });
-    this.backoff = new Backoff(this.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
-    this.listBackoff = new Backoff(this.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.backoff = new Backoff(this.limits.refreshBackoffMs, Number.POSITIVE_INFINITY);
+    this.listBackoff = new Backoff(this.limits.refreshBackoffMs, Number.POSITIVE_INFINITY);
     this.newNeighborRate = new TokenBucket(this.limits.meshListsMax, 1);
     this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
     const found = context.knownKeys.ids;
@@ -159,11 +159,12 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     if (!names.includes(extensionName)) return;
     const { runtime } = this.context;
     const { limits } = this;
-    const { listsAtOnceMax, listsPerSecondMax, namedPeersMax, listedPeersPerLineMax } = limits;
-    const linesMax = Math.ceil(namedPeersMax / listedPeersPerLineMax);
+    const { listRequestsMax, listRequestsPerSecondMax, peersPerListMax, listedPeersPerLineMax } =
+      limits;
+    const linesMax = Math.ceil(peersPerListMax / listedPeersPerLineMax);
     this.listRates.set(neighbor, {
-      requests: new TokenBucket(listsAtOnceMax, listsPerSecondMax),
-      lines: new TokenBucket(linesMax, listsPerSecondMax),
+      requests: new TokenBucket(listRequestsMax, listRequestsPerSecondMax),
+      lines: new TokenBucket(linesMax, listRequestsPerSecondMax),
     });
     if (!neighbor.isInRing) this.requestPeers(neighbor);
     else if (neighbor.isDialedByUs && this.newNeighborRate.take(runtime.monotonicMs()))
@@ -223,7 +224,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
       before.namedAtMs = namedAtMs;
       return false;
     }
-    if (id === selfId || (this.known.size >= limits.namedPeersMax && !this.evictMember()))
+    if (id === selfId || (this.known.size >= limits.peersPerListMax && !this.evictMember()))
       return false;
     this.known.set(id, { isPermanent, namedAtMs, stayedMs: 0 });
     this.missing.add(id);
@@ -246,7 +247,8 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     const { settings, random } = this.context;
     const { limits } = this;
     const [neighbor] = this.events.neighborIds();
-    const longestMs = neighbor === undefined ? limits.refreshFewMs : settings.livenessIntervalMs;
+    const longestMs =
+      neighbor === undefined ? limits.refreshBackoffMsMax : settings.livenessIntervalMs;
     this.retryTimer.aboutAfter(random.jitter(this.backoff.next(longestMs)));
     if (nowMs >= this.listDueMs) this.requestFromAny(nowMs);
     if (nowMs >= this.forgetDueMs) this.forgetOld(nowMs);
@@ -270,7 +272,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     const { limits } = this;
     const { forgetsFormerNeighbors } = settings;
     if (forgetsFormerNeighbors) {
-      this.forgetDueMs = nowMs + limits.candidateRestMs;
+      this.forgetDueMs = nowMs + limits.candidateBackoffMs;
       for (const id of [...this.contacts.ids, ...this.events.neighborIds()]) {
         if (this.known.has(id)) this.addMember(id, false);
       }

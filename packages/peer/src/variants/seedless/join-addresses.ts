@@ -43,7 +43,7 @@ export class JoinAddresses {
       'ip' in one ? [] : new HostName(context, one, context.self.ip),
     );
     this.ids = this.currentIds();
-    this.backoff = new Backoff(this.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
+    this.backoff = new Backoff(this.limits.refreshBackoffMs, Number.POSITIVE_INFINITY);
     this.lookupTimer = context.timers.create(() => this.resolveAll());
   }
 
@@ -96,7 +96,9 @@ export class JoinAddresses {
     const { limits } = this;
     const usualMs = limits.lookupIntervals * settings.livenessIntervalMs;
     const longestMs = this.needsPeers ? Math.min(usualMs, limits.lookupNeededMs) : usualMs;
-    const pauseMs = random.jitter(this.backoff.next(Math.max(longestMs, limits.refreshFewMs)));
+    const pauseMs = random.jitter(
+      this.backoff.next(Math.max(longestMs, limits.refreshBackoffMsMax)),
+    );
     // Other peers can cause a need again and again, which must not postpone the lookup.
     const atMs = runtime.monotonicMs() + pauseMs;
     if (atMs <= (this.lookupTimer.atMs ?? atMs)) this.lookupTimer.aboutAfter(pauseMs);
@@ -123,6 +125,6 @@ export class JoinAddresses {
     all.delete(selfId);
     // With `--advertise`, the peer also has the address on which it listens.
     if (settings.advertise) all.delete(formatAddress({ ip: settings.host, port: settings.port }));
-    return [...all].slice(0, limits.namedPeersMax);
+    return [...all].slice(0, limits.peersPerListMax);
   }
 }

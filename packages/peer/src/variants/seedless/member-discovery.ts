@@ -100,7 +100,7 @@ export class MemberDiscovery implements Discovery {
   /** Other peers can trigger a refresh, so it comes no sooner than a regular one could. */
   refreshSoon(): void {
     const { runtime, limits } = this.context;
-    const soonMs = Math.max(runtime.monotonicMs(), this.askedAtMs + limits.refreshFewMs);
+    const soonMs = Math.max(runtime.monotonicMs(), this.askedAtMs + limits.refreshBackoffMsMax);
     if (!this.earlyRetryTimer.isSet) this.earlyRetryTimer.set(soonMs);
   }
 
@@ -173,7 +173,7 @@ export class MemberDiscovery implements Discovery {
 
   private addPeers(ids: readonly NodeId[]): void {
     for (const id of ids) this.known.add(id);
-    this.forgetOldest(this.known.size - this.context.limits.namedPeersMax);
+    this.forgetOldest(this.known.size - this.context.limits.peersPerListMax);
     this.events.knownPeersChanged();
   }
 
@@ -195,7 +195,7 @@ export class MemberDiscovery implements Discovery {
 
   private schedule(): void {
     const { limits, settings, random } = this.context;
-    const pauseMs = this.needsPeers ? limits.refreshFewMs : settings.livenessIntervalMs;
+    const pauseMs = this.needsPeers ? limits.refreshBackoffMsMax : settings.livenessIntervalMs;
     this.retryTimer.after(random.jitter(pauseMs));
   }
 }

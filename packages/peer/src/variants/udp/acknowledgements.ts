@@ -80,7 +80,7 @@ export class Acknowledgements {
     const id = this.messages.idOf(text);
     if (this.clearResend(neighbor, id)) return;
     toAcknowledge.add(id);
-    if (toAcknowledge.size >= limits.namedMessagesMax) this.acknowledge(neighbor);
+    if (toAcknowledge.size >= limits.idsPerRepairMax) this.acknowledge(neighbor);
     else if (!this.sendTimer.isSet) this.sendTimer.after(limits.acknowledgeMs);
   }
 

@@ -83,7 +83,7 @@ describe('long answers to unverified addresses', () => {
   function longAnswersTo(cluster: TestCluster, ip: string): number[] {
     const times: number[] = [];
     cluster.simulator.tapDatagrams((_, to, bytes) => {
-      if (to.startsWith(ip) && bytes.length > FILE_LIMITS.unprovenReplyBytesMax) {
+      if (to.startsWith(ip) && bytes.length > FILE_LIMITS.unverifiedReplyBytesMax) {
         times.push(cluster.simulator.nowMs);
       }
     });
@@ -102,7 +102,7 @@ describe('long answers to unverified addresses', () => {
     cluster.simulator.run({ forMs: 5_500 });
     expect(times.length).toBeGreaterThan(3);
     const pauses = times.slice(1).map((time, n) => time - (times[n] as number));
-    expect(Math.min(...pauses)).toBeGreaterThanOrEqual(FILE_LIMITS.unprovenPauseMs);
+    expect(Math.min(...pauses)).toBeGreaterThanOrEqual(FILE_LIMITS.unverifiedPauseMs);
   });
 
   test('have a limit per second for all IPs together, and a short queue', { tags: 'slow' }, () => {
@@ -114,9 +114,9 @@ describe('long answers to unverified addresses', () => {
       client.send(cluster.addressOf(5001), request);
     }
     cluster.simulator.run({ forMs: 10_000 });
-    const { unprovenRepliesPerSecondMax, waitingRepliesMax, answeredClientsMax } = FILE_LIMITS;
-    expect(times).toHaveLength(unprovenRepliesPerSecondMax + waitingRepliesMax);
-    expect(answeredClientsMax).toBeGreaterThan(60 * unprovenRepliesPerSecondMax);
+    const { unverifiedRepliesPerSecondMax, waitingRepliesMax, answeredClientsMax } = FILE_LIMITS;
+    expect(times).toHaveLength(unverifiedRepliesPerSecondMax + waitingRepliesMax);
+    expect(answeredClientsMax).toBeGreaterThan(60 * unverifiedRepliesPerSecondMax);
   });
 
   test('that had to wait are sent at the first check after their pause', () => {
@@ -128,7 +128,7 @@ describe('long answers to unverified addresses', () => {
     cluster.simulator.run({ forMs: 5_000 });
     const [firstMs = 0, secondMs = Number.POSITIVE_INFINITY] = times;
     expect(secondMs - firstMs).toBeLessThanOrEqual(
-      FILE_LIMITS.unprovenPauseMs + FILE_LIMITS.fileCheckMs,
+      FILE_LIMITS.unverifiedPauseMs + FILE_LIMITS.fileCheckMs,
     );
   });
 
@@ -164,10 +164,10 @@ test('short answers to an unverified address have a limit per second, so they ca
     victim.send(cluster.addressOf(5001), { msgtype: 'getpeerlist', msgid });
   }
   cluster.simulator.run({ forMs: 500 });
-  const { unprovenShortRepliesMax, unprovenShortRepliesPerSecondMax } = FILE_LIMITS;
-  expect(victim.received.length).toBeGreaterThanOrEqual(unprovenShortRepliesMax);
+  const { unverifiedShortRepliesMax, unverifiedShortRepliesPerSecondMax } = FILE_LIMITS;
+  expect(victim.received.length).toBeGreaterThanOrEqual(unverifiedShortRepliesMax);
   expect(victim.received.length).toBeLessThan(
-    unprovenShortRepliesMax + unprovenShortRepliesPerSecondMax,
+    unverifiedShortRepliesMax + unverifiedShortRepliesPerSecondMax,
   );
 });
 
@@ -193,7 +193,7 @@ describe('the list of other file peers', () => {
     const longest = { ip: '2001:1db8:2db8:3db8:4db8:5db8:6db8:7db8', port: 65_535 };
     const peers = Array.from({ length: FILE_LIMITS.filePeersMax }, () => longest);
     const list = encodeFileMessage({ msgtype: 'peerlist', replyto: 'x'.repeat(64), peers });
-    expect(list.length).toBeLessThanOrEqual(FILE_LIMITS.unprovenReplyBytesMax);
+    expect(list.length).toBeLessThanOrEqual(FILE_LIMITS.unverifiedReplyBytesMax);
   });
 
   test('keeps a limited number of the peers that request it', () => {

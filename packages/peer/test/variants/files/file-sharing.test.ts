@@ -140,7 +140,7 @@ test('answers over 1,200 bytes are sent once per second to an unverified address
   }
   cluster.simulator.run({ forMs: 3_500 });
   expect(client.received).toHaveLength(4);
-  expect(FILE_LIMITS.unprovenPauseMs).toBe(1_000);
+  expect(FILE_LIMITS.unverifiedPauseMs).toBe(1_000);
 });
 
 test('the console shows that a provider has a file and is still computing its SHA-256', {

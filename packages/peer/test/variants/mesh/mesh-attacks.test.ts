@@ -266,7 +266,7 @@ test('an attacker cannot close the connection to a peer that knows us by another
 });
 
 test('new peers find each other, however many peers were known before', { tags: 'slow' }, () => {
-  const mesh = meshOfFour({ limits: { rememberedPeersMax: 10, namedPeersMax: 10 } });
+  const mesh = meshOfFour({ limits: { rememberedPeersMax: 10, peersPerListMax: 10 } });
   for (let n = 0; n < 12; n += 1) {
     const [port, fingerprint] = [9_500 + n, keyOf(`key ${n}`)];
     const answer = acceptingPeer(idAt(port));

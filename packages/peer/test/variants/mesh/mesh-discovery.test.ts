@@ -65,7 +65,7 @@ describe('a node that has stopped', () => {
     expect(mesh.isComplete(ports)).toBe(true);
   });
 
-  test('is retried without end, with pauses that grow up to candidateRestMsMax', () => {
+  test('is retried without end, with pauses that grow up to candidateBackoffMsMax', () => {
     const { mesh } = meshOf(2);
     mesh.simulator.run({ forMs: 5_000 });
     mesh.peerAt(8081).kill('ended');
@@ -82,10 +82,10 @@ describe('a node that has stopped', () => {
     const pausesMs = connectionTimesMs
       .slice(1)
       .map((atMs, n) => atMs - (connectionTimesMs[n] as number));
-    expect(pausesMs[0]).toBeLessThan(PEER_LIMITS.candidateRestMsMax / 2);
+    expect(pausesMs[0]).toBeLessThan(PEER_LIMITS.candidateBackoffMsMax / 2);
     const late = pausesMs.slice(-100);
-    expect(Math.min(...late)).toBeGreaterThan(0.75 * PEER_LIMITS.candidateRestMsMax);
-    expect(Math.max(...late)).toBeLessThan(1.5 * PEER_LIMITS.candidateRestMsMax);
+    expect(Math.min(...late)).toBeGreaterThan(0.75 * PEER_LIMITS.candidateBackoffMsMax);
+    expect(Math.max(...late)).toBeLessThan(1.5 * PEER_LIMITS.candidateBackoffMsMax);
   });
 });
 
@@ -134,10 +134,10 @@ test('a neighbor that sends more addresses than a mesh can have gets few accepte
     attacker.sendLine([...ids, idAt(8080)].join(','));
   }
   mesh.simulator.run({ forMs: 10_000 });
-  const linesMax = LIMITS.namedPeersMax / MESH_LIMITS.listedPeersPerLineMax;
+  const linesMax = LIMITS.peersPerListMax / MESH_LIMITS.listedPeersPerLineMax;
   const received = recordsOf(peer, 'list').length;
   expect(received).toBeGreaterThan(1);
-  expect(received).toBeLessThanOrEqual(linesMax + 11 * LIMITS.listsPerSecondMax);
+  expect(received).toBeLessThanOrEqual(linesMax + 11 * LIMITS.listRequestsPerSecondMax);
 });
 
 test('listedPeersPerLineMax: a neighbor splits a longer list into several lines', () => {

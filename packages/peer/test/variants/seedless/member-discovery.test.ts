@@ -200,8 +200,10 @@ describe('indirect probes', () => {
     ['below', 2, 2],
     ['at', 3, 3],
     ['above', 6, 3],
-  ])('inquiriesMax: %s the limit, of %d requests so many are handled', (_, count, probes) => {
-    const graph = new TestCluster({ limits: { inquiriesMax: 3, inquiriesPerSecondMax: 1 } });
+  ])('indirectProbesMax: %s the limit, of %d requests so many are handled', (_, count, probes) => {
+    const graph = new TestCluster({
+      limits: { indirectProbesMax: 3, indirectProbesPerSecondMax: 1 },
+    });
     const peer = graph.startOnGraph(5000, []);
     const dialer = new ScriptedDialer(graph.simulator, peer, '127.0.0.1:7001');
     graph.simulator.run({ forMs: 100 });
@@ -210,6 +212,6 @@ describe('indirect probes', () => {
     for (let n = 0; n < count; n += 1) dialer.sendLine(`Liveness Inquiry:${idAt(7005)}`);
     graph.simulator.run({ forMs: 500 });
     expect(connections.accepted).toHaveLength(probes);
-    expect(PEER_LIMITS.inquiriesPerSecondMax).toBeLessThan(PEER_LIMITS.inquiriesMax);
+    expect(PEER_LIMITS.indirectProbesPerSecondMax).toBeLessThan(PEER_LIMITS.indirectProbesMax);
   });
 });

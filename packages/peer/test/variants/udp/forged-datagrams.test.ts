@@ -116,11 +116,11 @@ test.each([
       event: 'shut-out',
       peer: idAt(5010),
       reason: 'invalid messages',
-      forMs: PEER_LIMITS.shutOutMs,
+      forMs: PEER_LIMITS.banMs,
     },
   ]);
   neighbor.sendDatagram(addressAt(5000), datedText(graph, 'and now in earnest'));
-  graph.simulator.run({ forMs: PEER_LIMITS.shutOutMs });
+  graph.simulator.run({ forMs: PEER_LIMITS.banMs });
   expect(graph.receivedAt(5000)).toEqual([]);
   neighbor.sendDatagram(addressAt(5000), datedText(graph, 'I am sorry'));
   graph.simulator.run({ forMs: 1_000 });
@@ -175,7 +175,7 @@ describe('a spammer', () => {
     graph.type(5020, 'me again');
     graph.simulator.run({ forMs: 1_000 });
     expect(graph.portsReached('me again')).toEqual([]);
-    graph.simulator.run({ forMs: PEER_LIMITS.shutOutMs + 40_000 });
+    graph.simulator.run({ forMs: PEER_LIMITS.banMs + 40_000 });
     graph.type(5020, 'with apologies');
     graph.simulator.run({ forMs: 1_000 });
     expect(graph.portsReached('with apologies')).toEqual([5000, 5010, 5030, 5040, 5050]);
@@ -207,11 +207,11 @@ describe('offences', () => {
       nowMs += 500;
     }
     expect(names.recordOffence('a')).toBeUndefined();
-    expect(names.recordOffence('a')).toBe(PEER_LIMITS.shutOutMs);
+    expect(names.recordOffence('a')).toBe(PEER_LIMITS.banMs);
   });
 
-  test('shutOutMs, shutOutMsMax: each ban is twice as long as the last, up to the limit', () => {
-    const names = banList({ offencesMax: 1, shutOutMs: 1_000, shutOutMsMax: 5_000 });
+  test('banMs, banMsMax: each ban is twice as long as the last, up to the limit', () => {
+    const names = banList({ offencesMax: 1, banMs: 1_000, banMsMax: 5_000 });
     const times = Array.from({ length: 5 }, () => {
       names.recordOffence('a');
       const forMs = names.recordOffence('a') ?? 0;
@@ -249,10 +249,10 @@ describe('with typed messages each author has a limit', () => {
     ['at', 3, false],
     ['above', 4, true],
   ])(
-    'countedMakersMax: %s the limit the first author is still counted or not',
+    'countedAuthorsMax: %s the limit the first author is still counted or not',
     (_, count, isForgotten) => {
       const rateLimits = new GossipRateLimits(
-        { ...ALL_LIMITS, ownMessagesMax: 1, countedMakersMax: 3 },
+        { ...ALL_LIMITS, ownMessagesMax: 1, countedAuthorsMax: 3 },
         true,
       );
       for (let n = 0; n < count; n += 1)

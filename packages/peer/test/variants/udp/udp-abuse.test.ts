@@ -173,7 +173,7 @@ test('the sender of the same text several times within a second is told when it 
 test('a node that sends a thousand unavailable addresses does not keep others from being found', {
   tags: 'slow',
 }, () => {
-  const graph = new TestCluster({ limits: { namedPeersMax: 20 } });
+  const graph = new TestCluster({ limits: { peersPerListMax: 20 } });
   const attacker = Array.from({ length: 20 }, (_, n) => `127.0.0.7:${7_000 + n}`).join(',');
   let calls = 0;
   graph.simulator.listen(addressAt(5001), {

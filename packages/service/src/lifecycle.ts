@@ -93,7 +93,7 @@ export class Lifecycle {
   get isConnected(): boolean {
     const { neighbors } = this.host;
     if (neighbors.isJoining() || this.unconfirmed.size > 0) return false;
-    return [...neighbors.list()].every((one) => one.hasAnswered || one.kind === 'classic');
+    return neighbors.list().every((one) => one.hasAnswered || one.kind === 'classic');
   }
 
   /** Whether the peer still waits for its first connections. */
@@ -156,7 +156,7 @@ export class Lifecycle {
     const endMs = this.nowMs + timeoutMs;
     const workEndMs = endMs - Math.min(handoverReserve.share * timeoutMs, handoverReserve.msMax);
     this.takesWork = false;
-    const isFinished = () => ![...this.work].some((one) => one.isRunning());
+    const isFinished = () => !this.work.values().some((one) => one.isRunning());
     const handOver = (leftMs: number) => {
       for (const one of this.work) one.end?.();
       this.work.clear();

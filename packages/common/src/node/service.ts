@@ -107,7 +107,7 @@ export interface Neighbor {
 
 export interface Neighborhood {
   get(id: NodeId): Neighbor | undefined;
-  list(): Iterable<Neighbor>;
+  list(): IteratorObject<Neighbor>;
   /** This also names the classic programs that only exchange datagrams. */
   ids(): Iterable<NodeId>;
   /** Whether the peer waits for its first lists, or for the answer to a connect request. */

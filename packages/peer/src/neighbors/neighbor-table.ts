@@ -26,7 +26,7 @@ export class NeighborTable {
   }
 
   /** Oldest first. */
-  list(): Iterable<Neighbor> {
+  list(): IteratorObject<Neighbor> {
     return this.all.values();
   }
 

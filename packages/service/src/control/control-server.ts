@@ -77,7 +77,7 @@ export class ControlServer {
   }
 
   get unfinishedBytes(): number {
-    return [...this.sessions].reduce((sum, one) => sum + one.unfinishedBytes, 0);
+    return this.sessions.values().reduce((sum, one) => sum + one.unfinishedBytes, 0);
   }
 
   /** @param reason is given if the client was disconnected at a limit. */

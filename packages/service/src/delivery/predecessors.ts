@@ -72,11 +72,10 @@ export class Predecessors {
     /** For each sink, the predecessors that follow each other without a pause. */
     const chains = new Map<symbol, { start: Moment; until: number }[]>();
     for (const one of this.bySelector.matching(topic).toSorted((a, b) => a.serial - b.serial)) {
-      const own = chains.get(one.sinkId) ?? [];
+      const own = chains.getOrInsert(one.sinkId, []);
       const last = own.at(-1);
       if (last && one.serial <= last.until) last.until = Math.max(last.until, one.until);
       else own.push({ start: one, until: one.until });
-      chains.set(one.sinkId, own);
     }
     return (one) => {
       const chain = chains.get(one.sink.id)?.findLast(({ start }) => start.serial < one.serial);

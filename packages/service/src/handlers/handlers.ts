@@ -89,7 +89,7 @@ export class Handlers {
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply, bytesMax) => this.answer(query, reply, bytesMax));
     agent.life.work.add({
-      isRunning: () => [...this.askers].some(({ endMs }) => peer.runtime.monotonicMs() < endMs),
+      isRunning: () => this.askers.values().some(({ endMs }) => peer.runtime.monotonicMs() < endMs),
     });
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
       agent.watchMembers();

@@ -28,9 +28,7 @@ export class BrokenAnswers {
   get memoryBytes(): number {
     let bytes = 0;
     for (const part of this.kept.values()) {
-      const size = this.sizes.get(part) ?? sumOf(part.writes, memoryOfUnmerged);
-      this.sizes.set(part, size);
-      bytes += size;
+      bytes += this.sizes.getOrInsertComputed(part, () => sumOf(part.writes, memoryOfUnmerged));
     }
     return bytes;
   }

@@ -121,7 +121,7 @@ export class CatchUp {
     const { context, members, links, classic } = this;
     return (
       members.isSettled &&
-      [...context.neighbors.list()].every((one) => links.open.has(one) || classic.has(one))
+      context.neighbors.list().every((one) => links.open.has(one) || classic.has(one))
     );
   }
 
@@ -238,7 +238,7 @@ export class CatchUp {
       hasHeardAll:
         maps && links.open.size > 0
           ? this.hasAllLinks
-          : [...neighbors.list()].every((one) => this.isHeard(one, nowMs)),
+          : neighbors.list().every((one) => this.isHeard(one, nowMs)),
       isAlone: first === undefined,
       whyNotFirst: first === undefined ? this.whyNotFirst() : undefined,
       contactFailures: absent.flatMap(

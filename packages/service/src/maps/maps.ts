@@ -74,7 +74,7 @@ export class Maps {
     const mayWrite = () =>
       replication.shortage.isOn ||
       (catchUp.hasAllLinks &&
-        [...replication.links.values()].every(({ level }) => level !== unknownLevel));
+        replication.links.values().every(({ level }) => level !== unknownLevel));
     let problem: string | undefined;
     const isOver = (nowMs: number) => {
       problem = isWrite && mayWrite() ? undefined : catchUp.whyNotReadable();
@@ -101,7 +101,7 @@ export class Maps {
       this.seal();
       const counts = unconfirmed();
       if (counts.size > 0) this.replication.askToConfirm([...counts.keys()], askedMs);
-      return [...counts.values()].reduce((sum, one) => sum + one, 0);
+      return counts.values().reduce((sum, one) => sum + one, 0);
     };
     count();
     return count;

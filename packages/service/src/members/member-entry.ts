@@ -58,7 +58,7 @@ export class NameIndex {
 
   add(entry: MemberEntry): void {
     const { name } = entry.claim.profile;
-    if (name !== undefined) this.byName.set(name, (this.byName.get(name) ?? new Set()).add(entry));
+    if (name !== undefined) this.byName.getOrInsert(name, new Set()).add(entry);
   }
 
   delete(entry: MemberEntry): void {

@@ -62,7 +62,7 @@ export class Routes {
     const isAwaited = (parcel: Parcel) =>
       parcel.sinceMs > sinceMs && parcel.messages.some(({ type }) => type === 'Answer');
     if (this.detours.hasParts) return true;
-    return this.links.hasAnswersFor(sinceMs) || [...this.parcels.values()].some(isAwaited);
+    return this.links.hasAnswersFor(sinceMs) || this.parcels.values().some(isAwaited);
   }
 
   /** The lines of a message follow each other. @returns the message after its last line. */

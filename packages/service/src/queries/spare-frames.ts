@@ -42,7 +42,7 @@ export class SpareFrames {
     // A frame that has only short texts was not made by `allocate`.
     const isOwn = isReusable(frame.length) && frame.buffer.byteLength === spareBytes;
     if (!isOwn || this.count >= spare.countMax) return;
-    this.byLink.set(link, [...(this.byLink.get(link) ?? []), frame.buffer]);
+    this.byLink.getOrInsert(link, []).push(frame.buffer);
     this.count += 1;
     if (!this.timer.isSet) this.timer.after(spare.msMax);
   }

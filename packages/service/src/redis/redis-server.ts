@@ -107,7 +107,7 @@ export class RedisServer implements Port {
 
   /** Connections without the password must not keep the others out. */
   private makeRoom(newest: Client, reason: string): void {
-    const leaving = [...this.clients].find(({ isAnonymous }) => isAnonymous) ?? newest;
+    const leaving = this.clients.values().find(({ isAnonymous }) => isAnonymous) ?? newest;
     leaving.reply(error('max number of clients reached'));
     leaving.close({ reason, remedy: 'close unused connections, or spread them over more peers' });
   }

@@ -69,11 +69,13 @@ export class Backlog {
   }
 
   private lagOf(sender: Sender): Lag {
-    const known = this.lags.get(sender);
-    if (known !== undefined) return known;
-    const lag: Lag = { position: 1, wasComplete: true, movedMs: 0, debtMs: 0, state: 'keeping-up' };
-    this.lags.set(sender, lag);
-    return lag;
+    return this.lags.getOrInsertComputed(sender, () => ({
+      position: 1,
+      wasComplete: true,
+      movedMs: 0,
+      debtMs: 0,
+      state: 'keeping-up',
+    }));
   }
 
   private weigh(isAwaitedByAll: boolean): void {

@@ -519,7 +519,7 @@ export class Source {
     if (best === undefined || !this.lacksNext(best)) return best;
     const isUntriedAuthor = (one: Supplier) =>
       one.isAuthor && one.failures < authorTriesMax && !this.lacksNext(one);
-    return [...this.suppliers.values()].find(isUntriedAuthor) ?? best;
+    return this.suppliers.values().find(isUntriedAuthor) ?? best;
   }
 
   private mayBeSending(source: Supplier): boolean {

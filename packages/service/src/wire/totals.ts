@@ -31,6 +31,6 @@ export function difference(after: Totals | undefined, before: Totals | undefined
   if (after === undefined || before === undefined) return undefined;
   const between = new Map(after);
   for (const [topic, number] of before) between.set(topic, (after.get(topic) ?? 0) - number);
-  const isSound = [...between.values()].every((one) => one >= 0) && sumOf(between) <= count;
+  const isSound = between.values().every((one) => one >= 0) && sumOf(between) <= count;
   return isSound ? between : undefined;
 }

@@ -26,7 +26,7 @@ const coreFolders = [
   /^packages\/simulator\/test\/(?!conformance\/)/,
   /^packages\/lab\/test\/(cluster\/(start|state)|studies)\//,
   /^packages\/grader\/test\/(grade|report|yaml)\//,
-  /^packages\/assisted\/test\/(adapters|compat|guides|judge|run\/guests|values)\//,
+  /^packages\/assisted\/test\/(adapters|guides|judge|migrations\/added|run\/guests|values)\//,
   /^test\/(black-box\/|tidy|documents|pure-core)/,
 ];
 

@@ -3,20 +3,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { addedAmong, asReleased } from '@hearsay/assisted/compat/added-expectations';
-import { withoutTexts } from '@hearsay/assisted/compat/run-hashes';
-import { withShippedNames } from '@hearsay/assisted/compat/shipped-names';
 import type { ScenarioRubric } from '@hearsay/assisted/grading/rubric-file';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
-import { stagesHash } from '@hearsay/grader/class/course-hashes';
 import {
   type FoundShard,
   type FoundShards,
   shardFileName,
   shardFileSchema,
 } from '@hearsay/grader/class/shard-file';
-import { stableName, withoutAddedExpectations } from '@hearsay/grader/grade/rubric';
+import { comparableRubric, upgradeShard } from './migrations/stored-shard.js';
 
 /** Reads all parts of a job. The error names those that are missing, doubled or of another job. */
 export function readShards(folders: readonly string[]): Result<FoundShards, string> {
@@ -55,28 +51,10 @@ function readShardFile(folder: string): Result<FoundShard, string> {
       `${folder} has no ${shardFileName}: name folders that were written with --shard`,
     );
   try {
-    const file = shardFileSchema.parse(JSON.parse(text));
-    if (file.job.rubric) file.job.rubric = updatedRubric(file.job.rubric as ScenarioRubric);
-    return success({ ...file, folder });
+    return success(upgradeShard({ ...shardFileSchema.parse(JSON.parse(text)), folder }));
   } catch {
     return failure(`${join(folder, shardFileName)} is damaged: copy it again, or repeat this part`);
   }
-}
-
-/** An earlier version may have stored the rubric. */
-function updatedRubric(stored: ScenarioRubric): ScenarioRubric {
-  return { ...withShippedNames(stored), addedExpectations: addedAmong(stored.items) };
-}
-
-/** A rubric stays the same when its items and scenarios are reworded or made more exact. */
-function withoutWording(rubric: ScenarioRubric): unknown {
-  const { title, items, course } = withoutAddedExpectations(rubric);
-  return {
-    title,
-    course: course && [course.edition, stagesHash(course)],
-    items: items.map((item) => [stableName(item), item.points, item.shownBy]),
-    scenarios: course ? [] : rubric.scenarios.map(asReleased).map(withoutTexts),
-  };
 }
 
 /** What distinguishes two jobs: `rng is 1 and 7`; undefined if they are the same. */
@@ -86,7 +64,7 @@ function differenceBetween(a: FoundShard, b: FoundShard): string | undefined {
       command,
       'number of parts': shard.count,
       ...job,
-      rubric: job.rubric && withoutWording(job.rubric as ScenarioRubric),
+      rubric: job.rubric && comparableRubric(job.rubric as ScenarioRubric),
     }),
   );
   const keys = Object.keys({ ...one, ...other });

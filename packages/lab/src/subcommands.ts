@@ -39,7 +39,7 @@ export async function runSubcommand(
 }
 
 /**
- * Node 20 sometimes waits forever in a busy loop for connections that were reset while they closed.
+ * Node can wait forever in a busy loop for connections that were reset while they closed.
  * So the process exits here, after its output has been written.
  */
 export async function exitAfterOutput(): Promise<never> {

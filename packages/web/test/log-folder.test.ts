@@ -323,7 +323,7 @@ test.each([
     /not from Hearsay: run the program with `lab run/,
   ],
   [
-    'a run of an earlier version',
+    'a run without its events',
     { 'timeline.txt': '', 'gossip/peer-1/peerlog_1.txt': started(6001) },
     '',
     /without events\.ndjson/,

@@ -17,13 +17,13 @@ import { contentHash } from '@hearsay/grader/program/submission/submission-files
 import { scenarioLines } from '@hearsay/grader/report/scenario-lines';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { loadAdapter } from '../adapters/load-adapter.js';
-import { runHashesOf } from '../compat/run-hashes.js';
 import { ScenarioReplay } from '../guides/page-replay.js';
 import { judgeHash } from '../judge/judge-hash.js';
 import { runSuite } from '../run/suite-run.js';
 import { adapterMisfit, findProgramFolder, outsidePathsOf } from '../submission/adapter-files.js';
 import { estimateConfirmationMs, estimateDurationMs } from './duration-estimates.js';
 import type { ScenarioRubric } from './rubric-file.js';
+import { runHashOf, withoutTexts } from './run-hash.js';
 import { checkStart } from './start-check.js';
 import { type AdaptedProgram, startProblem } from './start-problem.js';
 
@@ -41,9 +41,12 @@ export function assistedMethod(
       const program = await findProgram(upload, commonAdapter);
       if (!program.ok) return program;
       const { submission, adapter } = program.value;
-      const former = await upload.formerContent(submission);
-      const hashes = runHashesOf(await contentHash(submission), adapter, scenarios, former);
-      return success({ submission, adapter, ...hashes, judgeHash });
+      const runHash = runHashOf(
+        await contentHash(submission),
+        adapter,
+        scenarios.map(withoutTexts),
+      );
+      return success({ submission, adapter, runHash, judgeHash });
     },
     checkStart: ({ submission, adapter }, run) => checkStart({ ...run, submission, adapter }),
     estimate: ({ adapter }, processesMax) => ({

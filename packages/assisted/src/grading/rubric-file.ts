@@ -17,7 +17,6 @@ import {
 import type { Checked, Problem } from '@hearsay/grader/yaml/problem';
 import { readYamlFile } from '@hearsay/grader/yaml/yaml-file';
 import * as z from 'zod';
-import { addedAmong } from '../compat/added-expectations.js';
 import { loadScenario, type NamedScenario } from '../run/scenario/load-scenarios.js';
 
 const text = z.string().min(1);
@@ -101,7 +100,7 @@ export function loadRubric(file: string): Checked<ScenarioRubric> {
   }
   return problems.length > 0
     ? failure(problems)
-    : success({ title: value.title, items, scenarios, addedExpectations: addedAmong(items) });
+    : success({ title: value.title, items, scenarios });
 }
 
 function scenarioIdsOf(items: readonly RubricItem[]): Set<string> {

@@ -23,8 +23,8 @@ import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import * as z from 'zod';
 import { loadAdapter } from '../adapters/load-adapter.js';
-import { findItem } from '../compat/shipped-names.js';
 import { countedPart, loadRubric, type ScenarioRubric } from '../grading/rubric-file.js';
+import { findItem } from '../migrations/shipped-names.js';
 import { runSuites, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
 
 export interface SelftestOptions extends ScheduleOptions, Pick<SuiteRun, 'folder' | 'rng'> {

@@ -1,16 +1,13 @@
 /**
  * Remembers the files that a class is graded with, so that they are named only once. Without its
- * rubric all grades would be replaced, and without the corrections these would be lost. It also
- * keeps the marks of the first version of the lab.
+ * rubric all grades would be replaced, and without the corrections these would be lost.
  */
-import { copyFileSync, existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { withSlashes } from '@hearsay/runtime/system/files';
-import { parse } from 'csv-parse/sync';
 import * as z from 'zod';
-import { classFiles } from './class-overview.js';
 import { replaceFile } from './saved-grading.js';
 
 /** Options that name files, in the order in which they are printed. */
@@ -19,7 +16,7 @@ const names = ['adapter', 'rubric', 'corrections'] as const;
 /** Paths of files; undefined if the option is not given. */
 export type ClassSettings = Readonly<Record<(typeof names)[number], string | undefined>>;
 
-const settingsFile = 'settings.json';
+export const settingsFile = 'settings.json';
 const formatVersion = 1;
 const file = z.string().min(1).optional();
 const savedSchema = z.object({
@@ -74,29 +71,4 @@ function readLast(folder: string): Partial<z.output<typeof savedSchema>> {
   // The file is missing the first time, and it may be damaged.
   const text = () => readFileSync(join(folder, settingsFile), 'utf8');
   return attempt(() => savedSchema.parse(JSON.parse(text()))) ?? {};
-}
-
-/**
- * The marks that the first version of the lab gave a class. They show what an item was worth when
- * staff corrected it, so they are kept when the class is graded again.
- */
-const keptFile = 'marks-first-version.csv';
-
-/**
- * The rows, by the titles of the columns. There are none if that version never wrote the folder.
- */
-export function readFirstMarks(folder: string): Record<string, string>[] {
-  // There may be no such file, or a spreadsheet may have changed it.
-  return attempt(() => parse(readFileSync(sourceIn(folder)), { bom: true, columns: true })) ?? [];
-}
-
-/** Call this before the settings are saved. Throws if the file cannot be written. */
-export function keepFirstMarks(folder: string): void {
-  const [source, kept] = [sourceIn(folder), join(folder, keptFile)];
-  if (existsSync(source) && !existsSync(kept)) copyFileSync(source, kept);
-}
-
-/** A folder without settings is from the first version, so its table has the first marks. */
-function sourceIn(folder: string): string {
-  return join(folder, existsSync(join(folder, settingsFile)) ? keptFile : classFiles.table);
 }

@@ -32,10 +32,10 @@ interface ShardSubmission
     'student' | 'aliases' | 'folderName' | 'otherAttempts' | 'runnable' | 'problem'
   > {
   readonly isGraded: boolean;
-  /** Versions before 0.4.0 stored neither of these. */
+  /** A stored file may lack these two, and the fingerprints. */
   readonly handIn?: HandInFacts['handIn'];
   readonly outdated?: HandInFacts['outdated'];
-  /** The machine that merges may not have the hand-ins. Version 0.2.0 stored no fingerprints. */
+  /** The machine that merges may not have the hand-ins. */
   readonly fingerprints?: { readonly version: number; readonly hashes: readonly number[] };
   /** The decisions of staff that were applied, by item. */
   readonly corrections: readonly (readonly [string, Correction])[];
@@ -159,7 +159,7 @@ export async function mergeClass(
     }
     const reportFolder = join(out, 'reports', one.folderName);
     const runnable = withSubmissionFolder(one.runnable, (path) => resolve(out, path));
-    const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value) : undefined;
+    const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value.runHash) : undefined;
     const updated =
       runnable.ok && saved
         ? await updateGrade({ ...one, reportFolder }, runnable.value, setup, saved)

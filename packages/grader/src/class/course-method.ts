@@ -12,7 +12,6 @@ import { SharedDownloads } from '../program/confinement/shared-downloads.js';
 import { isolated } from '../program/sandbox/namespace.js';
 import { contentHash } from '../program/submission/submission-files.js';
 import { formatProblem } from '../yaml/problem.js';
-import { migrateStageResults } from './compat/stages-of-0.2.0.js';
 import { courseHashes } from './course-hashes.js';
 
 /** About how long all stages take. */
@@ -25,15 +24,11 @@ export function courseMethod(course: Course): GradingMethod {
     judgeName: 'the stages',
     reportCount: course.stages.length,
     confirmsFailures: false,
-    async prepare({ folder, reportFolder, formerContent }) {
+    async prepare({ folder }) {
       const submission = await findCourseFolder(folder);
       const program = loadProgramFile(submission);
       if (!program.ok) return unreadable(program.error.map(formatProblem).join('\n'));
-      const content = await contentHash(submission);
-      const former = (await formerContent(submission)) ?? content;
-      migrateStageResults(reportFolder, former, course);
-      const earlierRunHashes = [courseHashes(former, course).runHash];
-      return success({ submission, ...courseHashes(content, course), earlierRunHashes });
+      return success({ submission, ...courseHashes(await contentHash(submission), course) });
     },
     estimate: () => ({ firstMs: courseMs, confirmationMs: 0 }),
     async run({ submission }, { folder, rng, signal, callbacks: { onFinish } }) {

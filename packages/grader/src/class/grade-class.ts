@@ -15,7 +15,6 @@ import { sumOf } from '../grade/points.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { rowFor, writeOverview } from './class-overview.js';
 import { type ClassPart, writeClassShard } from './class-shard.js';
-import { keepResultsOfEditedStage } from './compat/edited-stage.js';
 import { DurationEstimator } from './duration-estimator.js';
 import {
   type GradingOptions,
@@ -35,10 +34,17 @@ import { type SavedGrading, saveGrading } from './saved-grading.js';
 import { similaritiesOf } from './similar-hand-ins.js';
 import { findSubmissions } from './uploads/find-submissions.js';
 
+/** Brings the results in a class's folder into today's format, and updates each `saved`. */
+export type ClassUpgrade = (
+  submissions: readonly PreparedSubmission[],
+  folders: Pick<PrepareOptions, 'folder' | 'out'>,
+) => Promise<void>;
+
 /** A class and how it is graded. */
 export interface ClassOptions extends GradingOptions, Omit<PrepareOptions, 'method'> {
   /** The part of the class to grade; by default all. */
   readonly part?: ClassPart | undefined;
+  readonly upgrade: ClassUpgrade;
   readonly progress: Pick<ClassProgress, keyof ClassProgress & `on${string}`>;
 }
 
@@ -57,7 +63,6 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   const submissions = await prepareAll(prepareOptions, crashed);
   // Keep the complete table of an earlier run instead of writing half of one.
   if (signal.aborted) return [];
-  await keepResultsOfEditedStage(submissions, setup);
   const similarities = similaritiesOf(
     submissions.map(({ fingerprints }) => fingerprints),
     submissions.map(({ student }) => options.facts?.get(student)?.team),
@@ -154,26 +159,46 @@ function needsGrading({ saved, runnable }: ReadySubmission, isDraft: boolean): b
 async function prepareAll(options: ClassOptions & PrepareOptions, crashed: ReadonlySet<string>) {
   const { folder, out, setup, progress, signal } = options;
   const submissions = itemsOfShard(findSubmissions(folder, out), options.part?.shard);
+  // Each submission takes two steps.
+  let steps = 0;
+  const countStep = () => {
+    steps += 1;
+    progress.onPrepared(Math.floor(steps / 2), submissions.length);
+  };
   const prepared: PreparedSubmission[] = [];
-  // All workers take their next submission from this one iterator.
-  const waiting = submissions.entries();
+  await onAllProcessors(submissions, signal, async (submitted, index) => {
+    prepared[index] = await prepareSubmission(submitted, options);
+    countStep();
+  });
+  if (signal.aborted) return [];
+  await options.upgrade(prepared, options);
+  await onAllProcessors(prepared, signal, async (one) => {
+    const { saved, runnable } = one;
+    if (runnable.ok && saved !== undefined) {
+      one.saved = await updateGrade(one, runnable.value, setup, saved);
+    } else if (runnable.ok && !crashed.has(one.folderName)) {
+      one.saved = await tryAndSave(one, runnable.value, options);
+    }
+    countStep();
+  });
+  return prepared;
+}
+
+/** There is one worker for each processor, since starting a program uses all of one. */
+async function onAllProcessors<Item>(
+  items: readonly Item[],
+  signal: AbortSignal,
+  task: (item: Item, index: number) => Promise<void>,
+): Promise<void> {
+  // All workers take their next item from this one iterator.
+  const waiting = items.entries();
   const work = async (): Promise<void> => {
-    for (const [index, submitted] of waiting) {
+    for (const [index, item] of waiting) {
       if (signal.aborted) return;
-      const one = await prepareSubmission(submitted, options);
-      const { saved, runnable } = one;
-      if (runnable.ok && saved !== undefined) {
-        one.saved = await updateGrade(one, runnable.value, setup, saved);
-      } else if (runnable.ok && !signal.aborted && !crashed.has(one.folderName)) {
-        one.saved = await tryAndSave(one, runnable.value, options);
-      }
-      prepared[index] = one;
-      progress.onPrepared(prepared.filter(Boolean).length, submissions.length);
+      await task(item, index);
     }
   };
-  // There is one worker for each processor, since starting a program uses all of one.
   await Promise.all(Array.from({ length: availableParallelism() }, work));
-  return prepared;
 }
 
 /** Checks that a submission starts, and saves the result unless it was interrupted. */

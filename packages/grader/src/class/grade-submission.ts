@@ -8,23 +8,17 @@ import { lstat, mkdir, readdir, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { removePath, renamePath } from '@hearsay/runtime/system/files';
-import { correctionsOf } from '../grade/corrections.js';
 import { durationOf } from '../grade/grade.js';
 import type { GradedProgram, GradingRun, RunCallbacks } from '../grade/grading-method.js';
-import { withoutAddedExpectations, withoutIds } from '../grade/rubric.js';
 import { isMachineFault } from '../program/sandbox/machine-fault.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
 import type { OverviewOptions } from './class-overview.js';
+import { gradingHashOf } from './grading-hash.js';
 import { rowOf } from './marks-table.js';
+import { hasSamePoints } from './migrations/former-points.js';
 import type { PreparedSubmission } from './prepared-submission.js';
-import {
-  jsonHash,
-  loadReports,
-  type SavedGrading,
-  saveGrading,
-  saveReports,
-} from './saved-grading.js';
+import { loadReports, type SavedGrading, saveGrading, saveReports } from './saved-grading.js';
 import { withCopyWarnings } from './solution-copies.js';
 
 /** How submissions are run. */
@@ -34,11 +28,6 @@ export interface GradingOptions
   /** Whether to run a student's submission again although it was graded or recorded before. */
   readonly mustRunAgain: (student: string) => boolean;
 }
-
-/** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 10;
-/** Versions with the same points as today, whose reports were only worded differently. */
-const samePointsVersions = [5, 6, 7, 8, 9, gradingVersion];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during
@@ -129,13 +118,7 @@ export async function updateGrade(
   const setup = isDraft ? asDraft(given) : given;
   const weightHash = gradingHashOf(student, setup);
   if (graded.weightHash === weightHash) return saved;
-  const released = { ...setup, rubric: withoutAddedExpectations(setup.rubric) };
-  const hasSamePoints = [setup, released, withFormerTitles(released)].some((worded) =>
-    samePointsVersions.some(
-      (version) => graded.weightHash === gradingHashOf(student, worded, version),
-    ),
-  );
-  const fallback = hasSamePoints ? saved : rest;
+  const fallback = hasSamePoints(graded.weightHash, student, setup) ? saved : rest;
   try {
     const reports = await loadReports(reportFolder);
     const { grade, page } = gradeAndWrite(student, setup, program, reports, reportFolder);
@@ -146,28 +129,6 @@ export async function updateGrade(
   } catch {
     return fallback;
   }
-}
-
-/** The setup as it was before its items were reworded. */
-function withFormerTitles({ rubric, method, corrections }: GradingSetup): GradingSetup {
-  const formerOf = (title: string) =>
-    rubric.items.find(({ item }) => item === title)?.formerly?.[0] ?? title;
-  const items = rubric.items.map((item) => ({ ...item, item: formerOf(item.item) }));
-  const retitled = [...corrections].map(([student, decided]) => {
-    return [student, new Map([...decided].map(([title, one]) => [formerOf(title), one]))] as const;
-  });
-  return { rubric: { ...rubric, items }, method, corrections: new Map(retitled) };
-}
-
-function gradingHashOf(
-  student: string,
-  { rubric, corrections }: GradingSetup,
-  weighing = gradingVersion,
-): string {
-  const { title } = rubric;
-  const items = withoutIds(rubric.items);
-  const decided = [...correctionsOf(corrections, student)];
-  return jsonHash({ student, title, items, corrections: decided, weighing });
 }
 
 async function replaceFolder(old: string, by: string): Promise<void> {

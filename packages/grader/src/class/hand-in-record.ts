@@ -26,7 +26,7 @@ const recordSchema = z.object({ version: z.literal(formatVersion), entries: z.ar
 export class HandInRecord {
   private readonly entries: Map<string, z.output<typeof entrySchema>>;
 
-  /** @param out the folder of the class's reports. Versions before 0.4.0 wrote no record. */
+  /** @param out the folder of the class's reports. It may have no record yet. */
   constructor(private readonly out: string) {
     const text = () => readFileSync(join(out, recordFile), 'utf8');
     const entries = attempt(() => recordSchema.parse(JSON.parse(text())).entries) ?? [];

@@ -14,7 +14,7 @@ import { unconfinedPrefix } from '../program/confinement/confined.js';
 import { unbuiltPrefix } from '../program/submission/source.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
-import { formerStartProblems } from '../run/compat/start-problems.js';
+import { formerStartProblems } from '../run/migrations/start-problems.js';
 import { buildFailed, copyWarningsOf, type StartProblem } from '../run/outcome.js';
 import type { ComparedStudent } from './similar-hand-ins.js';
 

@@ -3,18 +3,15 @@
  * earlier runs. One that cannot be run is included too, so that its student is in the table.
  */
 
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { failure, type Result } from '@hearsay/common/result';
-import { renamePath } from '@hearsay/runtime/system/files';
 import {
   type GradingMethod,
   type NotRunnable,
-  type RunHashes,
   type RunnableSubmission,
   unreadable,
 } from '../grade/grading-method.js';
 import { removeFolder } from '../program/submission/submission-files.js';
-import { formerContentHash } from './compat/linked-libraries.js';
 import { ownFingerprints } from './own-code.js';
 import { loadSavedGrading, type SavedGrading } from './saved-grading.js';
 import type { StudentSubmission } from './uploads/find-submissions.js';
@@ -48,20 +45,12 @@ export async function prepareSubmission(
   submitted: StudentSubmission,
   options: PrepareOptions,
 ): Promise<PreparedSubmission> {
-  const reportFolder = reportFolderOf(submitted, options.out);
+  const reportFolder = join(options.out, 'reports', submitted.folderName);
   const unpacked = await unpackAgain(submitted, options);
   const runnable = await makeRunnable(submitted, unpacked, options);
-  if (runnable.ok) {
-    const former = submitted.formerFolders.map((name) => join(dirname(reportFolder), name));
-    await adoptFormerReport(reportFolder, former, runnable.value);
-  }
-  const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value) : undefined;
+  const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value.runHash) : undefined;
   const fingerprints = unpacked.ok ? ownFingerprints(unpacked.value) : [];
   return { ...submitted, reportFolder, unpacked, fingerprints, runnable, saved };
-}
-
-function reportFolderOf({ folderName }: StudentSubmission, out: string): string {
-  return join(out, 'reports', folderName);
 }
 
 /** Looks at the program again, since staff may have corrected its adapter in the meantime. */
@@ -73,21 +62,7 @@ export async function prepareAgain(
   prepared.runnable = await makeRunnable(prepared, prepared.unpacked, options);
   const { runnable } = prepared;
   if (!runnable.ok || (before.ok && before.value.runHash === runnable.value.runHash)) return;
-  prepared.saved = loadSavedGrading(reportFolder, runnable.value);
-}
-
-/** Renames the report folder that an earlier version created under another name. */
-async function adoptFormerReport(
-  reportFolder: string,
-  former: readonly string[],
-  hashes: RunHashes,
-): Promise<void> {
-  const isGraded = (folder: string) => loadSavedGrading(folder, hashes)?.graded !== undefined;
-  if (isGraded(reportFolder) || !former.some(isGraded)) return;
-  await removeFolder(reportFolder);
-  // In the meantime another student with the same files may have taken it.
-  const found = former.find(isGraded);
-  if (found !== undefined) renamePath(found, reportFolder);
+  prepared.saved = loadSavedGrading(reportFolder, runnable.value.runHash);
 }
 
 async function unpackAgain(
@@ -106,7 +81,7 @@ async function unpackAgain(
 async function makeRunnable(
   submitted: StudentSubmission,
   unpacked: Result<string, string>,
-  { folder, out, method }: PrepareOptions,
+  { folder, method }: PrepareOptions,
 ): Promise<Result<RunnableSubmission, NotRunnable>> {
   if (!unpacked.ok) return unreadable(unpacked.error);
   const files = submitted.uploads.map(({ path }) => basename(path).normalize('NFC'));
@@ -115,8 +90,6 @@ async function makeRunnable(
       folder: unpacked.value,
       names: [submitted.student, ...files],
       classFolder: folder,
-      formerContent: (program) => formerContentHash(submitted.uploads, unpacked.value, program),
-      reportFolder: reportFolderOf(submitted, out),
     });
   } catch (error) {
     return unreadable(`it cannot be read: ${(error as Error).message}`);

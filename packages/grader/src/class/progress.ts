@@ -15,10 +15,10 @@ import { hasGrade } from '../grade/grade.js';
 import { formatPoints } from '../grade/points.js';
 import { deductionNote } from '../report/grade-view.js';
 import { classFiles } from './class-overview.js';
-import { restsOnFileTimes } from './compat/edited-stage.js';
 import { formatRoughly } from './duration-estimator.js';
 import { type ClassRow, exposureWarnings } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
+import { unknownJudge } from './saved-grading.js';
 import { similarGroupLines } from './similar-hand-ins.js';
 import { type StaffList, staffLists } from './staff-lists.js';
 
@@ -120,7 +120,9 @@ function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[
   );
   const done = submissions.length - pending.length - withoutAdapter.length - unreadable.length;
   const repeated = submissions.filter(({ otherAttempts }) => otherAttempts > 0);
-  const unverified = submissions.filter((one) => restsOnFileTimes(one) && !pending.includes(one));
+  const unverified = submissions.filter(
+    (one) => one.saved?.judge === unknownJudge && !pending.includes(one),
+  );
   const block = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : ['', colors.yellow(title), ...lines];
   const older = submissions.filter(

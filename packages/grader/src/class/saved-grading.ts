@@ -18,18 +18,21 @@ import { createGunzip, createGzip } from 'node:zlib';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { attempt } from '@hearsay/common/result';
 import { renamePath } from '@hearsay/runtime/system/files';
-import type { RunHashes, StartFailure } from '../grade/grading-method.js';
+import type { StartFailure } from '../grade/grading-method.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import type { ClassRow } from './marks-table.js';
 
 export const gradingFile = 'memory.json';
 
+/** The `judge` of results that belong to their submission only by the times of its files. */
+export const unknownJudge = 'unknown';
+
 /** The saved results. */
 export interface SavedGrading {
   /** {@link jsonHash} of everything that determines how the scenarios run. */
   readonly runHash: string;
-  /** The hash of the judge or of the stages; folders of the first version do not have it. */
+  /** The hash of the judge or of the stages, if it was saved. */
   readonly judge?: string;
   /** Why the program does not start; `null` if it does. */
   readonly trouble: StartFailure | null;
@@ -55,13 +58,9 @@ export function readSavedGrading(folder: string): SavedGrading | undefined {
 }
 
 /** The results saved in a folder; undefined if there are none for this run. */
-export function loadSavedGrading(
-  folder: string,
-  { runHash, earlierRunHashes }: RunHashes,
-): SavedGrading | undefined {
+export function loadSavedGrading(folder: string, runHash: string): SavedGrading | undefined {
   const saved = readSavedGrading(folder);
-  const isOfThisRun = saved && [runHash, ...earlierRunHashes].includes(saved.runHash);
-  return isOfThisRun ? { ...saved, runHash } : undefined;
+  return saved?.runHash === runHash ? saved : undefined;
 }
 
 /** Saves the results. Throws if the file cannot be written. */

@@ -7,6 +7,7 @@
 
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import type { Verdict } from '../run/verdict.js';
+import { itemsAsRun } from './migrations/added-expectations.js';
 import { roundPoints, sumOf } from './points.js';
 import { type Rubric, type RubricItem, scoredExpectations } from './rubric.js';
 
@@ -94,12 +95,8 @@ export function gradeOf(
     outcomesByReference.set(`${one.scenario}/${one.name}`, outcome);
   }
   chargeCrashesOnce(rubric, outcomesByReference);
-  const isNewerThanRun = (reference: string): boolean =>
-    rubric.addedExpectations?.includes(reference) === true &&
-    !outcomesByReference.has(reference) &&
-    reports.some(({ id }) => reference.startsWith(`${id}/`));
-  const items = rubric.items.map((item): GradedItem => {
-    const shownBy = item.shownBy.filter((reference) => !isNewerThanRun(reference));
+  const items = itemsAsRun(rubric, reports).map((item): GradedItem => {
+    const { shownBy } = item;
     const outcomes = shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
     const isWhole = outcomes.length === shownBy.length;
     const verdict = verdictOfAll(isWhole ? outcomes : [...outcomes, { verdict: 'unknown' }]);
@@ -107,7 +104,7 @@ export function gradeOf(
     const takesRuling = notGraded.length === 0 && isInapplicable({ shownBy, outcomes });
     const correction = decision?.isRuling && !takesRuling ? undefined : decision;
     const earned = correction?.points ?? (verdict === 'pass' ? item.points : 0);
-    return { ...item, shownBy, verdict, outcomes, earned, ...(correction && { correction }) };
+    return { ...item, verdict, outcomes, earned, ...(correction && { correction }) };
   });
   const open = items.filter(({ verdict, correction }) => verdict === 'unknown' && !correction);
   const isProgramOpen = open.some(({ points, isMarkedByStaff }) => points > 0 && !isMarkedByStaff);

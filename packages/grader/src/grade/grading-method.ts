@@ -40,24 +40,14 @@ export interface UnpackedUpload {
   /** The student's name, followed by the names of the uploaded files. */
   readonly names: readonly string[];
   readonly classFolder: string;
-  /** It may have the results of an earlier version. */
-  readonly reportFolder: string;
-  /** The hash that earlier versions gave the files of this program, if it can differ. */
-  formerContent(program: string): Promise<string | undefined>;
 }
 
-export type RunnableSubmission<Program extends GradedProgram = GradedProgram> = Program &
-  RunHashes & {
-    /** The hash of the code that gives the verdicts: the judge, or the stages of a course. */
-    readonly judgeHash: string;
-  };
-
-export interface RunHashes {
+export type RunnableSubmission<Program extends GradedProgram = GradedProgram> = Program & {
   /** Changes when the submission has to run again. */
   readonly runHash: string;
-  /** What earlier versions saved as `runHash` for the same run: they hashed the texts too. */
-  readonly earlierRunHashes: readonly string[];
-}
+  /** The hash of the code that gives the verdicts: the judge, or the stages of a course. */
+  readonly judgeHash: string;
+};
 
 /** Why a submission cannot be run: it has no adapter, or there is another problem. */
 export interface NotRunnable {

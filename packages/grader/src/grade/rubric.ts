@@ -29,8 +29,6 @@ export interface Rubric {
   readonly items: readonly RubricItem[];
   /** The rubric of a course has an item for each stage, followed by those that staff marks. */
   readonly course?: Course;
-  /** The expectations that stored results may lack, since an earlier version did not have them. */
-  readonly addedExpectations?: readonly string[];
 }
 
 export function loadCourseRubric(file: string): Checked<Rubric> {
@@ -73,7 +71,7 @@ export function isSameName(name: string, other: string): boolean {
   return normalizeName(name) === normalizeName(other);
 }
 
-/** The items as versions without ids stored and hashed them. */
+/** The items with only those fields that decide their points. */
 export function withoutIds(items: readonly RubricItem[]): RubricItem[] {
   return items.map(({ item, points, shownBy }) => ({ item, points, shownBy }));
 }
@@ -83,9 +81,7 @@ export function scoredExpectations({ items }: Rubric): ReadonlySet<string> {
   return new Set(items.flatMap(({ points, shownBy }) => (points > 0 ? shownBy : [])));
 }
 
-/** The rubric with the expectations that its items had in earlier versions. */
-export function withoutAddedExpectations(rubric: Rubric): Rubric {
-  const isOld = (reference: string) => !rubric.addedExpectations?.includes(reference);
-  const items = rubric.items.map((item) => ({ ...item, shownBy: item.shownBy.filter(isOld) }));
-  return { ...rubric, items };
+export function worthOf(items: readonly RubricItem[]): number {
+  // Fewer digits drop the rounding errors of the sum.
+  return Number(items.reduce((sum, { points }) => sum + points, 0).toPrecision(15));
 }

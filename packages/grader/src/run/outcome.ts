@@ -61,9 +61,9 @@ export interface ScenarioReport {
   readonly wasCutShort?: boolean;
   /** It was judged from the recording of an earlier run. */
   readonly isReplayed?: boolean;
-  /** Undefined if no program ran, and in reports of earlier versions. */
+  /** Undefined if no program ran, or if a stored report does not say. */
   readonly protection?: Protection;
-  /** The first report of a course has those of the whole run. Versions before 0.4.0 have none. */
+  /** The first report of a course has those of the whole run. A stored report may lack them. */
   readonly startProblems?: readonly StartProblem[];
   /** The value of `--rng` for a stage of the course. A scenario has none. */
   readonly rng?: number;

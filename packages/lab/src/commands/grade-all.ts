@@ -5,9 +5,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import {
-  keepFirstMarks,
   lastSettingsLines,
-  readFirstMarks,
   saveSettings,
   withLastSettings,
 } from '@hearsay/grader/class/class-settings';
@@ -15,6 +13,7 @@ import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { gradeClass } from '@hearsay/grader/class/grade-class';
 import { examineHandIns, withHashes } from '@hearsay/grader/class/hand-in-facts';
 import { classRulingHint } from '@hearsay/grader/class/marks-table';
+import { keepFirstMarks, readFirstMarks } from '@hearsay/grader/class/migrations/first-marks';
 import { loadSheets, writeSheets } from '@hearsay/grader/class/platforms/sheets/sheet-files';
 import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
 import {
@@ -29,6 +28,7 @@ import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { itemsOfShard, shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
+import { classUpgradeFor } from '../migrations/class-upgrade.js';
 import {
   adapterOption,
   correctionsOption,
@@ -178,6 +178,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
       rng: values.rng ?? setup.rubric.course?.rng ?? rngOption.fallback,
       signal,
       mustRunAgain: (student) => isAll || student === chosen,
+      upgrade: await classUpgradeFor(setup.rubric),
       progress,
     });
     progress.showStatus('');

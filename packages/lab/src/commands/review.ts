@@ -4,11 +4,8 @@ import { existsSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { classFiles } from '@hearsay/grader/class/class-overview';
-import {
-  lastClassFolder,
-  readFirstMarks,
-  withLastSettings,
-} from '@hearsay/grader/class/class-settings';
+import { lastClassFolder, withLastSettings } from '@hearsay/grader/class/class-settings';
+import { readFirstMarks } from '@hearsay/grader/class/migrations/first-marks';
 import { CorrectionsFile } from '@hearsay/grader/class/review/corrections-file';
 import { readQuestions } from '@hearsay/grader/class/review/questions';
 import { serveReview } from '@hearsay/grader/class/review/review-server';

@@ -191,7 +191,7 @@ async function acceptsInClassFolder(text: string): Promise<boolean> {
   const none = { adapter: undefined, rubric: undefined, corrections: undefined };
   return [
     withLastSettings(none, folder).rubric,
-    loadSavedGrading(folder, { runHash: 'a', earlierRunHashes: [] }),
+    loadSavedGrading(folder, 'a'),
     readShards([folder]).ok,
     new HandInRecord(folder).handInOf('Kim'),
   ].some(Boolean);

@@ -8,6 +8,7 @@ import type { GradingSetup } from '@hearsay/grader/report/grading-setup';
 import { folderWith } from '../../../../test/kit/folders.js';
 import { referenceFolder } from '../../../assisted/test/selftest/reference/reference-network.js';
 import { loadGradingSetup } from '../../src/commands/grading-setup.js';
+import { classUpgradeFor } from '../../src/migrations/class-upgrade.js';
 
 const scenario = `title: A peer registers
 network: { seeds: 1, peers: 2, messages: 1 }
@@ -59,11 +60,13 @@ export class ClassFixture {
 
   async grade(options: Partial<ClassOptions> = {}): Promise<Map<string, ClassRow>> {
     this.gradedStudents = [];
+    const setup = await this.setup();
     const rows = await gradeClass({
       folder: this.submissions,
       out: this.out,
       title: 'class',
-      setup: await this.setup(),
+      setup,
+      upgrade: await classUpgradeFor((options.setup ?? setup).rubric),
       processesMax: undefined,
       rng: 1,
       isDraft: false,

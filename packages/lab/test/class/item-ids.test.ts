@@ -1,9 +1,9 @@
 /** Corrections stay valid when the items of a rubric are reworded or split. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { asReleased } from '@hearsay/assisted/compat/added-expectations';
 import { assistedMethod } from '@hearsay/assisted/grading/assisted-method';
 import { loadRubric, type ScenarioRubric } from '@hearsay/assisted/grading/rubric-file';
+import { asReleased } from '@hearsay/assisted/migrations/released-scenarios';
 import { loadVariations } from '@hearsay/assisted/selftest/selftest';
 import type { Result } from '@hearsay/common/result';
 import { classPage } from '@hearsay/grader/class/class-page';
@@ -14,7 +14,8 @@ import { jsonHash } from '@hearsay/grader/class/saved-grading';
 import type { FoundShards } from '@hearsay/grader/class/shard-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
 import { gradeOf } from '@hearsay/grader/grade/grade';
-import { type Rubric, withoutAddedExpectations, withoutIds } from '@hearsay/grader/grade/rubric';
+import { withoutAddedExpectations } from '@hearsay/grader/grade/migrations/added-expectations';
+import { type Rubric, withoutIds } from '@hearsay/grader/grade/rubric';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -174,7 +175,7 @@ test.each([
   expect(!ours.ok && ours.error.at(-1)?.fix).toBe(fix);
 });
 
-/** The rubric as the last release had it: without ids, and with the titles of that time. */
+/** The rubric as version 0.1.2 stored it: without ids, and with the titles of that time. */
 function releasedRubric(): ScenarioRubric {
   const titles = Object.keys(released['2025.yaml'] ?? {});
   const items = withoutIds(withoutAddedExpectations(rubric).items).map((one, index) => ({

@@ -12,13 +12,13 @@ const knownCertificate = 'reads a certificate that the node has made or has alre
 const exceptions: Readonly<Record<string, string>> = {
   'common/src/options/node-options.ts parseNetworkName': oneValue,
   'assisted/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
-  'grader/src/class/compat/edited-stage.ts gradedEdition':
+  'grader/src/class/migrations/edited-stage.ts gradedEdition':
     'after any error, the submission runs again',
-  'grader/src/class/compat/stages-of-0.2.0.ts migrateStageResults':
+  'grader/src/class/migrations/stage-hashes.ts migrateStageResults':
     'reads a file that comes with the lab',
-  'assisted/src/compat/run-hashes.ts formerTexts': 'reads a file that comes with the lab',
+  'assisted/src/migrations/run-hashes.ts withFormerTexts': 'reads a file that comes with the lab',
   'grader/src/class/solution-copies.ts copyWarnings': 'it parses a file that the build has written',
-  'assisted/src/compat/shipped-names.ts readShippedItems':
+  'assisted/src/migrations/shipped-names.ts readShippedItems':
     'reads the rubrics that come with the lab',
   'assisted/src/selftest/submission-selftest.ts loadKnownSubmissions':
     "reads the self-test's own files",

@@ -2,10 +2,6 @@
  * One row of 21 bytes for each line, in typed arrays: ten million lines fit into memory, and a scan
  * of all takes some 50 ms. The texts stay in their files. The rows of one node are in the order of
  * its log, which is not the order of time if its clock jumped back.
- *
- * Measured once on two processors with Node 20: `lab watch` read the 10.1 million lines (1.9 GB) of
- * `lab sim --peers 100 --gossip-count 0 --gossip-interval 1s --for 1000s --troubles 1 --trace big`
- * in 29 s and 550 MB of memory. With `--out` it took 34 s and 1.1 GB.
  */
 import { kindCodes, type NetworkEvent, noNode } from './network-event.js';
 

@@ -41,7 +41,7 @@ export async function openFolder(
   if (isOfLab(folder)) {
     return failure(
       `${given} is a run of the grader without ${eventsFileName}: ` +
-        'wait until it has ended, or run it again with this version',
+        'wait until it has ended, or run it again',
     );
   }
   if (isFile(join(folder, 'latest', eventsFileName)))

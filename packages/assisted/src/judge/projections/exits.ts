@@ -6,7 +6,7 @@ import { projectionsOf } from './projections.js';
 
 /** The time in which a program exits after a typed command. */
 const exitAfterCommandMs = 5_000;
-/** A runtime's last words for an uncaught error. Older recordings have no event for those. */
+/** A runtime's last words for an uncaught error. A stored recording may have no event for those. */
 const uncaughtPattern = /[a-z](?:Error|Exception)\b|panic|terminate/;
 const refusalPattern = /refus|reject|den(?:y|ied)|fail|error|time.?out|nack|\bfull\b/i;
 

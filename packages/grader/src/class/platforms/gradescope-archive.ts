@@ -44,7 +44,6 @@ export interface AutograderParts {
 const projectFiles = [
   ...runnerPaths,
   fingerprintsFile,
-  'packages/lab/former-scenario-texts.json',
   ...['brake.c', 'confine.sh', 'lab.js', 'namespace.sh', 'ping.sh', 'restore-modes.cjs'].map(
     (name) => `packages/lab/bin/${name}`,
   ),

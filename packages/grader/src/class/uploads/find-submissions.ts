@@ -19,9 +19,6 @@ const typedPattern = /_assignsubmission_onlinetext(_|$)/;
 export interface StudentSubmission extends NamedSubmission {
   /** A name for folders; see {@link folderNames}. */
   readonly folderName: string;
-  /** Folder names that earlier versions used, which took each file for a submission. */
-  readonly formerFolders: readonly string[];
-
   readonly uploads: readonly Upload[];
   /** Number of other attempts, which do not count. */
   readonly otherAttempts: number;
@@ -61,21 +58,13 @@ export function findSubmissions(folder: string, except: string): StudentSubmissi
     return {
       student: isOnly ? student : (aliases[0] ?? student),
       aliases,
-      formerNames: [...all.map(({ name }) => name), ...aliases, student, student.normalize('NFD')],
       otherAttempts: attempts.length - 1,
       uploads: uploaded.length > 0 ? uploaded : attempt,
     };
   });
   const folders = folderNames(submissions.map(({ student }) => student));
-  const taken = new Set(folders.values());
   return submissions
-    .map(({ formerNames, ...one }) => ({
-      ...one,
-      folderName: folders.get(one.student) ?? one.student,
-      formerFolders: formerNames
-        .flatMap((name) => [...folderNames([name]).values()])
-        .filter((name) => !taken.has(name)),
-    }))
+    .map((one) => ({ ...one, folderName: folders.get(one.student) ?? one.student }))
     .toSorted((a, b) => (a.student < b.student ? -1 : 1));
 }
 

@@ -1,6 +1,6 @@
 /**
  * Tells a student of a graded class which points were lost, and why. The points come from the row,
- * and the reasons from the stored reports, which every release has written.
+ * and the reasons from the stored reports.
  */
 
 import { dirname, join } from 'node:path';

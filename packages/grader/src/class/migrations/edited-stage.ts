@@ -7,8 +7,6 @@
 import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Course } from '../../grade/course-file.js';
-import type { GradingSetup } from '../../report/grading-setup.js';
-import { updateGrade } from '../grade-submission.js';
 import type { PreparedSubmission } from '../prepared-submission.js';
 import {
   gradingFile,
@@ -16,25 +14,20 @@ import {
   loadReports,
   readSavedGrading,
   saveGrading,
+  unknownJudge,
 } from '../saved-grading.js';
 
 /** Version 0.2.0 saved this as the `judge` of every result. */
 const formerJudgeHash = '67639adf96700427ce99724a00937b4865628acdca10826fc1123fe40f8c33b8';
-const unknownJudge = 'unknown';
-
-export function restsOnFileTimes({ saved }: PreparedSubmission): boolean {
-  return saved?.judge === unknownJudge;
-}
 
 /** Gives each unchanged submission of the class its saved results. */
 export async function keepResultsOfEditedStage(
   submissions: readonly PreparedSubmission[],
-  setup: GradingSetup,
+  course: Course,
 ): Promise<void> {
-  const { course } = setup.rubric;
   // An edited stage breaks every hash. So if one still holds, the other submissions have changed.
-  const isVerified = (one: PreparedSubmission) => one.saved && !restsOnFileTimes(one);
-  if (course === undefined || submissions.some(isVerified)) return;
+  const isVerified = ({ saved }: PreparedSubmission) => saved && saved.judge !== unknownJudge;
+  if (submissions.some(isVerified)) return;
   for (const one of submissions) {
     const { runnable, reportFolder } = one;
     const former = readSavedGrading(reportFolder);
@@ -43,7 +36,7 @@ export async function keepResultsOfEditedStage(
     if (!(await isOnlyStageEdited(one, course).catch(() => false))) continue;
     const saved = { ...former, runHash: runnable.value.runHash, judge: unknownJudge };
     saveGrading(reportFolder, saved);
-    one.saved = await updateGrade(one, runnable.value, setup, saved);
+    one.saved = saved;
   }
 }
 

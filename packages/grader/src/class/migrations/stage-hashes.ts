@@ -11,7 +11,7 @@ import { courseHashes } from '../course-hashes.js';
 import { jsonHash, readSavedGrading, saveGrading } from '../saved-grading.js';
 
 /** This file has the bundled stages of 0.2.0 by their ids, and never changes. */
-const formerStagesFile = join(projectFolder, 'packages/lab/former-stages.json');
+const formerStagesFile = join(projectFolder, 'packages/lab/migrations/former-stages.json');
 
 /** @param content the hash of the submission's files. */
 export function migrateStageResults(reportFolder: string, content: string, course: Course): void {

@@ -2,12 +2,12 @@
 
 import { jsonHash } from '@hearsay/grader/class/saved-grading';
 import { gradeOf } from '@hearsay/grader/grade/grade';
-import { withoutAddedExpectations } from '@hearsay/grader/grade/rubric';
+import { withoutAddedExpectations } from '@hearsay/grader/grade/migrations/added-expectations';
 import { expect, test } from 'vitest';
 import { outcome, report } from '../../../grader/test/report/sample-reports.js';
-import { addedAmong, asReleased } from '../../src/compat/added-expectations.js';
-import { withoutTexts } from '../../src/compat/run-hashes.js';
 import { loadRubric } from '../../src/grading/rubric-file.js';
+import { withoutTexts } from '../../src/grading/run-hash.js';
+import { asReleased } from '../../src/migrations/released-scenarios.js';
 
 // The release 29134f90 has computed these hashes from its own files.
 test.each([
@@ -31,7 +31,7 @@ test.each([
 test('an added expectation may be missing from an old report, but its scenario must have run', () => {
   const shownBy = ['quiet/not-reported', 'stopped-peer/three-misses-first'];
   const misses = { item: 'misses', points: 4, shownBy };
-  const rubric = { title: 'Ours', items: [misses], addedExpectations: addedAmong([misses]) };
+  const rubric = { title: 'Ours', items: [misses] };
   const quiet = report('quiet', { outcomes: [outcome('not-reported', { verdict: 'pass' })] });
   const stopped = report('stopped-peer', {
     outcomes: [outcome('reports-dead', { verdict: 'pass' })],

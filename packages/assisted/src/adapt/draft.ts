@@ -127,7 +127,7 @@ function entries(values: Readonly<Record<string, unknown>>): string[] {
 
 function draftDialect(messages: LearnedMessages) {
   const { groups, framing } = messages;
-  const texts = new Map([...groups].map(([kind, group]) => [kind, templatesOf(kind, group)]));
+  const texts = new Map(groups.entries().map(([kind, group]) => [kind, templatesOf(kind, group)]));
   for (const [kind, own] of texts) {
     if (own.every((text) => [classic[kind]].flat().includes(text))) texts.delete(kind);
   }

@@ -107,9 +107,10 @@ export function messagesIn(
   return joined(withoutFlood(pieces)).flatMap((piece) => {
     const { connection, isFromDialer, from, to, atMs } = piece;
     const key = `${connection} ${isFromDialer}`;
-    const splitter =
-      splitters.get(key) ?? new MessageSplitter(codec, { from: roleOf(from), to: roleOf(to) });
-    splitters.set(key, splitter);
+    const splitter = splitters.getOrInsertComputed(
+      key,
+      () => new MessageSplitter(codec, { from: roleOf(from), to: roleOf(to) }),
+    );
     const isList =
       roleOf(from) === 'seed' &&
       codec.spansLines &&

@@ -265,7 +265,8 @@ function programName(file: string): string {
 }
 
 function foldersOf(files: ProjectFiles, name: RegExp): string[] {
-  return [...new Set([...files.keys()].filter((file) => name.test(file)).map(dirname))];
+  const named = files.keys().filter((file) => name.test(file));
+  return [...new Set(named.map(dirname))];
 }
 
 function javaProgram(file: string, files: ProjectFiles): string {
@@ -295,7 +296,7 @@ function javaBuilds(_: readonly string[], files: ProjectFiles): string[] {
 function sharedWith(main: string, files: ProjectFiles): string[] {
   const language = languageOf(main);
   const isIncluded = (file: string): boolean =>
-    [...files.values()].some((text) => text.includes(`#include "${basename(file)}"`));
+    files.values().some((text) => text.includes(`#include "${basename(file)}"`));
   return [...files]
     .filter(([file, text]) => languageOf(file) === language && !language?.entry.test(text))
     .flatMap(([file]) => (isIncluded(file) || /test/i.test(file) ? [] : file));
@@ -305,7 +306,7 @@ const librariesByHeader = { 'openssl/': '-lssl -lcrypto', 'json/json.h': '-ljson
 
 function cBuilds(mains: readonly string[], files: ProjectFiles): string[] {
   const libraries = Object.entries(librariesByHeader)
-    .filter(([header]) => [...files.values()].some((text) => text.includes(`<${header}`)))
+    .filter(([header]) => files.values().some((text) => text.includes(`<${header}`)))
     .map(([, flags]) => flags);
   const headers = foldersOf(files, /\/.*\.h(?:pp)?$/).map((folder) => `-I${quoted(folder)}`);
   // The compilers of other systems include more headers by themselves.

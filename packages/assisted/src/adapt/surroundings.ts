@@ -82,7 +82,7 @@ export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
   const reader = code.find((one) => one.includes(named)) ?? '';
   const split = /[sS]plit\((?:\w+, )?["']([:,; ])["']/.exec(reader.slice(reader.indexOf(named)));
   const joint = (shown ?? split)?.[1] ?? (named.endsWith('.csv') ? ',' : ':');
-  const existing = [...files.keys()].find((path) => lastName(path) === lastName(named));
+  const existing = files.keys().find((path) => lastName(path) === lastName(named));
   const { ip, port } = keysIn(reader);
   const header = /DictReader|read_csv(?!.*header=None)/.test(reader) ? `${ip},${port}` : undefined;
   const first = /^[a-z][a-z_ ,;]*$/im.exec(files.get(existing ?? '') ?? '')?.[0] ?? header;
@@ -216,6 +216,6 @@ export function missingFolders(files: ProjectFiles): string[] {
       (folder) =>
         /log(?!rus)|out|result|data|bin\//i.test(folder) && !/^(?:log|database)\/$/.test(folder),
     )
-    .filter((folder) => ![...files.keys()].some((file) => file.startsWith(folder)));
+    .filter((folder) => !files.keys().some((file) => file.startsWith(folder)));
   return [...new Set(folders)].map((folder) => folder.slice(0, -1));
 }

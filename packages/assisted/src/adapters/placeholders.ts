@@ -74,7 +74,7 @@ export function usesPlaceholder(
 }
 
 export function hasPlaceholder(text: string, placeholder: Placeholder): boolean {
-  return [...text.matchAll(placeholderPattern)].some(([, , name]) => name === placeholder);
+  return text.matchAll(placeholderPattern).some(([, , name]) => name === placeholder);
 }
 
 /** How one node is started, with all placeholders of the adapter filled in. */

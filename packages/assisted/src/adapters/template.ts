@@ -192,8 +192,8 @@ function isClosed(name: string): name is keyof typeof closedFields {
 
 /** In log lines, any whitespace matches any other. */
 function escapeLiteral(text: string, where: 'whole' | 'within'): string {
-  const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
-  return where === 'whole' ? escaped : escaped.replace(/\s+/g, '\\s{1,16}');
+  if (where === 'whole') return RegExp.escape(text);
+  return text.split(/\s+/).map(RegExp.escape).join('\\s{1,16}');
 }
 
 function compileExpression(source: string, where: 'whole' | 'within'): Result<Template, string> {

@@ -158,7 +158,7 @@ export class HomeGuide {
     for (const log of program.log) {
       const path = fillPlaceholders(log, logValues);
       const file = hasOwnFolders && log !== 'stdout' ? `${folder}/${path}` : path;
-      this.logs.set(file, (this.logs.get(file) ?? new Set()).add(name));
+      this.logs.getOrInsertComputed(file, () => new Set()).add(name);
     }
     const isForAll = roleOf(name) === 'seed' && adapter['one-process-for-all-seeds'];
     if (isForAll && name !== 'seed 1') return [];

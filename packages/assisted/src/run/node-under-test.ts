@@ -76,9 +76,7 @@ const sourcesByRun = new WeakMap<RunContext, ProjectFiles>();
 
 /** A run reads the source once, and only if a program prints a stack trace. */
 function sourcesOf(context: RunContext): ProjectFiles {
-  const sources = sourcesByRun.get(context) ?? readProject(context.submission);
-  sourcesByRun.set(context, sources);
-  return sources;
+  return sourcesByRun.getOrInsertComputed(context, () => readProject(context.submission));
 }
 
 export class NodeUnderTest {

@@ -115,7 +115,7 @@ function judgeAgain(recording: Recording, { adapter, scenario, folder }: ReplayO
   const shortfalls: string[] = [];
   const judged = new Map<number, CheckResult>();
   const notes = recording.report.notes.filter((note) => !note.startsWith(continuedWithout));
-  const isOpen = [...results.values()].some(({ verdict }) => verdict === 'unknown');
+  const isOpen = results.values().some(({ verdict }) => verdict === 'unknown');
   for (const [{ step, check, hasPassed, untilMs, deadlineMs }, result] of results) {
     const isMet = result.verdict === 'pass';
     const isOnlyAwaited = scenario.steps[step]?.expect === undefined;
@@ -208,8 +208,10 @@ class Playback {
       const { connection, from, to, isFromDialer, text } = input;
       const key = `${connection} ${isFromDialer}`;
       const direction = { from: roleOf(from), to: roleOf(to) };
-      const splitter = splitters.get(key) ?? new MessageSplitter(this.codec, direction);
-      splitters.set(key, splitter);
+      const splitter = splitters.getOrInsertComputed(
+        key,
+        () => new MessageSplitter(this.codec, direction),
+      );
       for (const message of text === '' ? splitter.finish() : splitter.split(text))
         recorder.add({ connection, from, to, ...directory.describe(message) });
     } else {

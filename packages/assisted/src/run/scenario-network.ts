@@ -192,7 +192,7 @@ export class ScenarioNetwork {
 
   /** Whether some output of the programs was not read. */
   get hasSkippedOutput(): boolean {
-    return [...this.nodes.values()].some((node) => node.hasSkippedOutput);
+    return this.nodes.values().some((node) => node.hasSkippedOutput);
   }
 
   /**
@@ -228,7 +228,7 @@ export class ScenarioNetwork {
       await elapsed(readyMs, undefined, { ref: false });
     // Some programs crash right after they have started to listen.
     for (const { spec, unexpectedExit } of all) {
-      if (unexpectedExit && !problems.has(spec.name)) problems.set(spec.name, unexpectedExit);
+      if (unexpectedExit) problems.getOrInsert(spec.name, unexpectedExit);
     }
     if (problems.size === 0) return;
     // Two peers are a network, which shows what the program does.
@@ -309,7 +309,7 @@ export class ScenarioNetwork {
 
   async close(): Promise<void> {
     this.isClosing = true;
-    await Promise.all([...this.nodes.values()].map((node) => node.end()));
+    await Promise.all(this.nodes.values().map((node) => node.end()));
     this.guests.close();
     this.files.close();
     this.fakePing.close();

@@ -120,8 +120,9 @@ export class NodeFolders {
   async prepare(asked: NodeFolderRequest): Promise<PlaceholderValues> {
     const request = { ...asked, values: await this.valuesOf(asked) };
     const name = this.folderNameFor(request.name);
-    const creation = this.createdFolders.get(name) ?? this.create(name, request);
-    this.createdFolders.set(name, creation);
+    const creation = this.createdFolders.getOrInsertComputed(name, () =>
+      this.create(name, request),
+    );
     const created = await creation;
     const { folder, config } = this.run.adapter;
     // The node's addresses may have changed since its first start.

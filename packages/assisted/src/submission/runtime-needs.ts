@@ -60,7 +60,7 @@ const answerTimeoutMs = 10_000;
  */
 export function oldRuntimeWarning(files: ProjectFiles): string | undefined {
   for (const [name, path, asking, [tool, flag]] of runtimes) {
-    const [file, text = ''] = [...files].find(([one]) => path.test(one)) ?? [];
+    const [file, text = ''] = files.entries().find(([one]) => path.test(one)) ?? [];
     const [, wanted] = asking.exec(text) ?? [];
     if (wanted === undefined) continue;
     const { stdout } = spawnSync(tool, [flag], { cwd: tmpdir(), timeout: answerTimeoutMs });

@@ -32,8 +32,8 @@ export function fieldNamer(kind: MessageKind, all: readonly MarkedMessage[]): Fi
   const { time, number } = kind === 'gossip' ? identifyingValues(all) : { time: 0, number: -1 };
   const names = new Map<string, (FieldName | undefined)[]>();
   const wordings = Map.groupBy(all, wordingKey);
-  const subjects = new Map([...wordings].map(([key, some]) => [key, subjectsOf(kind, some)]));
-  const hasAuthor = [...subjects.values()].some((one) => one.includes('third'));
+  const subjects = new Map(wordings.entries().map(([key, some]) => [key, subjectsOf(kind, some)]));
+  const hasAuthor = subjects.values().some((one) => one.includes('third'));
   const isAuthorless = kind === 'gossip' && !hasAuthor && isForwarded(all, time, number);
   for (const [key, ofPorts] of subjects) {
     const marks = wordings.get(key)?.[0]?.marks ?? [];

@@ -54,7 +54,7 @@ export function isTime({ kind }: Mark): boolean {
 }
 
 export function marksIn(text: string, known: KnownValues): Mark[] {
-  const ports = new Map([...known.nodes].map(([node, { port }]) => [String(port), node]));
+  const ports = new Map(known.nodes.entries().map(([node, { port }]) => [String(port), node]));
   const marks: Mark[] = [];
   let from = 0;
   for (const match of text.matchAll(valuePattern)) {

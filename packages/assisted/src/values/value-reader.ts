@@ -65,8 +65,7 @@ export class ValueReader {
     let isNew = false;
     for (const event of pending) {
       const key = wordingKey(this.markedOf(event));
-      const alike = this.unread.get(key) ?? [];
-      this.unread.set(key, alike);
+      const alike = this.unread.getOrInsert(key, []);
       // The rules run again each time that the evidence for a wording has doubled.
       isNew ||=
         Number.isInteger(Math.log2(alike.length + 1)) && this.samplesWith(event).includes(event);
@@ -90,7 +89,7 @@ export class ValueReader {
     if (message.kind === 'gossip') {
       const [time = ''] = message.id.split(' ');
       this.fieldCount = Math.max(this.fieldCount, fieldCountOf(message.id));
-      this.knownIds.set(time, (this.knownIds.get(time) ?? new Set()).add(message.id));
+      this.knownIds.getOrInsertComputed(time, () => new Set()).add(message.id);
     }
     return message.kind === 'other' && this.unreadCount++ < unreadMax;
   }
@@ -106,13 +105,11 @@ export class ValueReader {
 
   private markedOf(event: Said): MarkedMessage {
     const { atMs, from, to, text, connection, message, byValue } = event;
-    const marked = this.marked.get(event) ?? {
+    return this.marked.getOrInsertComputed(event, () => ({
       ...{ atMs, from, to, text, isFromDialer: this.dialers.get(connection) === from },
       marks: marksIn(text, { nodes: this.addresses }),
       kind: byValue ? undefined : messageKinds.find((kind) => kind === message.kind),
-    };
-    this.marked.set(event, marked);
-    return marked;
+    }));
   }
 
   private learn(): void {

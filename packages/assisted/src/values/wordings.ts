@@ -73,7 +73,7 @@ export function wordingsOf<M extends MarkedMessage>(messages: readonly M[]): Wor
     }
     for (const stamp of stamps) {
       const place = `${to} ${stamp}`;
-      sources.set(place, (sources.get(place) ?? new Map()).set(from, wording));
+      sources.getOrInsertComputed(place, () => new Map()).set(from, wording);
     }
   }
   return [...wordings.values()];
@@ -87,9 +87,7 @@ const keys = new WeakMap<MarkedMessage, string>();
 
 /** Messages with the same key have the same marks in the same order, except for lists. */
 export function wordingKey(message: MarkedMessage): string {
-  const key = keys.get(message) ?? keyOf(message);
-  keys.set(message, key);
-  return key;
+  return keys.getOrInsertComputed(message, () => keyOf(message));
 }
 
 function keyOf({ from, to, marks, kind }: MarkedMessage): string {

@@ -81,7 +81,7 @@ export function rowFor(
 function forRetry(decided: ReadonlyMap<string, Correction> = new Map(), { items }: Rubric) {
   const tested = items.filter(({ points, isMarkedByStaff }) => points > 0 && !isMarkedByStaff);
   if (tested.every(({ item }) => decided.has(item))) return decided;
-  return new Map([...decided].filter(([name]) => !tested.some(({ item }) => item === name)));
+  return new Map(decided.entries().filter(([name]) => !tested.some(({ item }) => item === name)));
 }
 
 /** The first line of a problem is its cause. */

@@ -126,9 +126,7 @@ export class BuiltPrograms {
   }
 
   private planOnce(build: string): Promise<CopyPlan> {
-    const plan = this.plans.get(build) ?? planCopy(build, this.workFolder);
-    this.plans.set(build, plan);
-    return plan;
+    return this.plans.getOrInsertComputed(build, () => planCopy(build, this.workFolder));
   }
 
   /** Returns the folder of the build. */
@@ -139,9 +137,7 @@ export class BuiltPrograms {
     const withVariables = implied && [...run.slice(0, -words.length), ...implied];
     const commands = [build, withVariables].filter((one) => one !== undefined);
     const key = JSON.stringify(commands);
-    const building = this.builds.get(key) ?? this.build(source, commands, role);
-    this.builds.set(key, building);
-    return building;
+    return this.builds.getOrInsertComputed(key, () => this.build(source, commands, role));
   }
 
   private async build(source: Source, commands: Command[], role: NodeRole): Promise<string> {

@@ -4,13 +4,12 @@
  * The hand-in loses points only if that program works.
  */
 
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import type { Stage } from '../grade/course-file.js';
 import { MachineFault } from '../program/sandbox/machine-fault.js';
 import { filesBelow } from '../program/submission/program-folder.js';
-import { removeFolder } from '../program/submission/submission-files.js';
+import { temporaryFolder } from '../program/submission/temporary-folder.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { type KnownGoodProgram, knownGoodPrograms, nodeProgram } from './known-good-programs.js';
 import { loadProgramFile, programFileName, starterFolder } from './program-file.js';
@@ -47,20 +46,16 @@ export class MachineTrials {
 
   private async tryOnce(program: KnownGoodProgram, tool: string, play: Play): Promise<void> {
     if (this.passed.has(tool)) return;
-    const parent = mkdtempSync(join(tmpdir(), 'hearsay-trial-'));
-    try {
-      const [submission, folder] = [join(parent, 'program'), join(parent, 'results')];
-      writeProgram(program, tool, submission);
-      const [report] = await play({ submission, stages: [listens], folder });
-      // There is no report after an interruption.
-      const outcome = report?.outcomes[0];
-      if (outcome?.verdict === 'pass') this.passed.add(tool);
-      if (outcome?.verdict !== 'fail') return;
-      const cause = `a known good program in ${program.language} fails on this machine too`;
-      throw new MachineFault(cause, [report?.startProblems?.[0]?.error ?? outcome.saw]);
-    } finally {
-      await removeFolder(parent);
-    }
+    await using parent = await temporaryFolder('hearsay-trial-');
+    const [submission, folder] = [join(parent.path, 'program'), join(parent.path, 'results')];
+    writeProgram(program, tool, submission);
+    const [report] = await play({ submission, stages: [listens], folder });
+    // There is no report after an interruption.
+    const outcome = report?.outcomes[0];
+    if (outcome?.verdict === 'pass') this.passed.add(tool);
+    if (outcome?.verdict !== 'fail') return;
+    const cause = `a known good program in ${program.language} fails on this machine too`;
+    throw new MachineFault(cause, [report?.startProblems?.[0]?.error ?? outcome.saw]);
   }
 }
 

@@ -1,7 +1,6 @@
 /** Tests a program in the student's own folder, and notices when the student saves a file. */
 import { statSync } from 'node:fs';
-import { cp, mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
@@ -10,6 +9,7 @@ import { hasProductName, isProductFolder } from '../program/submission/build-pro
 import { filesBelow, subfoldersOf } from '../program/submission/program-folder.js';
 import { isBulky } from '../program/submission/size-limit.js';
 import { removeFolder, testReportFolder } from '../program/submission/submission-files.js';
+import { temporaryFolder } from '../program/submission/temporary-folder.js';
 import { writeNetworkPage } from '../report/network-page.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { runStages, type StagesRun } from './run-stages.js';
@@ -22,10 +22,10 @@ export async function testFolder(
   run: Omit<StagesRun, 'folder' | 'supervisor'>,
   onUnsaved: (why: string) => void = () => {},
 ): Promise<Result<ScenarioReport[], string>> {
-  const supervisor = new ProcessSupervisor();
-  let folder: string | undefined;
   try {
-    folder = await mkdtemp(join(tmpdir(), 'hearsay-report-'));
+    await using temporary = await temporaryFolder('hearsay-report-');
+    const folder = temporary.path;
+    await using supervisor = new ProcessSupervisor();
     const reports = await runStages({ ...run, folder, supervisor, isOwnFolder: true });
     if (run.signal.aborted) return success(reports);
     writeNetworkPage({ submission: basename(resolve(run.submission)), reports }, folder);
@@ -39,9 +39,6 @@ export async function testFolder(
     return success(reports);
   } catch (error) {
     return failure((error as Error).message);
-  } finally {
-    await supervisor.close();
-    if (folder !== undefined) await removeFolder(folder);
   }
 }
 

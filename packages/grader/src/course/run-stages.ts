@@ -5,8 +5,7 @@
  */
 
 import { setMaxListeners } from 'node:events';
-import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { NodeRole } from '@hearsay/common/address';
@@ -16,6 +15,7 @@ import type { Edition, Stage } from '../grade/course-file.js';
 import { isMachineFault, MachineFault } from '../program/sandbox/machine-fault.js';
 import { hasProcessTable } from '../program/sandbox/process-table.js';
 import { removeFolder } from '../program/submission/submission-files.js';
+import { temporaryFolder } from '../program/submission/temporary-folder.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { formatProblem } from '../yaml/problem.js';
 import { type BuildOptions, type BuiltProgram, BuiltPrograms } from './built-programs.js';
@@ -56,8 +56,8 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
   const ending = new AbortController();
   const signal = AbortSignal.any([run.signal, ending.signal]);
   setMaxListeners(0, signal);
-  const workFolder = await realpath(await mkdtemp(join(tmpdir(), 'hearsay-course-')));
-  const programs = new BuiltPrograms(file.value, workFolder, { ...run, submission, signal });
+  await using workFolder = await temporaryFolder('hearsay-course-');
+  const programs = new BuiltPrograms(file.value, workFolder.path, { ...run, submission, signal });
   const starts = new SilentStarts(signal);
   const waiting = [...stages];
   const started = new Map<Stage, Promise<ScenarioReport>>();
@@ -91,7 +91,6 @@ export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
     ending.abort();
     await Promise.allSettled(started.values());
     await programs.close();
-    await removeFolder(workFolder);
   }
   const startProblems = starts.problems;
   if (startProblems.length > 0 && programs.failedDownload) throw programs.failedDownload;

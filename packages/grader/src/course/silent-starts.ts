@@ -71,7 +71,7 @@ export class SilentStarts {
   }
 
   private note(role: NodeRole, cause: string, error: string): void {
-    if (!this.firstProblems.has(role)) this.firstProblems.set(role, { cause, error });
+    this.firstProblems.getOrInsert(role, { cause, error });
   }
 
   /** Returns undefined if the node listens at its port. */

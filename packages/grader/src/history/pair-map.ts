@@ -11,10 +11,8 @@ export class PairMap<T> {
   }
 
   getOrCreate(from: NodeName, to: string): T {
-    const row = this.rows.get(from) ?? new Map<string, T>();
-    const value = row.get(to) ?? this.create();
-    this.rows.set(from, row.set(to, value));
-    return value;
+    const row = this.rows.getOrInsertComputed(from, () => new Map());
+    return row.getOrInsertComputed(to, () => this.create());
   }
 
   allFrom(from: NodeName): ReadonlyMap<string, T> {

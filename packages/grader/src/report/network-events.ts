@@ -104,7 +104,7 @@ class Translator {
     const { node, kind, other = '', peers } = meaning;
     if (kind === 'status' || kind === 'start') this.lists.set(node, new Set(peers));
     else if (kind === 'add')
-      this.lists.set(node, (this.lists.get(node) ?? new Set<string>()).add(other));
+      this.lists.getOrInsertComputed(node, () => new Set<string>()).add(other);
     else if (kind === 'remove') this.lists.get(node)?.delete(other);
     return meaning;
   }

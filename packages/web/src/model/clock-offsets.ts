@@ -46,7 +46,7 @@ export function estimateClocks(index: LineIndex, isSeed: (name: string) => boole
     contradictions.set(node, wrong.length / all.length);
   }
   const segments = new Map<number, ClockSegment[]>();
-  if ([...contradictions.values()].every((share) => share === 0)) return segments;
+  if (contradictions.values().every((share) => share === 0)) return segments;
   // The most trusted clocks come first, and each is compared with those before it.
   const waiting = [...orderings.keys()].sort(
     (a, b) =>
@@ -61,7 +61,7 @@ export function estimateClocks(index: LineIndex, isSeed: (name: string) => boole
     segments.set(node, segmentsOf(index, node, all, segments));
     for (const { otherRow } of all) reachable.add(index.nodes[otherRow] as number);
   }
-  return new Map([...segments].filter(([, own]) => own.some(({ aheadMs }) => aheadMs !== 0)));
+  return new Map(segments.entries().filter(([, own]) => own.some(({ aheadMs }) => aheadMs !== 0)));
 }
 
 /** A limit for the offset of a clock at one row. */

@@ -12,7 +12,7 @@ export interface LineTexts {
 /** A test for the texts that contain all words of a filter, in any case. */
 export function matcherFor(filter: string): (text: string) => boolean {
   const words = filter.split(/\s+/).filter(Boolean);
-  const patterns = words.map((word) => new RegExp(word.replace(/[^\w]/g, '\\$&'), 'i'));
+  const patterns = words.map((word) => new RegExp(RegExp.escape(word), 'i'));
   return (text) => patterns.every((pattern) => pattern.test(text));
 }
 

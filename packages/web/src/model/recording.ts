@@ -42,7 +42,7 @@ export class Recording {
   }
 
   get hasLogs(): boolean {
-    return [...this.states.nodes.values()].some(({ lastRow }) => lastRow !== undefined);
+    return this.states.nodes.values().some(({ lastRow }) => lastRow !== undefined);
   }
 
   queries(isAligned: boolean): LineQueries {

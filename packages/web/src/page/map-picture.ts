@@ -86,7 +86,7 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
     const [start, end] = [places.get(from), places.get(to)] as [Point, Point];
     return { x: start.x + share * (end.x - start.x), y: start.y + share * (end.y - start.y) };
   };
-  const present = new Map([...places].filter(([name]) => state.has(name)));
+  const present = new Map(places.entries().filter(([name]) => state.has(name)));
   return { ...size, shapes, places: present, radius: radiusFor(peers), pointOn };
 }
 

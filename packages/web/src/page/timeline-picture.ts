@@ -94,7 +94,7 @@ export function timelinePicture(network: Network, atMs: number, size: Size): Tim
     if (found !== undefined && !taken.has(key)) places.set(mark, { x, y: 9 + 12 * found.row });
     taken.add(key);
   }
-  const used = new Set([...places.keys()].map(({ kind }) => symbols[kind] as MarkSymbol));
+  const used = new Set(places.keys().map(({ kind }) => symbols[kind] as MarkSymbol));
   const items: LegendItem[] = [
     ['gossip', (at) => [{ path: square(at, 5), fill: 'peer', opacity: 0.45 }]],
     ...[...new Set(Object.values(symbols))]

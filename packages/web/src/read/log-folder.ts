@@ -51,7 +51,7 @@ export class LogFolder {
   ) {}
 
   get hasForeignLogs(): boolean {
-    return [...this.files.values()].some(({ isForeign }) => isForeign);
+    return this.files.values().some(({ isForeign }) => isForeign);
   }
 
   /** Reads what is new, one block in each step. A file that cannot be read becomes a note. */

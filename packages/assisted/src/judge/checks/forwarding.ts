@@ -160,7 +160,7 @@ function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckResult | 
     back !== undefined &&
     // A restarted peer has forgotten which messages it had.
     run.wasUp(peer, before[0]?.atMs ?? 0, back.atMs) &&
-    [...sources.keys()].every((source) => returned.some(({ to }) => to === source)) &&
+    sources.keys().every((source) => returned.some(({ to }) => to === source)) &&
     !run.traces.mayHaveArrivedUnread(id, peer, back.atMs);
   if (!isCertain) return undefined;
   const from = formatNames([...sources.keys()]);

@@ -46,7 +46,7 @@ function peersNamedOnlyBy(
   for (const { seed, peers } of lists) {
     for (const peer of peers.filter((one) => one !== requester)) {
       if (lists.some((other) => other.seed !== seed && other.peers.includes(peer))) continue;
-      only.set(seed, (only.get(seed) ?? new Set()).add(peer));
+      only.getOrInsertComputed(seed, () => new Set()).add(peer);
     }
   }
   return only;
@@ -102,7 +102,7 @@ function judgeByLog(run: Run, peer: NodeName): CheckResult | undefined {
   }
   if (only.size < 2) return undefined;
   for (const [seed, peers] of only) {
-    if ([...peers].some((one) => union.peers?.includes(one))) continue;
+    if (peers.values().some((one) => union.peers?.includes(one))) continue;
     const saw = `the union of ${peer} lacks ${[...peers][0]}, which only ${seed} listed`;
     return failed(saw, union, latest.get(seed)?.event ?? union);
   }
@@ -142,7 +142,9 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
 function sharedPlace(run: Run): 'first' | 'last' | undefined {
   const places = run.peers.flatMap((peer) => {
     const only = [...peersNamedOnlyBy(listsSentTo(run, peer), peer).values()];
-    const used = only.map((peers) => [...peers].some((other) => run.dials.firstFrom(peer, other)));
+    const used = only.map((peers) =>
+      peers.values().some((other) => run.dials.firstFrom(peer, other)),
+    );
     if (!used.includes(true)) return [];
     if (used.length < 3 || used.indexOf(true) !== used.lastIndexOf(true)) return undefined;
     return (used[0] && 'first') || (used.at(-1) && 'last') || undefined;

@@ -39,7 +39,7 @@ function seedsOf(run: Run, peer: NodeName): Map<NodeName, RunEvent> {
   for (const seed of run.allSeeds) {
     const lines = run.lines.of(seed, 'registered');
     const line = lines.find(({ about, atMs }) => about === peer && atMs >= sinceMs);
-    if (line !== undefined && !seeds.has(seed)) seeds.set(seed, line);
+    if (line !== undefined) seeds.getOrInsert(seed, line);
   }
   return seeds;
 }

@@ -96,9 +96,10 @@ export class MessageTraces {
         this.recordCopy(this.traceOf(event.message.id, event), event);
       else if (event.message.kind === 'other') append(this.unreadable, event.to, event);
     } else if (event.kind === 'logged' && event.id !== undefined) {
-      if (event.event === 'made') setIfAbsent(this.traceOf(event.id, event).madeLines, event);
+      if (event.event === 'made')
+        this.traceOf(event.id, event).madeLines.getOrInsert(event.node, event);
       if (event.event === 'received')
-        setIfAbsent(this.traceOf(event.id, event).receivedLines, event);
+        this.traceOf(event.id, event).receivedLines.getOrInsert(event.node, event);
     } else if (event.kind === 'offered') this.traceOf(event.id, event);
   }
 
@@ -160,10 +161,6 @@ export class MessageTraces {
     if (!arrivals.has(to) && !copy.lost) arrivals.set(to, copy);
     copies.push(copy);
   }
-}
-
-function setIfAbsent(lines: Map<NodeName, LoggedLine>, line: LoggedLine): void {
-  if (!lines.has(line.node)) lines.set(line.node, line);
 }
 
 /** Traces for programs whose peers change the time of a message at each hop. */

@@ -98,7 +98,7 @@ export class Restamping {
     if (body === undefined) return;
     if (!this.seen.has(`${from} ${id}`)) this.applyNew(copy, body, origin);
     this.seen.add(`${from} ${id}`).add(`${to} ${id}`);
-    if (!copy.lost && !this.received.has(`${to} ${body}`)) this.received.set(`${to} ${body}`, copy);
+    if (!copy.lost) this.received.getOrInsert(`${to} ${body}`, copy);
   }
 
   /** A node sends a message that it has neither got nor sent before. */

@@ -83,8 +83,7 @@ export class GuestNodes {
     proxy.onMessage = (from, { parsed, raw }) => {
       const isGuest = from === labName || from.startsWith('guest');
       if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
-      if (parsed.kind === 'gossip' && !this.gossipIds.has(parsed.id))
-        this.gossipIds.set(parsed.id, from);
+      if (parsed.kind === 'gossip') this.gossipIds.getOrInsert(parsed.id, from);
     };
     if (writer.isImitating) this.openings = new Openings(proxy);
     proxy.onPiece = (piece) => {

@@ -191,7 +191,7 @@ export class GuestPeer extends GuestClient {
     // The peers would take a message that a drafted template has cut wrongly for a new one.
     if (this.seenMessages.has(id) || this.writer.isImitating) return;
     this.seenMessages.add(id);
-    const sender = [...this.neighbors.values()].find((neighbor) => neighbor.socket === socket);
+    const sender = this.neighbors.values().find((neighbor) => neighbor.socket === socket);
     void this.sendToNeighbors([raw], sender);
   }
 }

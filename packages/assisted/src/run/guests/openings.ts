@@ -40,8 +40,12 @@ export class Openings {
     if (!dialer.startsWith('peer') || !/^(peer|seed)/.test(target)) return;
     const role = roleOf(target);
     const nowMs = performance.now();
-    const opening = this.byRole.get(role) ?? { dialer, target, beganMs: nowMs, utterances: [] };
-    this.byRole.set(role, opening);
+    const opening = this.byRole.getOrInsertComputed(role, () => ({
+      dialer,
+      target,
+      beganMs: nowMs,
+      utterances: [],
+    }));
     const { utterances, beganMs } = opening;
     if (dialer !== opening.dialer || target !== opening.target) return;
     if (nowMs > beganMs + openingMs[role] || utterances.length === utterancesMax) return;

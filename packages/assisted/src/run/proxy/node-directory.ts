@@ -47,7 +47,7 @@ export class NodeDirectory {
 
   /** @param ownIps the IPs of the nodes that have one of their own. */
   constructor(readonly ownIps: ReadonlyMap<NodeName, string>) {
-    this.namesByIp = new Map([...ownIps].map(([name, ip]) => [ip, name]));
+    this.namesByIp = new Map(ownIps.entries().map(([name, ip]) => [ip, name]));
   }
 
   static from(entries: DirectoryEntries): NodeDirectory {
@@ -111,7 +111,7 @@ export class NodeDirectory {
   }
 
   get firstWithoutAddress(): NodeName | undefined {
-    return [...this.addresses].find(([, address]) => address === undefined)?.[0];
+    return this.addresses.entries().find(([, address]) => address === undefined)?.[0];
   }
 
   /**

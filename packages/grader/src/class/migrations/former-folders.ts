@@ -1,6 +1,6 @@
 /**
- * The first version took each file for a submission, and named its report folder after that file. Some
- * versions also kept the separate accents with which macOS stores names.
+ * The first version took each file for a submission, and named its report folder after that file.
+ * Some versions also kept the separate accents with which macOS stores names.
  */
 
 import { readdirSync } from 'node:fs';

@@ -45,7 +45,7 @@ export async function sendReportFile(
   const [name, ...parts] = attempt(() => decodeURIComponent(url).split('/')) ?? [];
   const report = questions.find(({ folder }) => folder && basename(folder) === name)?.folder;
   const handIns = new Set(questions.flatMap(({ handIn }) => handIn.map(({ path }) => path)));
-  const folder = report ?? [...handIns].find((one) => handInName(one) === name);
+  const folder = report ?? handIns.values().find((one) => handInName(one) === name);
   const below = parts.join('/');
   const path = folder && attempt(() => realpathSync(join(folder, below)));
   const refuse = () => send(response, 404, 'text/plain', 'The results have no such file.\n');

@@ -65,8 +65,7 @@ export class IdleClock {
       return false;
     }
     const seconds = readProcess(pid)?.cpuSeconds ?? 0;
-    const since = this.busySince.get(pid) ?? seconds;
-    this.busySince.set(pid, since);
+    const since = this.busySince.getOrInsert(pid, seconds);
     return seconds - since < spinningCpuSeconds[this.isStarting ? 'starting' : 'running'];
   }
 

@@ -226,8 +226,7 @@ export class PlayedNode {
     const line = { ...entry, ...times, kind, link, addresses };
     if (!tester.record(line)) return link.close();
     if (this.received.push(line) === 1) tester.progressMs = tester.clock.nowMs;
-    if (!this.linesByText.has(text)) this.linesByText.set(text, []);
-    this.linesByText.get(text)?.push(line);
+    this.linesByText.getOrInsert(text, []).push(line);
     this.indexedCount += 1;
     this.onLine(line);
     this.answer(line);

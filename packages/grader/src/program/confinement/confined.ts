@@ -34,9 +34,9 @@ type Task<Value> = (supervisor: ProcessSupervisor) => Promise<Value>;
 /** Confines all that a task starts with the given supervisor. Calls must not be nested. */
 export async function confined<Value>(run: ConfinedRun, task: Task<Value>): Promise<Value> {
   const { submission, results, signal, downloads } = run;
-  const runWith = (method: Method, warnings: readonly string[] = []): Promise<Value> => {
-    const supervisor = new ProcessSupervisor(new Launcher(method, warnings));
-    return task(supervisor).finally(() => supervisor.close());
+  const runWith = async (method: Method, warnings: readonly string[] = []): Promise<Value> => {
+    await using supervisor = new ProcessSupervisor(new Launcher(method, warnings));
+    return await task(supervisor);
   };
   // Hearsay's own nodes need no confinement, because the grader runs the same code.
   if (resolve(submission) === resolve(projectFolder)) return runWith({ kind: 'none' });

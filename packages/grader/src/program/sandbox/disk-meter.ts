@@ -117,7 +117,7 @@ function sizesOf(folders: Iterable<string>): Promise<ReadonlyMap<string, number>
     execFile('du', words, { timeout: countTimeoutMs, killSignal: 'SIGKILL' }, (_error, counted) => {
       // Errors only mean that a file disappeared, or that there is no `du`.
       const lines = counted.matchAll(/^(\d+)\t(.*)$/gm);
-      resolve(new Map([...lines].map(([, size, path = '']) => [path, Number(size) * kibibyte])));
+      resolve(new Map(lines.map(([, size, path = '']) => [path, Number(size) * kibibyte])));
     });
   });
 }

@@ -68,7 +68,7 @@ function findLineBuffering(): Record<string, string> {
   // Not every system has `stdbuf`.
   const printed = attempt(() => execFileSync('stdbuf', ['-i0', '-oL', 'env'], { stdio: 'pipe' }));
   const lines = String(printed ?? '').matchAll(/^(_STDBUF_\w+|LD_PRELOAD|DYLD_\w+)=(.*)$/gm);
-  return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]));
+  return Object.fromEntries(lines.map(([, name = '', value = '']) => [name, value]));
 }
 
 let lineBuffering: Record<string, string> | undefined;
@@ -137,9 +137,7 @@ export function resolveInterpreter(
   const isChosen = Object.keys(overrides).some((name) => pythonChoicePattern.test(name));
   if (!pythonPattern.test(word) || isChosen) return Promise.resolve(word);
   const key = `${word} ${folder}`;
-  const resolved = resolvedInterpreters.get(key) ?? askInterpreter(word, folder);
-  resolvedInterpreters.set(key, resolved);
-  return resolved;
+  return resolvedInterpreters.getOrInsertComputed(key, () => askInterpreter(word, folder));
 }
 
 async function askInterpreter(word: string, cwd: string): Promise<string> {

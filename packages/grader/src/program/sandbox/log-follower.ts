@@ -36,7 +36,7 @@ const filesMax = 64;
 /** The files that match a name with `*`. */
 export function matchingFiles(name: string, folder: string): string[] {
   const literals = basename(name).split('*');
-  const pattern = literals.map((text) => text.replace(/[^\w]/g, '\\$&')).join('.*');
+  const pattern = literals.map(RegExp.escape).join('.*');
   const below = dirname(name);
   // The program may not have created the folder yet.
   const names = attempt(() => readdirSync(join(folder, below))) ?? [];

@@ -6,7 +6,7 @@
  * holds 64 KiB of writes of any size, and can wait a few milliseconds.
  */
 import { type ChildProcess, execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, constants, mkdtempDisposableSync, openSync, readSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -41,20 +41,16 @@ const poolSize = 16;
 const pipePool: PipeEnds[] = [];
 
 function createPipes(): PipeEnds[] {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-pipe-'));
-  const paths = Array.from({ length: poolSize }, (_, index) => join(folder, String(index)));
-  try {
-    // A program of another user may open /dev/stdout. Only the grader can enter the folder.
-    execFileSync('mkfifo', ['-m', '622', ...paths]);
-    return paths.map((path) => {
-      // Without O_NONBLOCK, opening one end waits for the other.
-      const readFd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-      return { readFd, writeFd: openSync(path, constants.O_WRONLY) };
-    });
-  } finally {
-    // Open pipes remain usable without their names.
-    rmSync(folder, { recursive: true });
-  }
+  // Open pipes remain usable without their names.
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'hearsay-pipe-'));
+  const paths = Array.from({ length: poolSize }, (_, index) => join(folder.path, String(index)));
+  // A program of another user may open /dev/stdout. Only the grader can enter the folder.
+  execFileSync('mkfifo', ['-m', '622', ...paths]);
+  return paths.map((path) => {
+    // Without O_NONBLOCK, opening one end waits for the other.
+    const readFd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    return { readFd, writeFd: openSync(path, constants.O_WRONLY) };
+  });
 }
 
 export interface OutputPipe {

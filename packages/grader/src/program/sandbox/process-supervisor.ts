@@ -219,6 +219,10 @@ export class ProcessSupervisor {
     await this.watchdog.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   private scanIfOlderThan(ms: number): void {
     if (performance.now() - this.lastScanMs > ms) this.scan();
   }
@@ -262,7 +266,7 @@ export class ProcessSupervisor {
       this.signal(node, 'SIGKILL');
       entry.supervised.onLimitExceeded(limit);
     }
-    const isIdle = [...this.entries.values()].every((one) => one.loadMeter.demand < idleShare);
+    const isIdle = this.entries.values().every((one) => one.loadMeter.demand < idleShare);
     if (nowMs - this.lastDiskCheckMs < diskCheckIntervalMs[isIdle ? 'idle' : 'busy']) return;
     // Prevents a second check before this one has finished.
     this.lastDiskCheckMs = Number.POSITIVE_INFINITY;

@@ -7,9 +7,8 @@ const ticks = new Map<number, Promise<unknown>>();
 
 /** Resolves within this time. */
 export function nextPoll(intervalMs: number): Promise<unknown> {
-  const tick =
-    ticks.get(intervalMs) ??
-    new Promise((resolve) => setTimeout(() => resolve(ticks.delete(intervalMs)), intervalMs));
-  ticks.set(intervalMs, tick);
-  return tick;
+  return ticks.getOrInsertComputed(
+    intervalMs,
+    () => new Promise((resolve) => setTimeout(() => resolve(ticks.delete(intervalMs)), intervalMs)),
+  );
 }

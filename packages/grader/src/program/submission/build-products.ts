@@ -84,7 +84,7 @@ export function productsAmong(root: string, paths: readonly string[], words: rea
   const outFolders = paths
     .filter((path) => typed.size > 0 && /(^|\/)tsconfig[^/]*\.json$/.test(path))
     .flatMap((path) => outFolderOf(root, path) ?? [])
-    .filter((folder) => ![...typed].some((path) => path.startsWith(folder)));
+    .filter((folder) => !typed.values().some((path) => path.startsWith(folder)));
   const sources = paths.filter((path) => /\.(java|kt|scala|c|cc|cpp|cxx|[cm]?ts)$/.test(path));
   const stems = sources.map((path) => `/${path.replace(/\.\w+$/, '')}`);
   const hasSource = (name: string) => stems.some((stem) => stem.endsWith(`/${name}`));

@@ -336,8 +336,7 @@ class LiveNetwork {
   private showEntry(entry: LogEntry, node: NodeProcess): void {
     const { isMesh } = this.network;
     if (!isMesh) this.routes.add(entry);
-    const repeats = this.repeats.get(node) ?? new RepeatFilter();
-    this.repeats.set(node, repeats);
+    const repeats = this.repeats.getOrInsertComputed(node, () => new RepeatFilter());
     const isRepeat = repeats.isRepeat(entry.record, entry.wallMs);
     const notice = noticeFor(entry, isMesh);
     if (notice !== undefined) this.show({ ...notice, isRepeat });

@@ -49,8 +49,7 @@ export async function feedbackOf(
       const view = scored[index];
       const faults = view && lost > 0 ? faultsOf(view) : [];
       // A build that fails has the same evidence in each stage.
-      const first = firstItems.get(faults.join()) ?? item;
-      firstItems.set(faults.join(), first);
+      const first = firstItems.getOrInsert(faults.join(), item);
       const isRepeated = first !== item && faults.length > 0;
       const staffNote = view?.staffNote ? [`- ${view.staffNote}`] : [];
       return [head, ...(isRepeated ? [`- The same as in "${first}".`] : faults), ...staffNote];

@@ -65,7 +65,7 @@ export class Cluster {
     });
   }
 
-  /** All members publish these texts at once. The others get them once, in order and without a gap. */
+  /** All members publish these texts. The others get them once, in order and without a gap. */
   async expectDelivery(texts: readonly string[], topic?: string): Promise<void> {
     const heardBy = (member: Member) => member.call<Heard[]>('heard');
     const countsBefore = await this.atEach(async (member) => (await heardBy(member)).length);

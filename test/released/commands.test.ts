@@ -1,4 +1,4 @@
-/** Every command, flag, default, environment variable and npm script of the last release still exists. */
+/** The last release's commands, flags, defaults, environment variables and npm scripts exist. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

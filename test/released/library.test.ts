@@ -1,4 +1,4 @@
-/** Programs written for the library of the last release still compile strictly, and give the same results. */
+/** Programs for the last release's library still compile strictly, and give the same results. */
 import { chmodSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -111,7 +111,7 @@ test('beside a classic program, gossip, members, requests, queries and maps work
     await cluster.expectQueries();
     await cluster.expectMaps();
   }
-  await cluster.expectDelivery(['first', large, ...numbers], 'news');
+  await cluster.expectDelivery(['first', large, '', ...numbers], 'news');
   await cluster.stop();
 });
 

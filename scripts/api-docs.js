@@ -1,8 +1,8 @@
 // Writes the API reference with TypeDoc. It reads the shipped declarations, because only they spell
 // out the options that follow from the commands' flags. The reference has two forms:
 //
-// - docs/api is a website for the installed package. `npm ci` and `npm pack` write it, unless it is
-//   up to date.
+// - docs/api is a website for the installed package. `npm pack` and an install from git write it,
+//   unless it is up to date.
 // - docs/reference/api is Markdown, which is in git so that it can be read in the repository.
 //   `--markdown DIR` writes it. `npm run api-docs` writes both forms.
 //

@@ -121,13 +121,16 @@ test('bundles once if only the compiler has run', () => {
 });
 
 test.each([
-  ['esbuild', 'bundled\ndocumented\n'],
-  ['no-bundler', ''],
-])("npm's prepare hook, with %s installed, prints %j", (tool, stdout) => {
+  ['ci', 'esbuild', 'bundled\n'],
+  ['pack', 'esbuild', 'bundled\ndocumented\n'],
+  ['install', 'esbuild', 'bundled\ndocumented\n'],
+  ['install', 'no-bundler', ''],
+])('the prepare hook of `npm %s`, with %s installed, prints %j', (command, tool, stdout) => {
   rmSync(join(project, 'dist/.bundled'));
   write(`node_modules/${tool}/package.json`, '{}');
   const run = spawnSync(process.execPath, ['scripts/npm-prepare.js'], {
     cwd: project,
+    env: { ...process.env, npm_command: command },
     encoding: 'utf8',
   });
   expect(run).toMatchObject({ status: 0, stdout });

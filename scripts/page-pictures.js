@@ -3,7 +3,7 @@
 // only the named files, `--out DIR` writes them into another folder, and `--seconds N` sets the
 // length of the recording. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, parse, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -20,7 +20,8 @@ const { values, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const folder = mkdtempSync(join(tmpdir(), 'page-pictures-'));
+using scratch = mkdtempDisposableSync(join(tmpdir(), 'page-pictures-'));
+const folder = scratch.path;
 
 const pictures = [
   { file: 'gossip.gif', link: 't=16.8', viewport: { width: 700, height: 900 }, take: record },
@@ -98,17 +99,12 @@ async function draw(browser, picture) {
 
 const files = pictures.map(({ file }) => file);
 const wanted = positionals.length > 0 ? positionals : files;
-const browser = await chromium.launch({
+await using browser = await chromium.launch({
   executablePath: process.env.CHROME_PATH || '/usr/bin/chromium',
   // As root Chromium only starts without its sandbox.
   chromiumSandbox: process.getuid?.() !== 0,
 });
-try {
-  for (const file of wanted) {
-    if (!files.includes(file)) throw new Error(`${file} is not one of ${files.join(', ')}`);
-    await draw(browser, pictures[files.indexOf(file)]);
-  }
-} finally {
-  await browser.close();
-  rmSync(folder, { recursive: true });
+for (const file of wanted) {
+  if (!files.includes(file)) throw new Error(`${file} is not one of ${files.join(', ')}`);
+  await draw(browser, pictures[files.indexOf(file)]);
 }

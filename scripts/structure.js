@@ -49,14 +49,16 @@ function foldersWithoutOrder() {
  * The lines of a Mermaid diagram. It leaves out each arrow that a chain of other arrows implies.
  */
 function diagramOf(folder) {
-  const partOf = (path) => new RegExp(`^${folder}/([^/]+)/`).exec(path)?.[1];
+  const partOf = (path) => new RegExp(`^${RegExp.escape(folder)}/([^/]+)/`).exec(path)?.[1];
   const imports = new Map();
   for (const { source, dependencies } of result.modules) {
     const from = partOf(source);
     if (from === undefined) continue;
-    const parts = dependencies.flatMap(({ resolved }) => partOf(resolved) ?? []);
-    imports.set(from, new Set([...(imports.get(from) ?? []), ...parts]));
-    imports.get(from).delete(from);
+    const imported = imports.getOrInsert(from, new Set());
+    for (const { resolved } of dependencies) {
+      const to = partOf(resolved);
+      if (to !== undefined && to !== from) imported.add(to);
+    }
   }
   const reachedFrom = (part) => {
     const reached = new Set(imports.get(part));
@@ -64,7 +66,9 @@ function diagramOf(folder) {
     return reached;
   };
   const arrows = [...imports].flatMap(([from, parts]) => {
-    const direct = [...parts].filter((to) => ![...parts].some((one) => reachedFrom(one).has(to)));
+    const direct = [...parts].filter(
+      (to) => !parts.values().some((one) => reachedFrom(one).has(to)),
+    );
     // `class` is a keyword of Mermaid, so the IDs differ from the labels.
     return direct.map((to) => `  ${from}_[${from}] --> ${to}_[${to}]`);
   });

@@ -8,7 +8,7 @@
 //
 // So a program gets only one form, and one set of error classes.
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
@@ -72,7 +72,8 @@ function checkDependencies(imports) {
 }
 
 function compiledModules(sources) {
-  const outDir = mkdtempSync(join(tmpdir(), 'hearsay-build-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'hearsay-build-'));
+  const outDir = folder.path;
   const compilerOptions = {
     outDir,
     rootDir: packages,
@@ -88,14 +89,10 @@ function compiledModules(sources) {
     compilerOptions,
     files: sources,
   };
-  try {
-    writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(project));
-    const compiler = join(root, 'node_modules/typescript-native/bin/tsc');
-    execFileSync(process.execPath, [compiler, '-p', outDir], { stdio: ['ignore', 2, 2] });
-    return sources.flatMap((source) => moduleFiles(source, outDir));
-  } finally {
-    rmSync(outDir, { recursive: true });
-  }
+  writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(project));
+  const compiler = join(root, 'node_modules/typescript-native/bin/tsc');
+  execFileSync(process.execPath, [compiler, '-p', outDir], { stdio: ['ignore', 2, 2] });
+  return sources.flatMap((source) => moduleFiles(source, outDir));
 }
 
 /** A module and its source map. The archive has no workspaces, so their imports become relative. */

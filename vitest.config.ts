@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
 import { patienceMs } from './test/kit/patience.js';
 import { type Project, testFiles } from './test/projects.js';
+import { LongFilesFirst } from './test/sequencer.js';
 import { SkippedTests } from './test/skipped-tests.js';
 
 const packages = fileURLToPath(new URL('./packages/', import.meta.url));
@@ -53,6 +54,7 @@ export default defineConfig({
   test: {
     globalSetup: 'test/compile.ts',
     ...(skippedFile && { reporters: ['default', new SkippedTests(skippedFile)] }),
+    sequence: { sequencer: LongFilesFirst },
     // Some tests only wait. By default, Vitest would use one of two processors.
     maxWorkers: Math.ceil(1.5 * availableParallelism()),
     projects: [

@@ -9,7 +9,8 @@
  * - `alone`: tests that need the whole machine.
  *
  * `npm test` runs `core` without its slow tests. If a test there takes more than about 300 ms, give
- * it the option `{ tags: 'slow' }`, or give its file `@module-tag slow`.
+ * it the option `{ tags: 'slow' }`. Give a file `@module-tag slow` if it takes over a second for a
+ * special case. CI runs the slow tests at a low priority, so they must not depend on real time.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +27,7 @@ const coreFolders = [
   /^packages\/simulator\/test\/(?!conformance\/)/,
   /^packages\/lab\/test\/(cluster\/(start|state)|studies)\//,
   /^packages\/grader\/test\/(grade|report|yaml)\//,
-  /^packages\/assisted\/test\/(adapters|guides|judge|migrations\/added|run\/guests|values)\//,
+  /^packages\/assisted\/test\/(adapters|guides|judge|migrations\/added|values)\//,
   /^test\/(black-box\/|tidy|documents|pure-core)/,
 ];
 

@@ -1,4 +1,8 @@
-/** What the benchmark `pubsub` counts as a fault, and when it calls a goal met. */
+/**
+ * What the benchmark `pubsub` counts as a fault, and when it calls a goal met.
+ *
+ * @module-tag slow
+ */
 import { evaluateGoal } from '@hearsay/bench/goals';
 import { faultsOf, numberedMessage, Tally } from '@hearsay/bench/measuring/numbered-messages';
 import { shapes, shareOf, steadyPhases } from '@hearsay/bench/measuring/shapes';
@@ -107,7 +111,7 @@ test.each<[Row, Row, string[]]>([
   expect(missed.map(({ name }) => name)).toEqual(names.map((one) => expect.stringContaining(one)));
 });
 
-test('the answer says so if Hearsay has lost messages', { tags: 'slow' }, () => {
+test('the answer says so if Hearsay has lost messages', () => {
   const answerWith = (lost: number) => pubsub.conclude(rowsAfter(network, { lost })).answer;
   expect(answerWith(1)).toContain('Hearsay lost or reordered messages');
   expect(answerWith(0)).not.toContain('lost');

@@ -1,4 +1,8 @@
-/** A peer whose seeds decide by majority trusts no single list (A16). */
+/**
+ * A peer whose seeds decide by majority trusts no single list (A16).
+ *
+ * @module-tag slow
+ */
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import {

@@ -1,4 +1,8 @@
-/** How seeds that decide by majority come to the same list again. */
+/**
+ * How seeds that decide by majority come to the same list again.
+ *
+ * @module-tag slow
+ */
 
 import { expect, test } from 'vitest';
 import { SEED_LIMITS } from '../../src/limits.js';
@@ -67,9 +71,7 @@ test('a seed without data catches up with a high step, although only one other s
   expect(net.lists()).toEqual([[], []]);
 });
 
-test('five hundred missed certificates arrive in portions, in the order of the list', {
-  tags: 'slow',
-}, () => {
+test('five hundred missed certificates arrive in portions, in the order of the list', () => {
   const net = new VotingHarness({ running: [1, 2] });
   for (let number = 1; number <= 500; number += 1) net.send(1, `${net.startPeer(number).id}\n`);
   net.run(1_000);

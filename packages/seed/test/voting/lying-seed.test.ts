@@ -1,4 +1,8 @@
-/** What a lying seed can do, and what it cannot (A16). */
+/**
+ * What a lying seed can do, and what it cannot (A16).
+ *
+ * @module-tag slow
+ */
 
 import { keyFromSecret } from '@hearsay/common/signatures';
 import * as fc from 'fast-check';

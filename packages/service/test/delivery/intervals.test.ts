@@ -1,4 +1,8 @@
-/** A subscription is an interval of each author's stream, whatever happens around it. */
+/**
+ * A subscription is an interval of each author's stream, whatever happens around it.
+ *
+ * @module-tag slow
+ */
 import type { Gap } from '@hearsay/common/api';
 import { describe, expect, test } from 'vitest';
 import { Mesh, on } from '../helpers/mesh-cluster.js';

@@ -1,4 +1,8 @@
-/** A `lan` member waits out the silence of a congested path, and of no other. */
+/**
+ * A `lan` member waits out the silence of a congested path, and of no other.
+ *
+ * @module-tag slow
+ */
 
 import { LIMITS } from '@hearsay/common/limits';
 import type { Link } from '@hearsay/service/link/link';

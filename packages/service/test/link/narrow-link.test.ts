@@ -1,4 +1,8 @@
-/** Transfers over narrow links, and what must go on beside them. */
+/**
+ * Transfers over narrow links, and what must go on beside them.
+ *
+ * @module-tag slow
+ */
 
 import { LIMITS } from '@hearsay/common/limits';
 import { encodeStreamMessage } from '@hearsay/service/wire/stream-message';
@@ -41,7 +45,7 @@ describe('at 64 kbit/s', () => {
     },
   );
 
-  test('maps arrive without a strike', { tags: 'slow' }, () => {
+  test('maps arrive without a strike', () => {
     const cluster = narrow(pair()).write(1, numbered(1, 200), 'x'.repeat(1_000)).wait(35_000);
     expect(Object.keys(cluster.entriesAt(2))).toHaveLength(200);
     expect(strikesIn(cluster)).toEqual([]);
@@ -136,24 +140,20 @@ describe('a link is not taken for a narrow one', () => {
   });
 });
 
-test.each(['messages', 'maps'] as const)(
-  'a busy reader of %s holds back nothing else',
-  { tags: 'slow' },
-  (lane) => {
-    const cluster = pair().write(1, ['1'], 0).wait(500);
-    cluster.agent(2).setBusy(true, lane);
-    cluster.burst(1, numbered(2, 50, 30_000)).write(1, numbered(1, 50), 'x'.repeat(30_000));
-    const counts = () => ({
-      messages: cluster.wait(5_000).messagesAt(2).length,
-      maps: Object.keys(cluster.entriesAt(2)).length,
-    });
-    const { [lane]: held, ...other } = counts();
-    expect(held).toBeLessThan(25);
-    expect(Object.values(other)).toEqual([50]);
-    cluster.agent(2).setBusy(false, lane);
-    expect(counts()).toEqual({ messages: 50, maps: 50 });
-  },
-);
+test.each(['messages', 'maps'] as const)('a busy reader of %s holds back nothing else', (lane) => {
+  const cluster = pair().write(1, ['1'], 0).wait(500);
+  cluster.agent(2).setBusy(true, lane);
+  cluster.burst(1, numbered(2, 50, 30_000)).write(1, numbered(1, 50), 'x'.repeat(30_000));
+  const counts = () => ({
+    messages: cluster.wait(5_000).messagesAt(2).length,
+    maps: Object.keys(cluster.entriesAt(2)).length,
+  });
+  const { [lane]: held, ...other } = counts();
+  expect(held).toBeLessThan(25);
+  expect(Object.values(other)).toEqual([50]);
+  cluster.agent(2).setBusy(false, lane);
+  expect(counts()).toEqual({ messages: 50, maps: 50 });
+});
 
 test.each([
   ['add up to more than a frame', Buffer.alloc(LIMITS.frameBytesMax / 2 + 1), true, 1],

@@ -1,4 +1,8 @@
-/** Pacers behind one router that queues their bytes in order. */
+/**
+ * Pacers behind one router that queues their bytes in order.
+ *
+ * @module-tag slow
+ */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Connection } from '@hearsay/common/node/connections';
 import { type FrameBytes, lengthOf } from '@hearsay/common/node/send-queue';
@@ -100,18 +104,14 @@ test.each([
   [16, 256, 500],
   [5, 2_000, 0],
   [5, 2_000, 3_000],
-])(
-  '%i senders fill %i kbit/s with a short queue if they start %i ms apart',
-  { tags: 'slow' },
-  (count, kbits, ms) => {
-    const router = new Router(kbits);
-    for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
-    router.run(30_000);
-    const { share, queueMs } = router.run(300_000);
-    expect(share).toBeGreaterThan(0.75);
-    expect(queueMs).toBeLessThan(LIMITS.dialMs);
-  },
-);
+])('%i senders fill %i kbit/s with a short queue if they start %i ms apart', (count, kbits, ms) => {
+  const router = new Router(kbits);
+  for (let sender = 0; sender < count; sender += 1) router.connect(sender * ms);
+  router.run(30_000);
+  const { share, queueMs } = router.run(300_000);
+  expect(share).toBeGreaterThan(0.75);
+  expect(queueMs).toBeLessThan(LIMITS.dialMs);
+});
 
 test.each([
   [8, 128, 0],
@@ -119,7 +119,6 @@ test.each([
   [5, 2_000, 3_000],
 ])(
   '%i peers that share %i kbit/s and start %i ms apart keep the queue short after a window each',
-  { tags: 'slow' },
   (count, kbits, ms) => {
     const router = new Router(kbits);
     router.isOnePeer = false;
@@ -135,19 +134,15 @@ test.each([
 test.each([
   [10, 4 * SERVICE_LIMITS.linkDelayMs],
   [160, 2 * LIMITS.dialMs],
-])(
-  'senders whose handshakes have met a queue do not drive it up (%i ms)',
-  { tags: 'slow' },
-  (ms, queueMsMax) => {
-    const router = new Router(128, ms);
-    for (let sender = 0; sender < 8; sender += 1) {
-      router.connect();
-      router.run(2_000);
-    }
-    const queuesMs = Array.from({ length: 100 }, () => router.run(5_000).queueMs);
-    expect(queuesMs.filter((queueMs) => queueMs < queueMsMax).length).toBeGreaterThan(80);
-  },
-);
+])('senders whose handshakes have met a queue do not drive it up (%i ms)', (ms, queueMsMax) => {
+  const router = new Router(128, ms);
+  for (let sender = 0; sender < 8; sender += 1) {
+    router.connect();
+    router.run(2_000);
+  }
+  const queuesMs = Array.from({ length: 100 }, () => router.run(5_000).queueMs);
+  expect(queuesMs.filter((queueMs) => queueMs < queueMsMax).length).toBeGreaterThan(80);
+});
 
 test.each([
   [600, 0.75],

@@ -1,4 +1,8 @@
-/** What `--profile lan` promises about deaths, and how flags override it. */
+/**
+ * What `--profile lan` promises about deaths, and how flags override it.
+ *
+ * @module-tag slow
+ */
 
 import { type PeerValues, peerDefaults, usesSeeds } from '@hearsay/peer/settings/options';
 import { lanHelp, withPreset } from '@hearsay/peer/settings/presets';
@@ -25,22 +29,16 @@ describe.each([{}, { overlay: 'ranked', neighborsMin: 2 }] as const)('with %o', 
     expect(deathsIn(cluster.wait(7_700), others)).toEqual(others.map(() => 'dead m6'));
   });
 
-  test.each(rngs)(
-    'a member that is blocked for five seconds causes no death (rng %i)',
-    { tags: 'slow' },
-    (rng) => {
-      const cluster = new LanCluster({ rng }).form(6, given);
-      for (let round = 0; round < 5; round += 1) {
-        cluster.peerAt(6).suspend();
-        cluster.wait(5_000).peerAt(6).resume();
-        cluster.wait(3_100);
-      }
-      expect(deathsIn(cluster, [...others, 6])).toEqual([]);
-      expect(others.flatMap((port) => recordsOf(cluster.peerAt(port), 'neighbor-lost'))).toEqual(
-        [],
-      );
-    },
-  );
+  test.each(rngs)('a member that is blocked for five seconds causes no death (rng %i)', (rng) => {
+    const cluster = new LanCluster({ rng }).form(6, given);
+    for (let round = 0; round < 5; round += 1) {
+      cluster.peerAt(6).suspend();
+      cluster.wait(5_000).peerAt(6).resume();
+      cluster.wait(3_100);
+    }
+    expect(deathsIn(cluster, [...others, 6])).toEqual([]);
+    expect(others.flatMap((port) => recordsOf(cluster.peerAt(port), 'neighbor-lost'))).toEqual([]);
+  });
 
   test('a member that is killed just after a refutation is known within a second', () => {
     const cluster = new LanCluster().form(6, given);
@@ -87,9 +85,7 @@ test('suspectStrikes: a member that is blocked for two seconds does not become a
   expect(cluster.wait(1_600).toldAt(1)).toEqual(['suspect m3']);
 });
 
-test('neighborProbeIntervals: an idle member of a mesh opens one connection in two minutes', {
-  tags: 'slow',
-}, () => {
+test('neighborProbeIntervals: an idle member of a mesh opens one connection in two minutes', () => {
   const cluster = new LanCluster().form(4);
   const dial = vi.spyOn(cluster.peerAt(1), 'dial');
   cluster.wait(360_000);

@@ -1,4 +1,8 @@
-/** A member that starts again must be found, even if none of its contacts is running any more. */
+/**
+ * A member that starts again must be found, even if none of its contacts is running any more.
+ *
+ * @module-tag slow
+ */
 
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
@@ -35,9 +39,7 @@ describe.each(['crashes', 'closes', 'freezes'] as const)('if its contact %s', (h
   });
 });
 
-test('a member that returns after 59 minutes is found, and the dials leave no lines in the log', {
-  tags: 'slow',
-}, () => {
+test('a member that returns after 59 minutes is found, and the dials leave no lines in the log', () => {
   const cluster = new LanCluster().form(3, { logEvents: 'all' });
   ends.closes(cluster, restarted);
   cluster.wait(59 * 60_000);
@@ -47,7 +49,7 @@ test('a member that returns after 59 minutes is found, and the dials leave no li
   expect(cluster.neighborsOf(restarted)).toEqual([idAt(other)]);
 });
 
-test('a rolling restart that loses the only contact ends in one network', { tags: 'slow' }, () => {
+test('a rolling restart that loses the only contact ends in one network', () => {
   const cluster = new LanCluster().form(5);
   for (const port of [2, 3, 4, 5]) {
     ends.closes(cluster, port);
@@ -75,16 +77,14 @@ describe('after more short jobs than the queue of former members holds', () => {
     return cluster.wait(3_000);
   }
 
-  test('a member that left before them is found as quickly as without them', {
-    tags: 'slow',
-  }, () => {
+  test('a member that left before them is found as quickly as without them', () => {
     const cluster = afterJobs();
     ends.crashes(cluster, contact);
     cluster.wait(3_000).join(restarted, 'm2', [contact]).wait(turnMs);
     expect(cluster.neighborsOf(restarted)).toEqual([idAt(other)]);
   });
 
-  test('a member dials at most twice in ten seconds', { tags: 'slow' }, () => {
+  test('a member dials at most twice in ten seconds', () => {
     const cluster = afterJobs().wait(20_000);
     const dial = vi.spyOn(cluster.peerAt(other), 'dial');
     cluster.wait(100_000);

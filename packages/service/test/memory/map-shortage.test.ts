@@ -1,4 +1,8 @@
-/** A member whose memory cannot hold the map entries of the others. */
+/**
+ * A member whose memory cannot hold the map entries of the others.
+ *
+ * @module-tag slow
+ */
 import { LIMITS } from '@hearsay/common/limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';

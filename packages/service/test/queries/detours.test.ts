@@ -1,4 +1,8 @@
-/** Requests, answers and receipts in a mesh of which one link is cut. */
+/**
+ * Requests, answers and receipts in a mesh of which one link is cut.
+ *
+ * @module-tag slow
+ */
 
 import { SeenRequests } from '@hearsay/service/queries/seen-requests';
 import { frameOf } from '@hearsay/service/wire/stream-message';

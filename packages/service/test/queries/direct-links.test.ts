@@ -1,4 +1,8 @@
-/** Requests and answers between neighbors: their frames, and their bounds under load. */
+/**
+ * Requests and answers between neighbors: their frames, and their bounds under load.
+ *
+ * @module-tag slow
+ */
 
 import type { Answer } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
@@ -147,7 +151,7 @@ describe('a burst of long requests', () => {
   test.each([
     ['on a link that works', false],
     ['around a cut link', true],
-  ])('is answered completely %s, and each request runs once', { tags: 'slow' }, (_, isCut) => {
+  ])('is answered completely %s, and each request runs once', (_, isCut) => {
     const { cluster, asked, exchange } = mesh(3);
     if (isCut) cluster.cut([1], [2]);
     expect(exchange(texts, 20_000).filter((text, n) => text !== texts[n])).toEqual([]);

@@ -1,4 +1,8 @@
-/** A subscriber gets what an author has handed over, even if it must wait for the holder. */
+/**
+ * A subscriber gets what an author has handed over, even if it must wait for the holder.
+ *
+ * @module-tag slow
+ */
 
 import { describe, expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';

@@ -1,4 +1,8 @@
-/** A newcomer with `history` gets what is younger than the retention, or a gap for it. */
+/**
+ * A newcomer with `history` gets what is younger than the retention, or a gap for it.
+ *
+ * @module-tag slow
+ */
 
 import { describe, expect, test } from 'vitest';
 import { Mesh, on } from '../helpers/mesh-cluster.js';

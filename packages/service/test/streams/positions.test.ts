@@ -1,4 +1,8 @@
-/** What a subscriber is owed follows from its position, and each gap tells the truth. */
+/**
+ * What a subscriber is owed follows from its position, and each gap tells the truth.
+ *
+ * @module-tag slow
+ */
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';

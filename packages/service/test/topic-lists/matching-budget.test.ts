@@ -1,4 +1,8 @@
-/** Patterns that no index helps slow a peer down, but each of its turns stays short. */
+/**
+ * Patterns that no index helps slow a peer down, but each of its turns stays short.
+ *
+ * @module-tag slow
+ */
 
 import type { Link } from '@hearsay/service/link/link';
 import { idAt } from '@hearsay/simulator/testing/test-cluster';

@@ -1,4 +1,8 @@
-/** Patterns follow the rules of Redis. test/e2e/redis.test.ts compares them with a real server. */
+/**
+ * Patterns follow the rules of Redis. test/e2e/redis.test.ts compares them with a real server.
+ *
+ * @module-tag slow
+ */
 import { LIMITS } from '@hearsay/common/limits';
 import { bytesOfName, isNameUpTo, nameOfBytes } from '@hearsay/common/protocol/topic-name';
 import { matchesTopic, PatternMap } from '@hearsay/service/topic-lists/patterns';
@@ -99,9 +103,7 @@ test('many stars or a long ending cost a search no more than their weight', () =
   }
 });
 
-test('any bytes are a valid name of their own, and well-formed text is its UTF-8', {
-  tags: 'slow',
-}, async () => {
+test('any bytes are a valid name of their own, and well-formed text is its UTF-8', async () => {
   const bytes = fc.oneof(
     fc.uint8Array().map((one) => Buffer.from(one)),
     fc.string({ unit: 'binary' }).map((one) => Buffer.from(one)),

@@ -1,4 +1,8 @@
-/** Short runs with changing subscriptions, and the defects that their oracle finds. */
+/**
+ * Short runs with changing subscriptions, and the defects that their oracle finds.
+ *
+ * @module-tag slow
+ */
 import { Agent } from '@hearsay/service/agent';
 import { SubscriptionTable } from '@hearsay/service/delivery/subscription-table';
 import { Client } from '@hearsay/service/redis/client';

@@ -1,8 +1,4 @@
-/**
- * A flood must not overload the lab, which carries the liveness requests of all peers too.
- *
- * @module-tag slow
- */
+/** A flood must not overload the lab, which carries the liveness requests of all peers too. */
 import { Random } from '@hearsay/common/random';
 import { expect, test } from 'vitest';
 import { AdversarialClient } from '../../../src/run/guests/adversarial-client.js';

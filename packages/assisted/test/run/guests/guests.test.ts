@@ -179,7 +179,7 @@ async function invite(...answers: readonly string[]): Promise<void> {
   await guests.invite(['guest 1'], 'good', seeds, []);
 }
 
-test('a guest goes on although no seed answers its registration', { tags: 'slow' }, async () => {
+test('a guest goes on although no seed answers its registration', async () => {
   await expect(invite('', '')).resolves.toBeUndefined();
 });
 

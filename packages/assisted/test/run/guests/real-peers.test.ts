@@ -1,8 +1,4 @@
-/**
- * With a drafted adapter, the lab repeats what real peers said, or lets real peers play.
- *
- * @module-tag slow
- */
+/** With a drafted adapter, the lab repeats what real peers said, or lets real peers play. */
 
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import { afterAll, expect, test } from 'vitest';

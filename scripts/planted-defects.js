@@ -1,4 +1,4 @@
-// `npm run planted-defects`: checks that the gate's plans notice serious defects. It plants each
+// `npm run planted-defects`: checks that CI's plans notice serious defects. It plants each
 // defect in a temporary copy of the compiled service, and runs the plans of the profile `streams`
 // until one fails. The exit code is 1 if a defect survives, or if it no longer fits the code.
 import './prepare.js';
@@ -54,8 +54,8 @@ const defects = [
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** The simulator and the packages that it imports. */
 const packages = ['common', 'runtime', 'seed', 'service', 'peer', 'simulator'];
-const suites = readFileSync(join(root, '.ci/suites'), 'utf8');
-const planCount = Number(/^gate_streams_plans=(\d+)$/m.exec(suites)[1]);
+const checks = readFileSync(join(root, '.ci/check'), 'utf8');
+const planCount = Number(/^streams_plans=(\d+)$/m.exec(checks)[1]);
 
 /** @returns the folder with the copies of the packages. */
 function copyWith({ module, target, wrap }, folder) {

@@ -4,6 +4,7 @@
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -13,13 +14,15 @@ import { documents } from './markdown.js';
 import { testFiles } from './projects.js';
 
 /**
- * Logs its call. The first FAILURES calls that contain the text FAILING fail. A call that contains
- * the text SLOW lasts as long as the tests, and no call fails before that one has begun. The call
- * `npm test` changes the file EDITED.
+ * Logs its call and its settings. The first FAILURES calls that contain the text FAILING fail. A
+ * call that contains the text SLOW lasts as long as the tests, and no call fails before that one
+ * has begun. The call `npm test` changes the file EDITED.
  */
 const standIn = `#!/bin/bash
 call="\${0##*/} $*" calls=$HOME/calls
 echo "$call" >> "$calls"
+read -ra stat < /proc/self/stat
+echo "\${stat[18]}|$HEARSAY_THREADS|\${PATH%%:*}|\${call//$'\\n'}" >> "$HOME/settings"
 if [[ -n $SLOW && $call == *"$SLOW"* ]]; then exec tail -f /dev/null --pid ${process.pid}; fi
 if [[ -n $FAILING && $call == *"$FAILING"* ]] && (($(grep -cFx "$call" "$calls") <= FAILURES)); then
   while [[ -e $calls && $(< "$calls") != *"$SLOW"* ]]; do :; done
@@ -39,6 +42,7 @@ const tools = 'apt-get dpkg-query git ln micromamba mmdebstrap node npm sleep un
 const suites = [
   'gate',
   'fuzz',
+  'contract',
   'tools',
   'assisted',
   'platforms',
@@ -49,7 +53,8 @@ const suites = [
 
 const someTests = ['e2e', 'released', 'platforms', 'manual', 'browser', 'benchmarks']
   .map((folder) => `test/${folder}/some.test.ts`)
-  .concat('packages/assisted/test/run/some.test.ts', 'packages/grader/test/course/some.test.ts');
+  .concat('packages/assisted/test/run/some.test.ts', 'packages/grader/test/class/some.test.ts')
+  .concat('packages/grader/test/course/defects.test.ts');
 
 /** A home folder with the stand-ins, and a clone with empty test files. */
 class Machine {
@@ -61,6 +66,7 @@ class Machine {
     for (const path of [...tools, 'clone/.ci/wine'])
       writeFileSync(join(this.home, path), standIn, { mode: 0o755 });
     for (const path of tests) this.write(path, '');
+    this.write('test/released/README.md', '| 1.0.0 | first |\n| 2.0.0 | last |\n');
     execFileSync('git', ['init', '-q'], { cwd: this.clone });
   }
 
@@ -71,7 +77,7 @@ class Machine {
 
   run(variables: Record<string, string> = {}, command = '.ci/run') {
     const { home: HOME } = this;
-    writeFileSync(join(HOME, 'calls'), '');
+    for (const log of ['calls', 'settings']) writeFileSync(join(HOME, log), '');
     const PATH = `${HOME}:${process.env.PATH}`;
     // Each program inherits the fourth pipe, so the call returns when the last of them has ended.
     const { status, stdout, error } = spawnSync('bash', command.split(' '), {
@@ -83,10 +89,20 @@ class Machine {
     });
     if (error !== undefined) throw error;
     const calls = readFileSync(join(HOME, 'calls'), 'utf8');
+    const lines = readFileSync(join(HOME, 'settings'), 'utf8').split('\n');
+    const settings = lines
+      .map((line) => line.split('|'))
+      .map(([nice, threads, path = '', call = '']) => ({
+        priority: Number(nice),
+        threads,
+        path,
+        call,
+      }));
     const rows = stdout.matchAll(/^ +\d+ +\d+ +(passed|FAILED) +(\w+) +(.+)$/gm);
     const steps = [...rows].map(([, result, suite, name]) => ({ result, suite, name }));
     const ran = suites.filter((name) => steps.some(({ suite }) => suite === name));
-    return { status, stdout, calls, steps, ran, lastLine: stdout.trim().split('\n').at(-1) };
+    const lastLine = stdout.trim().split('\n').at(-1);
+    return { status, stdout, calls, settings, steps, ran, lastLine };
   }
 }
 
@@ -100,6 +116,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     const missing = checks.filter((call) => !calls.split('\n').includes(call));
     expect(missing).toEqual(['npm run test:all']);
     expect(calls).toContain('git fetch -q --unshallow');
+    expect(calls.match(/(?<=git cat-file -e ).*/g)).toEqual(['last^{commit}']);
     expect(calls.match(/^npm pack/gm)).toHaveLength(1);
   });
 
@@ -126,18 +143,45 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   });
 
   test.each(['no-forwarding', 'json-lines', 'reference-files'])(
-    'starts neither the long fuzzing nor another step beside the self-test with %s',
+    'starts no step but those of the suite fuzz beside the self-test with %s',
     (FAILING) => {
       const { calls } = run({ FAILING });
-      expect(calls.trim().split('\n').at(-1)).toContain(FAILING);
-      expect(calls).not.toContain('--runs 300');
+      const others = calls.match(/^(?!npm run (fuzz|planted-defects|compare)).+/gm);
+      expect(others?.at(-1)).toContain(FAILING);
+      expect(calls).not.toContain('defects.test');
     },
   );
+
+  test('gives the plans one thread, and a low priority to all that only computes', () => {
+    const { settings } = run();
+    const low = Math.min(getPriority() + 10, 19);
+    const computing = /run (lint|fuzz|planted-defects|compare)|--tags-filter slow/;
+    expect(settings.filter(({ call }) => computing.test(call))).toHaveLength(10);
+    for (const { call, priority, threads } of settings) {
+      if (computing.test(call)) expect(priority, call).toBe(low);
+      if (/selftest|scenarios|black-box/.test(call)) expect(priority, call).toBe(getPriority());
+      if (call.includes('run fuzz --')) expect(threads, call).toBe('1');
+    }
+  });
+
+  test("installs the package with the machine's npm and with npm 12", () => {
+    const { settings } = run();
+    const usesNpm12 = (text: string) =>
+      settings.filter(({ call }) => call.includes(text)).map(({ path }) => path.includes('npm-12'));
+    expect([usesNpm12('test/e2e/'), usesNpm12(' e2e/package')]).toEqual([[false], [true, true]]);
+  });
+
+  test('runs no plan, program or parser input twice', () => {
+    const steps = run().calls.match(/run (fuzz|compare).*/g) ?? [];
+    const kinds = steps.map((call) => call.replace(/ --(runs|inputs) \d+/, ''));
+    expect(kinds).toHaveLength(7);
+    expect(new Set(kinds).size).toBe(7);
+  });
 
   test('gives a fixed seed to every fuzzer and to the black box, and asks for no commit', () => {
     const { calls } = run();
     const random = calls.match(/^.*(run fuzz|black-box).*/gm) ?? [];
-    expect(random).toHaveLength(13);
+    expect(random).toHaveLength(8);
     expect(random.filter((call) => !/--rng [12]\b/.test(call))).toEqual([]);
     expect(calls).not.toMatch(/HEAD|search/);
   });
@@ -154,10 +198,10 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     expect(run({}, '.ci/search soon')).toMatchObject({ status: 1, calls: '' });
   });
 
-  test('compares with the last release in the gate, the suite fuzz and a search', () => {
+  test('compares with the last release in CI, and on more programs in a search', () => {
     const comparisons = (...args: Parameters<typeof run>) =>
       run(...args).calls.match(/(?<=run compare -- ).*/g);
-    expect(comparisons()).toEqual(['--rng 1 --runs 80', '--rng 1 --runs 1000']);
+    expect(comparisons()).toEqual(['--rng 1 --runs 80']);
     expect(comparisons({}, '.ci/search 7')).toEqual(['--rng 7 --runs 1000']);
     expect(comparisons({ CI_SKIP: 'history' })).toBeNull();
   });
@@ -237,6 +281,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['bun', 'conda-forge bun'],
     ['deno', 'conda-forge deno'],
     ['node-26', 'nodejs=26'],
+    ['npm-12', 'npm@12'],
   ])('fails early without %s (%s), unless that skip was asked for', (part, FAILING) => {
     const failed = run({ FAILING });
     expect([failed.status, failed.ran]).toEqual([1, []]);
@@ -251,13 +296,15 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['assignment.yaml', 'gate'],
     ['black-box.js', 'gate'],
     ['black-box.js --for 1m --rng 2', 'gate'],
-    ['run compare', 'gate'],
-    ['--runs 1000', 'fuzz'],
+    ['--tags-filter slow', 'gate'],
+    ['run compare', 'fuzz'],
+    ['planted-defects', 'fuzz'],
     ['npm test', 'gate'],
     ['test/released', 'gate'],
-    ['--runs 90', 'fuzz'],
+    ['--profile streams', 'fuzz'],
     ['fuzz-parsers', 'fuzz'],
-    ['test/course/', 'tools'],
+    ['test/class/', 'tools'],
+    ['defects.test', 'contract'],
     ['json-lines', 'assisted'],
     ['no-forwarding', 'assisted'],
     ['e2e/package read-buffer', 'platforms'],
@@ -271,8 +318,8 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   });
 
   test('ends the programs in the background if a step fails', () => {
-    const { status, calls } = run({ FAILING: 'test/course/', SLOW: 'runs 90' });
-    expect([status, calls]).toEqual([1, expect.stringContaining('--runs 90')]);
+    const { status, calls } = run({ FAILING: 'test/class/', SLOW: 'profile lan' });
+    expect([status, calls]).toEqual([1, expect.stringContaining('--profile lan')]);
   });
 
   test.each([

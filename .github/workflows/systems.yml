@@ -11,6 +11,7 @@ jobs:
       matrix:
         include:
           - { os: ubuntu-latest, shell: bash }
+          - { os: ubuntu-latest, shell: bash, npm: 12 }
           - { os: macos-latest, shell: bash }
           - { os: windows-latest, shell: cmd }
           - { os: windows-latest, shell: powershell }
@@ -24,6 +25,9 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - run: npm start -- --for 8s --kill-one
+      - if: matrix.npm
+        run: npm install --global npm@${{ matrix.npm }}
+      # PowerShell can drop a -- without quotes, and npm 12 then refuses the flags.
+      - run: npm start "--" --for 8s --kill-one
       - run: npm test
       - run: node test/systems/run.js

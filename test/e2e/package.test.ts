@@ -186,7 +186,7 @@ function testInstalled(name: string, source: string, tsc: string): void {
       join(project, 'package.json'),
       '{ "name": "user", "version": "1.0.0", "type": "module" }',
     );
-    const install = source === archive ? guideInstall : `npm install "${source}"`;
+    const install = source === archive ? guideInstall : `npm install --allow-git=root "${source}"`;
     await run(`${install} --prefer-offline --no-audit`, project);
   });
 

@@ -43,6 +43,7 @@ export class Cluster {
 
   async stop(): Promise<void> {
     for (const member of this.members.values()) await member.stop();
+    this.members.clear();
   }
 
   /** Each member sets a tag, and lists all members with that tag and their versions. */

@@ -92,7 +92,8 @@ test('all of that works if the seed is upgraded between its peers, with a secret
   await seed.stop();
 });
 
-test('beside a classic program, gossip, members, requests, queries and maps work during the upgrade, and topics after it', async () => {
+/** Three members of the release, and a classic program that is their neighbor. */
+async function startBesideClassic() {
   const cluster = new Cluster(throughSeed);
   await startSeed(release, cluster.folder);
   for (const port of ports.members) await cluster.run(port, release);
@@ -100,6 +101,24 @@ test('beside a classic program, gossip, members, requests, queries and maps work
   const flags = `--port ${ports.classic} --seeds ${addressOf(ports.seed)} --gossip-interval-ms 500`;
   const classic = new Command(['node', script, ...flags.split(' ')], cluster.folder);
   await cluster.expectHeardFrom(addressOf(ports.classic));
+  return { cluster, classic };
+}
+
+test('beside a classic program, all works if all peers stop before the first is upgraded', async () => {
+  const { cluster } = await startBesideClassic();
+  await cluster.expectMembers();
+  await cluster.expectDelivery(['first', large], 'news');
+  await cluster.expectMaps();
+  await cluster.stop();
+  for (const port of ports.members) await cluster.run(port, today);
+  await expectAllToWork(cluster);
+  await cluster.stop();
+});
+
+// Beside a classic program, the release sends topics and large messages in lines that today's
+// peers drop. So users of those must stop all peers, as the test above does.
+test('beside a classic program, gossip, members, requests, queries and maps work during the upgrade, and topics after it', async () => {
+  const { cluster, classic } = await startBesideClassic();
   for (const port of ports.members) {
     await cluster.run(port, today);
     await cluster.expectMembers();

@@ -3,7 +3,6 @@
  * the part in which they do. Each further message with the same fields gets a number behind its
  * time, such as `~2`. Log lines get the ID of the message that they quote.
  */
-import { append } from '@hearsay/common/append';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run-event';
 
 /** From the strictest: what stays the same from hop to hop. Peers may add ports, or any number. */
@@ -66,7 +65,7 @@ export class MessageIdentities {
     const { from, to, text } = event;
     const fields = fieldsOf(event.message.id);
     const got = this.received.get(`${from} ${fields}`)?.slice(0, 8);
-    append(this.received, `${to} ${fields}`, text);
+    this.received.getOrInsert(`${to} ${fields}`, []).push(text);
     if (got === undefined || this.guests.has(from)) return;
     this.forwards.all += 1;
     const isSame = got.includes(text);
@@ -79,7 +78,7 @@ export class MessageIdentities {
   /** Returns the keys whose lines may now belong to another message. */
   private file(event: RunEvent): string[] {
     if (event.kind === 'logged' && event.id !== undefined) {
-      append(this.lines, fieldsOf(event.id), event);
+      this.lines.getOrInsert(fieldsOf(event.id), []).push(event);
       return [fieldsOf(event.id)];
     }
     if (event.kind !== 'said' || event.message.kind !== 'gossip') return [];
@@ -107,7 +106,7 @@ export class MessageIdentities {
     if (found !== undefined) return found;
     const own = first === undefined ? fields : fields.replace(/^\S*/, `$&~${known.length + 1}`);
     const variant = { id: own, body, sender, atMs, receivers: new Set<NodeName>() };
-    append(this.variants, fields, variant);
+    this.variants.getOrInsert(fields, []).push(variant);
     return variant;
   }
 

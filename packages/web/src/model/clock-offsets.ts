@@ -6,7 +6,6 @@
  * known only at registrations. The reference is the clock that the fewest messages contradict.
  */
 
-import { append } from '@hearsay/common/append';
 import { type LineIndex, noMessage, rangeAt } from './line-index.js';
 import { kindCodes } from './network-event.js';
 
@@ -149,20 +148,24 @@ function orderingsIn(index: LineIndex, isSeed: (name: string) => boolean): Map<n
   const orderings = new Map<number, Ordering[]>();
   const add = (first: number | undefined, second: number | undefined): void => {
     if (first === undefined || second === undefined || nodes[first] === nodes[second]) return;
-    append(orderings, nodes[first] as number, { row: first, otherRow: second, isAfter: false });
-    append(orderings, nodes[second] as number, { row: second, otherRow: first, isAfter: true });
+    orderings
+      .getOrInsert(nodes[first] as number, [])
+      .push({ row: first, otherRow: second, isAfter: false });
+    orderings
+      .getOrInsert(nodes[second] as number, [])
+      .push({ row: second, otherRow: first, isAfter: true });
   };
   const step = Math.ceil(length / sampledRowsMax);
   const rowsByKey = new Map<string, number[]>();
   const wanted: number[] = [];
   for (let row = 0; row < length; row += 1) {
     const message = messages[row] as number;
-    if (kinds[row] === kindCodes.start) append(rowsByKey, `start ${nodes[row]}`, row);
+    if (kinds[row] === kindCodes.start) rowsByKey.getOrInsert(`start ${nodes[row]}`, []).push(row);
     else if (kinds[row] === kindCodes.register) {
-      append(rowsByKey, `register ${nodes[row]} ${others[row]}`, row);
+      rowsByKey.getOrInsert(`register ${nodes[row]} ${others[row]}`, []).push(row);
       wanted.push(row);
     } else if (message !== noMessage && message % step === 0 && index.isGossip(row)) {
-      append(rowsByKey, `message ${message} ${nodes[row]}`, row);
+      rowsByKey.getOrInsert(`message ${message} ${nodes[row]}`, []).push(row);
       if (kinds[row] === kindCodes.receive) wanted.push(row);
     }
   }

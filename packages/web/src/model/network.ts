@@ -1,6 +1,5 @@
 /** What the page knows about a network, and its state at any moment. */
 import type { NodeRole } from '@hearsay/common/address';
-import { append } from '@hearsay/common/append';
 import { pluralize } from '@hearsay/common/pluralize';
 import { withPorts } from './portless-reports.js';
 import {
@@ -57,7 +56,8 @@ export class Network {
     this.spansById = new Map([...(known?.spansById ?? []), ...changed]);
     this.spans = [...this.spansById.values(), ...overview.silences];
     for (const { kind, node, fromMs, toMs = Number.POSITIVE_INFINITY } of this.spans) {
-      if (isLife(kind) && kind !== 'running') append(this.downTimes, node, [fromMs, toMs]);
+      if (isLife(kind) && kind !== 'running')
+        this.downTimes.getOrInsert(node, []).push([fromMs, toMs]);
     }
     this.loggedMarks = [...(known?.loggedMarks ?? []), ...overview.marks].sort(
       (a, b) => a.atMs - b.atMs,

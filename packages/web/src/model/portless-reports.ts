@@ -2,7 +2,6 @@
  * Finds the peers behind `Dead Node:IP:ts:IP`, which names neither the port of the accused peer nor
  * that of its reporter. The rest of the model can then treat it like any other report.
  */
-import { append } from '@hearsay/common/append';
 import { isFoundDead, type ReportRefusal } from '@hearsay/common/reasons';
 import { forwarded } from './network-event.js';
 import type { Mark, Span } from './source.js';
@@ -43,7 +42,7 @@ class Attribution {
 
   constructor(marks: readonly Mark[], spans: readonly Span[]) {
     for (const mark of marks)
-      if (mark.kind === 'report') append(this.reportsByStamp, mark.stamp, mark);
+      if (mark.kind === 'report') this.reportsByStamp.getOrInsert(mark.stamp, []).push(mark);
     this.removals = marks.filter(({ kind, reason }) => kind === 'remove' && isFoundDead(reason));
     const listings = spans.filter(({ kind }) => kind === 'listed');
     this.listings = Map.groupBy(listings, ({ other }) => other);

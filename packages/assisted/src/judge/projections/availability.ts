@@ -5,7 +5,6 @@
  * The connections of a process end before the lab learns of its exit. If a peer reports the death
  * in between, the downtime begins with the end of the connections, so that the report follows it.
  */
-import { append } from '@hearsay/common/append';
 import type { NodeName, RunEvent } from '@hearsay/grader/history/run-event';
 
 /** A time during which a node could not act. */
@@ -36,7 +35,9 @@ export class Availability {
       this.disconnects.delete(event.from);
       if (event.message.kind === 'dead-node') this.reportedMs.set(event.message.dead, event.atMs);
     } else if (event.kind === 'hung-up' || event.kind === 'unreachable') {
-      append(this.disconnects, event.kind === 'hung-up' ? event.from : event.to, event.atMs);
+      this.disconnects
+        .getOrInsert(event.kind === 'hung-up' ? event.from : event.to, [])
+        .push(event.atMs);
     } else if (event.kind === 'started') {
       this.disconnects.delete(event.node);
       const starts = this.starts.get(event.node) ?? [];

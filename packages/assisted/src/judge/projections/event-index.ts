@@ -1,6 +1,5 @@
 /** The events of a run by their kinds, for questions that need no state of their own. */
 
-import { append } from '@hearsay/common/append';
 import type { RunEvent, RunEventOf, WireMessage } from '@hearsay/grader/history/run-event';
 
 export type Said<K extends WireMessage['kind']> = RunEventOf<'said'> & {
@@ -11,7 +10,9 @@ export class EventIndex {
   private readonly events = new Map<string, unknown[]>();
 
   apply(event: RunEvent): void {
-    append(this.events, event.kind === 'said' ? `said ${event.message.kind}` : event.kind, event);
+    this.events
+      .getOrInsert(event.kind === 'said' ? `said ${event.message.kind}` : event.kind, [])
+      .push(event);
   }
 
   of<K extends Exclude<RunEvent['kind'], 'said'>>(kind: K) {

@@ -4,7 +4,6 @@
  * it has a local time and a sender.
  */
 
-import { append } from '@hearsay/common/append';
 import { type NodeName, roleOf } from '@hearsay/grader/history/run-event';
 import { findAddress } from '../../adapters/partial-address.js';
 import type { Run } from '../run.js';
@@ -61,7 +60,8 @@ const copiesMax = 12;
 export function receiptLogsOf(run: Run, peer: NodeName): Receipt[][] {
   const messages = messagesKnownTo(run, peer);
   const index = new Map<string, KnownMessage[]>();
-  for (const message of messages) for (const value of message.values) append(index, value, message);
+  for (const message of messages)
+    for (const value of message.values) index.getOrInsert(value, []).push(message);
   const lines = run.currentLines(peer, 'other').slice(0, linesMax);
   const matched = lines.flatMap((line) => matchOf(line, index) ?? []);
   const labels = lines.filter(({ text }) => labelPattern.test(text));

@@ -6,7 +6,6 @@
  * may have contained this one; then the node is only in {@link MessageTrace.uncertainAuthors}.
  */
 
-import { append } from '@hearsay/common/append';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '@hearsay/grader/history/run-event';
 import type { LoggedLine } from './log-lines.js';
 import { bodyOf } from './restamping.js';
@@ -94,7 +93,8 @@ export class MessageTraces {
     if (event.kind === 'said') {
       if (event.message.kind === 'gossip')
         this.recordCopy(this.traceOf(event.message.id, event), event);
-      else if (event.message.kind === 'other') append(this.unreadable, event.to, event);
+      else if (event.message.kind === 'other')
+        this.unreadable.getOrInsert(event.to, []).push(event);
     } else if (event.kind === 'logged' && event.id !== undefined) {
       if (event.event === 'made')
         this.traceOf(event.id, event).madeLines.getOrInsert(event.node, event);
@@ -155,7 +155,7 @@ export class MessageTraces {
       if (this.mayHaveArrivedUnread(id, from, atMs)) uncertainAuthors.add(from);
       else {
         authors.set(from, copy);
-        append(this.byAuthor, from, copy);
+        this.byAuthor.getOrInsert(from, []).push(copy);
       }
     }
     if (!arrivals.has(to) && !copy.lost) arrivals.set(to, copy);

@@ -6,7 +6,6 @@
  * dies, the watchdog kills them all.
  */
 
-import { append } from '@hearsay/common/append';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { signalGroup } from '@hearsay/runtime/system/processes';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
@@ -233,7 +232,7 @@ export class ProcessSupervisor {
     const seen = new Map<number, ProcessEntry[]>();
     const signaled = new Set<number>();
     const isComplete = this.tracker.scan((process, node) => {
-      append(seen, node, process);
+      seen.getOrInsert(node, []).push(process);
       // A process of an ended node must have been hidden until now.
       const signal = (this.entries.get(node)?.mustDie ?? true) ? 'SIGKILL' : signals[node];
       // A process group never spans sessions, and all sessions of a node's processes belong to it.

@@ -145,9 +145,11 @@ test('a peer that publishes without a neighbor warns once', async () => {
   expect(warnings).toEqual([expect.stringContaining('published without a neighbor')]);
 });
 
-test('a program hears that an older version slows its publishing down', () => {
-  const record = { event: 'old-version', perSecond: 50, remedy: 'upgrade it' } as const;
-  expect(warningOf(record, () => '')?.text).toMatch(/at most 50 messages a second: upgrade it$/);
+test('a program hears that a classic program limits its texts without a topic', () => {
+  const record = { event: 'old-version', perSecond: 50, remedy: 'use a topic' } as const;
+  expect(warningOf(record, () => '')?.text).toMatch(
+    /at most 50 texts without a topic a second: use a topic$/,
+  );
 });
 
 test('no handler is called after its removal, and a loop can read what it has left', async () => {

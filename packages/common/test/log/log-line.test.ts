@@ -63,18 +63,14 @@ describe.each(formats)('as %s', (_, format) => {
   test.each([
     ['plain', 'x'],
     ['escaped', '\x1B'],
-  ])(
-    'a text of millions of characters (%s) parses back',
-    { tags: 'slow', timeout: 60_000 },
-    (__, piece) => {
-      const text = piece.repeat(3_000_000);
-      const entry = parseLogLine(format(dropped(text)));
-      // Not `toEqual`, which would print megabytes.
-      const isSame =
-        entry.ok && entry.value.record.event === 'dropped' && entry.value.record.text === text;
-      expect(isSame).toBe(true);
-    },
-  );
+  ])('a text of millions of characters (%s) parses back', { tags: 'slow' }, (__, piece) => {
+    const text = piece.repeat(3_000_000);
+    const entry = parseLogLine(format(dropped(text)));
+    // Not `toEqual`, which would print megabytes.
+    const isSame =
+      entry.ok && entry.value.record.event === 'dropped' && entry.value.record.text === text;
+    expect(isSame).toBe(true);
+  });
 });
 
 describe('a log line', () => {

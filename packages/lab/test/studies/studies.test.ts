@@ -39,23 +39,19 @@ test.each(all)('every plan of %s is valid', (_, study) => {
   }
 });
 
-test.each(all)(
-  'a quick run of %s gives its columns, an answer and a figure',
-  async (_, study) => {
-    const rows = (await runStudy(study, new InProcessPool(), { isQuick: true, rng: 1 })).flat();
-    const columns = new Set([...Object.keys(study.columns), 'rng']);
-    expect(rows.length).toBeGreaterThan(1);
-    for (const row of rows) expect(new Set(Object.keys(row))).toEqual(columns);
-    const conclusion = study.conclude(rows);
-    expect(conclusion.answer).toMatch(/\d/);
-    expect(conclusion.answer).not.toMatch(/NaN|undefined|null|Infinity/);
-    const svg = await drawFigure(study, rows, conclusion, true);
-    expect(svg).toMatch(/^<svg [\s\S]*<\/svg>\n$/);
-    expect(svg).not.toMatch(/NaN|undefined/);
-    for (const { x } of conclusion.panels) expect(svg).toContain(study.columns[x]?.title);
-  },
-  120_000,
-);
+test.each(all)('a quick run of %s gives its columns, an answer and a figure', async (_, study) => {
+  const rows = (await runStudy(study, new InProcessPool(), { isQuick: true, rng: 1 })).flat();
+  const columns = new Set([...Object.keys(study.columns), 'rng']);
+  expect(rows.length).toBeGreaterThan(1);
+  for (const row of rows) expect(new Set(Object.keys(row))).toEqual(columns);
+  const conclusion = study.conclude(rows);
+  expect(conclusion.answer).toMatch(/\d/);
+  expect(conclusion.answer).not.toMatch(/NaN|undefined|null|Infinity/);
+  const svg = await drawFigure(study, rows, conclusion, true);
+  expect(svg).toMatch(/^<svg [\s\S]*<\/svg>\n$/);
+  expect(svg).not.toMatch(/NaN|undefined/);
+  for (const { x } of conclusion.panels) expect(svg).toContain(study.columns[x]?.title);
+});
 
 test('rows keep the order of the varied values, whichever run ends first', async () => {
   const study: Study = {

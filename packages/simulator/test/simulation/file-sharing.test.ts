@@ -71,7 +71,7 @@ test('in a large mesh, all peers find the files of the last one that joined', ()
   const run = play({ overlay: 'mesh', ...size, peer, files: many });
   expect(breachesOf(run)).toEqual([]);
   expect(runOutcomeOf(run).files?.fetched).toBeGreaterThan(15);
-}, 120_000);
+});
 
 /** The internal parts of a peer that tests replace. */
 interface Parts {

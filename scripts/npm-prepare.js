@@ -1,5 +1,5 @@
-// npm's `prepare` hook: builds dist/ after `npm ci`, before `npm pack`, and for an install from git.
-// It checks no types, so it takes seconds. A package also gets the API reference as a website.
+// npm's `prepare` hook: builds dist/ after `npm ci`, before `npm pack`, and for an install from
+// git. It checks no types, so it takes seconds. A package also gets the API reference as a website.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,5 +20,5 @@ if (!canBundle && process.env.npm_config_global === 'true') {
 }
 
 if (canBundle && !isBundled(root)) await import('./bundle.js');
-// For an install from git, npm runs `npm install` in its clone, even if the user has typed `npm ci`.
+// For an install from git, npm runs `npm install` in its clone, even during the user's `npm ci`.
 if (canBundle && process.env.npm_command !== 'ci') await import('./api-docs.js');

@@ -1,6 +1,6 @@
 /**
- * Starts the long test files first, so that none of them runs alone at the end. Vitest does that only
- * if it knows their times from a former run. In a fresh clone it goes by the sizes of the files.
+ * Starts the long test files first, so that none of them runs alone at the end. Vitest does that
+ * only if it knows their times from a former run. In a fresh clone it goes by the files' sizes.
  */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 

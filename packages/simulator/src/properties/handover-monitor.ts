@@ -126,10 +126,15 @@ export class HandoverMonitor {
     return contactsOf(servicePeerOf(process)).includes(other?.id ?? '');
   }
 
-  /** Members that close together cannot wait for a process that none of them could have found. */
+  /**
+   * Members that close together cannot wait for a process that none of them could have found. No
+   * member list names a process behind a classic relay.
+   */
   private isUnknownTo(process: Process, other: Process): boolean {
     const { routes } = this.checker;
-    const neighbors = routes.stationOf(process).neighborsSince(this.closedMsOf(process));
+    const station = routes.stationOf(process);
+    if (routes.areSplitByClassicRelays(station, routes.stationOf(other))) return true;
+    const neighbors = station.neighborsSince(this.closedMsOf(process));
     const closing = neighbors.map(({ instance }) => instance).filter((one) => this.closes.has(one));
     if (closing.length === 0 || routes.stationOf(other).links.size > 0) return false;
     return ![process, ...closing].some((one) => this.canFind(one, other));

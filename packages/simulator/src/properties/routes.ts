@@ -149,6 +149,16 @@ export class Routes {
     return counts.get(reader);
   }
 
+  /** Whether paths have connected the two processes, and each has led through a classic relay. */
+  areSplitByClassicRelays(one: Station, other: Station): boolean {
+    if (!this.cluster.plan.agent?.classic) return false;
+    const neighborsOf = (station: Station) => station.neighborsSince(0);
+    const withService = (station: Station) => (station.isClassic ? [] : neighborsOf(station));
+    return (
+      reachedFrom([one], neighborsOf).has(other) && !reachedFrom([one], withService).has(other)
+    );
+  }
+
   /** The excuse for two processes that classic relays alone may have connected since that time. */
   mayHaveOnlyLines(author: Station, reader: Station, sinceMs: number): Excuse | undefined {
     if (!this.cluster.plan.agent?.classic) return undefined;

@@ -29,6 +29,7 @@ export const layers = {
   'grader/src/course':
     'program-file start-command kept-builds compiling-runs course-build built-programs tester * stages',
   'grader/src/class/platforms': 'sheets *',
+  'grader/src/grade': 'points student-lookup course-file rubric migrations *',
   'grader/src/run': '* migrations',
   'grader/src/program': '* sandbox submission confinement',
   'assisted/src': 'adapters submission values judge run guides * adapt selftest',

@@ -10,7 +10,7 @@ import { readYamlFile } from '@hearsay/grader/yaml/yaml-file';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { itemsOf, rubricSchema, type ScenarioRubric } from '../grading/rubric-file.js';
 
-/** The items of each rubric that comes with the lab. */
+/** The items of each rubric that comes with the grader. */
 function readShippedItems(): RubricItem[][] {
   const folder = join(projectFolder, 'rubrics');
   return readdirSync(folder).map((name) => {

@@ -1,5 +1,5 @@
 /**
- * The marks that the first version of the lab gave a class. They show what an item was worth when
+ * The marks that the first version of Hearsay gave a class. They show what an item was worth when
  * staff corrected it, so they are kept when the class is graded again.
  */
 

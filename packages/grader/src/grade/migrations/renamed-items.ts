@@ -1,13 +1,12 @@
 /** Finds the items of a stored correction that names an item which was renamed or split since. */
 
-import type { Correction } from '../grade.js';
 import { isNamed, type RubricItem, stableName, wasNamed, worthOf } from '../rubric.js';
 
 interface ReadingContext {
   /** The names of the student's corrections. */
   readonly siblings: readonly string[];
   /** The corrections of the whole file. */
-  readonly all: readonly (readonly [string, Correction])[];
+  readonly all: readonly (readonly [string, { readonly points: number }])[];
   /** The student's row of the first version's marks. */
   readonly marks: Readonly<Record<string, string>> | undefined;
 }

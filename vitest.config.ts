@@ -26,11 +26,16 @@ const compiledSources: Plugin = {
   },
 };
 
+/** With `--tags-filter !slow`, Vitest would load each slow file only to skip all its tests. */
+const files = process.argv.includes('!slow')
+  ? testFiles.filter(({ isSlow }) => !isSlow)
+  : testFiles;
+
 function project(name: Project, test: TestUserConfig) {
   return {
     test: {
       name,
-      include: testFiles.filter(({ project }) => project === name).map(({ path }) => path),
+      include: files.filter(({ project }) => project === name).map(({ path }) => path),
       setupFiles: ['test/kit/setup.ts'],
       tags: [{ name: 'slow' }, { name: 'platforms' }, { name: 'core' }, { name: 'alone' }],
       expect: { poll: { timeout: patienceMs } },

@@ -125,6 +125,8 @@ export const SERVICE_LIMITS = {
   relayWaitMs: 60_000,
   /** Milliseconds for repair to bring a numbered line that a classic program has not forwarded. */
   missingLineMs: 35_000,
+  /** Milliseconds for which a text is still flooded if a classic program appears after it. */
+  lateFloodMs: 2_000,
   /** Numbered lines of one stream that wait for an earlier one: as many as repair can bring. */
   earlyMessagesMax: 4_096,
   /** Streams whose positions a peer remembers. Beyond this, it forgets the one idle longest. */

@@ -132,6 +132,7 @@ export class MessagingService implements Service {
     const { links, members } = this;
     const { list } = members;
     this.classic = new ClassicNeighbors(context, list, links, () => {
+      this.lines.writeRetainedTexts();
       if (this.maps !== undefined) this.classic.warnOfMaps();
     });
 

@@ -145,7 +145,7 @@ export interface Neighborhood {
 
 /**
  * Lets a service use the peer's gossip, and keep its own flooded lines in the message list. The
- * peer then recognizes their duplicates.
+ * peer then recognizes their duplicates, and repair brings gossip to neighbors that have missed it.
  */
 export interface Flood {
   /** From now on, repair also brings the messages that the peer misses while it is alone. */
@@ -183,6 +183,8 @@ export interface GossipHead {
   readonly self: Address;
   readonly number: number;
   readonly wallMs: number;
+  /** The stream in which the message has that number. */
+  readonly run?: number;
 }
 
 export interface SentGossip {

@@ -4,13 +4,16 @@
  * the stream and to the gossip, whichever way it comes, and its users get it from the stream.
  */
 
+import { addressOf } from '@hearsay/common/address';
 import { hasUsualRate } from '@hearsay/common/limits';
-import type { Neighbor } from '@hearsay/common/node/service';
+import type { GossipHead, Neighbor } from '@hearsay/common/node/service';
+import { suitsGossipLine } from '@hearsay/common/protocol/codec';
 import type { ServiceContext } from '../context.js';
 import type { ClassicNeighbors } from '../members/classic-neighbors.js';
 import type { Members } from '../members/members.js';
 import type { Sent } from '../types.js';
-import { decodeBatch, decodeHeader } from '../wire/batch.js';
+import { decodeBatch, decodeHeader, type Entry } from '../wire/batch.js';
+import { bytesOf } from './retention.js';
 import type { Streams } from './streams.js';
 
 /** A line is `unordered` only if it has no number. Any other reaches users through its stream. */
@@ -42,6 +45,49 @@ export class NumberedLines {
     if (!sent.ok) return `${sent.error}: add a counter to the text`;
     own?.addLine(sent.value.line);
     return sent.value;
+  }
+
+  /**
+   * A classic program has appeared, and recent texts may have travelled only in batches. They
+   * become gossip now. The latest are flooded, and repair brings the others.
+   */
+  writeRetainedTexts(): void {
+    const { flood, neighbors, peer } = this.context;
+    const { recentMessagesMax, ownMessagesMax, lateFloodMs } = peer.limits;
+    this.streams.own?.seal();
+    const texts = this.retainedTexts().take(recentMessagesMax).toArray();
+    for (const [rank, { text, head, ageMs }] of [...texts.entries()].reverse()) {
+      const { line, sentAt } = flood.writeGossip(text, head);
+      if (flood.has(line)) continue;
+      flood.addOwn(line, sentAt);
+      if (ageMs < lateFloodMs && rank < ownMessagesMax)
+        for (const neighbor of neighbors.list()) neighbor.forward(line);
+    }
+  }
+
+  /** The plain messages in batches that repair could still bring, with the newest first. */
+  private *retainedTexts(): Generator<{ text: string; head: GossipHead; ageMs: number }> {
+    const { runtime, limits, selfId } = this.context.peer;
+    for (const stored of this.streams.retention.newest(limits.recentMessagesMax)) {
+      const ageMs = runtime.monotonicMs() - stored.publishedMs;
+      if (ageMs > limits.repairWindowMs) continue;
+      const batch = decodeBatch(bytesOf(stored), false);
+      if (batch?.form !== 'Batch') continue;
+      const { author, run, first, sentAt: wallMs, entries } = batch;
+      // Only its author can sign a line.
+      if (this.context.signer !== undefined && author !== selfId) continue;
+      for (let index = entries.length - 1; index >= 0; index -= 1) {
+        const { topic, content: text } = entries[index] as Entry;
+        if (topic !== undefined || typeof text !== 'string' || text === '') continue;
+        // A faulty author may have put a line break into a text, which would end its line.
+        if (stored.refused?.includes(index) || !suitsGossipLine(text)) continue;
+        yield {
+          text,
+          head: { self: addressOf(author), number: first + index, run, wallMs },
+          ageMs,
+        };
+      }
+    }
   }
 
   // Receiving

@@ -87,6 +87,16 @@ export class Retention {
     return { batches: new Fifo(), ring: new Ring(this.pages), bytes: 0 };
   }
 
+  /** The latest batches of each shelf, with the newest first. */
+  newest(countMax: number): Stored[] {
+    const newestOf = ({ batches }: Shelf) =>
+      Array.from(
+        { length: Math.min(countMax, batches.length) },
+        (_, back) => batches.at(batches.length - 1 - back) as Stored,
+      );
+    return [...this.large, this.spare].flatMap(newestOf).sort((a, b) => b.storedMs - a.storedMs);
+  }
+
   /** Takes a batch whose bytes are the last in the shelf's ring. */
   add(shelf: Shelf, stored: Stored): void {
     const { size, header, topics } = stored;

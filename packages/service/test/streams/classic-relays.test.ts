@@ -32,6 +32,20 @@ test('a text that comes both in its stream and through a classic relay is delive
   expect(recordsOf(relay, 'dropped')).toEqual([]);
 });
 
+test('lateFloodMs: a classic program gets a text from before its author knew of it', () => {
+  const cluster = new StreamCluster({ latencyMs: 50 }).line(service, service).wait(2_000);
+  const relay = cluster.startClassicRelay(3, [2]);
+  const isKnown = () => cluster.serviceAt(1).classic.arePresent();
+  const receipts = () => recordsOf(relay, 'gossip-received');
+  let count = 0;
+  for (; !isKnown(); cluster.wait(500)) cluster.burst(1, [`${++count}`], {});
+  const textsOf = () => receipts().map(({ message }) => message.split(':').at(-1));
+  expect(textsOf()).toContain(`${count}`);
+  cluster.wait(3 * LIMITS.repairIntervalMs);
+  expect(textsOf()).toEqual(expect.arrayContaining(numbered(2, count)));
+  expect(cluster.streamAt(2)).toEqual(numbered(1, count));
+});
+
 test('at the usual rate, only a text without a topic is flooded as gossip', () => {
   const cluster = new StreamCluster().line(subscriber, subscriber);
   cluster

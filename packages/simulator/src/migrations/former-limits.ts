@@ -92,7 +92,6 @@ export const removedLimits: readonly string[] = [
   'heldContentBytesMax',
   'idleStreamMs',
   'largeMessagesMax',
-  'lateFloodMs',
   'openRequestsMax',
   'topicListBytesMax',
   'topicListsBytesMax',

@@ -4,6 +4,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { SERVICE_LIMITS } from '../../src/limits.js';
+import { encodeStreamMessage, streamKeyOf } from '../../src/wire/stream-message.js';
 import { fast, numbered, StreamCluster, subscriber } from '../helpers/stream-cluster.js';
 
 const service = { ...subscriber, settings: fast };
@@ -35,7 +36,8 @@ test('a text that comes both in its stream and through a classic relay is delive
 test('lateFloodMs: a classic program gets a text from before its author knew of it', () => {
   const cluster = new StreamCluster({ latencyMs: 50 }).line(service, service).wait(2_000);
   const relay = cluster.startClassicRelay(3, [2]);
-  const isKnown = () => cluster.serviceAt(1).classic.arePresent();
+  const isKnown = () =>
+    cluster.memberListAt(1).entries.get(idAt(2))?.claim.profile.hasClassicNeighbor;
   const receipts = () => recordsOf(relay, 'gossip-received');
   let count = 0;
   for (; !isKnown(); cluster.wait(500)) cluster.burst(1, [`${++count}`], {});
@@ -128,6 +130,14 @@ describe('if a classic relay brings lines after a later one of their author', ()
     send(lineOf(4));
     expect(cluster.textsAt(1).at(-1)).toBe('4');
     expect(cluster.gapsAt(1)).toMatchObject([{ missed: 3, exact: false }]);
+  });
+
+  test('a peer does not guess if a neighbor that knows the stream has connected meanwhile', () => {
+    const { cluster, lineOf, send } = behindRelay({ sourceTimeoutMs: 5_000 });
+    expect(send(lineOf(4))).toEqual([]);
+    const notes = [[streamKeyOf(idAt(9), 7), 1, 4, false]] as const;
+    cluster.script(3, 1, 'streams').client.send(encodeStreamMessage({ type: 'notes', notes }));
+    expect(cluster.wait(2 * SERVICE_LIMITS.missingLineMs).streamAt(1)).toEqual([3, '4']);
   });
 
   test("a peer waits for them if the author's record shows that it has started later", () => {

@@ -19,7 +19,7 @@ export const layers = {
     'peer-options extensions wired-peer peer prepare-peer with-service cli',
   'peer/src/variants': 'seedless mesh udp files *',
   'simulator/src':
-    '* network plans simulator cluster faults properties workloads testing ' +
+    '* network plans migrations simulator cluster faults properties workloads testing ' +
     'simulation-run metrics-collector run-outcome threads fuzz',
   'library/src': '* testing',
   'web/src': 'axis-ticks colors model read review-messages page *',

@@ -33,7 +33,9 @@ const pauseGapMs = 2_000;
 const replayedMax = 100;
 /** Milliseconds between two unasked lies. */
 const lieIntervalMs = 1_000;
-/** No node has this key. Its name must stay, since the logs of stored plans show the fingerprint. */
+/**
+ * No node has this key. Its name must stay, since the logs of stored plans show the fingerprint.
+ */
 const attacker = deterministicSigner(0, 'a stranger');
 
 /** Replaces lossy or slow link conditions when all faults end. */

@@ -135,8 +135,8 @@ export class Routes {
   }
 
   /**
-   * The relays on the shortest path of honest processes with the service that has connected the two for
-   * that whole time. This is undefined if there is no such path.
+   * The relays on the shortest path of honest processes with the service that has connected the two
+   * for that whole time. This is undefined if there is no such path.
    */
   relayCount(author: Station, reader: Station, sinceMs: number): number | undefined {
     const counts = new Map([[author, -1]]);

@@ -76,6 +76,22 @@ function rowOf(event: EventName, comment: string): string {
   return `| \`${event}\` | ${fields.join(' ')} | ${meaning} |`;
 }
 
+const formerMeanings: Record<keyof typeof FORMER_RECORDS, string> = {
+  'content-fetched': 'The peer fetched and verified a large message.',
+  'content-failed': 'A neighbor offered a large message, but did not deliver it.',
+  'content-missed': 'The peer gave up fetching a large message.',
+};
+
+const formerEvents = `## Events in stored logs
+
+No node writes these events, but logs up to 0.4.0 can contain them.
+
+| event | fields | meaning |
+| --- | --- | --- |
+${Object.entries(formerMeanings)
+  .map(([event, meaning]) => rowOf(event as EventName, meaning))
+  .join('\n')}`;
+
 const source = readFileSync(join(root, 'packages/common/src/log/records.ts'), 'utf8');
 const table = source.slice(source.indexOf('export const RECORDS'), source.indexOf('\n};\n'));
 const parts = [...table.matchAll(groupOrEvent)].map(({ groups }) => ({ ...groups }));
@@ -92,6 +108,6 @@ test('log-events.md is current (npm run cli-docs updates it)', async () => {
       ? rowOf(event, comment)
       : `\n## ${group}\n\n| event | fields | meaning |\n| --- | --- | --- |`,
   );
-  const page = [introduction, ...tables, '', explanationOfReasons, ''].join('\n');
+  const page = [introduction, ...tables, '', explanationOfReasons, '', formerEvents, ''].join('\n');
   await expect(page).toMatchFileSnapshot(join(root, 'docs/reference/log-events.md'));
 });

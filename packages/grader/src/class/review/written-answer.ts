@@ -2,6 +2,7 @@
 
 import { basename, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
+import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import type { Course } from '../../grade/course-file.js';
 import { filesBelow, isFile } from '../../program/submission/program-folder.js';
 import { textOf } from '../../program/submission/project-text.js';
@@ -56,7 +57,8 @@ export function writtenAnswer(
       if (!stems.includes(stemOf(name))) return [];
       if (documentPattern.test(name)) return [{ name, part, path, text: '' }];
       if (!textPattern.test(name)) return [];
-      const read = () => (path ? textOf(part, path) : textOf(join(part, '..'), basename(part)));
+      const [parent, file] = path ? [part, path] : [join(part, '..'), basename(part)];
+      const read = () => textOf(parent, file, decodeText);
       return [{ name, part, path, text: attempt(read) ?? '' }];
     });
   });

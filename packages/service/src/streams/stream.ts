@@ -102,7 +102,7 @@ interface Facts {
   beganMs: number | undefined;
   /** When its last known message was published. Invariant: it only grows. */
   activeMs: number;
-  /** The highest time on any of its batches, by the author's clock. Invariant: it only grows. */
+  /** The highest time of a message that the reader has passed. Invariant: it only grows. */
   sentAt: number;
   /** The last message that any neighbor has had. Invariant: it only grows. */
   acknowledged: number;
@@ -319,7 +319,10 @@ export class Stream {
 
   /** @returns undefined if the jump only sets the beginning. */
   commitJump({ next, past, isStart }: Jump): Loss | undefined {
-    const { log, at, doubt } = this;
+    const { log, at, doubt, known } = this;
+    // The messages of a gap show no time, so this peer's clock stands in for their author's.
+    if (!isStart)
+      known.sentAt = Math.max(known.sentAt, past.lastMs + clockOffsetOf(this.peer.runtime));
     const loss = isStart
       ? undefined
       : {
@@ -327,9 +330,9 @@ export class Stream {
           isExact: at.isGapExact,
           before: log.pastOf(log.next),
         };
-    if (isStart) at.isGapExact &&= doubt.untilMs <= (this.known.beganMs ?? -Infinity);
+    if (isStart) at.isGapExact &&= doubt.untilMs <= (known.beganMs ?? -Infinity);
     else at.isGapExact = past.lastMs >= doubt.untilMs;
-    log.restart(next, past, this.known.beganMs);
+    log.restart(next, past, known.beganMs);
     return loss;
   }
 }

@@ -123,7 +123,7 @@ export interface CorrectableSubmissions {
   readonly submissions: readonly NamedSubmission[];
   /** Whether these are all submissions, so that any other name is a mistake. */
   readonly areAll: boolean;
-  /** The rows of the marks.csv that the first version of the lab wrote for this class. */
+  /** The rows of a marks.csv that this class has stored in the format of 0.1.0. */
   readonly firstMarks?: readonly Readonly<Record<string, string>>[];
 }
 

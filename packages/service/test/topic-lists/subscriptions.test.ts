@@ -108,7 +108,7 @@ describe('in a mesh', () => {
       expect(traffic.writes / changes / 4).toBeLessThan(1.05);
       expect(traffic.bytes / changes / 4).toBeLessThan(400);
       expect(own.log.bytes).toBeLessThan(4_000 + 2.5 * 43 * count);
-      // Updates are limited as the records were that used to carry the topics.
+      // Updates of topics have the same limit as a member's records.
       const updatesMax = SERVICE_LIMITS.ownClaimsMax + 3 * SERVICE_LIMITS.ownClaimsPerSecondMax;
       expect(cluster.toldAt(5).length).toBeLessThan(updatesMax);
     },

@@ -200,9 +200,9 @@ test.each<[string, () => void]>([
   [
     'delivers a batch backwards',
     () =>
-      replace(Delivery.prototype, 'deliver', (real, arrived: Arrived, start) => {
+      replace(Delivery.prototype, 'deliver', (real, reader, arrived: Arrived, ...rest) => {
         const batch = { ...arrived.batch, entries: arrived.batch.entries.toReversed() };
-        real({ ...arrived, batch }, start);
+        return real(reader, { ...arrived, batch }, ...rest);
       }),
   ],
 ])('in-order-or-gap finds a peer that %s', (_, addDefect) => {

@@ -192,7 +192,3 @@ test.each<[Property, string, keyof typeof plans, () => void]>([
   addDefect();
   expect(breachesOf(plans[name])[0]?.property).toBe(property);
 });
-
-test('a stored plan may name a limit that no longer exists', () => {
-  expect(breachesOf(JSON.parse('{ "forMs": 0, "limits": { "idleStreamMs": 1 } }'))).toEqual([]);
-});

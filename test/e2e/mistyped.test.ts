@@ -13,7 +13,7 @@ test.each([
   ['seed', ['–port', '5001'], '--port 5001'],
   ['peer', ['6001'], '--port 6001'],
   ['peer', ['127.0.0.1:6001'], '--connect 127.0.0.1:6001'],
-  ['peer', ['-c'], '--config or --cert or --connect'],
+  ['peer', ['-c'], '--config or --connect or --cert'],
   ['peer', ['on'], '--indirect-probes on'],
   ['peer', ['--tags', 'role=web'], '--tag role=web'],
   ['peer', ['--on', 'dead=./restart.sh', 'now'], '--on "dead=./restart.sh now"'],

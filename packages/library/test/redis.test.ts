@@ -99,11 +99,6 @@ test.each<[string, string | Buffer]>([
   expect(await client.call('auth', Buffer.from('pä ss').toString('latin1'))).toBe('+OK');
 });
 
-test('a password file in a legacy encoding is refused, and not misread', async () => {
-  const redisPasswordFile = scratchFile(Buffer.from('pä ss', 'latin1'));
-  await expect(start({ redisPasswordFile })).rejects.toThrow('save the file as UTF-8');
-});
-
 test.each([
   ['a', ['CREDENTIALS']],
   ['passwordpassword', ['CREDENTIALS']],

@@ -4,7 +4,6 @@ import { createServer, type Socket } from 'node:net';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
-import { legacyFix } from '@hearsay/runtime/files/text-encoding';
 import { type FileUse, readTextFile } from '@hearsay/runtime/files/text-file';
 import { isWeakPassword, secretHint } from '@hearsay/runtime/keys/secrets';
 import { listenAt } from '@hearsay/runtime/listen-at';
@@ -47,7 +46,6 @@ export function redisPasswordOf(
     const cause = text === '' ? 'it is empty' : 'it has several lines';
     throw new StartError('INVALID_FILE', `${path}: ${cause}: write one line with the password`);
   }
-  if (text.includes('\ufffd')) throw new StartError('INVALID_FILE', `${path}: it ${legacyFix}`);
   if (isWeakPassword(text)) {
     const risk = 'this short or regular password could be guessed, and it opens the whole network';
     warn(`${path}: ${risk}: ${secretHint()}`, 'CREDENTIALS');

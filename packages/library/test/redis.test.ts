@@ -90,6 +90,7 @@ test.each<[string, string | Buffer]>([
   ['without a line end', 'pä ss'],
   ['from Windows', '\ufeffpä ss\r\n'],
   ['from PowerShell', Buffer.from('\ufeffpä ss\r\n', 'utf16le')],
+  ['in Windows-1252', Buffer.from('pä ss\r\n', 'latin1')],
   ['with blank lines', '\npä ss \n\n'],
 ])('a password file %s admits the clients that give the password', async (_, content) => {
   const { redisUrl } = await start({ redisPasswordFile: scratchFile(content) });

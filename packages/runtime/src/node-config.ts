@@ -96,6 +96,7 @@ export interface ConfigFile {
 }
 
 const configUse: FileUse = {
+  isTyped: true,
   flag: '--config',
   content: 'IP:port lines',
   createHint: 'create one with the IP:port of each seed on a line',

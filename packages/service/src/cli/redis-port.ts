@@ -25,6 +25,7 @@ const lingerMs = 5_000;
 const keepAliveMs = 60_000;
 
 const passwordUse: FileUse = {
+  isTyped: true,
   flag: '--redis-password-file',
   content: 'one password',
   createHint: 'create it with "hearsay secret"',

@@ -23,7 +23,8 @@ export class Member {
     words: readonly string[],
     folder: string,
   ) {
-    this.child = fork(join(root, 'test/released/member-program.js'), [version.library, ...words], {
+    const { library } = version;
+    this.child = fork(join(root, 'test/released/member-program.js'), [library, ...words], {
       cwd: folder,
       env: { ...process.env, HEARSAY_CONTROL_DIR: folder },
       execArgv: [],

@@ -280,7 +280,7 @@ export class MessagingService implements Service {
         return links.disconnected(neighbor);
       case 'dead':
       case 'left':
-        return this.members.neighborGone(neighbor.id, change);
+        return this.members.neighborGone(neighbor, change);
       case 'removed':
         links.disconnected(neighbor);
         this.removePartner(neighbor);

@@ -165,6 +165,7 @@ export class Handover {
   private mayGetLink(except: readonly NodeId[]): boolean {
     const { context, streams, classic } = this;
     if (classic.undecided().length > 0) return true;
+    if (streams.members.lostWithoutRecord().some((id) => !except.includes(id))) return true;
     // Otherwise `expectsOthers` knows. But it counts a classic one as a member that is present.
     if (!classic.isAnyAnswering) return false;
     return (

@@ -7,10 +7,11 @@ import type { NodeId } from '@hearsay/common/address';
 import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
+import type { Neighbor } from '@hearsay/common/node/service';
 import type { Profile } from '@hearsay/common/protocol/member-profile';
 import type { ServiceContext } from '../context.js';
 import type { Links } from '../link/links.js';
-import { type MemberStatus, probeAnswers } from '../wire/agent-message.js';
+import { probeAnswers } from '../wire/agent-message.js';
 import { Clocks } from './clocks.js';
 import { DistantSuspects } from './distant-suspects.js';
 import { isLive, type MemberEntry, memberOf, nameOf } from './member-entry.js';
@@ -18,14 +19,19 @@ import { MemberList, type MemberListOptions } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 import { UnreachedMembers } from './unreached-members.js';
 
+interface FormerNeighbor {
+  readonly status: 'dead' | 'left';
+  readonly isClassic: boolean;
+  readonly sinceMs: number;
+}
+
 export class Members {
   readonly list: MemberList;
   readonly clocks: Clocks;
   readonly unreached: UnreachedMembers;
   readonly distantSuspects: DistantSuspects;
   private readonly probes: MemberProbes;
-  /** Former neighbors are remembered while the lists of the seeds may still name them. */
-  private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
+  private readonly gone: BoundedMap<NodeId, FormerNeighbor>;
 
   constructor(
     private readonly context: ServiceContext,
@@ -84,11 +90,13 @@ export class Members {
   }
 
   private withoutRecord(): MemberInfo[] {
-    const nowMs = this.context.peer.runtime.monotonicMs();
+    const { runtime, limits, settings } = this.context.peer;
+    // The next list of the seeds may have been made before they removed the peer.
+    const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
     const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
     return others.map((address) => {
       const gone = this.gone.get(address);
-      const isGone = gone !== undefined && nowMs < gone.untilMs;
+      const isGone = gone !== undefined && runtime.monotonicMs() < gone.sinceMs + twoListsMs;
       const status = isGone && !this.context.neighbors.get(address) ? gone.status : 'alive';
       return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
     });
@@ -139,13 +147,24 @@ export class Members {
     this.context.life.whenSettled(callback);
   }
 
-  neighborGone(address: NodeId, status: 'dead' | 'left'): void {
-    const { runtime, limits, settings } = this.context.peer;
-    // The next list of the seeds may have been made before they removed the peer.
-    const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
-    const untilMs = runtime.monotonicMs() + twoListsMs;
-    this.gone.setNewest(address, { status, untilMs });
-    if (status === 'dead') this.list.neighborStruckOut(address);
+  neighborGone({ id, kind }: Neighbor, status: 'dead' | 'left'): void {
+    const sinceMs = this.context.peer.runtime.monotonicMs();
+    this.gone.setNewest(id, { status, isClassic: kind === 'classic', sinceMs });
+    if (status === 'dead') this.list.neighborStruckOut(id);
+  }
+
+  /**
+   * The neighbors that were given up before their record came. Like a dead member, each may be
+   * alive behind a partition.
+   */
+  lostWithoutRecord(): NodeId[] {
+    const { neighbors, peer } = this.context;
+    const oldestMs = peer.runtime.monotonicMs() - peer.limits.formerMemberMs;
+    return [...this.gone]
+      .filter(([, one]) => one.status === 'dead' && !one.isClassic && one.sinceMs > oldestMs)
+      .map(([id]) => id)
+      .filter((id) => !this.list.entries.has(id) && !neighbors.get(id))
+      .filter((id) => this.mayStillRun(id, undefined));
   }
 
   resetAfterPause(): void {

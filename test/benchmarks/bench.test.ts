@@ -77,10 +77,11 @@ describe('a quick run of all benchmarks', () => {
     expect(rowsWith(own, { setup: 'shapes' })).toHaveLength(2 * Object.keys(shapes).length);
     const setups = new Set(own.map(({ setup }) => setup));
     expect([...setups]).toEqual(['steady', 'shapes', 'container', 'frozen', 'network']);
-    for (const row of own) expect(row).toMatchObject({ lost: 0, inGaps: 0, disordered: 0 });
+    for (const row of own)
+      expect(row, JSON.stringify(row)).toMatchObject({ lost: 0, inGaps: 0, disordered: 0 });
     // The other systems get the same messages, so that the comparison is fair.
     for (const row of rowsWith(rows, { setup: 'shapes' }))
-      expect(row).toMatchObject({ lost: 0, disordered: 0 });
+      expect(row, JSON.stringify(row)).toMatchObject({ lost: 0, disordered: 0 });
   });
 
   test.for(all)('has plausible figures for every trial of %s', ([name, benchmark], context) => {

@@ -46,15 +46,15 @@ export async function startClient({ node, others, certificate }, onMessage) {
       worker = client.subscribe('work', { queue: 'workers', callback });
       return client.flush();
     },
-    requestAny: (content) =>
+    requestAny: (content, options) =>
       client
-        .request('work', content, { timeout: 5_000 })
+        .request('work', content, options)
         .then((answer) => (typeof content === 'string' ? answer.string() : answer.data)),
     subscribe: (topics, isText) =>
       subscribe(topics, (message) => onMessage(isText ? message.string() : message.data)),
     publish: (content, topic) => client.publish(topic, content),
     flush: () => client.flush(),
-    request: (to, text) =>
-      client.request(`node-${to}`, text, { timeout: 5_000 }).then((answer) => answer.string()),
+    request: (to, text, options) =>
+      client.request(`node-${to}`, text, options).then((answer) => answer.string()),
   };
 }

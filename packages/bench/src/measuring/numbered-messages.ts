@@ -5,6 +5,12 @@
 
 export type Content = string | Uint8Array;
 
+/**
+ * In every system, a message or an answer counts as lost after this time. A stalled machine and
+ * gossipsub's first turn must stay well below it.
+ */
+export const lostAfterMs = 60_000;
+
 /** Authors are numbered from 0 to 9, and their messages from 0. A buffer is changed in place. */
 export function numberedMessage(author: number, number: number, filler: string | Buffer): Content {
   if (typeof filler === 'string') return `${author}${number} `.padEnd(filler.length, filler);

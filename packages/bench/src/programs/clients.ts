@@ -21,6 +21,11 @@ export interface ClientOptions {
   readonly peer: PeerOptions;
 }
 
+/** Hearsay and NATS both take the milliseconds to wait in this form. */
+interface RequestOptions {
+  readonly timeout: number;
+}
+
 export interface Client {
   readonly address?: string;
   readonly redisUrl?: string | undefined;
@@ -32,10 +37,10 @@ export interface Client {
   route?(shape: Shape, topics: readonly string[]): void;
   publish(content: Content, topic: string): Promise<unknown> | undefined;
   /** Resolves with the answer of another node, which echoes the text. */
-  request?(node: number, text: string): Promise<string>;
+  request?(node: number, text: string, options: RequestOptions): Promise<string>;
   /** Makes this node one of those that `requestAny` asks. */
   joinRole?(isText: boolean): unknown;
-  requestAny?(content: Content): Promise<Content>;
+  requestAny?(content: Content, options: RequestOptions): Promise<Content>;
   /** Waits for the broker, if `publish` returns nothing to wait for. */
   flush?(): Promise<unknown>;
   /** Resolves with the number of answers. */
@@ -74,9 +79,11 @@ export const hearsay: StartClient = async (options, onMessage, onGap) => {
     neighbors: () => peer.neighbors().length,
     subscribe,
     publish: (content, topic) => peer.publish(content, { topic }),
-    request: (node, text) => peer.request(`node-${node}`, text).then((one) => one.text),
+    request: (node, text, options) =>
+      peer.request(`node-${node}`, text, options).then((one) => one.text),
     joinRole: () => peer.setTags(role.tags),
-    requestAny: (content) => peer.request(role, content).then((one) => one.data ?? one.text),
+    requestAny: (content, options) =>
+      peer.request(role, content, options).then((one) => one.data ?? one.text),
     map: () => peer.map(defaultTopic),
     ask: async (timeout) => {
       const { answers } = await peer.ask('ready?', { timeout });

@@ -7,7 +7,12 @@ import { setTimeout as elapsed, setImmediate as nextTurn } from 'node:timers/pro
 import { Random } from '@hearsay/common/random';
 import type { SharedMap } from '../../../library/src/index.js';
 import { importLibrary, rivalModule } from '../installed.js';
-import { type Content, numberedMessage, Tally } from '../measuring/numbered-messages.js';
+import {
+  type Content,
+  lostAfterMs,
+  numberedMessage,
+  Tally,
+} from '../measuring/numbered-messages.js';
 import { reads, type Shape } from '../measuring/shapes.js';
 import {
   type Client,
@@ -145,6 +150,7 @@ const calls = {
   async request({ atOnce, members, isForRole }: Shape, forMs: number, isTimed = false) {
     const counts = { answered: 0, lost: 0, disordered: 0, slowestMs: 0 };
     const endMs = performance.now() + forMs;
+    const options = { timeout: lostAfterMs };
     const requestInSeries = async (_: unknown, lane: number) => {
       do {
         published += 1;
@@ -152,10 +158,11 @@ const calls = {
         const sentMs = isTimed ? performance.now() : undefined;
         try {
           const answer = await (isForRole
-            ? client.requestAny?.(content)
+            ? client.requestAny?.(content, options)
             : client.request?.(
                 (node + 1 + (published % (members - 1))) % members,
                 content as string,
+                options,
               ));
           counts[isSame(answer, content) ? 'answered' : 'disordered'] += 1;
         } catch {

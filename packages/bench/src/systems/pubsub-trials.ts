@@ -1,7 +1,7 @@
 /** The setups of the benchmark `pubsub`. Each drives the programs of any system alike. */
 import { meanOf, medianOf } from '@hearsay/common/averages';
 import type { Row } from '@hearsay/lab/studies/study';
-import { faultsOf } from '../measuring/numbered-messages.js';
+import { faultsOf, lostAfterMs } from '../measuring/numbered-messages.js';
 import {
   type Shape,
   type SteadyPhase,
@@ -23,8 +23,6 @@ export const retentionMb = 16;
 const megabyte = 2 ** 20;
 /** Milliseconds between two single messages, so that each travels alone. */
 const pauseMs = 3;
-/** Messages count as lost after this time, which gossipsub's first turn must stay well below. */
-const timeoutMs = 60_000;
 /** This many nodes of a network take turns publishing. */
 const authorsMax = 4;
 
@@ -65,7 +63,7 @@ export class Group {
     };
     const tallies = await Promise.all(
       receivers.map((one) =>
-        one.call('receive', sumFor(one, 'published') - sumFor(one, 'refused'), timeoutMs),
+        one.call('receive', sumFor(one, 'published') - sumFor(one, 'refused'), lostAfterMs),
       ),
     );
     const published = receivers.map((one) => sumFor(one, 'published'));

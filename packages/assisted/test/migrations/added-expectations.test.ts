@@ -1,5 +1,6 @@
 /** A class that a release has graded keeps its marks, though the scenarios have gained checks. */
 
+import { upgradeReports } from '@hearsay/grader/class/migrations/stored-reports';
 import { jsonHash } from '@hearsay/grader/class/saved-grading';
 import { gradeOf } from '@hearsay/grader/grade/grade';
 import { withoutAddedExpectations } from '@hearsay/grader/grade/migrations/added-expectations';
@@ -38,7 +39,10 @@ test('an added expectation may be missing from an old report, but its scenario m
   });
   // The report must not say that the added expectation's scenario did not run.
   const items = [{ shownBy: ['quiet/not-reported'] }];
-  const grade = gradeOf('student-a', rubric, [quiet, stopped]);
+  const grade = gradeOf('student-a', rubric, upgradeReports([quiet, stopped]));
   expect(grade).toMatchObject({ earned: 4, open: 0, items });
-  expect(gradeOf('student-a', rubric, [quiet])).toMatchObject({ earned: 0, open: 4 });
+  expect(gradeOf('student-a', rubric, upgradeReports([quiet]))).toMatchObject({
+    earned: 0,
+    open: 4,
+  });
 });

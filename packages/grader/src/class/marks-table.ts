@@ -14,7 +14,6 @@ import { unconfinedPrefix } from '../program/confinement/confined.js';
 import { unbuiltPrefix } from '../program/submission/source.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { deductionNote, gradeView } from '../report/grade-view.js';
-import { formerStartProblems } from '../run/migrations/start-problems.js';
 import { buildFailed, copyWarningsOf, type StartProblem } from '../run/outcome.js';
 import type { ComparedStudent } from './similar-hand-ins.js';
 
@@ -98,12 +97,11 @@ export function rowOf(grade: Grade): ClassRow {
   const why = score === undefined ? [allOpenNote] : [];
   const warnings = grade.reports.flatMap((report) => report.warnings ?? []);
   const unbuilt = new Set(warnings.filter((warning) => warning.startsWith(unbuiltPrefix)));
-  const recorded = grade.reports[0]?.startProblems;
-  const startProblems = recorded ?? formerStartProblems(grade.reports);
+  const startProblems = grade.reports[0]?.startProblems ?? [];
   // The peer of a student who has written only the seed ends at once, which needs no note.
   const hasPassed = grade.items.some(({ verdict }) => verdict === 'pass');
-  const failures = (recorded ?? [])
-    .filter(({ cause }) => !hasPassed || cause === buildFailed)
+  const failures = startProblems
+    .filter(({ cause, isInferred }) => !isInferred && (!hasPassed || cause === buildFailed))
     .map(({ cause, error }) => `${cause}: ${shortError(error)}`);
   const copies = copyWarningsOf(grade.reports);
   const note = [...(grade.notGraded ?? why), ...copies, ...unbuilt, ...failures].join(' · ');

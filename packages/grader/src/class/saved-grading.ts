@@ -22,6 +22,7 @@ import type { StartFailure } from '../grade/grading-method.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import type { ClassRow } from './marks-table.js';
+import { upgradeReports } from './migrations/stored-reports.js';
 
 export const gradingFile = 'memory.json';
 
@@ -139,7 +140,7 @@ export async function loadReports(folder: string): Promise<ScenarioReport[]> {
   await pipeline(createReadStream(join(folder, reportsFile)), createGunzip(), async (pieces) => {
     for await (const piece of pieces) lines.push(piece);
   });
-  return reports;
+  return upgradeReports(reports);
 }
 
 function restoreReport(

@@ -7,9 +7,8 @@
 
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import type { Verdict } from '../run/verdict.js';
-import { itemsAsRun } from './migrations/added-expectations.js';
 import { roundPoints, sumOf } from './points.js';
-import { type Rubric, type RubricItem, scoredExpectations } from './rubric.js';
+import { type Rubric, type RubricItem, scoredExpectations, withoutExpectations } from './rubric.js';
 
 /** An expectation together with its scenario. */
 export interface ItemOutcome extends Outcome {
@@ -95,7 +94,9 @@ export function gradeOf(
     outcomesByReference.set(`${one.scenario}/${one.name}`, outcome);
   }
   chargeCrashesOnce(rubric, outcomesByReference);
-  const items = itemsAsRun(rubric, reports).map((item): GradedItem => {
+  const newer = reports.flatMap(({ id, predates = [] }) => predates.map((name) => `${id}/${name}`));
+  const itemsAsRun = withoutExpectations(rubric.items, (reference) => newer.includes(reference));
+  const items = itemsAsRun.map((item): GradedItem => {
     const { shownBy } = item;
     const outcomes = shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
     const isWhole = outcomes.length === shownBy.length;

@@ -85,3 +85,11 @@ export function worthOf(items: readonly RubricItem[]): number {
   // Fewer digits drop the rounding errors of the sum.
   return Number(items.reduce((sum, { points }) => sum + points, 0).toPrecision(15));
 }
+
+/** @param isLeftOut gets a reference of the form `scenario/expectation`. */
+export function withoutExpectations(
+  items: readonly RubricItem[],
+  isLeftOut: (reference: string) => boolean,
+): RubricItem[] {
+  return items.map((item) => ({ ...item, shownBy: item.shownBy.filter((one) => !isLeftOut(one)) }));
+}

@@ -38,6 +38,8 @@ export interface StartProblem {
   readonly cause: string;
   /** The first error of this hand-in. */
   readonly error: string;
+  /** It was concluded from the failures of a stored run, and adds no note to the marks. */
+  readonly isInferred?: true;
 }
 
 /** The cause if a build fails. What the stages saw begins with the same words. */
@@ -49,6 +51,8 @@ export interface ScenarioReport {
   readonly title: string;
   readonly about: string | undefined;
   readonly outcomes: readonly Outcome[];
+  /** The expectations that its scenario has gained since it ran. They do not count. */
+  readonly predates?: readonly string[];
   /** Other facts for the reader, such as steps that failed. */
   readonly notes: readonly string[];
   /** What may have changed the behavior of the programs, such as an old runtime. */
@@ -63,7 +67,7 @@ export interface ScenarioReport {
   readonly isReplayed?: boolean;
   /** Undefined if no program ran, or if a stored report does not say. */
   readonly protection?: Protection;
-  /** The first report of a course has those of the whole run. A stored report may lack them. */
+  /** The first report of a course has those of the whole run. */
   readonly startProblems?: readonly StartProblem[];
   /** The value of `--rng` for a stage of the course. A scenario has none. */
   readonly rng?: number;

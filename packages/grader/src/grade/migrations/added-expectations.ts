@@ -3,8 +3,8 @@
  * lack their results, and keep their marks until staff grade them again.
  */
 
-import type { ScenarioReport } from '../../run/outcome.js';
-import type { Rubric, RubricItem } from '../rubric.js';
+import { posix } from 'node:path';
+import { type Rubric, withoutExpectations } from '../rubric.js';
 
 const added = ['stopped-peer/three-misses-first', 'seed-returns/listed'];
 
@@ -13,20 +13,14 @@ export function isAddedExpectation(reference: string): boolean {
   return added.some((one) => `/${reference}`.endsWith(`/${one}`));
 }
 
+/** The names of those that one scenario has gained. */
+export function addedExpectationsOf(scenario: string): string[] {
+  return added
+    .map((one) => posix.basename(one))
+    .filter((name) => isAddedExpectation(`${scenario}/${name}`));
+}
+
 /** The rubric with the expectations that its items had in version 0.1.2. */
 export function withoutAddedExpectations(rubric: Rubric): Rubric {
-  return { ...rubric, items: without(rubric.items, isAddedExpectation) };
-}
-
-/** The items without the expectations that were added after their scenario had run. */
-export function itemsAsRun({ items }: Rubric, reports: readonly ScenarioReport[]): RubricItem[] {
-  const isNewerThanRun = (reference: string): boolean =>
-    isAddedExpectation(reference) &&
-    reports.some(({ id }) => reference.startsWith(`${id}/`)) &&
-    !reports.some(({ id, outcomes }) => outcomes.some(({ name }) => `${id}/${name}` === reference));
-  return without(items, isNewerThanRun);
-}
-
-function without(items: readonly RubricItem[], isLeftOut: (reference: string) => boolean) {
-  return items.map((item) => ({ ...item, shownBy: item.shownBy.filter((one) => !isLeftOut(one)) }));
+  return { ...rubric, items: withoutExpectations(rubric.items, isAddedExpectation) };
 }

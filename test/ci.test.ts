@@ -54,7 +54,7 @@ const suites = [
 const someTests = ['e2e', 'released', 'platforms', 'manual', 'browser', 'benchmarks']
   .map((folder) => `test/${folder}/some.test.ts`)
   .concat('packages/assisted/test/run/some.test.ts', 'packages/grader/test/class/some.test.ts')
-  .concat('packages/grader/test/course/defects.test.ts');
+  .concat('packages/grader/test/course/defects.test.ts', 'test/compare/some.test.ts');
 
 /** A home folder with the stand-ins, and a clone with empty test files. */
 class Machine {
@@ -146,7 +146,8 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     'starts no step but those of the suite fuzz beside the self-test with %s',
     (FAILING) => {
       const { calls } = run({ FAILING });
-      const others = calls.match(/^(?!npm run (fuzz|planted-defects|compare)).+/gm);
+      // That suite also lists its files with Git, and has tests.
+      const others = calls.match(/^(?!npm run (fuzz|planted-defects|compare)|git|.*compare\/).+/gm);
       expect(others?.at(-1)).toContain(FAILING);
       expect(calls).not.toContain('defects.test');
     },
@@ -155,8 +156,8 @@ describe.runIf(process.platform === 'linux')('CI', () => {
   test('gives the plans one thread, and a low priority to all that only computes', () => {
     const { settings } = run();
     const low = Math.min(getPriority() + 10, 19);
-    const computing = /run (lint|fuzz|planted-defects|compare)|--tags-filter slow/;
-    expect(settings.filter(({ call }) => computing.test(call))).toHaveLength(10);
+    const computing = /run (lint|fuzz|planted-defects|compare)|--tags-filter slow|test\/compare/;
+    expect(settings.filter(({ call }) => computing.test(call))).toHaveLength(11);
     for (const { call, priority, threads } of settings) {
       if (computing.test(call)) expect(priority, call).toBe(low);
       if (/selftest|scenarios|black-box/.test(call)) expect(priority, call).toBe(getPriority());
@@ -303,6 +304,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['test/released', 'gate'],
     ['--profile streams', 'fuzz'],
     ['fuzz-parsers', 'fuzz'],
+    ['test/compare/', 'fuzz'],
     ['test/class/', 'tools'],
     ['defects.test', 'contract'],
     ['json-lines', 'assisted'],

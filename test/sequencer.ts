@@ -6,9 +6,10 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** These files take long for their size, mostly because they wait for real programs. */
 const longFiles = [
-  /\/test\/e2e\/(first-network|corpus|course|soak|six-hosts)\.test/,
+  /\/test\/e2e\/(first-network|course|soak|six-hosts)\.test/,
   /\/test\/released\/(rolling-upgrade|stages)\.test/,
   /\/grader\/test\/course\/(defects|stages)\.test/,
+  /\/assisted\/test\/adapt\/find-start\.test/,
 ];
 
 export class LongFilesFirst extends BaseSequencer {

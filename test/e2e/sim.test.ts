@@ -169,7 +169,6 @@ test('lab fuzz prints the number of runs and the first random seed', async () =>
 });
 
 test('lab fuzz-parsers prints a result for each parser', async () => {
-  // CI runs the same command with 20,000 texts, of which these are the first.
   const { exit, stdout } = await session.run(`${lab} fuzz-parsers --inputs 20`, folder);
   expect(exit).toBe(0);
   for (const parser of ['frame', 'message', 'config', 'log line', 'scenario']) {

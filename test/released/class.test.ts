@@ -1,5 +1,4 @@
 /** A class that a release has graded keeps its grades, its evidence and its corrections. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,7 +6,6 @@ import { parse, stringify } from 'yaml';
 import {
   Command,
   copyOf,
-  emptyFolder,
   files,
   filesIn,
   patiently,
@@ -19,6 +17,8 @@ import {
   reportOf,
   root,
   run,
+  shippedVersions,
+  shippedWith,
   studentsOf,
 } from './harness.js';
 
@@ -182,27 +182,27 @@ describe.each(releases)('the rubrics that came with %s', (release) => {
       expect(json()).toMatchObject([{ earned: 1, open: 100 - decided }]);
     }
   });
+});
 
-  test("corrections of all their items count in today's rubrics, and in copies of them", async () => {
-    const shipped = emptyFolder();
-    execFileSync('tar', ['-xzf', join(files, release, 'shipped.tar.gz'), '-C', shipped]);
+test.each(shippedVersions('rubrics'))(
+  "corrections of all items of $path of $release count in today's rubric, and in a copy of it",
+  async ({ release, path }) => {
+    const shipped = shippedWith(release);
     // A teacher's copy of a rubric uses the scenarios that come with the lab.
     rmSync(join(shipped, 'scenarios'), { recursive: true });
     symlinkSync(join(root, 'scenarios'), join(shipped, 'scenarios'));
-    for (const name of filesIn(shipped, 'rubrics')) {
-      const items: { item: string; points: number }[] = parse(read(shipped, 'rubrics', name)).items;
-      const decided = items.map(({ item, points }) => [item, { points, because: 'Seen by hand.' }]);
-      const total = items.reduce((sum, { points }) => sum + points, 0);
-      for (const rubric of [`rubrics/${name}`, join(shipped, 'rubrics', name)]) {
-        const folder = edition();
-        const corrections = stringify({ [faulty]: Object.fromEntries(decided) });
-        writeFileSync(join(folder, 'corrections.yaml'), corrections);
-        const { json } = await run(
-          ['lab', 'grade-all', 'class', '--rubric', rubric, '--json'],
-          folder,
-        );
-        expect.soft(json(), rubric).toMatchObject([{ earned: total }]);
-      }
+    const items: { item: string; points: number }[] = parse(read(shipped, path)).items;
+    const decided = items.map(({ item, points }) => [item, { points, because: 'Seen by hand.' }]);
+    const corrections = stringify({ [studentsOf(release).faulty]: Object.fromEntries(decided) });
+    const total = items.reduce((sum, { points }) => sum + points, 0);
+    for (const rubric of [path, join(shipped, path)]) {
+      const folder = copyOf(release, 'edition');
+      writeFileSync(join(folder, 'corrections.yaml'), corrections);
+      const { json } = await run(
+        ['lab', 'grade-all', 'class', '--rubric', rubric, '--json'],
+        folder,
+      );
+      expect.soft(json(), rubric).toMatchObject([{ earned: total }]);
     }
-  });
-});
+  },
+);

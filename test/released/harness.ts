@@ -2,9 +2,16 @@
  * Runs today's built commands on copies of what a release wrote. This suite imports nothing from
  * the packages, so it stays as it is when their code moves.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  cpSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,6 +85,22 @@ export function copyOf(release: string, part: string): string {
   const folder = emptyFolder();
   cpSync(join(files, release, part), folder, { recursive: true });
   return folder;
+}
+
+/** Unpacks the scenarios, adapters and rubrics that came with a release. */
+export function shippedWith(release: string, folder = emptyFolder()): string {
+  execFileSync('tar', ['-xzf', join(files, release, 'shipped.tar.gz'), '-C', folder]);
+  return folder;
+}
+
+/** Each version of each shipped file in a folder, with one release that has that version. */
+export function shippedVersions(part: string): { release: string; path: string }[] {
+  const byText = releases.flatMap((release) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'released-'));
+    const paths = filesIn(shippedWith(release, folder.path), part).map((name) => `${part}/${name}`);
+    return paths.map((path) => [read(folder.path, path), { release, path }] as const);
+  });
+  return [...new Map(byText).values()];
 }
 
 /** The files name ports from 9301 to 9341, partly under signatures. Test files take turns. */

@@ -1,10 +1,10 @@
 /** Plans, scenarios, adapters and the parts of jobs mean what they meant in a release. */
-import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import {
   copyOf,
+  currentRelease,
   emptyFolder,
   files,
   filesIn,
@@ -13,6 +13,8 @@ import {
   releases,
   releasesWith,
   run,
+  shippedVersions,
+  shippedWith,
 } from './harness.js';
 
 /**
@@ -37,15 +39,18 @@ describe.each(releases)('the plans of %s', (release) => {
       traceHash: expect.stringMatching(/^\w{64}$/),
     });
   });
+});
 
-  test('what a plan leaves out has the same defaults', async () => {
-    const folder = emptyFolder();
-    await run('lab sim --for 1s --save defaults.json', folder);
-    expect(readJson(folder, 'defaults.json')).toMatchObject(released('defaults.json'));
-    // That file cannot show the default of `--for`.
-    await run('lab sim --peers 2 --save long.json', folder);
-    expect(readJson(folder, 'long.json').forMs).toBe(120_000);
-  });
+test('what a plan leaves out has the same defaults as in every release', async () => {
+  const folder = emptyFolder();
+  await run('lab sim --for 1s --save defaults.json', folder);
+  for (const release of releases) {
+    const released = readJson(files, release, 'plans/defaults.json');
+    expect(readJson(folder, 'defaults.json'), release).toMatchObject(released);
+  }
+  // That file cannot show the default of `--for`.
+  await run('lab sim --peers 2 --save long.json', folder);
+  expect(readJson(folder, 'long.json').forMs).toBe(120_000);
 });
 
 test.each(releasesWith('plans/streams.json'))(
@@ -72,23 +77,36 @@ test.each(releasesWith('plans/limits.json'))(
   },
 );
 
-test.each(releases)('every scenario and adapter that came with %s is accepted', async (release) => {
-  const folder = emptyFolder();
-  execFileSync('tar', ['-xzf', join(files, release, 'shipped.tar.gz'), '-C', folder]);
-  const paths = (part: string) => filesIn(folder, part).map((name) => `${part}/${name}`);
-  writeFileSync(join(folder, 'wrong.yaml'), 'no-such-key: 1\n');
+describe('the shipped files', () => {
   /** One scenario is wrong, so none runs. The lab names each file that it refuses. */
-  const refused = async (adapter: string, scenarios: readonly string[] = []) => {
+  async function refusedIn(folder: string, adapter: string, scenarios: readonly string[] = []) {
+    for (const name of ['wrong.yaml', 'other.yaml'])
+      writeFileSync(join(folder, name), 'no-such-key: 1\n');
     const words = ['lab', 'run', 'wrong.yaml', ...scenarios, '--adapter', adapter];
     return [...new Set((await run(words, folder, 2)).stderr.match(/^[^\s:]+\.yaml/gm))];
-  };
-  expect(paths('scenarios').length).toBeGreaterThan(40);
-  expect(await refused('adapters/hearsay.yaml', paths('scenarios'))).toEqual(['wrong.yaml']);
-  for (const adapter of paths('adapters')) expect(await refused(adapter)).toEqual(['wrong.yaml']);
-  // These two show that the lab did read the files.
-  writeFileSync(join(folder, 'other.yaml'), 'no-such-key: 1\n');
-  expect(await refused('other.yaml')).toContain('other.yaml');
-  expect(await refused('adapters/hearsay.yaml', ['other.yaml'])).toContain('other.yaml');
+  }
+
+  test.each(releases)('every scenario that came with %s is accepted', async (release) => {
+    const folder = shippedWith(release);
+    const paths = filesIn(folder, 'scenarios').map((name) => `scenarios/${name}`);
+    expect(paths.length).toBeGreaterThan(40);
+    expect(await refusedIn(folder, 'adapters/hearsay.yaml', paths)).toEqual(['wrong.yaml']);
+  });
+
+  test.each(shippedVersions('adapters'))(
+    '$path of $release is accepted',
+    async ({ release, path }) => {
+      expect(await refusedIn(shippedWith(release), path)).toEqual(['wrong.yaml']);
+    },
+  );
+
+  test('a wrong adapter or a further wrong scenario would be named', async () => {
+    const folder = shippedWith(currentRelease);
+    expect(await refusedIn(folder, 'other.yaml')).toContain('other.yaml');
+    expect(await refusedIn(folder, 'adapters/hearsay.yaml', ['other.yaml'])).toContain(
+      'other.yaml',
+    );
+  });
 });
 
 describe.each(releasesWith('course/fuzz.json'))('the parts that %s wrote', (release) => {

@@ -13,6 +13,7 @@ import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import {
   copyOf,
+  currentRelease,
   emptyFolder,
   files,
   filesIn,
@@ -44,6 +45,18 @@ function labWithStages(change: (code: string) => string): string[] {
 const passingStage = 'export default () => {};';
 const lenientLab = () => labWithStages(() => passingStage);
 
+const gradeAll = (folder: string, lab = ['lab'], ...flags: string[]) =>
+  run([...lab, 'grade-all', 'class', '--json', ...flags], folder, someWithoutGrade);
+
+/** Each run writes other times into its reports. */
+function studentsRunSince(release: string, folder: string): string[] {
+  return ['student-a', 'student-b'].filter((student) => {
+    const path = `${out}/reports/${student}/reports.jsonl.gz`;
+    const released = readFileSync(join(files, release, 'stages', path));
+    return !readFileSync(join(folder, path)).equals(released);
+  });
+}
+
 /** A class with a staff item has 10 more points, and deducts 2 of the second student's 4. */
 const staffPoints: Readonly<Record<string, { first: number; second: number; max: number }>> = {
   fcae024f: { first: 0, second: 0, max: 0 },
@@ -57,17 +70,7 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
   /** The totals of the three students, if the stages give the first two these points. */
   const totals = (first: number, second: number) =>
     [first + staff.first, second + staff.second, 0].map((earned) => ({ earned }));
-  const gradeAll = (folder: string, lab = ['lab'], ...flags: string[]) =>
-    run([...lab, 'grade-all', 'class', '--json', ...flags], folder, someWithoutGrade);
-  /** The columns of the stages and the total, without the note. */
-  const marksIn = (folder: string) =>
-    readLines(folder, out, 'marks.csv').map((row) => /^[^,]*(,[\d.]*(?=,))*/.exec(row)?.[0]);
-  /** Each run writes other times into its reports. */
-  const studentsRunAgain = (folder: string) =>
-    ['student-a', 'student-b'].filter((student) => {
-      const path = `${out}/reports/${student}/reports.jsonl.gz`;
-      return !readFileSync(join(folder, path)).equals(readFileSync(join(released, path)));
-    });
+  const studentsRunAgain = (folder: string) => studentsRunSince(release, folder);
 
   async function expectSameMarks(folder: string, lab?: string[]): Promise<string> {
     const { json, stderr } = await gradeAll(folder, lab);
@@ -247,16 +250,22 @@ describe.each(releasesWith('stages'))('the class that %s graded by stages', (rel
     const { stderr } = await gradeAll(folder, ['lab'], '--rubric', 'course.yaml');
     expect(stderr).toContain('graded before: 2');
   });
+});
+
+describe('the class of the last release', () => {
+  /** The columns of the stages and the total, without the note. */
+  const marksIn = (folder: string) =>
+    readLines(folder, out, 'marks.csv').map((row) => /^[^,]*(,[\d.]*(?=,))*/.exec(row)?.[0]);
 
   test('gets the same marks if its programs, course file and stage run again', async () => {
-    const folder = copyOf(release, 'stages');
+    const folder = copyOf(currentRelease, 'stages');
     await gradeAll(folder, ['lab'], '--again', 'all');
-    expect(studentsRunAgain(folder)).toHaveLength(2);
-    expect(marksIn(folder)).toEqual(marksIn(released));
+    expect(studentsRunSince(currentRelease, folder)).toHaveLength(2);
+    expect(marksIn(folder)).toEqual(marksIn(join(files, currentRelease, 'stages')));
   });
 
   test("its shipped stages, which staff copies as examples, work with today's tester", async () => {
-    const folder = copyOf(release, 'stages');
+    const folder = copyOf(currentRelease, 'stages');
     const ids = filesIn(folder, 'examples').map((name) => basename(name, '.js'));
     const stages = ids.map((id) => {
       const name = `copied-${id}`;

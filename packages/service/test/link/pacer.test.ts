@@ -40,8 +40,13 @@ class Router {
   /** @param startMs the time from which the sender always has more data. */
   connect(startMs = this.clock.nowMs): Pacer {
     const { clock } = this;
+    let wakes = 0;
     const wakeAt = (ms?: number) => {
-      if (ms !== undefined) clock.at(Math.ceil(ms), () => timers.fireDue(clock.nowMs));
+      // As in a runtime, each call replaces the one before.
+      wakes += 1;
+      const own = wakes;
+      if (ms !== undefined)
+        clock.at(Math.ceil(ms), () => own === wakes && timers.fireDue(clock.nowMs));
     };
     const runtime = { monotonicMs: () => clock.nowMs, wakeAt };
     const timers: Timers = new Timers(runtime);

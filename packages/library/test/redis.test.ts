@@ -90,7 +90,6 @@ test.each<[string, string | Buffer]>([
   ['without a line end', 'pä ss'],
   ['from Windows', '\ufeffpä ss\r\n'],
   ['from PowerShell', Buffer.from('\ufeffpä ss\r\n', 'utf16le')],
-  ['in Windows-1252', Buffer.from('pä ss\r\n', 'latin1')],
   ['with blank lines', '\npä ss \n\n'],
 ])('a password file %s admits the clients that give the password', async (_, content) => {
   const { redisUrl } = await start({ redisPasswordFile: scratchFile(content) });
@@ -98,6 +97,14 @@ test.each<[string, string | Buffer]>([
   expect(await client.call('subscribe', 'n')).toMatch(/^-NOAUTH/);
   expect(await client.call('auth', 'pa ss')).toMatch(/^-WRONGPASS/);
   expect(await client.call('auth', Buffer.from('pä ss').toString('latin1'))).toBe('+OK');
+});
+
+test('a password file in a legacy encoding is refused, since no client could give its password', async () => {
+  const redisPasswordFile = scratchFile(Buffer.from('pä ss\r\n', 'latin1'));
+  await expect(start({ redisPasswordFile })).rejects.toMatchObject({
+    code: 'INVALID_FILE',
+    message: expect.stringContaining('save the file as UTF-8'),
+  });
 });
 
 test.each([

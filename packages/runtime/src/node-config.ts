@@ -96,7 +96,6 @@ export interface ConfigFile {
 }
 
 const configUse: FileUse = {
-  isTyped: true,
   flag: '--config',
   content: 'IP:port lines',
   createHint: 'create one with the IP:port of each seed on a line',

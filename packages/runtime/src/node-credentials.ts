@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import { LIMITS } from '@hearsay/common/limits';
 import { attempt, success } from '@hearsay/common/result';
-import { decodeUnicode } from './files/text-encoding.js';
+import { decodeText } from './files/text-encoding.js';
 import { readUpTo } from './files/text-file.js';
 import { type Admission, watchTrustFiles } from './keys/admission.js';
 import { type AuthorityFiles, readAuthorityFiles } from './keys/authority-files.js';
@@ -137,5 +137,5 @@ async function issuedCredentials(files: AuthorityFiles, machine: Machine): Promi
 /** Empty if the file cannot be read. Also empty for a pipe, which can be read only once. */
 function contentOf(path: string): string {
   const read = () => (statSync(path).isFile() ? readUpTo(path, LIMITS.configBytesMax) : undefined);
-  return decodeUnicode(attempt(read) ?? Buffer.alloc(0));
+  return decodeText(attempt(read) ?? Buffer.alloc(0));
 }

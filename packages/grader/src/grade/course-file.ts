@@ -6,9 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
-import { attempt, failure, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import { decodeText } from '@hearsay/runtime/files/text-encoding';
+import { decodeExactly, legacyFix } from '@hearsay/runtime/files/text-encoding';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import * as z from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
@@ -110,19 +110,20 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
   const problems: Problem[] = [];
   const all = catalog.value.value
     .filter((stage) => (stage.edition ?? year) === year)
-    .map((stage) => ({ ...stage, code: textOf(join(projectFolder, stageModule(stage.id))) }));
+    .map((stage) => ({
+      ...stage,
+      code: readFileSync(join(projectFolder, stageModule(stage.id)), 'utf8'),
+    }));
   const ownStageFiles: string[] = [];
   for (const [index, stage] of (value.stages ?? []).entries()) {
     const path = resolve(dirname(file), stage.file);
     ownStageFiles.push(path);
-    const code = attempt(() => textOf(path));
-    if (code === undefined) {
-      const fix = `${stage.file} cannot be read: write its path from the folder of this file`;
-      problems.push(problemAt(['stages', index, 'file'], fix));
-    }
+    const code = codeIn(path);
+    if (!code.ok)
+      problems.push(problemAt(['stages', index, 'file'], `${stage.file} ${code.error}`));
     if (all.some(({ id, title }) => id === stage.id || title === stage.title))
       problems.push(problemAt(['stages', index], 'another stage has this id or title: rename it'));
-    all.push({ ...stage, code: code ?? '' });
+    all.push({ ...stage, code: code.ok ? code.value : '' });
   }
   const items = value.items ?? [];
   for (const [index, item] of items.entries()) {
@@ -164,6 +165,10 @@ export function loadCourse(file: string, otherEdition?: Edition): Checked<Course
   });
 }
 
-function textOf(file: string): string {
-  return decodeText(readFileSync(file));
+/** A character that is read wrongly could change what a stage demands. */
+function codeIn(file: string): Result<string, string> {
+  const decoded = attempt(() => decodeExactly(readFileSync(file)));
+  if (decoded === undefined)
+    return failure('cannot be read: write its path from the folder of this file');
+  return decoded.ok ? success(decoded.value.text) : failure(legacyFix);
 }

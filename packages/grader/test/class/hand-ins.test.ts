@@ -51,11 +51,17 @@ const items = [
 test.each([
   ['code/ANSWER.md', 'é'],
   ['answers.txt', Buffer.from('\ufeffé', 'utf16le')],
-  ['Answer.md.txt', Buffer.from('é', 'latin1')],
+  ['Answer.md.txt', '\ufeffé'],
 ])('the answer in %s stands beside its own item', (path, content) => {
   const folder = folderWith({ [path]: content, 'notes.pdf': '%PDF', 'answer.py': 'code' });
   expect(writtenAnswer('answer', items, [folder]).files).toMatchObject([{ path, text: 'é' }]);
   expect(writtenAnswer('design', items, [folder]).files).toMatchObject([{ path: 'notes.pdf' }]);
+});
+
+test('an answer in a legacy encoding is shown with a mark for each unknown character', () => {
+  const folder = folderWith({ 'ANSWER.md': Buffer.from('A café votes.', 'latin1') });
+  const { files } = writtenAnswer('answer', items, [folder]);
+  expect(files).toMatchObject([{ text: 'A caf\ufffd votes.' }]);
 });
 
 test('an answer that was uploaded beside the archive is found too', () => {

@@ -47,6 +47,16 @@ test.for([
   });
 });
 
+test('a stage in a legacy encoding is refused, since its texts would change', () => {
+  const folder = solutionWith();
+  writeFileSync(join(folder, 'a.mjs'), "export default (t) => t.fail('Zoë');", 'latin1');
+  const stages = 'stages: [{ id: a, file: a.mjs, title: A, about: B, points: 1 }]';
+  writeFileSync(join(folder, 'ours.yaml'), `edition: 2025\n${stages}`);
+  expect(loadCourseRubric(join(folder, 'ours.yaml'))).toMatchObject({
+    error: [{ line: 2, fix: expect.stringMatching(/^a\.mjs .* save the file as UTF-8$/) }],
+  });
+});
+
 test("a submission without program.yaml gets its starter's commands", () => {
   const folder = solutionWith();
   rmSync(join(folder, 'program.yaml'));

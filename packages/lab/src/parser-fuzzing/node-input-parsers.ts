@@ -15,7 +15,7 @@ import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { shardOption } from '@hearsay/runtime/cli/shard';
-import { decodeUnicode } from '@hearsay/runtime/files/text-encoding';
+import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
 import { parseSecrets } from '@hearsay/runtime/keys/secrets';
 import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
@@ -60,7 +60,7 @@ const started =
 export const nodeInputParsers: readonly Parser[] = [
   {
     name: 'config',
-    accepts: (text) => parseConfig(decodeUnicode(bytesOf(text))).ok,
+    accepts: (text) => parseConfig(decodeText(bytesOf(text))).ok,
     allowedCharacters: 800_000,
     samples: [
       config,

@@ -15,28 +15,12 @@ export type Encoding = (typeof encodings)[number];
 const sampleBytes = 32;
 
 export function encodingOf(bytes: Buffer): Encoding {
-  return unicodeIn(bytes.subarray(0, sampleBytes)) ?? 'UTF-8';
+  const names = analyse(bytes.subarray(0, sampleBytes)).map(({ name }) => name as Encoding);
+  return names.find((name) => encodings.includes(name)) ?? 'UTF-8';
 }
 
-function unicodeIn(bytes: Buffer): Encoding | undefined {
-  return analyse(bytes)
-    .map(({ name }) => name)
-    .find(isEncoding);
-}
-
-function isEncoding(name: string): name is Encoding {
-  return encodings.includes(name as Encoding);
-}
-
-/** For a short file that a person has written, perhaps with an old editor. Never throws. */
-export function decodeText(bytes: Buffer): string {
-  // Without a line end, chardet would take a final "é" for a character of UTF-8 that is cut off.
-  const encoding = unicodeIn(Buffer.concat([bytes, Buffer.from('\n')])) ?? 'windows-1252';
-  return new TextDecoder(encoding).decode(bytes);
-}
-
-/** For long or many files. Bytes of another encoding become U+FFFD, and ASCII stays readable. */
-export function decodeUnicode(bytes: Buffer, encoding = encodingOf(bytes)): string {
+/** Never throws. Bytes of another encoding become U+FFFD, and ASCII stays readable. */
+export function decodeText(bytes: Buffer, encoding = encodingOf(bytes)): string {
   return new TextDecoder(encoding).decode(bytes);
 }
 
@@ -51,7 +35,7 @@ export interface ExactText {
 /** For files in which every character matters. The error is the first unreadable line, from 1. */
 export function decodeExactly(bytes: Buffer): Result<ExactText, number> {
   const encoding = encodingOf(bytes);
-  const text = decodeUnicode(bytes, encoding);
+  const text = decodeText(bytes, encoding);
   const strict = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
   const marked = attempt(() => strict.decode(bytes));
   if (marked === undefined)
@@ -68,7 +52,7 @@ export function encodeText(text: string, encoding: Encoding): Buffer {
 /** Converts UTF-16 to UTF-8. Other bytes are returned unchanged, without copying. */
 export function toUtf8(bytes: Buffer): Buffer {
   const encoding = encodingOf(bytes);
-  return encoding === 'UTF-8' ? bytes : Buffer.from(decodeUnicode(bytes, encoding));
+  return encoding === 'UTF-8' ? bytes : Buffer.from(decodeText(bytes, encoding));
 }
 
 /** What to tell the user about a file that cannot be decoded exactly. */

@@ -7,12 +7,10 @@ import { resolve } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from './system-error.js';
-import { decodeText, decodeUnicode } from './text-encoding.js';
+import { decodeText } from './text-encoding.js';
 
 /** Describes a kind of file, mostly for error messages. */
 export interface FileUse {
-  /** Whether people type such files, so that an old editor may have saved Windows-1252. */
-  readonly isTyped?: boolean;
   readonly flag: `--${string}`;
   /** For example `IP:port lines`. */
   readonly content: string;
@@ -53,7 +51,7 @@ export function readTextFile(path: string, use: FileUse): Result<string, string>
         `name a file of ${use.content} with ${use.flag}`,
     );
   }
-  return success(use.isTyped ? decodeText(bytes) : decodeUnicode(bytes));
+  return success(decodeText(bytes));
 }
 
 function describeReadError(code: string, { flag, createHint }: FileUse): string {

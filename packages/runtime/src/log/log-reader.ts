@@ -6,7 +6,7 @@
  */
 import { closeSync, constants, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { attempt } from '@hearsay/common/result';
-import { decodeUnicode, type Encoding, encodeText, encodingOf } from '../files/text-encoding.js';
+import { decodeText, type Encoding, encodeText, encodingOf } from '../files/text-encoding.js';
 
 /** Without O_NONBLOCK, opening a named pipe would block the process. */
 const openFlags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
@@ -166,7 +166,7 @@ export class LogBlocks extends LogReader {
       const bytes = this.readInto(buffer.subarray(0, length), offset) as Buffer;
       if (this.position === 0) {
         this.encoding = encodingOf(this.head as Buffer);
-        this.lineEnd = lineEndOf(decodeUnicode(bytes, this.encoding));
+        this.lineEnd = lineEndOf(decodeText(bytes, this.encoding));
       }
       return bytes;
     } finally {
@@ -175,7 +175,7 @@ export class LogBlocks extends LogReader {
   }
 
   private linesIn(bytes: Buffer): string[] {
-    const text = decodeUnicode(bytes, this.encoding);
+    const text = decodeText(bytes, this.encoding);
     const lines = text.split(this.lineEnd === '\n' && text.includes('\r') ? /\r?\n/ : this.lineEnd);
     if (lines.length > 1) lines.pop();
     return lines;

@@ -1,12 +1,6 @@
 /** Texts in any encoding are read correctly, or reported. */
 import { expect, test } from 'vitest';
-import {
-  decodeExactly,
-  decodeText,
-  decodeUnicode,
-  encodeText,
-  toUtf8,
-} from '../../src/files/text-encoding.js';
+import { decodeExactly, decodeText, encodeText, toUtf8 } from '../../src/files/text-encoding.js';
 
 const utf16 = (written: string): Buffer => Buffer.from(written, 'utf16le');
 const forms: [name: string, bytesOf: (text: string) => Buffer][] = [
@@ -31,7 +25,7 @@ const texts = [
 test.each(forms)('a text in %s is decoded exactly, and encoded as it was', (_, bytesOf) => {
   for (const text of texts) {
     const bytes = bytesOf(text);
-    expect([decodeText(bytes), decodeUnicode(bytes)]).toEqual([text, text]);
+    expect(decodeText(bytes)).toBe(text);
     expect(toUtf8(bytes).toString().replace('\uFEFF', '')).toBe(text);
     const decoded = decodeExactly(bytes);
     if (!decoded.ok) throw new Error(`${text} is refused`);
@@ -53,14 +47,9 @@ test.each([
   },
 );
 
-test.each(['für\n', `${'An answer. '.repeat(99)}A café votes.`])(
-  "a person's text in Windows-1252 keeps its characters (%#)",
-  (text) => expect(decodeText(Buffer.from(text, 'latin1'))).toBe(text),
-);
-
 test('the ASCII characters of a text in a legacy encoding stay readable', () => {
   const bytes = Buffer.from('# Åsa é\n127.0.0.1:5001\n', 'latin1');
-  expect(decodeUnicode(bytes)).toBe('# \ufffdsa \ufffd\n127.0.0.1:5001\n');
+  expect(decodeText(bytes)).toBe('# \ufffdsa \ufffd\n127.0.0.1:5001\n');
   expect(toUtf8(bytes)).toBe(bytes);
 });
 

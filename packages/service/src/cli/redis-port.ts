@@ -4,6 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
+import { legacyFix } from '@hearsay/runtime/files/text-encoding';
 import { type FileUse, readTextFile } from '@hearsay/runtime/files/text-file';
 import { isWeakPassword, secretHint } from '@hearsay/runtime/keys/secrets';
 import { listenAt } from '@hearsay/runtime/listen-at';
@@ -25,7 +26,6 @@ const lingerMs = 5_000;
 const keepAliveMs = 60_000;
 
 const passwordUse: FileUse = {
-  isTyped: true,
   flag: '--redis-password-file',
   content: 'one password',
   createHint: 'create it with "hearsay secret"',
@@ -47,6 +47,7 @@ export function redisPasswordOf(
     const cause = text === '' ? 'it is empty' : 'it has several lines';
     throw new StartError('INVALID_FILE', `${path}: ${cause}: write one line with the password`);
   }
+  if (text.includes('\ufffd')) throw new StartError('INVALID_FILE', `${path}: it ${legacyFix}`);
   if (isWeakPassword(text)) {
     const risk = 'this short or regular password could be guessed, and it opens the whole network';
     warn(`${path}: ${risk}: ${secretHint()}`, 'CREDENTIALS');

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { decodeExactly, decodeUnicode, encodeText } from '@hearsay/runtime/files/text-encoding';
+import { decodeExactly, decodeText, encodeText } from '@hearsay/runtime/files/text-encoding';
 import { removePath, renamePath } from '@hearsay/runtime/system/files';
 import {
   type CorrectableSubmissions,
@@ -44,7 +44,7 @@ export class CorrectionsFile {
   /** The decisions; none if the file does not exist yet. The error has a line for each problem. */
   read(path = this.path): Result<Corrections, string> {
     if (!existsSync(path)) return success(new Map());
-    const submissions = this.submissionsIn(decodeUnicode(bytesOf(path)));
+    const submissions = this.submissionsIn(decodeText(bytesOf(path)));
     const correctable = { submissions, areAll: false, firstMarks: this.firstMarks };
     const loaded = loadCorrections(path, this.rubric, correctable);
     if (!loaded.ok) return failure(loaded.error.map(formatProblem).join('\n'));

@@ -2,7 +2,6 @@
 
 import { basename, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
-import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import type { Course } from '../../grade/course-file.js';
 import { filesBelow, isFile } from '../../program/submission/program-folder.js';
 import { textOf } from '../../program/submission/project-text.js';
@@ -58,8 +57,7 @@ export function writtenAnswer(
       if (documentPattern.test(name)) return [{ name, part, path, text: '' }];
       if (!textPattern.test(name)) return [];
       const [parent, file] = path ? [part, path] : [join(part, '..'), basename(part)];
-      const read = () => textOf(parent, file, decodeText);
-      return [{ name, part, path, text: attempt(read) ?? '' }];
+      return [{ name, part, path, text: attempt(() => textOf(parent, file)) ?? '' }];
     });
   });
   // An upload may have been copied among the unpacked files.

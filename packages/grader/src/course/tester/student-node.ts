@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
-import { decodeUnicode } from '@hearsay/runtime/files/text-encoding';
+import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { removePath } from '@hearsay/runtime/system/files';
 import { listSockets } from '@hearsay/runtime/system/socket-table';
 import type { LabEvent } from '../../history/run-event.js';
@@ -102,7 +102,7 @@ export class StudentNode {
   get log(): string[] {
     const path = this.logPath;
     const bytes = attempt(() => readInside(dirname(path), path, logBytesMax));
-    return bytes ? decodeUnicode(bytes).split(/\r?\n/).filter(Boolean) : [];
+    return bytes ? decodeText(bytes).split(/\r?\n/).filter(Boolean) : [];
   }
 
   /** Says how it has ended by itself, if it has. */

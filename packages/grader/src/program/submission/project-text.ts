@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
-import { decodeUnicode } from '@hearsay/runtime/files/text-encoding';
+import { decodeText } from '@hearsay/runtime/files/text-encoding';
 import { readInside } from '../sandbox/inside-folder.js';
 import { filesBelow } from './program-folder.js';
 
@@ -18,9 +18,9 @@ export function readProject(folder: string): ProjectFiles {
 }
 
 /** The text of a file; empty if it is too large or is no text. */
-export function textOf(folder: string, path: string, decode = decodeUnicode): string {
+export function textOf(folder: string, path: string): string {
   const bytes = readInside(folder, join(folder, path), bytesMax + 1);
-  const text = bytes.length <= bytesMax ? decode(bytes) : '';
+  const text = bytes.length <= bytesMax ? decodeText(bytes) : '';
   return text.includes('\0') ? '' : text;
 }
 

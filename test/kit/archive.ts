@@ -19,8 +19,10 @@ export async function putArchiveInto(folder: string): Promise<void> {
  */
 export async function installTool(name: string, release: string): Promise<string> {
   const cwd = packed ? dirname(packed) : scratchFolder();
-  const folder = join(cwd, 'tools/node_modules', name);
-  const flags = '--prefix tools --prefer-offline --no-audit --ignore-scripts';
+  // Tests that run at the same time may install other tools.
+  const prefix = `tools/${name}`;
+  const folder = join(cwd, prefix, 'node_modules', name);
+  const flags = `--prefix ${prefix} --prefer-offline --no-audit --ignore-scripts`;
   if (!existsSync(folder)) await runWell(`npm install ${flags} ${name}@${release}`, { cwd });
   return folder;
 }

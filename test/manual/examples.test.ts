@@ -13,11 +13,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { Job } from 'kubernetes-models/batch/v1';
 import { beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { Session } from '../e2e/documents-harness.js';
 import { root } from '../kit/folders.js';
+import { validateManifest } from '../kit/kubernetes.js';
 import { runWorkflow } from './documents-workflow.js';
 
 const exampleOf = (name: string): string => readFileSync(join(root, 'examples', name), 'utf8');
@@ -83,7 +83,7 @@ function mergeCommandIn(text: string): string {
 
 test('the Kubernetes job is valid, and its pods grade the whole class', async () => {
   const job = parse(kubernetes);
-  new Job(job).validate();
+  await validateManifest(job);
   expect(job.spec).toMatchObject({ completionMode: 'Indexed', completions: 20 });
   const [{ command, args }] = job.spec.template.spec.containers;
   expect([command, args.length]).toEqual([['sh', '-c'], 1]);

@@ -8,13 +8,12 @@ import { join } from 'node:path';
 import { newSecret } from '@hearsay/runtime/keys/secrets';
 import { version } from '@hearsay/runtime/version';
 import { validate } from 'dockerfile-utils';
-import { StatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
-import { Service } from 'kubernetes-models/v1/Service';
 import { expect, type TestContext, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { type Family, type Host, ipAt, ipv6At, Lan, whyNoHosts } from '../e2e/hosts.js';
 import { putArchiveInto } from '../kit/archive.js';
 import { root, scratchFolder } from '../kit/folders.js';
+import { validateManifest } from '../kit/kubernetes.js';
 import { skipFor, whyMissing } from '../kit/missing-tools.js';
 import type { Program } from '../kit/programs.js';
 import { Markdown } from '../markdown.js';
@@ -117,9 +116,9 @@ test('Docker Compose accepts the compose file', (context) => {
   expect(check).toMatchObject({ status: 0, stderr: '' });
 });
 
-test('the Kubernetes manifest matches the schemas of its objects', () => {
-  new Service(service).validate();
-  new StatefulSet(statefulSet).validate();
+test('the Kubernetes manifest matches the schemas of its objects', async () => {
+  await validateManifest(service);
+  await validateManifest(statefulSet);
   expect(service.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
   for (const selector of [service.spec.selector, statefulSet.spec.selector.matchLabels])
     expect(selector).toEqual(statefulSet.spec.template.metadata.labels);

@@ -100,7 +100,7 @@ export class FairReader {
   private runTurn(): void {
     this.isTurnScheduled = false;
     const startMs = realTime.monotonicMs();
-    if (this.isAccepting(startMs)) return this.scheduleTurn();
+    if (this.isAccepting(startMs) && this.pending.size > 0) return this.scheduleTurn();
     this.spentMs = 0;
     const endMs = startMs + turnMs;
     // A source that is added again moves to the end and is visited again.

@@ -19,6 +19,8 @@ class WaitingNode extends BaseNode {
 
   protected onMessage(_: unknown, text: string): void {
     this.events.push(text);
+    // An answer that takes this long makes the reader schedule a turn.
+    if (text === 'answer') busyWait(2);
   }
 
   protected onStart(): void {}

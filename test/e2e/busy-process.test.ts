@@ -1,4 +1,9 @@
-/** A program that blocks its event loop costs each call only one stretch of its work. */
+/**
+ * A program that blocks its event loop costs each call only one stretch of its work. A peer may
+ * catch up for a quarter of a second, which other tests must not take from it.
+ *
+ * @module-tag alone
+ */
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';

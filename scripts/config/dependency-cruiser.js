@@ -30,7 +30,6 @@ export const layers = {
     'program-file start-command kept-builds compiling-runs course-build built-programs tester * stages',
   'grader/src/class/platforms': 'sheets *',
   'grader/src/grade': 'points student-lookup course-file rubric migrations *',
-  'grader/src/run': '* migrations',
   'grader/src/program': '* sandbox submission confinement',
   'assisted/src': 'adapters submission values judge run guides * adapt selftest',
   'assisted/src/judge': 'check * checks check-registry',

@@ -1,9 +1,9 @@
 /** A class that a release has graded keeps its marks, though the scenarios have gained checks. */
 
-import { upgradeReports } from '@hearsay/grader/class/migrations/stored-reports';
 import { jsonHash } from '@hearsay/grader/class/saved-grading';
 import { gradeOf } from '@hearsay/grader/grade/grade';
 import { withoutAddedExpectations } from '@hearsay/grader/grade/migrations/added-expectations';
+import { upgradeReports } from '@hearsay/grader/grade/migrations/stored-reports';
 import { expect, test } from 'vitest';
 import { outcome, report } from '../../../grader/test/report/sample-reports.js';
 import { loadRubric } from '../../src/grading/rubric-file.js';

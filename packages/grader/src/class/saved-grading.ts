@@ -19,10 +19,10 @@ import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { attempt } from '@hearsay/common/result';
 import { renamePath } from '@hearsay/runtime/system/files';
 import type { StartFailure } from '../grade/grading-method.js';
+import { upgradeReports } from '../grade/migrations/stored-reports.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import type { ClassRow } from './marks-table.js';
-import { upgradeReports } from './migrations/stored-reports.js';
 
 export const gradingFile = 'memory.json';
 

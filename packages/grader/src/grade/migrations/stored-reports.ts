@@ -1,8 +1,8 @@
 /** Adds to the reports of a stored run what today's reports record. */
 
-import { addedExpectationsOf } from '../../grade/migrations/added-expectations.js';
 import { firstErrorIn } from '../../program/sandbox/one-shot-command.js';
 import { buildFailed, type ScenarioReport, type StartProblem } from '../../run/outcome.js';
+import { addedExpectationsOf } from './added-expectations.js';
 
 export function upgradeReports(reports: readonly ScenarioReport[]): ScenarioReport[] {
   const inferred = reports[0]?.startProblems === undefined ? startProblemsIn(reports) : [];

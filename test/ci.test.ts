@@ -231,7 +231,7 @@ describe.runIf(process.platform === 'linux')('CI', () => {
     ['packages/peer/src/peer.ts', suites],
     ['package-lock.json', suites],
     ['test/black-box/schedule.ts', suites],
-    ['docs/guides/library.md', ['gate', 'tools', 'platforms', 'manual', 'benchmarks']],
+    ['docs/guides/library.md', ['gate', 'fuzz', 'tools', 'platforms', 'manual', 'benchmarks']],
     ['test/browser/pages.test.ts', ['gate', 'browser']],
     ['test/e2e/package.test.ts', ['gate', 'platforms']],
     ['test/e2e/memory.test.ts', ['gate']],

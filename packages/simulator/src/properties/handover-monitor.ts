@@ -127,8 +127,8 @@ export class HandoverMonitor {
   }
 
   /**
-   * Members that close together cannot wait for a process that none of them could have found. No
-   * member list names a process behind a classic relay.
+   * A member, and those that close with it, cannot hand over to a process without a connection that
+   * none of them could have found. No member list names a process behind a classic relay.
    */
   private isUnknownTo(process: Process, other: Process): boolean {
     const { routes } = this.checker;
@@ -136,7 +136,7 @@ export class HandoverMonitor {
     if (routes.areSplitByClassicRelays(station, routes.stationOf(other))) return true;
     const neighbors = station.neighborsSince(this.closedMsOf(process));
     const closing = neighbors.map(({ instance }) => instance).filter((one) => this.closes.has(one));
-    if (closing.length === 0 || routes.stationOf(other).links.size > 0) return false;
+    if (neighbors.length === 0 || routes.stationOf(other).links.size > 0) return false;
     return ![process, ...closing].some((one) => this.canFind(one, other));
   }
 

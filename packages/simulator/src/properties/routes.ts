@@ -121,10 +121,7 @@ export class Routes {
     // A liar can draw a subscriber away from any source.
     const liars = reader.neighborsSince(sinceMs).filter(({ isLiar }) => isLiar);
     if (isDirect) return [...ends, ...liars];
-    const graph = new Map(this.all.map((one) => [one, one.neighborsSince(sinceMs)]));
-    for (const [one, neighbors] of graph)
-      for (const other of neighbors)
-        if (!graph.get(other)?.includes(one)) graph.get(other)?.push(one);
+    const graph = this.graphSince(sinceMs);
     // A relay lies on a path between the ends unless one process separates it from both of them.
     let route = [...reachedFrom(ends, (one) => graph.get(one) ?? [])];
     for (const removed of route) {
@@ -132,6 +129,15 @@ export class Routes {
       route = route.filter((one) => reached.has(one));
     }
     return [...new Set([...route, ...liars])];
+  }
+
+  /** A link counts for both ends, since a neighbor that restarts in time leaves no new record. */
+  private graphSince(sinceMs: number): Map<Station, Station[]> {
+    const graph = new Map(this.all.map((one) => [one, one.neighborsSince(sinceMs)]));
+    for (const [one, neighbors] of graph)
+      for (const other of neighbors)
+        if (!graph.get(other)?.includes(one)) graph.get(other)?.push(one);
+    return graph;
   }
 
   /**
@@ -152,7 +158,8 @@ export class Routes {
   /** Whether paths have connected the two processes, and each has led through a classic relay. */
   areSplitByClassicRelays(one: Station, other: Station): boolean {
     if (!this.cluster.plan.agent?.classic) return false;
-    const neighborsOf = (station: Station) => station.neighborsSince(0);
+    const graph = this.graphSince(0);
+    const neighborsOf = (station: Station) => graph.get(station) ?? [];
     const withService = (station: Station) => (station.isClassic ? [] : neighborsOf(station));
     return (
       reachedFrom([one], neighborsOf).has(other) && !reachedFrom([one], withService).has(other)

@@ -16,8 +16,12 @@ import type { BatchValidation } from '../delivery/batch-validation.js';
 import type { Delivery } from '../delivery/delivery.js';
 import type { StreamReader } from '../delivery/stream-reader.js';
 import type { Inflow } from '../link/inflow.js';
+import type { Link } from '../link/link.js';
+import type { Links } from '../link/links.js';
 import type { Members } from '../members/members.js';
 import type { MatchingBudget } from '../topic-lists/matching-budget.js';
+import type { AbsentMembers } from './absent-members.js';
+import { linkToAuthorOf } from './authors.js';
 import { EarlyLines } from './early-lines.js';
 import type { Keeper } from './keeper.js';
 import type { Retention } from './retention.js';
@@ -34,6 +38,8 @@ interface IntakeParts {
   readonly delivery: Delivery;
   readonly budget: MatchingBudget;
   readonly table: StreamTable;
+  readonly links: Links;
+  readonly absent: AbsentMembers;
   readonly members: Members;
   readonly startMs: number;
 }
@@ -104,8 +110,16 @@ export class Intake {
       inflow.retry();
       this.advance(stream);
     };
-    if (asks) ages.ask(link, arrived, finish);
+    if (asks) this.askAge(stream, arrived, link, finish);
     if (validates) validation.run(arrived, isCopy, finish);
+  }
+
+  private askAge(stream: Stream, arrived: Arrived, from: Link, done: () => void): void {
+    const { links, absent } = this.parts;
+    const isMesh = this.context.peer.settings.overlay === 'mesh';
+    stream.ages.ask(arrived, () => isMesh && !absent.hasAuthorEnded(stream), done);
+    stream.ages.sendQuestion(from);
+    stream.ages.sendQuestion(linkToAuthorOf(links, stream));
   }
 
   /** Takes the steps that are ready. A sink may cause further ones meanwhile. */

@@ -13,6 +13,7 @@ import type { HostContext } from '../host-context.js';
 import { steps } from '../turn.js';
 import type { NewEntry } from '../wire/batch.js';
 import { add } from '../wire/totals.js';
+import { Timeline } from './ages.js';
 import { Backlog } from './backlog.js';
 import type { LateMembers } from './late-members.js';
 import { OpenBatch } from './open-batch.js';
@@ -50,6 +51,7 @@ export class OwnStream {
   sentAt = 0;
   /** The number of the next message. */
   next = 1;
+  readonly timeline = new Timeline();
   private readonly peer: HostContext;
   private readonly batch: OpenBatch;
   private readonly backlog: Backlog;
@@ -232,6 +234,7 @@ export class OwnStream {
     const stored = this.stream.log.append(batch, ring, position, publishedMs, headroom);
     if (listeners.length > 0) stored.onSent = reporterFor(listeners.splice(0));
     this.sealedMs = publishedMs;
+    this.timeline.add(stored);
     const { retention, schedule, lateMembers } = this.parts;
     retention.add(retention.own, stored);
     schedule.changed(this.stream, undefined);

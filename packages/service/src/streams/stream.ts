@@ -156,7 +156,7 @@ export class Stream {
     this.idAt = idsOfStream(this.key);
     this.openedClockMs = clockOffsetOf(peer.runtime);
     this.log = new StreamLog(peer.limits, this.key);
-    this.ages = new Ages(peer, this.key);
+    this.ages = new Ages(peer, this.key, author);
   }
 
   /** Whether this peer has lost the positions of some streams, so it may have read this before. */

@@ -177,6 +177,8 @@ export class Streams {
       delivery,
       budget,
       table,
+      links,
+      absent,
       members,
       startMs,
     });
@@ -324,7 +326,7 @@ export class Streams {
   }
 
   receiveNotes(sender: Sender, { notes, wantsAges, ages }: Notes): string | undefined {
-    if (ages !== undefined) this.table.find(ages[0])?.stream.ages.answered(ages[1]);
+    if (ages !== undefined) this.table.find(ages[0])?.stream.ages.answered(sender.link, ages[1]);
     if (wantsAges !== undefined) this.tellAges(sender, wantsAges[0], wantsAges[1]);
     return notes.every((note) => this.noted(sender, note)) ? undefined : 'too many new streams';
   }
@@ -332,7 +334,8 @@ export class Streams {
   private tellAges(sender: Sender, key: StreamKey, from: number): void {
     const log = this.find(key)?.log;
     if (log === undefined || !this.takeRequest(sender)) return;
-    const ages = agesIn(log, from, this.service.peer.runtime.monotonicMs());
+    const timeline = log === this.own?.stream.log ? this.own.timeline : undefined;
+    const ages = agesIn(log, from, this.service.peer.runtime.monotonicMs(), timeline);
     sender.link.send({ type: 'notes', notes: [], ages: [key, ages] });
   }
 

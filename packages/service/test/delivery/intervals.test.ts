@@ -46,6 +46,31 @@ describe('the beginning', () => {
   });
 
   test.each([
+    ['open', 13_000],
+    ['closed', 1_000],
+  ])('lies at the call although evicted messages wait in a connection that is %s', (_, ms) => {
+    const settings = { livenessIntervalMs: ms, retentionMs: 4_000 };
+    const cluster = new StreamCluster().line({ name: 'author', settings }, { settings });
+    cluster.burst(1, ['first']).wait(500).peerAt(2).suspend();
+    cluster.burst(1, ['old']).wait(5_000).agent(2).subscribe('t');
+    cluster.burst(1, ['new']).wait(3_000).peerAt(2).resume();
+    expect(cluster.wait(50).streamAt(2)).toEqual(['new']);
+  });
+
+  test.each([
+    ['lies at the call', 'returns', ['a2']],
+    ['lies earlier, and loses nothing,', 'stays away', ['a1', 'a2']],
+  ])('%s if a relay has misdated messages and their author %s', (_, behavior, heard) => {
+    const cluster = new Mesh(['', 'a']).send('a0').wait(1_500).cut([1], [2]).wait(10_000);
+    cluster.peerAt(3).suspend();
+    cluster.send('a1').wait(4_000).agent(2).subscribe('a');
+    cluster.send('a2').wait(10).peerAt(3).resume();
+    cluster.wait(500);
+    if (behavior === 'returns') cluster.heal();
+    expect(cluster.wait(10_000).streamAt(2)).toEqual(heard);
+  });
+
+  test.each([
     ['lies at the call', 'answers late', ['new']],
     ['lies earlier, and loses nothing,', 'stays silent', ['old', 'new']],
   ])('%s if the author of delayed messages %s', (_, behavior, heard) => {

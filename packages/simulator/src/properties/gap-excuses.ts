@@ -256,7 +256,7 @@ export class GapExcuses {
   }
 
   /** The time or the size of the retention may have removed the message. */
-  mayBeEvicted(user: User, message: Publication): Excuse | undefined {
+  private mayBeEvicted(user: User, message: Publication): Excuse | undefined {
     const { plan, simulator } = this.cluster;
     const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
     const ageMs = simulator.nowMs - message.calledMs;

@@ -76,8 +76,7 @@ export class SequenceChecker {
     if (topic === '' && author.address === user.address) return;
     if (message.isRefused || user.ignores(message) || author.address === user.address)
       return fail('in-order-or-gap', 'although it is not for this process');
-    if (author.instance?.isDead || this.excuses.mayBeEvicted(user, message))
-      user.undated.add(author);
+    if (author.instance?.isDead) user.undated.add(author);
     if (this.claims.isEarly(sink, message) && !this.accept(this.claims.mayBeEarly(sink, message))) {
       const earlyMs = Math.round(interval.calledMs - message.endedMs);
       fail('begins-at-call', `although it was published ${earlyMs} ms before the subscription`);

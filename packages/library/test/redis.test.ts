@@ -99,6 +99,13 @@ test.each<[string, string | Buffer]>([
   expect(await client.call('auth', Buffer.from('pä ss').toString('latin1'))).toBe('+OK');
 });
 
+test('a password may contain the character that stands for unreadable ones', async () => {
+  const password = 'p\ufffd ss';
+  const { redisUrl } = await start({ redisPasswordFile: scratchFile(password) });
+  const client = new RedisConnection(redisUrl);
+  expect(await client.call('auth', Buffer.from(password).toString('latin1'))).toBe('+OK');
+});
+
 test('a password file in a legacy encoding is refused, since no client could give its password', async () => {
   const redisPasswordFile = scratchFile(Buffer.from('pä ss\r\n', 'latin1'));
   await expect(start({ redisPasswordFile })).rejects.toMatchObject({

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from './system-error.js';
-import { decodeText } from './text-encoding.js';
+import { decodeExactly, decodeText, legacyFix } from './text-encoding.js';
 
 /** Describes a kind of file, mostly for error messages. */
 export interface FileUse {
@@ -38,6 +38,19 @@ export function readUpTo(path: string, bytesMax: number): Buffer {
 
 /** The error is one line. Never throws. */
 export function readTextFile(path: string, use: FileUse): Result<string, string> {
+  const bytes = readBytes(path, use);
+  return bytes.ok ? success(decodeText(bytes.value)) : bytes;
+}
+
+/** The same, for a file in which every character matters. */
+export function readExactTextFile(path: string, use: FileUse): Result<string, string> {
+  const bytes = readBytes(path, use);
+  if (!bytes.ok) return bytes;
+  const decoded = decodeExactly(bytes.value);
+  return decoded.ok ? success(decoded.value.text) : failure(`${path}: it ${legacyFix}`);
+}
+
+function readBytes(path: string, use: FileUse): Result<Buffer, string> {
   let bytes: Buffer;
   try {
     bytes = readUpTo(path, LIMITS.configBytesMax);
@@ -51,7 +64,7 @@ export function readTextFile(path: string, use: FileUse): Result<string, string>
         `name a file of ${use.content} with ${use.flag}`,
     );
   }
-  return success(decodeText(bytes));
+  return success(bytes);
 }
 
 function describeReadError(code: string, { flag, createHint }: FileUse): string {

@@ -4,8 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { ServiceValues } from '@hearsay/common/options/service-options';
-import { legacyFix } from '@hearsay/runtime/files/text-encoding';
-import { type FileUse, readTextFile } from '@hearsay/runtime/files/text-file';
+import { type FileUse, readExactTextFile } from '@hearsay/runtime/files/text-file';
 import { isWeakPassword, secretHint } from '@hearsay/runtime/keys/secrets';
 import { listenAt } from '@hearsay/runtime/listen-at';
 import type { Machine } from '@hearsay/runtime/machine';
@@ -42,12 +41,11 @@ export function redisPasswordOf(
     const risk = `anyone who can reach ${host} could publish and subscribe through --redis`;
     throw new StartError('INVALID_OPTION', `${risk}: add --redis-password-file`);
   }
-  const text = valueOrThrow(readTextFile(path, passwordUse), 'INVALID_FILE').trim();
+  const text = valueOrThrow(readExactTextFile(path, passwordUse), 'INVALID_FILE').trim();
   if (text === '' || /[\r\n]/.test(text)) {
     const cause = text === '' ? 'it is empty' : 'it has several lines';
     throw new StartError('INVALID_FILE', `${path}: ${cause}: write one line with the password`);
   }
-  if (text.includes('\ufffd')) throw new StartError('INVALID_FILE', `${path}: it ${legacyFix}`);
   if (isWeakPassword(text)) {
     const risk = 'this short or regular password could be guessed, and it opens the whole network';
     warn(`${path}: ${risk}: ${secretHint()}`, 'CREDENTIALS');

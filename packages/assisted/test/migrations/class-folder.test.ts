@@ -5,6 +5,7 @@ import { readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { courseMethod } from '@hearsay/grader/class/course-method';
 import type { ClassUpgrade } from '@hearsay/grader/class/grade-class';
+import { gradingHashOf } from '@hearsay/grader/class/grading-hash';
 import { rowOf } from '@hearsay/grader/class/marks-table';
 import { classUpgrade, courseUpgrade } from '@hearsay/grader/class/migrations/class-folder';
 import {
@@ -39,12 +40,16 @@ function byStages() {
   return { method: courseMethod(course), upgrade: courseUpgrade(course) };
 }
 
+function setupOf({ method }: PrepareOptions) {
+  return { rubric: { title: 'Ours', items: [] }, method, corrections: new Map() };
+}
+
 /** The only submission of a class, after the upgrade of the class's folder. */
 async function upgraded(options: PrepareOptions & { readonly upgrade: ClassUpgrade }) {
   const [submission] = findSubmissions(options.folder, options.out);
   if (submission === undefined) throw new Error('the class cannot be read');
   const prepared = await prepareSubmission(submission, options);
-  await options.upgrade([prepared], options);
+  await options.upgrade([prepared], { ...options, setup: setupOf(options) });
   return prepared;
 }
 
@@ -82,6 +87,18 @@ test.each([
   saveGrading(join(out, 'reports', old), { runHash, trouble: null, graded });
   expect((await upgraded(options)).saved?.graded?.tookMs).toBe(1);
   expect(readdirSync(join(out, 'reports'))).toEqual([first.folderName]);
+});
+
+test('points that an earlier version has saved stay valid, and their report is due', async () => {
+  const folder = folderWith({ 'Ann/seed.py': 'x' });
+  const options = { folder, out: join(folder, 'out'), ...byScenarios([]) };
+  const { runnable, reportFolder } = await upgraded(options);
+  if (!runnable.ok) throw new Error('it cannot be run');
+  const hashOf = (version?: number) => gradingHashOf('Ann', setupOf(options), version);
+  const graded = { tookMs: 1, weightHash: hashOf(6), row: rowOf(sampleGrade()) };
+  saveGrading(reportFolder, { runHash: runnable.value.runHash, trouble: null, graded });
+  const { saved } = await upgraded(options);
+  expect(saved?.graded).toMatchObject({ weightHash: hashOf(), isReportOutdated: true });
 });
 
 test.each([

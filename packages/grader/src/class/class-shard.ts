@@ -20,6 +20,7 @@ import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js
 import { updateGrade } from './grade-submission.js';
 import type { ClassFacts, HandInFacts } from './hand-in-facts.js';
 import type { ClassRow } from './marks-table.js';
+import { upgradePoints } from './migrations/former-points.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { loadSavedGrading } from './saved-grading.js';
 import { type FoundShards, type ShardFile, writeShardFile } from './shard-file.js';
@@ -159,7 +160,8 @@ export async function mergeClass(
     }
     const reportFolder = join(out, 'reports', one.folderName);
     const runnable = withSubmissionFolder(one.runnable, (path) => resolve(out, path));
-    const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value.runHash) : undefined;
+    const stored = runnable.ok ? loadSavedGrading(reportFolder, runnable.value.runHash) : undefined;
+    const saved = upgradePoints(stored, one.student, setup);
     const updated =
       runnable.ok && saved
         ? await updateGrade({ ...one, reportFolder }, runnable.value, setup, saved)

@@ -37,7 +37,7 @@ import { findSubmissions } from './uploads/find-submissions.js';
 /** Brings the results in a class's folder into today's format, and updates each `saved`. */
 export type ClassUpgrade = (
   submissions: readonly PreparedSubmission[],
-  folders: Pick<PrepareOptions, 'folder' | 'out'>,
+  options: Pick<ClassOptions, 'folder' | 'out' | 'setup'>,
 ) => Promise<void>;
 
 /** A class and how it is graded. */

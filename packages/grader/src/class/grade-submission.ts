@@ -16,7 +16,6 @@ import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-set
 import type { OverviewOptions } from './class-overview.js';
 import { gradingHashOf } from './grading-hash.js';
 import { rowOf } from './marks-table.js';
-import { hasSamePoints } from './migrations/former-points.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { loadReports, type SavedGrading, saveGrading, saveReports } from './saved-grading.js';
 import { withCopyWarnings } from './solution-copies.js';
@@ -114,16 +113,17 @@ export async function updateGrade(
 ): Promise<SavedGrading> {
   const { graded, ...rest } = saved;
   if (graded === undefined) return saved;
-  const { isDraft = false } = graded;
+  const { tookMs, isDraft = false } = graded;
   const setup = isDraft ? asDraft(given) : given;
   const weightHash = gradingHashOf(student, setup);
-  if (graded.weightHash === weightHash) return saved;
-  const fallback = hasSamePoints(graded.weightHash, student, setup) ? saved : rest;
+  const hasSamePoints = graded.weightHash === weightHash;
+  if (hasSamePoints && !graded.isReportOutdated) return saved;
+  const fallback = hasSamePoints ? saved : rest;
   try {
     const reports = await loadReports(reportFolder);
     const { grade, page } = gradeAndWrite(student, setup, program, reports, reportFolder);
     if (!page.ok) return fallback;
-    const updated = { ...rest, graded: { ...graded, weightHash, row: rowOf(grade), isDraft } };
+    const updated = { ...rest, graded: { tookMs, weightHash, row: rowOf(grade), isDraft } };
     saveGrading(reportFolder, updated);
     return updated;
   } catch {

@@ -42,6 +42,8 @@ export interface SavedGrading {
     readonly tookMs: number;
     /** {@link jsonHash} of everything that determines the points for the verdicts. */
     readonly weightHash: string;
+    /** Whether the report must be written again, although the points still hold. */
+    readonly isReportOutdated?: true;
     /** Whether failures were not confirmed; it is replaced when the class is graded for good. */
     readonly isDraft?: boolean;
     readonly row: ClassRow;

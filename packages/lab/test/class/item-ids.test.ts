@@ -10,7 +10,8 @@ import { classPage } from '@hearsay/grader/class/class-page';
 import { type ClassShard, mergeClass } from '@hearsay/grader/class/class-shard';
 import { updateGrade } from '@hearsay/grader/class/grade-submission';
 import { rowOf } from '@hearsay/grader/class/marks-table';
-import { jsonHash } from '@hearsay/grader/class/saved-grading';
+import { upgradePoints } from '@hearsay/grader/class/migrations/former-points';
+import { jsonHash, type SavedGrading } from '@hearsay/grader/class/saved-grading';
 import type { FoundShards } from '@hearsay/grader/class/shard-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
 import { gradeOf } from '@hearsay/grader/grade/grade';
@@ -203,14 +204,10 @@ test.each([5, 6])(
     const ann = { student: 'Ann', reportFolder: folderWith({}) };
     const program = { adapter: samplePlayed().adapter, submission: ann.reportFolder };
     const setup = { rubric, method, corrections: new Map([['Ann', new Map([[union, seen]])]]) };
-    expect(await updateGrade(ann, program, setup, saved)).toBe(saved);
-    const changed = await updateGrade(
-      ann,
-      program,
-      { rubric, method, corrections: new Map() },
-      saved,
-    );
-    expect(changed.graded).toBeUndefined();
+    const opened = (one: typeof setup) =>
+      updateGrade(ann, program, one, upgradePoints(saved, 'Ann', one) as SavedGrading);
+    expect((await opened(setup)).graded?.row).toBe(graded.row);
+    expect((await opened({ ...setup, corrections: new Map() })).graded).toBeUndefined();
   },
 );
 

@@ -1,6 +1,6 @@
 /**
  * Upgrades the results in a class's folder, once its submissions are unpacked. Each result that
- * belongs to an unchanged submission gets today's folder name and today's `runHash`. All other
+ * belongs to an unchanged submission gets today's folder name and today's hashes. All other
  * results stay as they are.
  */
 
@@ -14,6 +14,7 @@ import type { PreparedSubmission } from '../prepared-submission.js';
 import { readSavedGrading, saveGrading } from '../saved-grading.js';
 import { keepResultsOfEditedStage } from './edited-stage.js';
 import { formerFoldersIn } from './former-folders.js';
+import { upgradePoints } from './former-points.js';
 import { formerContentHash } from './linked-libraries.js';
 import { migrateStageResults } from './stage-hashes.js';
 
@@ -22,7 +23,7 @@ export type FormerRunHashes = (content: string, program: GradedProgram) => reado
 
 /** @param course undefined for a rubric of scenarios. */
 export function classUpgrade(formerRunHashes: FormerRunHashes, course?: Course): ClassUpgrade {
-  return async (submissions, { folder, out }) => {
+  return async (submissions, { folder, out, setup }) => {
     const formerFoldersOf = formerFoldersIn(folder, out);
     for (const one of submissions) {
       try {
@@ -33,6 +34,7 @@ export function classUpgrade(formerRunHashes: FormerRunHashes, course?: Course):
       }
     }
     if (course !== undefined) await keepResultsOfEditedStage(submissions, course);
+    for (const one of submissions) one.saved = upgradePoints(one.saved, one.student, setup);
   };
 }
 

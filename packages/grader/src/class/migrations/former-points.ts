@@ -4,12 +4,28 @@
  */
 
 import { withoutAddedExpectations } from '../../grade/migrations/added-expectations.js';
-import type { GradingSetup } from '../../report/grading-setup.js';
+import { asDraft, type GradingSetup } from '../../report/grading-setup.js';
 import { gradingHashOf, gradingVersion } from '../grading-hash.js';
+import type { SavedGrading } from '../saved-grading.js';
 
 const samePointsVersions = [5, 6, 7, 8, 9, gradingVersion];
 
-export function hasSamePoints(weightHash: string, student: string, setup: GradingSetup): boolean {
+/** Gives such a grade today's hash, and notes that its report must be written again. */
+export function upgradePoints(
+  saved: SavedGrading | undefined,
+  student: string,
+  given: GradingSetup,
+): SavedGrading | undefined {
+  if (saved?.graded === undefined) return saved;
+  const { graded } = saved;
+  const setup = graded.isDraft ? asDraft(given) : given;
+  const weightHash = gradingHashOf(student, setup);
+  if (graded.weightHash === weightHash || !hasSamePoints(graded.weightHash, student, setup))
+    return saved;
+  return { ...saved, graded: { ...graded, weightHash, isReportOutdated: true } };
+}
+
+function hasSamePoints(weightHash: string, student: string, setup: GradingSetup): boolean {
   const released = { ...setup, rubric: withoutAddedExpectations(setup.rubric) };
   return [setup, released, withFormerTitles(released)].some((worded) =>
     samePointsVersions.some((version) => weightHash === gradingHashOf(student, worded, version)),

@@ -265,7 +265,7 @@ export class MessagingService implements Service {
       this.context.life.recordConnections();
       this.catchUp.neighborAnswered(neighbor);
     }
-    if (change === 'removed') this.catchUp.neighborRemoved(neighbor);
+    if (change === 'added') this.members.neighborSeen(neighbor, 'alive');
     if (!isAnswer || !links.isActive) this.catchUp.changed();
     if (!isAnswer) this.topicLists.checkNeedsSoon();
     const hasEnded = change === 'disconnected' || change === 'removed';
@@ -279,8 +279,10 @@ export class MessagingService implements Service {
       case 'disconnected':
         return links.disconnected(neighbor);
       case 'dead':
+        if (!this.classic.has(neighbor)) this.streams.absent.neighborDied(neighbor);
+        return this.members.neighborSeen(neighbor, change);
       case 'left':
-        return this.members.neighborGone(neighbor, change);
+        return this.members.neighborSeen(neighbor, change);
       case 'removed':
         links.disconnected(neighbor);
         this.removePartner(neighbor);

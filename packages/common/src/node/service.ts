@@ -112,11 +112,6 @@ export interface Neighborhood {
   ids(): Iterable<NodeId>;
   /** Whether the peer waits for its first lists, or for the answer to a connect request. */
   isJoining(): boolean;
-  /**
-   * Whether seeds, contacts or the member list name a peer that is no neighbor, and is not known to
-   * have ended. A peer that knows none also expects others while it cannot ask for them.
-   */
-  expectsOthers(except: ReadonlySet<NodeId>): boolean;
   /** Why a peer without neighbors cannot take itself for the first member, if it cannot. */
   whyNotFirst(): string | undefined;
   /** Whether no process listens at any contact, nor at any seed that has failed. */

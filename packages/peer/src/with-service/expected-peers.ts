@@ -2,20 +2,19 @@
 
 import type { NodeId } from '@hearsay/common/address';
 import { sharedAddressRemedy } from '@hearsay/common/reasons';
-import type { Agent } from '@hearsay/service/agent';
-import { isLive } from '@hearsay/service/members/member-entry';
+import type { MessagingService } from '@hearsay/service/service';
 import { failureAt } from '../liveness/refusals.js';
 import type { Peer } from '../peer.js';
 import type { UnusableNames } from './unusable-names.js';
 
-type PeerWithAgent = Peer & {
-  readonly agent: Agent;
+type PeerWithService = Peer & {
+  readonly service: MessagingService;
   readonly unusableNames: UnusableNames;
   readonly siblings: readonly NodeId[];
 };
 
 /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
-export function whyNotFirst(peer: PeerWithAgent): string | undefined {
+export function whyNotFirst(peer: PeerWithService): string | undefined {
   const { isJoining, registeredSeeds, needed = 0, contacts } = peer.discovery;
   if (isJoining === true) return 'this peer is still looking for other peers';
   const registered = registeredSeeds.length;
@@ -25,7 +24,7 @@ export function whyNotFirst(peer: PeerWithAgent): string | undefined {
     return 'this peer has no neighbor, and the name server has not answered';
   const { problem } = peer.unusableNames;
   if (problem !== undefined) return `this peer has no neighbor, and ${problem}`;
-  const [expected] = withoutEnded(peer, contactsOf(peer));
+  const [expected] = peer.service.members.withoutEnded(contactsOf(peer));
   if (expected === undefined) return undefined;
   const failure = peer.context.connectFailures.get(expected) ?? 'no answer';
   const why = 'this peer has no neighbor, and cannot connect to a peer that it expects';
@@ -33,21 +32,7 @@ export function whyNotFirst(peer: PeerWithAgent): string | undefined {
   return `${why} (${failure}): if two peers have one address, ${sharedAddressRemedy}`;
 }
 
-export function expectsOthers(peer: PeerWithAgent, except: ReadonlySet<NodeId>): boolean {
-  const { agent, context } = peer;
-  const present = new Set([
-    context.selfId,
-    ...except,
-    ...agent.neighbors().map(({ address }) => address),
-  ]);
-  const members = agent.members().map(({ address }) => address);
-  if (members.length === 1 && present.size === 1) return whyNotFirst(peer) !== undefined;
-  // Once a peer has met its network, it no longer waits for contacts that are not running.
-  const contacts = contactsOf(peer).filter((id) => failureAt(context, id) !== 'refused');
-  return withoutEnded(peer, [...contacts, ...members]).some((id) => !present.has(id));
-}
-
-export function areAllDown(peer: PeerWithAgent): boolean {
+export function areAllDown(peer: PeerWithService): boolean {
   const { isJoining, contacts } = peer.discovery;
   if (isJoining === true || contacts?.isAnswered === false) return false;
   if (peer.unusableNames.problem !== undefined) return false;
@@ -56,20 +41,10 @@ export function areAllDown(peer: PeerWithAgent): boolean {
 }
 
 /** A way stands for the peer behind it, and a worker of this host may be gone for good. */
-export function contactsOf({ discovery, context, siblings }: PeerWithAgent): readonly NodeId[] {
+export function contactsOf({ discovery, context, siblings }: PeerWithService): readonly NodeId[] {
   const ids = discovery.contacts?.ids ?? discovery.knownPeers;
   const { ways, selfId } = context;
   if (ways.size + siblings.length === 0) return ids;
   const isGone = (id: NodeId) => siblings.includes(id) && failureAt(context, id) === 'refused';
   return ids.map((id) => ways.get(id)?.peer ?? id).filter((id) => id !== selfId && !isGone(id));
-}
-
-/** A dead member may be alive behind a partition, unless its machine refuses connections. */
-function withoutEnded({ agent, context }: PeerWithAgent, ids: readonly NodeId[]): NodeId[] {
-  const ended = new Set<NodeId>();
-  for (const { address, status } of agent.members()) {
-    const isRefused = failureAt(context, address) === 'refused';
-    if (status === 'left' || (isRefused && !isLive(status))) ended.add(address);
-  }
-  return ids.filter((id) => !ended.has(id));
 }

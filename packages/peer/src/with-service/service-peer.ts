@@ -14,7 +14,7 @@ import { Peer } from '../peer.js';
 import type { PeerOptions } from '../peer-options.js';
 import { type PeerStart, preparePeer } from '../prepare-peer.js';
 import type { PeerValues } from '../settings/options.js';
-import { areAllDown, contactsOf, expectsOthers, whyNotFirst } from './expected-peers.js';
+import { areAllDown, contactsOf, whyNotFirst } from './expected-peers.js';
 import { PeerFlood } from './peer-flood.js';
 import { UnusableNames } from './unusable-names.js';
 
@@ -52,7 +52,6 @@ export class ServicePeer extends Peer {
         list: () => neighbors.list(),
         ids: () => gossip.targets.ids(),
         isJoining: () => discovery.isJoining === true || neighbors.isConnecting,
-        expectsOthers: (except) => expectsOthers(this, except),
         whyNotFirst: () => whyNotFirst(this),
         areAllDown: () => areAllDown(this),
         contacts: () => contactsOf(this),

@@ -158,19 +158,15 @@ export class Handover {
   private get mayRelyOnLines(): boolean {
     const { context, classic } = this;
     const hasSentOnlyGossip = context.counts.published === 0;
-    return classic.isAnyAnswering && hasSentOnlyGossip && !this.mayGetLink([]);
+    const isAnyLost = this.streams.absent.awaited.length > 0;
+    return classic.isAnyAnswering && hasSentOnlyGossip && !isAnyLost && !this.mayGetLink;
   }
 
-  /** Whether a link may still open, apart from one to these members. */
-  private mayGetLink(except: readonly NodeId[]): boolean {
-    const { context, streams, classic } = this;
-    if (classic.undecided().length > 0) return true;
-    if (streams.members.lostWithoutRecord().some((id) => !except.includes(id))) return true;
-    // Otherwise `expectsOthers` knows. But it counts a classic one as a member that is present.
-    if (!classic.isAnyAnswering) return false;
-    return (
-      context.neighbors.isJoining() || streams.absent.awaited.some(([id]) => !except.includes(id))
-    );
+  /** Whether a link may be about to open. A classic neighbor does not end the search for one. */
+  private get mayGetLink(): boolean {
+    const { context, classic } = this;
+    const isSearching = classic.isAnyAnswering && context.neighbors.isJoining();
+    return isSearching || classic.undecided().length > 0;
   }
 
   /** This peer's own stream, and the wanted ones of others. */
@@ -267,13 +263,11 @@ export class Handover {
   }
 
   private get heirs(): Heirs {
-    const { context, streams } = this;
+    const { absent, senders } = this.streams;
     const expectsBesides = (addresses: readonly NodeId[]) =>
-      this.mayGetLink(addresses) ||
-      context.neighbors.expectsOthers(new Set([...this.closingMembers.addresses, ...addresses]));
-    const { absent } = streams;
+      this.mayGetLink || absent.areAnyBesides([...this.closingMembers.addresses, ...addresses]);
     return {
-      staying: streams.senders.staying,
+      staying: senders.staying,
       isAnyAbsent: expectsBesides([]),
       absent,
       expectsBesides,

@@ -4,7 +4,6 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
-import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Neighbor } from '@hearsay/common/node/service';
 import type { ServiceContext } from '../context.js';
@@ -45,8 +44,6 @@ interface UsedMaps {
 export class CatchUp {
   /** Invariant: this is a result of the pure functions in readiness.ts, and is never edited. */
   private readiness = atStart;
-  /** The connection to such a peer has cleared its failures, but it is not an untried contact. */
-  private readonly formerNeighbors: BoundedMap<NodeId, true>;
   /** The member list of a closing neighbor may name live members that no neighbor can reach. */
   private hasMetClosing = false;
   private readonly levels = new WeakMap<Link, Levels>();
@@ -73,7 +70,6 @@ export class CatchUp {
     private readonly usedMaps: () => UsedMaps | undefined,
   ) {
     this.startMs = this.nowMs;
-    this.formerNeighbors = new BoundedMap(context.peer.limits.countedNeighborsMax);
     context.turn.define(steps.readiness, () => this.flush());
     links.listeners.push({ activated: () => this.changed() });
   }
@@ -106,7 +102,7 @@ export class CatchUp {
     if (links.open.size > 0 || !this.hasAllLinks) return reason;
     // A peer may have taken itself for the first member before its contacts were known.
     const [neighbor] = context.neighbors.ids();
-    const hasHadNeighbor = neighbor !== undefined || this.formerNeighbors.size > 0;
+    const hasHadNeighbor = neighbor !== undefined || this.members.hasMetAny;
     const isUntouched = !hasHadNeighbor && maps?.copy.replica.sum === 0;
     const problem = isUntouched ? context.neighbors.whyNotFirst() : undefined;
     if (problem !== undefined) return problem;
@@ -146,10 +142,6 @@ export class CatchUp {
   mapsStarted(): void {
     this.apply('maps started');
     this.changed();
-  }
-
-  neighborRemoved({ id }: Neighbor): void {
-    this.formerNeighbors.setNewest(id, true);
   }
 
   neighborCloses(): void {
@@ -227,7 +219,8 @@ export class CatchUp {
       return neighbors.get(id) || status === 'left' || (isLive(status) && !this.hasMetClosing);
     };
     const absent = contacts.filter((id) => !isReached(id));
-    const isSilent = (id: NodeId) => neighbors.isJoining() || this.formerNeighbors.has(id);
+    // The connection to a former neighbor has cleared its failures, but it is not untried.
+    const isSilent = (id: NodeId) => neighbors.isJoining() || this.members.hasMet(id);
     return {
       nowMs,
       startMs,

@@ -19,9 +19,9 @@ import { MemberList, type MemberListOptions } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 import { UnreachedMembers } from './unreached-members.js';
 
-interface FormerNeighbor {
-  readonly status: 'dead' | 'left';
-  readonly isClassic: boolean;
+/** What this peer has last seen of a neighbor. */
+interface Sighting {
+  readonly status: 'alive' | 'dead' | 'left';
   readonly sinceMs: number;
 }
 
@@ -31,14 +31,15 @@ export class Members {
   readonly unreached: UnreachedMembers;
   readonly distantSuspects: DistantSuspects;
   private readonly probes: MemberProbes;
-  private readonly gone: BoundedMap<NodeId, FormerNeighbor>;
+  /** The present and the former neighbors. */
+  private readonly sightings: BoundedMap<NodeId, Sighting>;
 
   constructor(
     private readonly context: ServiceContext,
     links: Links,
     options: Pick<MemberListOptions, 'profile' | 'describeTopics' | 'onActivated'>,
   ) {
-    this.gone = new BoundedMap(context.peer.limits.removedPeersMax);
+    this.sightings = new BoundedMap(context.peer.limits.removedPeersMax);
     const start = () => {
       options.onActivated();
       this.probes.start();
@@ -95,9 +96,9 @@ export class Members {
     const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
     const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
     return others.map((address) => {
-      const gone = this.gone.get(address);
-      const isGone = gone !== undefined && runtime.monotonicMs() < gone.sinceMs + twoListsMs;
-      const status = isGone && !this.context.neighbors.get(address) ? gone.status : 'alive';
+      const seen = this.sightings.get(address);
+      const isRecent = seen !== undefined && runtime.monotonicMs() < seen.sinceMs + twoListsMs;
+      const status = isRecent ? seen.status : 'alive';
       return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
     });
   }
@@ -117,7 +118,26 @@ export class Members {
     const entry = this.list.entries.get(address);
     const isReplaced = entry && (entry.identity === 'replaced' || entry.claim.profile.run !== run);
     const isRefused = this.context.neighbors.failureAt(address) === 'refused';
-    return !isReplaced && entry?.status !== 'left' && !isRefused;
+    const { status } = entry ?? this.sightings.get(address) ?? {};
+    return !isReplaced && status !== 'left' && !isRefused;
+  }
+
+  /** A dead member may be alive behind a partition, unless its machine refuses connections. */
+  withoutEnded(addresses: readonly NodeId[]): NodeId[] {
+    const ended = new Set<NodeId>();
+    for (const { address, status } of this.all()) {
+      const isRefused = this.context.neighbors.failureAt(address) === 'refused';
+      if (status === 'left' || (isRefused && !isLive(status))) ended.add(address);
+    }
+    return addresses.filter((address) => !ended.has(address));
+  }
+
+  hasMet(address: NodeId): boolean {
+    return this.sightings.has(address);
+  }
+
+  get hasMetAny(): boolean {
+    return this.sightings.size > 0;
   }
 
   /** Selects members by their status and profile. The result may include this peer. */
@@ -147,24 +167,9 @@ export class Members {
     this.context.life.whenSettled(callback);
   }
 
-  neighborGone({ id, kind }: Neighbor, status: 'dead' | 'left'): void {
-    const sinceMs = this.context.peer.runtime.monotonicMs();
-    this.gone.setNewest(id, { status, isClassic: kind === 'classic', sinceMs });
+  neighborSeen({ id }: Neighbor, status: Sighting['status']): void {
+    this.sightings.setNewest(id, { status, sinceMs: this.context.peer.runtime.monotonicMs() });
     if (status === 'dead') this.list.neighborStruckOut(id);
-  }
-
-  /**
-   * The neighbors that were given up before their record came. Like a dead member, each may be
-   * alive behind a partition.
-   */
-  lostWithoutRecord(): NodeId[] {
-    const { neighbors, peer } = this.context;
-    const oldestMs = peer.runtime.monotonicMs() - peer.limits.formerMemberMs;
-    return [...this.gone]
-      .filter(([, one]) => one.status === 'dead' && !one.isClassic && one.sinceMs > oldestMs)
-      .map(([id]) => id)
-      .filter((id) => !this.list.entries.has(id) && !neighbors.get(id))
-      .filter((id) => this.mayStillRun(id, undefined));
   }
 
   resetAfterPause(): void {

@@ -1,7 +1,12 @@
-/** The members that have no link to this peer, and how far each has acknowledged the streams. */
+/**
+ * Says who may still run without a link to this peer, and how far each of them has acknowledged the
+ * streams. A peer that is lost counts whether or not its member record has come.
+ */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { Neighbor } from '@hearsay/common/node/service';
 import { clockOffsetOf } from '../clock.js';
+import type { ServiceContext } from '../context.js';
 import type { HostContext } from '../host-context.js';
 import { Holdings } from '../link/holdings.js';
 import type { Departed, Links } from '../link/links.js';
@@ -14,12 +19,38 @@ export class AbsentMembers {
   private flushedMs = Number.NEGATIVE_INFINITY;
   /** The live members without a link, as of a revision of the member list and the links. */
   private unconnected = { revision: -1, addresses: [] as NodeId[] };
+  private readonly peer: HostContext;
 
   constructor(
-    private readonly peer: HostContext,
+    private readonly context: ServiceContext,
     private readonly members: Members,
     private readonly links: Links,
-  ) {}
+  ) {
+    this.peer = context.peer;
+  }
+
+  /**
+   * Whether a peer may run that is neither a neighbor nor among these. A peer that knows no other
+   * also expects some while it cannot ask for them.
+   */
+  areAnyBesides(except: Iterable<NodeId> = []): boolean {
+    const { members, peer } = this;
+    const { neighbors } = this.context;
+    const present = new Set([peer.selfId, ...except, ...neighbors.ids()]);
+    // Map entries never expire, so a lost peer counts for as long as the list keeps a dead one.
+    const lost = this.lostWithin(peer.limits.formerMemberMs).map(([id]) => id);
+    const known = [...members.all().map(({ address }) => address), ...lost];
+    if (known.length === 1 && present.size === 1) return neighbors.whyNotFirst() !== undefined;
+    // Once a peer has met its network, it no longer waits for contacts that are not running.
+    const contacts = neighbors.contacts().filter((id) => neighbors.failureAt(id) !== 'refused');
+    return members.withoutEnded([...contacts, ...known]).some((id) => !present.has(id));
+  }
+
+  /** A neighbor can be given up before it has had a link. */
+  neighborDied(neighbor: Neighbor): void {
+    if (neighbor.kind !== 'classic' && !this.context.closing.has(neighbor))
+      this.addLost(neighbor.id, 0);
+  }
 
   flushed(): void {
     this.flushedMs = this.peer.runtime.monotonicMs();
@@ -32,26 +63,30 @@ export class AbsentMembers {
   }
 
   named(awaited: Hello['awaited'] = []): void {
-    const { runtime, selfId, limits } = this.peer;
-    for (const [id, forMs] of awaited) {
-      const isNews = id !== selfId && !this.links.departed.has(id) && !this.links.to(id);
-      if (!isNews || this.links.departed.size >= limits.absentHoldersMax) continue;
-      const sinceMs = runtime.monotonicMs() - forMs;
-      this.links.departed.set(id, {
-        holdings: new Holdings(),
-        run: this.members.runAt(id),
-        sinceMs,
-      });
-    }
+    const { selfId, limits } = this.peer;
+    for (const [id, forMs] of awaited)
+      if (id !== selfId && this.links.departed.size < limits.absentHoldersMax)
+        this.addLost(id, forMs);
+  }
+
+  private addLost(id: NodeId, forMs: number): void {
+    const { links, members } = this;
+    if (links.departed.has(id) || links.to(id)) return;
+    const sinceMs = this.peer.runtime.monotonicMs() - forMs;
+    links.departed.set(id, { holdings: new Holdings(), run: members.runAt(id), sinceMs });
   }
 
   /** A dead member counts until the messages that it has missed begin to expire. */
   private stillLost(): [NodeId, Departed][] {
-    const { members, peer, flushedMs } = this;
-    const oldestMs = peer.runtime.monotonicMs() - peer.settings.retentionMs;
+    const { runtime, settings } = this.peer;
+    const hasFlushed = runtime.monotonicMs() - this.flushedMs < settings.retentionMs;
+    return this.lostWithin(hasFlushed ? Infinity : settings.retentionMs);
+  }
+
+  private lostWithin(ms: number): [NodeId, Departed][] {
+    const oldestMs = this.peer.runtime.monotonicMs() - ms;
     return [...this.links.departed].filter(
-      ([id, { run, sinceMs }]) =>
-        Math.max(sinceMs, flushedMs) > oldestMs && members.mayStillRun(id, run),
+      ([id, { run, sinceMs }]) => sinceMs > oldestMs && this.members.mayStillRun(id, run),
     );
   }
 
@@ -99,9 +134,7 @@ export class AbsentMembers {
 
   /** The last message that each lost member has acknowledged, unless its process has ended. */
   positionsIn(stream: Stream): number[] {
-    return [...this.links.departed]
-      .filter(([id, { run }]) => this.members.mayStillRun(id, run))
-      .map(([, { holdings }]) => holdings.streams.get(stream)?.last ?? 0);
+    return this.lostWithin(Infinity).map(([, one]) => one.holdings.streams.get(stream)?.last ?? 0);
   }
 
   /** The members that have acknowledged a message. */

@@ -8,6 +8,7 @@
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ServiceContext } from '../context.js';
 import type { Links } from '../link/links.js';
+import type { AbsentMembers } from './absent-members.js';
 import { linkToAuthorOf } from './authors.js';
 import type { Sender } from './sender.js';
 import type { Senders } from './senders.js';
@@ -22,6 +23,7 @@ export class Retirement {
     private readonly links: Links,
     private readonly senders: Senders,
     private readonly table: StreamTable,
+    private readonly absent: AbsentMembers,
   ) {
     this.timer = context.peer.timers.create(() => this.check());
   }
@@ -37,7 +39,7 @@ export class Retirement {
     const senders = this.senders.all;
     const ended = this.table.active().filter(({ stream }) => !linkToAuthorOf(this.links, stream));
     if (ended.length === 0 || isClosing || senders.length !== [...neighbors.ids()].length) return;
-    if (neighbors.expectsOthers(new Set())) return;
+    if (this.absent.areAnyBesides()) return;
     for (const known of ended) {
       if (!isComplete(known, senders)) continue;
       this.table.retire(known);

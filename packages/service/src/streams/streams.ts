@@ -145,7 +145,7 @@ export class Streams {
     this.members = members;
     this.topicLists = topicLists;
     this.senders = new Senders(service);
-    this.absent = new AbsentMembers(peer, members, links);
+    this.absent = new AbsentMembers(service, members, links);
     this.startTime = new StartTime(peer.runtime);
     this.startMs = this.startTime.ms;
     this.retention = new Retention(
@@ -190,7 +190,7 @@ export class Streams {
       sources,
       retention,
     };
-    this.retirement = new Retirement(service, links, senders, table);
+    this.retirement = new Retirement(service, links, senders, table, absent);
     links.listeners.push({
       opened: (link) => this.linkOpened(link),
       closed: (link) => this.linkClosed(link),

@@ -20,7 +20,7 @@ test('only the writes into a partition are unconfirmed, until it heals', () => {
   const left = cluster.maps(1).handOver();
   cluster.write(1, ['c'], 2);
   expect([left(), cluster.maps(2).handOver()()]).toEqual([1, 0]);
-  expect(cluster.serviceAt(1).context.neighbors.expectsOthers(new Set())).toBe(true);
+  expect(cluster.serviceAt(1).streams.absent.areAnyBesides()).toBe(true);
   cluster.heal().wait(60_000);
   expect(left()).toBe(0);
 });
@@ -33,7 +33,7 @@ test.each<[string, (cluster: MapCluster) => void]>([
   end(cluster);
   const left = cluster.wait(20_000).maps(2).handOver();
   expect(left()).toBe(2);
-  expect(cluster.serviceAt(2).context.neighbors.expectsOthers(new Set())).toBe(false);
+  expect(cluster.serviceAt(2).streams.absent.areAnyBesides()).toBe(false);
   cluster.start(3, [2]).wait(100);
   expect(left()).toBe(0);
 });

@@ -522,7 +522,9 @@ export class Source {
     return this.suppliers.values().find(isUntriedAuthor) ?? best;
   }
 
+  /** The bytes from a source that lacks the next message belong to other streams. */
   private mayBeSending(source: Supplier): boolean {
+    if (this.lacksNext(source) && this.ranked().some((one) => !this.lacksNext(one))) return false;
     const hasMore = this.isAhead(source) || source.isAuthor;
     return hasMore && this.state.kind !== 'interrupted';
   }

@@ -169,7 +169,8 @@ export class Intake {
   private store(stream: Stream, arrived: Arrived, start: number): Stored | undefined {
     const { keeper, retention } = this.parts;
     const { log } = stream;
-    const { batch, bytes, arrivedMs, publishedMs, refusals, passed } = arrived;
+    const { batch, bytes, arrivedMs, refusals, passed } = arrived;
+    const publishedMs = stream.ages.publishedMsOf(arrived);
     const { last, header } = batch;
     const topics = topicsOf(batch, start);
     if (passed) return void log.pass(passed, countsOf({ topics, first: log.next, last }));

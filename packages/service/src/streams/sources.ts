@@ -17,8 +17,9 @@ export class Sources {
     private readonly absent: AbsentMembers,
   ) {}
 
-  noteOf(stream: Stream, link: Link): Note {
-    const source = this.known.get(stream.key)?.source;
+  /** @param due may have been forgotten and opened again, and must not take back a newer note. */
+  noteOf(due: Stream, link: Link): Note {
+    const { stream = due, source } = this.known.get(due.key) ?? {};
     // A source skips the messages that a note names, which would end a backfill.
     if (source?.olderFrom(link)) return [stream.key, stream.log.first, 0, false];
     return stream.noteOf(source?.current === undefined && stream.kind !== 'own');

@@ -246,7 +246,7 @@ export class Handover {
     const { startMs } = this.closing as Wait;
     const hasWaited = this.nowMs - startMs >= context.peer.limits.stallMs;
     const isSilent = ({ link }: Sender) =>
-      hasWaited && this.closingMembers.hasAnswered(link) === false;
+      (hasWaited || !link.neighbor.isAnswering) && this.closingMembers.hasAnswered(link) === false;
     if (!streams.senders.staying.every(isSilent)) return;
     const { heirs } = this;
     // Even for expired messages, this peer may be the only one that can tell of the gap.

@@ -104,10 +104,11 @@ export class StreamHandover {
     return isWanted && staying.some((one) => one.isBackfilling(this.stream));
   }
 
-  /** Counts the messages of which an absent member may hear nothing, if no neighbor stays. */
+  /** Counts the messages of which a member may hear nothing, if no neighbor answers. */
   doubtfulCount(heirs: Heirs): number {
     const { stream, first, last } = this;
-    if (last === 0 || !this.isLacked(heirs)) return 0;
+    const isAnyBehind = heirs.staying.some((one) => this.lastAt(one) < last);
+    if (last === 0 || !(isAnyBehind || this.isLacked(heirs))) return 0;
     // A member that was never a neighbor has no position, so at least the last message is in doubt.
     return last - Math.min(first - 1, last - 1, ...heirs.absent.positionsIn(stream));
   }

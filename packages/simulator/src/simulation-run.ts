@@ -267,7 +267,12 @@ export class SimulationRun {
     if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
     else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
     // In a mesh, a gap waits for as long as a vanished author may return with its messages.
-    const hasVanished = this.faults.some((one) => one.kind === 'crash' && one.death === 'silent');
+    // An author that gives up its address during a cut has vanished too.
+    const hasCut = this.faults.some(({ kind }) => kind === 'cut');
+    const hasVanished = this.faults.some(
+      (one) =>
+        (one.kind === 'crash' && one.death === 'silent') || (hasCut && 'moves' in one && one.moves),
+    );
     const returnMs = cluster.isMesh && hasVanished ? peerDefaults.retentionMs : 0;
     if (agent) {
       yield { withinMs: disseminationMs + returnMs, unmet: () => agent.sequences.incomplete() };

@@ -216,6 +216,9 @@ export class Receiver {
     if (!stream || source?.current?.link !== link) return undefined;
     // This corrects the beginning of the transfer that the backfill has replaced.
     if (older && base.start) return undefined;
+    // This answers a backfill that has ended, and names topics that the reader has not missed.
+    if (!older && base.skipped && base.skipped.from === source.current.backfilled?.since)
+      return undefined;
     const { kind } = stream.position;
     // The frame with the beginning came while this peer had no source, and this one is a loss.
     if (kind === 'unknown' && !older && base.skipped) return void source.dropped(link, next - 1);

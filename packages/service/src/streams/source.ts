@@ -45,8 +45,8 @@ export interface Supplier {
   /** It cannot send this message without loss. */
   lacks: number | undefined;
   lackedMs: number;
-  /** When it was last asked for the messages before this one. */
-  backfilled?: { readonly before: number; readonly atMs: number };
+  /** When it was last asked for the messages from `since` up to `before`. */
+  backfilled?: { readonly since: number; readonly before: number; readonly atMs: number };
 }
 
 /** A request for the messages from `since` up to the log. */
@@ -330,7 +330,7 @@ export class Source {
       .filter((one) => rankOf(one) < 2 || (searches && one.last > 0))
       .sort((a, b) => rankOf(a) - rankOf(b) || a.first - b.first);
     if (best === undefined) return false;
-    best.backfilled = { before: log.first, atMs: this.nowMs };
+    best.backfilled = { since, before: log.first, atMs: this.nowMs };
     if (this.current !== undefined) this.seek(this.current.link);
     const former = this.current === best ? undefined : this.current?.link;
     const older = new Stream(this.peer, author, run, { kind: 'copy' });

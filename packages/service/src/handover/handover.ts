@@ -15,6 +15,7 @@ import type { PublishQueue } from '../publishing/publish-queue.js';
 import type { Queries } from '../queries/queries.js';
 import type { Sender } from '../streams/sender.js';
 import type { Stream } from '../streams/stream.js';
+import { historyDelayMs } from '../streams/stream-table.js';
 import type { Streams } from '../streams/streams.js';
 import { ClosingMembers } from './closing-members.js';
 import { type Heirs, StreamHandover } from './stream-handover.js';
@@ -195,8 +196,10 @@ export class Handover {
     // An absent member can learn its gaps only from a successor that has the positions.
     const hasSuccessor = heirs.isAnyAbsent && heirs.staying.length > 0 && waitedMs < limits.stallMs;
     // A member that has only just connected needs them for its own gaps.
-    const sinceMs = Math.max(wait.startMs, this.nowMs - limits.stallMs);
-    const isNeeded = hasSuccessor || heirs.staying.some(({ link }) => link.offeredMs > sinceMs);
+    const isNew = ({ link: { offeredMs, wantsHistory } }: Sender) =>
+      offeredMs > wait.startMs &&
+      this.nowMs < offeredMs + limits.stallMs + (wantsHistory ? historyDelayMs : 0);
+    const isNeeded = hasSuccessor || heirs.staying.some(isNew);
     if (isNeeded && streams.table.unknownTo(heirs.staying).length > 0) return false;
     if (maps === undefined && wait.streams?.length === 0) return true;
     // A neighbor that still reads may have no other way to the member that has the messages.

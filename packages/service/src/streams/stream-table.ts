@@ -54,7 +54,7 @@ interface Forgotten extends StreamEnd {
 }
 
 /** The history waits, so that a program can still subscribe when its peer has joined. */
-const historyDelayMs = 1_000;
+export const historyDelayMs = 1_000;
 /** No known member lacks a retired stream, so a few samples of them are enough. */
 const retiredSamplesMax = 4;
 /** While streams change, one pass over the table weighs them after this many milliseconds. */

@@ -203,6 +203,16 @@ export class StreamTable {
     sender.link.send({ type: 'forgot', streams: [], unnamedAgeMs });
   }
 
+  /**
+   * Answers a request for a stream that this peer has forgotten since its last note. The neighbor
+   * must not wait for it. It gets the sample too, since it may have been unknown at the retirement.
+   */
+  refuse(sender: Sender, key: StreamKey): void {
+    const entry = this.forgotten.get(key);
+    sender.link.send({ type: 'notes', notes: [[key, 0, 0, true]] });
+    if (entry?.wasRetired) this.tell(sender, [[key, entry]]);
+  }
+
   /** The newest streams without messages in which none of these neighbors has a position yet. */
   unknownTo(senders: readonly Sender[]): Stream[] {
     return oldestFirst(this.active())

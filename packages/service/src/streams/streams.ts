@@ -307,8 +307,7 @@ export class Streams {
     if (want.awakeMs !== undefined) sender.link.start?.correctByUptime(want.awakeMs);
     const stream = this.find(want.stream);
     if (stream !== undefined) sender.wanted(stream, want);
-    // This peer has forgotten the stream since its last note, so the neighbor must not wait for it.
-    else sender.link.send({ type: 'notes', notes: [[want.stream, 0, 0, true]] });
+    else this.table.refuse(sender, want.stream);
     return undefined;
   }
 

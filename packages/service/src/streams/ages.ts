@@ -44,7 +44,7 @@ interface Step {
 
 const stepOf = (ms: number) => Math.floor(ms / stepMs);
 
-/** When the latest batches were published. A delayed frame can outlast the batch that it carries. */
+/** When the latest batches were published. A delayed frame can outlast the original batch. */
 export class Timeline {
   readonly steps: Step[] = [];
 

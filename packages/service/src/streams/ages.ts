@@ -84,7 +84,8 @@ export class Ages {
 
   /** The latest time at which the batch may have been published, by this peer's monotonic clock. */
   publishedMsOf({ batch, publishedMs }: Dated): number {
-    if (this.told.length === 0) return publishedMs;
+    // The answer is kept, so each later batch would search it in vain.
+    if (batch.first > (this.told.at(-1)?.[0] ?? 0)) return publishedMs;
     return Math.min(publishedMs, this.told.find(([last]) => last >= batch.first)?.[1] ?? Infinity);
   }
 

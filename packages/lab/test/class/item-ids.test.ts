@@ -1,5 +1,5 @@
 /** Corrections stay valid when the items of a rubric are reworded or split. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assistedMethod } from '@hearsay/assisted/grading/assisted-method';
 import { loadRubric, type ScenarioRubric } from '@hearsay/assisted/grading/rubric-file';
@@ -9,9 +9,15 @@ import type { Result } from '@hearsay/common/result';
 import { classPage } from '@hearsay/grader/class/class-page';
 import { type ClassShard, mergeClass } from '@hearsay/grader/class/class-shard';
 import { updateGrade } from '@hearsay/grader/class/grade-submission';
+import { gradingHashOf } from '@hearsay/grader/class/grading-hash';
 import { rowOf } from '@hearsay/grader/class/marks-table';
 import { upgradePoints } from '@hearsay/grader/class/migrations/former-points';
-import { jsonHash, type SavedGrading } from '@hearsay/grader/class/saved-grading';
+import {
+  jsonHash,
+  type SavedGrading,
+  saveGrading,
+  saveReports,
+} from '@hearsay/grader/class/saved-grading';
 import type { FoundShards } from '@hearsay/grader/class/shard-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';
 import { gradeOf } from '@hearsay/grader/grade/grade';
@@ -204,10 +210,13 @@ test.each([5, 6])(
     const ann = { student: 'Ann', reportFolder: folderWith({}) };
     const program = { adapter: samplePlayed().adapter, submission: ann.reportFolder };
     const setup = { rubric, method, corrections: new Map([['Ann', new Map([[union, seen]])]]) };
-    const opened = (one: typeof setup) =>
-      updateGrade(ann, program, one, upgradePoints(saved, 'Ann', one) as SavedGrading);
-    expect((await opened(setup)).graded?.row).toBe(graded.row);
-    expect((await opened({ ...setup, corrections: new Map() })).graded).toBeUndefined();
+    const upgraded = upgradePoints(saved, 'Ann', setup) as SavedGrading;
+    const today = { weightHash: gradingHashOf('Ann', setup), isReportOutdated: true };
+    expect(upgraded).toEqual({ ...saved, graded: { ...graded, ...today } });
+    expect(await updateGrade(ann, program, setup, upgraded)).toBe(upgraded);
+    const other = { rubric, method, corrections: new Map() };
+    expect(upgradePoints(saved, 'Ann', other)).toBe(saved);
+    expect((await updateGrade(ann, program, other, saved)).graded).toBeUndefined();
   },
 );
 
@@ -237,6 +246,31 @@ test('parts of a class from before and after the rewording merge with all correc
     const item = { item: rubrics[0]?.items[2]?.item, earned: 1, isCorrected: true };
     expect(rows.ok && rows.value.map(({ items }) => items[2])).toMatchObject([item, item]);
   }
+});
+
+test.each([
+  ['keeps a grade of an earlier version whose reports are lost', false],
+  ['writes the report of an earlier version again', true],
+])('a merge %s', { tags: 'slow' }, async (_, hasReports) => {
+  const program = { adapter: samplePlayed().adapter, submission: '.', runHash: 'same' };
+  const runnable = { ok: true, value: program };
+  const results = [{ student: 'Ann', folderName: 'Ann', runnable, corrections: [] }];
+  const shard = { number: 1, count: 1 };
+  const file = { command: 'grade-all', shard, job: { class: 'A', rubric }, results };
+  const part = folderWith({ 'shard.json': JSON.stringify(file) });
+  const weightHash = gradingHashOf('Ann', { rubric, method, corrections: new Map() }, 6);
+  const row = { ...rowOf(gradeOf('Ann', rubric, [])), note: 'as saved' };
+  const reportFolder = join(part, 'reports', 'Ann');
+  const graded = { tookMs: 1, weightHash, row };
+  saveGrading(reportFolder, { runHash: 'same', trouble: null, graded });
+  if (hasReports) await saveReports([report('quiet')], reportFolder);
+  const parts = readShards([part]) as Result<FoundShards<ClassShard>, string>;
+  if (!parts.ok) throw new Error(parts.error);
+  const out = folderWith({});
+  const rows = await mergeClass(parts.value, out, method);
+  if (!rows.ok) throw new Error(rows.error);
+  expect(rows.value[0]?.note === 'as saved').toBe(!hasReports);
+  expect(existsSync(join(out, 'reports', 'Ann', 'report.html'))).toBe(hasReports);
 });
 
 test('parts of a class that were graded with other points do not merge', { tags: 'slow' }, () => {

@@ -58,6 +58,23 @@ describe('the beginning', () => {
   });
 
   test.each([
+    ['lies at the call', 290, ['new']],
+    ['lies earlier, and loses nothing,', 320, ['old', 'new']],
+  ])(
+    '%s if the author has published for %i seconds since a delayed message',
+    (_, seconds, heard) => {
+      const settings = { livenessIntervalMs: 200_000, retentionMs: 4_000 };
+      const cluster = new StreamCluster().line({ name: 'author', settings }, { settings });
+      cluster.burst(1, ['first']).wait(500).peerAt(2).suspend();
+      cluster.burst(1, ['old']).wait(5_000).agent(2).subscribe('t');
+      cluster.burst(1, ['new']);
+      for (const n of numbered(1, 4 * seconds)) cluster.burst(1, [n], { topic: 'other' }).wait(250);
+      cluster.peerAt(2).resume();
+      expect(cluster.wait(1_000).streamAt(2)).toEqual(heard);
+    },
+  );
+
+  test.each([
     ['lies at the call', 'returns', ['a2']],
     ['lies earlier, and loses nothing,', 'stays away', ['a1', 'a2']],
   ])('%s if a relay has misdated messages and their author %s', (_, behavior, heard) => {

@@ -8,6 +8,7 @@ import type { Contact } from '@hearsay/common/node/host-name';
 import type { PeerContext } from '../context.js';
 import type { MessageFormat } from '../gossip/message-format.js';
 import type { MessageList } from '../gossip/message-list.js';
+import { logIfCutOff } from '../neighbors/cut-off.js';
 import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
@@ -63,7 +64,7 @@ export class Variants {
 
   /** @param startGossip is called when a classic UDP program turns out to be a neighbor. */
   constructor(
-    context: PeerContext,
+    private readonly context: PeerContext,
     messages: MessageList,
     private readonly neighbors: Neighbors,
     { udp, files, neighbors: fixed = [] }: VariantOptions,
@@ -89,6 +90,7 @@ export class Variants {
 
   neighborRemoved(neighbor: Neighbor): void {
     this.diffusion?.neighborRemoved(neighbor);
-    if (!this.neighbors.hasLeft) this.udp?.neighborLost(neighbor.id);
+    const { size } = this.udp ?? this.neighbors;
+    if (!this.neighbors.hasLeft) logIfCutOff(this.context, size, neighbor.id);
   }
 }

@@ -18,6 +18,7 @@ import type {
   OutgoingMessage,
 } from '../../gossip/gossip-target.js';
 import type { MessageList } from '../../gossip/message-list.js';
+import { logIfCutOff } from '../../neighbors/cut-off.js';
 import type { Neighbor, ProtocolExtension } from '../../neighbors/neighbor.js';
 import type { Neighbors } from '../../neighbors/neighbors.js';
 import { recordOffence } from '../../neighbors/offences.js';
@@ -208,10 +209,6 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     if (isItsOwn) recordOffence(this.context, this.connected, sender, 'too many messages');
   }
 
-  neighborLost(last: NodeId): void {
-    if (this.size === 0) this.context.log.writeRequired({ event: 'cut-off', last });
-  }
-
   /** Called once a liveness interval. */
   checkSilentPeers(): void {
     const silent = this.classicPeers().filter((one) => one.checkGone());
@@ -219,7 +216,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
       this.context.runtime.record({ event: 'neighbor-lost', neighbor: id, reason: 'silent' });
     }
     const last = silent.at(-1);
-    if (last !== undefined) this.neighborLost(last.id);
+    if (last !== undefined) logIfCutOff(this.context, this.size, last.id);
   }
 }
 
